@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use anyhow::{Context as _, bail};
 
-use super::scene::{REJECTED, Scene};
+use super::scene::{REJECTED, Scene, edit_middle};
 use super::town::Order;
 use crate::cairn::{Field, args};
 use crate::cluster::Cluster;
@@ -88,7 +88,7 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
         let at = by(args!["--now-ms", at_ms.to_string()]);
         scene.gate(green, &trust, at, expected).await?;
     }
-    let edited = flipped(green, green.len() / 2);
+    let edited = edit_middle(green);
     scene.gate(&edited, &trust, by(vec![]), "DAMAGED").await?;
     let detail = "green passes; yellow and red, an edited pass, a clock a day off, an old trust file do \
                   not, each for its own reason";
@@ -181,16 +181,4 @@ async fn queue(
     let detail = format!("{} judged, {through} let through", passes.len());
     scene.steps.done_since("the queue", detail, began);
     Ok(())
-}
-
-/// The pass with another character at a place.
-fn flipped(pass: &str, at: usize) -> String {
-    let other = if pass.as_bytes()[at] == b'A' {
-        "B"
-    } else {
-        "A"
-    };
-    let mut edited = pass.to_owned();
-    edited.replace_range(at..=at, other);
-    edited
 }

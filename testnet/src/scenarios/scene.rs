@@ -29,6 +29,14 @@ const PEOPLE: [u8; 32] = *b"the people of Lakeside, invented";
 /// As thrown by nobody.
 const DICE: &str = "3,1,4,1,5,2,6,5";
 
+/// ASCII text, such as a proof or a pass, with another letter in its middle. Flipping a bit would not do:
+/// it can turn a line end into other white space, which readers ignore.
+pub fn edit_middle(text: &str) -> String {
+    let (before, rest) = text.split_at(text.len() / 2);
+    let other = if rest.starts_with('A') { 'B' } else { 'A' };
+    format!("{before}{other}{}", rest.get(1..).unwrap_or_default())
+}
+
 /// A scenario under way.
 #[derive(Debug)]
 pub struct Scene {

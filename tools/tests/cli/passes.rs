@@ -209,7 +209,8 @@ fn a_gate_that_cannot_judge_says_why_and_never_exits_4() {
     assert!(said.contains("cairn pass verify --help"), "{said}");
     let mut damaged = city.trust_of(1, city.start);
     let middle = damaged.len() / 2;
-    damaged[middle] ^= 1;
+    // Flipping a bit of a line end would give other white space, which is ignored.
+    damaged[middle] = if damaged[middle] == b'A' { b'B' } else { b'A' };
     let damaged = city.ledger.write("damaged.trust", &damaged);
     fails(
         &[

@@ -19,6 +19,7 @@ use super::lottery::Drawn;
 use super::state::Demo;
 use crate::cairn::{Answer, Cairn, Field, args};
 use crate::cluster::Cluster;
+use crate::scenarios::scene::edit_middle;
 use crate::steps::thousands;
 
 /// Applicants that are asked until one has won and one has not.
@@ -172,9 +173,35 @@ async fn fetch_lottery(demo: &Demo, id: &str) -> anyhow::Result<PathBuf> {
 /// One applicant's proof, and the slip that only they have.
 struct Standing {
     what: &'static str,
+    lottery_id: String,
     serial: u64,
+    won: bool,
     proof: PathBuf,
     slip: PathBuf,
+}
+
+impl Standing {
+    /// Fails unless `answer`, of `cairn proof verify`, proves this row and its result.
+    fn is_proven_by(&self, answer: &Value) -> anyhow::Result<()> {
+        // Numbers begin with 1, serials with 0.
+        let (number, id) = (self.serial + 1, &self.lottery_id);
+        let row = format!("number {number} is in the frozen roster of lottery {id}");
+        let result = if self.won {
+            "it won:"
+        } else {
+            "it did not win:"
+        };
+        let proven = &answer["proven"];
+        for expected in [&row, result] {
+            let statements = proven.as_array().into_iter().flatten();
+            let mut statements = statements.filter_map(Value::as_str);
+            if !statements.any(|statement| statement.starts_with(expected)) {
+                let file = self.proof.display();
+                bail!("{file} should prove \"{expected}\", but proves {proven}");
+            }
+        }
+        Ok(())
+    }
 }
 
 /// The first applicants who won and who did not.
@@ -197,11 +224,12 @@ async fn standings(demo: &Demo, id: &str) -> anyhow::Result<Vec<Standing>> {
             serial.to_string()
         ];
         let verdict = Field(&demo.scene.cairn.run(check).await?, "verdict").text()?;
-        let (what, name) = match verdict.as_str() {
-            "won" => ("an applicant who won", "winner"),
-            _ => ("an applicant who did not win", "not-won"),
+        let won = verdict == "won";
+        let (what, name) = match won {
+            true => ("an applicant who won", "winner"),
+            false => ("an applicant who did not win", "not-won"),
         };
-        if found.iter().any(|standing| standing.what == what) {
+        if found.iter().any(|standing| standing.won == won) {
             continue;
         }
         let kept = demo.scene.layout.proof(&format!("{name}-slip.csv"));
@@ -219,7 +247,9 @@ async fn standings(demo: &Demo, id: &str) -> anyhow::Result<Vec<Standing>> {
         demo.scene.cairn.run(get).await?;
         found.push(Standing {
             what,
+            lottery_id: id.to_owned(),
             serial,
+            won,
             proof,
             slip: kept,
         });
@@ -255,12 +285,8 @@ async fn offline(
     for (what, file) in files {
         let mut verify = args!["proof", "verify", file, "--chain-id", chain_id];
         if let Some(standing) = standings.iter().find(|standing| standing.proof == *file) {
-            let serial = standing.serial.to_string();
             verify.extend(args!["--receipts", standing.slip]);
-            let answer = outsider.run(verify).await?;
-            if !answer.to_string().contains(&serial) {
-                bail!("the proof of serial {serial} does not name it: {answer}");
-            }
+            standing.is_proven_by(&outsider.run(verify).await?)?;
         } else {
             outsider.run(verify).await?;
         }
@@ -272,16 +298,42 @@ async fn offline(
     }
     let (_, honest) = files.first().context("no proofs")?;
     let edited = demo.scene.layout.outsider().join("edited.proof");
-    let mut bytes = fs::read(honest)?;
-    let middle = bytes.len() / 2;
-    if let Some(byte) = bytes.get_mut(middle) {
-        *byte ^= 1;
-    }
-    fs::write(&edited, bytes)?;
+    fs::write(&edited, edit_middle(&fs::read_to_string(honest)?))?;
     let verify = args!["proof", "verify", edited, "--chain-id", chain_id];
     outsider.rejected(verify, INVALID).await?;
     let other = hex::encode(blake3::hash(b"another ledger").as_bytes());
     let verify = args!["proof", "verify", honest, "--chain-id", other];
     outsider.rejected(verify, INVALID).await?;
     Ok(proofs)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_proof_must_state_the_row_and_its_result() {
+        let standing = |serial, won| Standing {
+            what: "an applicant",
+            lottery_id: "9de3".to_owned(),
+            serial,
+            won,
+            proof: "winner.proof".into(),
+            slip: "winner-slip.csv".into(),
+        };
+        let answer = json!({"proven": [
+            "number 15 is in the frozen roster of lottery 9de3",
+            "it won: rank 66 of the draw, batch 22, published",
+        ]});
+        assert!(standing(14, true).is_proven_by(&answer).is_ok());
+        assert!(standing(14, false).is_proven_by(&answer).is_err());
+        assert!(standing(14, true).is_proven_by(&json!({})).is_err());
+        // Digits that are somewhere in the answer name no row.
+        for serial in [0, 4, 15, 65, 66] {
+            let proven = standing(serial, true).is_proven_by(&answer);
+            assert!(proven.is_err(), "serial {serial}");
+        }
+    }
 }
