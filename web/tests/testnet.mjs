@@ -9,6 +9,12 @@ const programs = resolve("../target/release");
 const run = promisify(execFile);
 const pause = (ms) => new Promise((resume) => setTimeout(resume, ms));
 
+/** The cause comes first, because reports of tests cut long messages. */
+function failure(output) {
+  const cause = output.match(/^error: .*/ms)?.[0] ?? "it printed no error\n";
+  return new Error(`the testnet failed: ${cause}Its whole output:\n${output}`);
+}
+
 export class Testnet {
   /** Starts it; the lottery goes on while the nodes are there already. */
   static async start(applicants) {
@@ -24,7 +30,7 @@ export class Testnet {
     );
     for (const stream of [demo.stdout, demo.stderr]) stream.on("data", (text) => told.push(text));
     net.done = new Promise((resolve, reject) => {
-      demo.on("exit", (code) => (code === 0 ? resolve() : reject(new Error(`the testnet failed:\n${told.join("")}`))));
+      demo.on("close", (code) => (code === 0 ? resolve() : reject(failure(told.join("")))));
     });
     net.done.catch(() => undefined);
     net.demo = demo;
