@@ -66,7 +66,7 @@ enum Command {
     Demo(scenarios::demo::Options),
     /// Kill, disconnect or damage nodes, and check that no acknowledged entry is lost
     Chaos(chaos::Options),
-    /// Measure a node under overload or under attacks
+    /// Measure a node under overload, under attacks, or with requests for proofs
     Bench(bench::Options),
     /// Compare the speed of writes with etcd's, on this machine and with the same clients
     VersusEtcd(bench::etcd::Options),

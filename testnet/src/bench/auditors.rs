@@ -70,24 +70,27 @@ pub async fn run(load: &Load, time: Duration) -> anyhow::Result<()> {
             .into_inner()
             .encoded_len(),
     ];
-    let questions: [(&str, &'static str, Message); 3] = [
+    let questions: [(&str, u64, &'static str, Message); 3] = [
         (
             "a proof a call",
+            1,
             "/cairn.v1.LedgerService/GetInclusionProof",
             asked(proof),
         ),
         (
             "64 proofs a call",
+            BATCH,
             "/cairn.v1.LedgerService/BatchGetInclusionProofs",
             asked(batch),
         ),
         (
             "a receipt a call",
+            1,
             "/cairn.v1.LedgerService/GetReceipt",
             asked(receipt),
         ),
     ];
-    for ((name, path, message), bytes) in questions.into_iter().zip(answers) {
+    for ((name, proofs, path, message), bytes) in questions.into_iter().zip(answers) {
         let most = load.most(false);
         let echo = load.echo(bytes)?;
         let limit = LoadGenerator {
@@ -107,7 +110,9 @@ pub async fn run(load: &Load, time: Duration) -> anyhow::Result<()> {
             )
             .await?;
         let share = percent(found.rate() / limit.rate());
-        print_group(&[name], &found, &format!("{share} of the limit"));
+        let proofs = thousands((found.rate() * proofs as f64).round() as u64);
+        let remark = format!("{share} of the limit; {proofs} proofs a second");
+        print_group(&[name], &found, &remark);
     }
     Ok(())
 }

@@ -58,7 +58,8 @@ Examples:
   testnet/versus-etcd --pairs 7        a median that moves less
   testnet/versus-etcd --leader-apart   the leader shares its processor with no other node or client
 
-Needs etcd: on Debian, apt-get install etcd-server. Medians of all runs are printed, with the least and the most.";
+Needs etcd: on Debian, apt-get install etcd-server. Medians of all runs are printed, with the least and the most.
+A ratio is Cairn's value divided by etcd's in the same pair.";
 
 /// What the comparison takes.
 #[derive(Debug, Clone, Args)]
@@ -140,9 +141,13 @@ async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> any
     let time = Duration::from_secs(options.seconds);
     let limit = limit(layout.root(), time.min(Duration::from_secs(2))).await?;
     println!(
-        "the limit of a lone append, two round trips and one sync of this disk: {}\n",
+        "the least time for one append, two round trips and one sync of this disk: {}",
         ms(limit)
     );
+    match options.leader_apart {
+        true => println!("the leader has a processor of its own\n"),
+        false => println!("all nodes and the clients share the processors\n"),
+    }
     let (mut ours, mut theirs) = (Vec::new(), Vec::new());
     for pair in 1..=options.pairs {
         let cairn = of_cairn(layout, programs, options, time)
@@ -153,11 +158,11 @@ async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> any
             .context("etcd")?;
         for (name, run) in [("Cairn", cairn), ("etcd", etcd)] {
             println!(
-                "pair {pair}  {name:5}  alone {}   {:>6.0} a second   {:>4} µs of processor each   \
-                 without a leader {:.2} s",
+                "pair {pair}  {name:5}  one at a time {}   {:>6.0} a second   {:>4.0} µs of processor each   \
+                 failover {:.2} s",
                 ms(run.alone),
                 run.rate,
-                run.work.as_micros(),
+                run.work.as_secs_f64() * 1e6,
                 run.leaderless.as_secs_f64()
             );
         }
@@ -165,7 +170,7 @@ async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> any
         theirs.push(etcd);
     }
     println!(
-        "\n{:<34} {:>22} {:>22} {:>7}",
+        "\n{:<34} {:>22} {:>22} {:>20}",
         "median (least to most)", "Cairn", "etcd", "ratio"
     );
     row("one append at a time, ms", &ours, &theirs, |run| {
@@ -180,40 +185,38 @@ async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> any
     row("µs of the leader's processor", &ours, &theirs, |run| {
         run.leaders_work.as_secs_f64() * 1e6
     });
-    row("leader killed to next append, s", &ours, &theirs, |run| {
+    row("failover, to the next append, s", &ours, &theirs, |run| {
         run.leaderless.as_secs_f64()
     });
-    let alone = median(&ours, |run| run.alone.as_secs_f64());
+    let alone = median(ours.iter().map(|run| run.alone.as_secs_f64()));
     println!(
-        "\nCairn's lone append takes {:.1} times the limit",
+        "\none append at a time takes Cairn {:.1} times the least time",
         alone / limit.as_secs_f64()
     );
     Ok(())
 }
 
 fn row(name: &str, ours: &[Run], theirs: &[Run], of: impl Fn(&Run) -> f64) {
-    let shown = |runs: &[Run]| {
-        let values = runs.iter().map(&of);
-        let (least, most) = (
-            values.clone().fold(f64::MAX, f64::min),
-            values.fold(f64::MIN, f64::max),
-        );
-        let digits = usize::from(most < 100.0) + usize::from(most < 10.0);
-        format!(
-            "{:.digits$} ({least:.digits$} to {most:.digits$})",
-            median(runs, &of)
-        )
-    };
-    let ratio = median(ours, &of) / median(theirs, &of);
-    println!(
-        "{name:<34} {:>22} {:>22} {ratio:>7.2}",
-        shown(ours),
-        shown(theirs)
-    );
+    let values = |runs: &[Run]| runs.iter().map(&of).collect::<Vec<_>>();
+    let [ours, theirs, ratio] = compared(&values(ours), &values(theirs));
+    println!("{name:<34} {ours:>22} {theirs:>22} {ratio:>20}");
 }
 
-fn median(runs: &[Run], of: impl Fn(&Run) -> f64) -> f64 {
-    let mut values: Vec<f64> = runs.iter().map(of).collect();
+/// The spread of both series, and of their ratios. The machine's speed changes between pairs, so each run is
+/// compared with the other of its pair.
+fn compared(ours: &[f64], theirs: &[f64]) -> [String; 3] {
+    let ratios: Vec<f64> = ours.iter().zip(theirs).map(|(a, b)| a / b).collect();
+    [ours, theirs, &ratios].map(|values| {
+        let least = values.iter().copied().fold(f64::MAX, f64::min);
+        let most = values.iter().copied().fold(f64::MIN, f64::max);
+        let digits = usize::from(most < 100.0) + usize::from(most < 10.0);
+        let median = median(values.iter().copied());
+        format!("{median:.digits$} ({least:.digits$} to {most:.digits$})")
+    })
+}
+
+fn median(values: impl Iterator<Item = f64>) -> f64 {
+    let mut values: Vec<f64> = values.collect();
     values.sort_by(f64::total_cmp);
     values.get(values.len() / 2).copied().unwrap_or(f64::NAN)
 }
@@ -514,4 +517,17 @@ fn put(number: usize) -> Bytes {
     ]);
     request.extend_from_slice(&value);
     request.into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_run_is_compared_with_the_other_of_its_pair() {
+        // The ratio of the medians would be 0.60.
+        let shown = compared(&[200.0, 300.0, 400.0], &[500.0, 400.0, 800.0]);
+        let ratio = "0.50 (0.40 to 0.75)";
+        assert_eq!(shown, ["300 (200 to 400)", "500 (400 to 800)", ratio]);
+    }
 }

@@ -43,8 +43,10 @@ Examples:
   testnet/bench --strangers             each attack by strangers, with honest clients beside it
   testnet/bench --auditors              proofs and receipts, as many as there can be
 
-Offered, accepted, rejected and in time are calls a second; answered is the share of all calls, and so
-are p50 and p99: there is none where fewer calls were answered.
+Offered, accepted, rejected and in time are calls a second; in time means answered before the run ended.
+Answered is a share of all calls. p50 and p99 are the times within which 50 % and 99 % of all calls were
+answered; they are missing if fewer were. The limit is an echo: a server that answers without doing anything.
+If \"anything else\" takes much of a processor, other work on this machine has lowered the figures.
 People who wait for 2 s give up and come back, twice at most; gates, offices and the operator do not.";
 
 /// What the benchmark takes.
