@@ -11,7 +11,7 @@ use super::state::Demo;
 use crate::cairn::{Field, args};
 use crate::cluster::Cluster;
 use crate::rules::LotteryRules;
-use crate::steps::thousands;
+use crate::steps::{count, thousands};
 
 /// Batches of results: so many that progress is seen, each small enough to be read.
 const BATCHES: u32 = 100;
@@ -56,9 +56,13 @@ pub async fn run(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Drawn
     let rows: u64 = applicants.into();
     let per_second = rows as f64 / registered.took.as_secs_f64();
     let detail = format!(
-        "{} rows in {} entries, {} rows/s, durable on a majority and certified",
-        thousands(rows),
-        registered.value["chunks"],
+        "{} in {}, {} rows/s, durable on a majority and certified",
+        count(rows, "row", "rows"),
+        count(
+            Field(&registered.value, "chunks").number()?,
+            "entry",
+            "entries"
+        ),
         thousands(per_second as u64),
     );
     demo.scene

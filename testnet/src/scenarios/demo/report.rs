@@ -146,7 +146,7 @@ impl Report {
         paragraph(
             "",
             "The bodies of codes and status orders are restricted, so replaying needs a member's operator, or an \
-             auditor whom it lets in: on this machine its socket, while the cluster runs.",
+             auditor whom it lets in: on this machine its socket. The nodes must be running: start the demo with --keep.",
         );
         println!(
             "  cairn audit replay --node {} --chain-id {}",
@@ -251,13 +251,18 @@ impl Report {
                 goal(self.draw_ms < TARGET_DRAW_MS, "under 500 ms")
             ),
         );
+        // With few applicants, fixed costs decide the time and the size of a row.
+        let goal_of_rows = |met: bool, words: &str| match self.applicants >= 100_000 {
+            true => goal(met, words),
+            false => String::new(),
+        };
         let ratio = self.registering_s / self.registering_limit_s;
         line(
             "registering",
             format!(
-                "{:.1} s, {ratio:.1} times hashing and writing the rows{}",
+                "{:.1} s, {ratio:.1} times as long as hashing and writing the rows{}",
                 self.registering_s,
-                goal(ratio <= TARGET_REGISTERING, "at most 2 times")
+                goal_of_rows(ratio <= TARGET_REGISTERING, "at most 2 times")
             ),
         );
         let memory = self.peak_memory_bytes;
@@ -271,17 +276,12 @@ impl Report {
             ),
         );
         let per_row = self.ledger_bytes as f64 / f64::from(self.applicants);
-        let large = self.applicants >= 100_000;
         line(
             "ledger on disk",
             format!(
                 "{:.1} MB, {per_row:.0} bytes for each applicant{}; Raft's log {:.1} MB",
                 self.ledger_bytes as f64 / 1e6,
-                if large {
-                    goal(per_row < TARGET_ROW_BYTES, "under 200")
-                } else {
-                    String::new()
-                },
+                goal_of_rows(per_row < TARGET_ROW_BYTES, "under 200"),
                 self.raft_bytes as f64 / 1e6,
             ),
         );

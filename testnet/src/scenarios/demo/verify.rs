@@ -91,7 +91,7 @@ pub async fn run(demo: &mut Demo, cluster: &Cluster, drawn: &Drawn) -> anyhow::R
         .filter(|leaves| *leaves > 0)
         .context("the mirror is empty")?;
     let detail = format!(
-        "{} leaves in {} files that any web server can serve, for other people's tools",
+        "the {} entries that were published so far, in {} files that any web server can serve",
         thousands(leaves),
         mirrored.value["new_files"],
     );
