@@ -141,7 +141,7 @@ async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> any
     let time = Duration::from_secs(options.seconds);
     let limit = limit(layout.root(), time.min(Duration::from_secs(2))).await?;
     println!(
-        "the least time for one append, two round trips and one sync of this disk: {}",
+        "lower bound for one append (two round trips and one sync of this disk): {}",
         ms(limit)
     );
     match options.leader_apart {
@@ -190,7 +190,7 @@ async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> any
     });
     let alone = median(ours.iter().map(|run| run.alone.as_secs_f64()));
     println!(
-        "\none append at a time takes Cairn {:.1} times the least time",
+        "\none append on Cairn takes {:.1} times the lower bound",
         alone / limit.as_secs_f64()
     );
     Ok(())
@@ -198,13 +198,13 @@ async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> any
 
 fn row(name: &str, ours: &[Run], theirs: &[Run], of: impl Fn(&Run) -> f64) {
     let values = |runs: &[Run]| runs.iter().map(&of).collect::<Vec<_>>();
-    let [ours, theirs, ratio] = compared(&values(ours), &values(theirs));
+    let [ours, theirs, ratio] = summary_cells(&values(ours), &values(theirs));
     println!("{name:<34} {ours:>22} {theirs:>22} {ratio:>20}");
 }
 
-/// The spread of both series, and of their ratios. The machine's speed changes between pairs, so each run is
-/// compared with the other of its pair.
-fn compared(ours: &[f64], theirs: &[f64]) -> [String; 3] {
+/// Formats median and range of both series and of their ratios. Ratios are taken within each pair, because the
+/// machine's speed changes between pairs.
+fn summary_cells(ours: &[f64], theirs: &[f64]) -> [String; 3] {
     let ratios: Vec<f64> = ours.iter().zip(theirs).map(|(a, b)| a / b).collect();
     [ours, theirs, &ratios].map(|values| {
         let least = values.iter().copied().fold(f64::MAX, f64::min);
@@ -526,7 +526,7 @@ mod tests {
     #[test]
     fn each_run_is_compared_with_the_other_of_its_pair() {
         // The ratio of the medians would be 0.60.
-        let shown = compared(&[200.0, 300.0, 400.0], &[500.0, 400.0, 800.0]);
+        let shown = summary_cells(&[200.0, 300.0, 400.0], &[500.0, 400.0, 800.0]);
         let ratio = "0.50 (0.40 to 0.75)";
         assert_eq!(shown, ["300 (200 to 400)", "500 (400 to 800)", ratio]);
     }

@@ -252,7 +252,7 @@ impl Report {
             ),
         );
         // With few applicants, fixed costs decide the time and the size of a row.
-        let goal_of_rows = |met: bool, words: &str| match self.applicants >= 100_000 {
+        let goal_if_large = |met: bool, words: &str| match self.applicants >= 100_000 {
             true => goal(met, words),
             false => String::new(),
         };
@@ -262,7 +262,7 @@ impl Report {
             format!(
                 "{:.1} s, {ratio:.1} times as long as hashing and writing the rows{}",
                 self.registering_s,
-                goal_of_rows(ratio <= TARGET_REGISTERING, "at most 2 times")
+                goal_if_large(ratio <= TARGET_REGISTERING, "at most 2 times")
             ),
         );
         let memory = self.peak_memory_bytes;
@@ -281,7 +281,7 @@ impl Report {
             format!(
                 "{:.1} MB, {per_row:.0} bytes for each applicant{}; Raft's log {:.1} MB",
                 self.ledger_bytes as f64 / 1e6,
-                goal_of_rows(per_row < TARGET_ROW_BYTES, "under 200"),
+                goal_if_large(per_row < TARGET_ROW_BYTES, "under 200"),
                 self.raft_bytes as f64 / 1e6,
             ),
         );

@@ -181,8 +181,8 @@ struct Standing {
 }
 
 impl Standing {
-    /// Fails unless `answer`, of `cairn proof verify`, proves this row and its result.
-    fn is_proven_by(&self, answer: &Value) -> anyhow::Result<()> {
+    /// Fails unless the answer of `cairn proof verify` states this row and its result.
+    fn check_answer(&self, answer: &Value) -> anyhow::Result<()> {
         // Numbers begin with 1, serials with 0.
         let (number, id) = (self.serial + 1, &self.lottery_id);
         let row = format!("number {number} is in the frozen roster of lottery {id}");
@@ -286,7 +286,7 @@ async fn offline(
         let mut verify = args!["proof", "verify", file, "--chain-id", chain_id];
         if let Some(standing) = standings.iter().find(|standing| standing.proof == *file) {
             verify.extend(args!["--receipts", standing.slip]);
-            standing.is_proven_by(&outsider.run(verify).await?)?;
+            standing.check_answer(&outsider.run(verify).await?)?;
         } else {
             outsider.run(verify).await?;
         }
@@ -327,13 +327,13 @@ mod tests {
             "number 15 is in the frozen roster of lottery 9de3",
             "it won: rank 66 of the draw, batch 22, published",
         ]});
-        assert!(standing(14, true).is_proven_by(&answer).is_ok());
-        assert!(standing(14, false).is_proven_by(&answer).is_err());
-        assert!(standing(14, true).is_proven_by(&json!({})).is_err());
+        assert!(standing(14, true).check_answer(&answer).is_ok());
+        assert!(standing(14, false).check_answer(&answer).is_err());
+        assert!(standing(14, true).check_answer(&json!({})).is_err());
         // Digits that are somewhere in the answer name no row.
         for serial in [0, 4, 15, 65, 66] {
-            let proven = standing(serial, true).is_proven_by(&answer);
-            assert!(proven.is_err(), "serial {serial}");
+            let checked = standing(serial, true).check_answer(&answer);
+            assert!(checked.is_err(), "serial {serial}");
         }
     }
 }
