@@ -572,7 +572,7 @@ fn emergencies_quote_messages_that_programs_print() {
 /// Else somebody forgets to make visible what a node, a file or the ledger said.
 #[test]
 fn each_program_writes_to_people_in_one_place() {
-    for (program, door) in [("tools/src", "output.rs"), ("node/src", "log.rs")] {
+    for (program, door) in [("tools/cli/src", "output.rs"), ("node/src", "log.rs")] {
         for path in files(&root().join(program), ".rs") {
             let source = fs::read_to_string(&path).unwrap();
             let source = source.replace("io::stdout().is_terminal()", "");

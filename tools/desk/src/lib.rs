@@ -226,7 +226,7 @@ async fn guarded(mut response: Response) -> Response {
 
 fn css() -> Response {
     let text = concat!(
-        include_str!("../../web/page/style.css"),
+        include_str!("../../../web/page/style.css"),
         include_str!("../page/desk.css")
     );
     ([(header::CONTENT_TYPE, "text/css; charset=utf-8")], text).into_response()

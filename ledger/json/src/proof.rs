@@ -273,7 +273,7 @@ mod tests {
     /// The table of `docs/formats.md`.
     #[test]
     fn every_namespace_has_the_message_that_the_formats_name() {
-        let formats = include_str!("../../docs/formats.md");
+        let formats = include_str!("../../../docs/formats.md");
         let (_, table) = formats
             .split_once("| namespace | raw key | value |")
             .unwrap();

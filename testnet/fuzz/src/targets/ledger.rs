@@ -19,7 +19,7 @@ use serde_json::Value;
 
 use super::{Target, must, plain};
 
-const VECTORS: &str = include_str!("../../../ledger/vectors/formats.json");
+const VECTORS: &str = include_str!("../../../../ledger/vectors/formats.json");
 
 /// The valid data.
 struct Truth {

@@ -2,7 +2,7 @@
 //!
 //! No input may make a target panic, take long, or accept data that were never signed. Inputs are
 //! mutations of valid encodings (made at the start from the ledger's vectors and a cluster in this
-//! process) and of `fuzz/corpus/`; a seed repeats them. Inputs with a new kind of result are
+//! process) and of `testnet/fuzz/corpus/`; a seed repeats them. Inputs with a new kind of result are
 //! mutated further. It is an ordinary program in stable Rust and needs only cargo.
 
 mod engine;
@@ -11,19 +11,19 @@ mod targets;
 
 // Decoders of the programs, which are no libraries: included as they are.
 #[allow(dead_code)]
-#[path = "../../node/src/peers/address.rs"]
+#[path = "../../../node/src/peers/address.rs"]
 mod address;
 #[allow(dead_code)]
-#[path = "../../node/src/config.rs"]
+#[path = "../../../node/src/config.rs"]
 mod config;
 #[allow(dead_code)]
-#[path = "../../node/src/keys.rs"]
+#[path = "../../../node/src/keys.rs"]
 mod keys;
 #[allow(dead_code)]
-#[path = "../../node/src/peers/stream_adapter.rs"]
+#[path = "../../../node/src/peers/stream_adapter.rs"]
 mod stream_adapter;
 #[allow(dead_code)]
-#[path = "../../node/src/peers/streams.rs"]
+#[path = "../../../node/src/peers/streams.rs"]
 mod streams;
 
 /// Where the included modules look for each other.
@@ -57,7 +57,7 @@ struct Cli {
     #[arg(long, default_value_t = 1, value_name = "N")]
     seed: u64,
     /// Inputs that are kept, a folder a target
-    #[arg(long, default_value = "fuzz/corpus", value_name = "DIR")]
+    #[arg(long, default_value = "testnet/fuzz/corpus", value_name = "DIR")]
     corpus: PathBuf,
     /// Write inputs that found something new into the corpus
     #[arg(long)]

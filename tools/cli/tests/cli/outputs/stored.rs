@@ -1,4 +1,4 @@
-//! Stored texts in `tools/tests/outputs`, and how printed ones differ from them.
+//! Stored texts in `tools/cli/tests/outputs`, and how printed ones differ from them.
 
 use std::collections::BTreeSet;
 use std::env;
@@ -66,7 +66,7 @@ impl Stored {
         let (count, texts) = (self.differences.len(), self.differences.join("\n"));
         assert!(
             self.differences.is_empty(),
-            "{count} outputs differ from tools/tests/outputs (-: stored, +: printed). Where that is \
+            "{count} outputs differ from tools/cli/tests/outputs (-: stored, +: printed). Where that is \
              meant, store them with {STORE}=1.\n\n{texts}"
         );
     }
