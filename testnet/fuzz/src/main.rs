@@ -14,7 +14,7 @@ mod targets;
 #[path = "../../../node/src/peers/address.rs"]
 mod address;
 #[allow(dead_code)]
-#[path = "../../../node/src/config.rs"]
+#[path = "../../../node/src/config/mod.rs"]
 mod config;
 #[allow(dead_code)]
 #[path = "../../../node/src/keys.rs"]

@@ -43,7 +43,7 @@ const KINDS: [(&str, Reader); 6] = [
 ];
 
 fn committed() -> Value {
-    serde_json::from_str(include_str!("../vectors/files.json")).unwrap()
+    serde_json::from_str(include_str!("../../vectors/files.json")).unwrap()
 }
 
 fn vectors() -> Value {

@@ -5,15 +5,11 @@
 //! uses are in the genesis, and secrets in key files (see `keys`).
 
 // With their paths, because the fuzzer includes this file.
-#[path = "config/addresses.rs"]
 mod addresses;
-#[path = "config/mistakes.rs"]
 mod mistakes;
-#[path = "config/resolve.rs"]
 mod resolve;
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
-#[path = "config/tests.rs"]
 mod tests;
 
 use std::collections::BTreeMap;

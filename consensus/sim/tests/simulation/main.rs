@@ -3,23 +3,14 @@
 
 #![allow(clippy::unwrap_used, missing_docs)]
 
-#[path = "simulation/catch_up.rs"]
 mod catch_up;
-#[path = "simulation/clocks.rs"]
 mod clocks;
-#[path = "simulation/forged.rs"]
 mod forged;
-#[path = "simulation/membership.rs"]
 mod membership;
-#[path = "simulation/planted.rs"]
 mod planted;
-#[path = "simulation/rollback.rs"]
 mod rollback;
-#[path = "simulation/status.rs"]
 mod status;
-#[path = "simulation/torn.rs"]
 mod torn;
-#[path = "simulation/unfit.rs"]
 mod unfit;
 
 use std::collections::BTreeSet;
