@@ -47,13 +47,6 @@ pub struct Answer {
     pub took: Duration,
 }
 
-/// Whether people see a command's progress while it runs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Progress {
-    Shown,
-    Hidden,
-}
-
 impl Cairn {
     /// Calls that need no node.
     pub fn offline(program: &Path, folder: &Path, log: &Path) -> Cairn {
@@ -83,7 +76,7 @@ impl Cairn {
 
     /// Runs a command that must succeed.
     pub async fn run(&self, args: Vec<OsString>) -> anyhow::Result<Value> {
-        Ok(self.call(args, 0, Progress::Hidden).await?.value)
+        Ok(self.call(args, 0).await?.value)
     }
 
     /// Runs a command that lists things, as one array or a line for each, and must succeed.
@@ -93,7 +86,7 @@ impl Cairn {
 
     /// The same for one that must end with `code`.
     pub async fn rows_of(&self, args: Vec<OsString>, code: i32) -> anyhow::Result<Vec<Value>> {
-        let values = self.call(args, code, Progress::Hidden).await?.values;
+        let values = self.call(args, code).await?.values;
         Ok(match &values[..] {
             [Value::Array(rows)] => rows.clone(),
             _ => values,
@@ -102,44 +95,25 @@ impl Cairn {
 
     /// Runs a command that must succeed, and says how long it took.
     pub async fn timed(&self, args: Vec<OsString>) -> anyhow::Result<Answer> {
-        self.call(args, 0, Progress::Hidden).await
-    }
-
-    /// Runs a command that must succeed, with its own progress on stderr.
-    pub async fn shown(&self, args: Vec<OsString>) -> anyhow::Result<Answer> {
-        self.call(args, 0, Progress::Shown).await
+        self.call(args, 0).await
     }
 
     /// Runs a command that must end with `code`.
     pub async fn rejected(&self, args: Vec<OsString>, code: i32) -> anyhow::Result<Value> {
-        Ok(self.call(args, code, Progress::Hidden).await?.value)
+        Ok(self.call(args, code).await?.value)
     }
 
-    async fn call(
-        &self,
-        args: Vec<OsString>,
-        expected: i32,
-        progress: Progress,
-    ) -> anyhow::Result<Answer> {
-        let shown = progress == Progress::Shown;
+    async fn call(&self, args: Vec<OsString>, expected: i32) -> anyhow::Result<Answer> {
         let mut command = Command::new(&self.program);
         command
             .args(&args)
             .args(&self.shared)
-            .args(["-o", "json"])
-            .args((!shown).then_some("-q"))
+            .args(["-o", "json", "-q"])
             .current_dir(&self.folder)
             .env_clear()
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
-            .stderr(if shown {
-                Stdio::inherit()
-            } else {
-                Stdio::piped()
-            });
-        if let Some(term) = std::env::var_os("TERM") {
-            command.env("TERM", term);
-        }
+            .stderr(Stdio::piped());
         let line = self.line(&args);
         let began = Instant::now();
         let output = output(command).await;
@@ -155,12 +129,9 @@ impl Cairn {
             cut(&stderr),
         ))?;
         if output.status.code() != Some(expected) {
-            let said = match stderr.trim() {
-                "" => "it said so above".to_owned(),
-                said => said.to_owned(),
-            };
+            let stderr = stderr.trim();
             bail!(
-                "{line}\n  ended with {}, expected exit code {expected}: {said}\n  log: {}",
+                "{line}\n  ended with {}, expected exit code {expected}: {stderr}\n  log: {}",
                 output.status,
                 self.log.display()
             );

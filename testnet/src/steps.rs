@@ -1,10 +1,9 @@
-//! Progress output of the demo: a numbered line for each finished step, and a spinner for the
-//! current one.
+//! Output of the demo and the scenarios: one line on stdout for each finished step. Only a terminal
+//! also gets a spinner for the current one.
 
-use std::io::IsTerminal as _;
 use std::time::{Duration, Instant};
 
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 use serde::Serialize;
 
 /// A step that is done.
@@ -20,7 +19,6 @@ pub struct Step {
 pub struct Steps {
     done: Vec<Step>,
     spinner: Option<ProgressBar>,
-    people: bool,
 }
 
 impl Steps {
@@ -28,55 +26,39 @@ impl Steps {
         Steps {
             done: Vec::new(),
             spinner: None,
-            people: std::io::stderr().is_terminal(),
         }
     }
 
-    /// Says what is under way. `own_progress`: its command draws bars of its own.
-    pub fn busy(&mut self, what: &str, own_progress: bool) {
-        self.calm();
-        let number = self.done.len() + 1;
-        if !self.people || own_progress {
-            eprintln!("  {number:>2}  … {what}");
-            return;
+    /// Shows what is under way. indicatif draws nothing unless stderr is a terminal.
+    pub fn start(&mut self, what: &str) {
+        let mut spinner = ProgressBar::new_spinner().with_finish(ProgressFinish::AndClear);
+        if let Ok(style) = ProgressStyle::with_template("{prefix:>3}  {spinner} {msg} {elapsed}") {
+            spinner = spinner.with_style(style);
         }
-        let spinner = ProgressBar::new_spinner();
-        let style = ProgressStyle::with_template("  {prefix:>2}  {spinner} {msg} {elapsed}");
-        if let Ok(style) = style {
-            spinner.set_style(style);
-        }
-        spinner.set_prefix(number.to_string());
+        self.clear_spinner();
+        spinner.set_prefix((self.done.len() + 1).to_string());
         spinner.set_message(what.to_owned());
         spinner.enable_steady_tick(Duration::from_millis(100));
         self.spinner = Some(spinner);
     }
 
-    /// Takes the spinner away.
-    pub fn calm(&mut self) {
+    pub fn clear_spinner(&mut self) {
         if let Some(spinner) = self.spinner.take() {
             spinner.finish_and_clear();
         }
     }
 
-    /// A step is done.
+    /// Prints the line of a finished step.
     pub fn done(&mut self, title: &str, detail: impl Into<String>, took: Duration) {
-        self.calm();
-        let step = Step {
-            title: title.to_owned(),
-            detail: detail.into(),
-            seconds: rounded(took),
-        };
+        self.clear_spinner();
+        let (detail, seconds) = (detail.into(), rounded(took));
         let number = self.done.len() + 1;
-        let mut lines = wrap(&step.detail, 62).into_iter();
-        let first = lines.next().unwrap_or_default();
-        println!(
-            "  {number:>2}  {title:<22} {first:<62} {:>7.2} s",
-            step.seconds
-        );
-        for line in lines {
-            println!("      {:<22} {line}", "");
-        }
-        self.done.push(step);
+        println!("{number:>3}  {title:<22}{seconds:>5.1} s  {detail}");
+        self.done.push(Step {
+            title: title.to_owned(),
+            detail,
+            seconds,
+        });
     }
 
     /// A step that began at `began` is done now.
@@ -92,21 +74,6 @@ impl Steps {
 /// Seconds to the millisecond.
 pub fn rounded(took: Duration) -> f64 {
     (took.as_secs_f64() * 1_000.0).round() / 1_000.0
-}
-
-/// Lines of at most `width` characters, broken between words.
-pub fn wrap(text: &str, width: usize) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for word in text.split(' ') {
-        match lines.last_mut() {
-            Some(line) if line.chars().count() + 1 + word.chars().count() <= width => {
-                line.push(' ');
-                line.push_str(word);
-            }
-            _ => lines.push(word.to_owned()),
-        }
-    }
-    lines
 }
 
 /// A number with commas between thousands.
@@ -133,13 +100,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_and_lines_read_well() {
+    fn numbers_have_separators_and_the_right_noun() {
         assert_eq!(thousands(0), "0");
         assert_eq!(thousands(999), "999");
         assert_eq!(thousands(543_384), "543,384");
         assert_eq!(thousands(1_000_000), "1,000,000");
         assert_eq!(count(1, "entry", "entries"), "1 entry");
-        assert_eq!(wrap("aa bb cc", 5), ["aa bb", "cc"]);
-        assert_eq!(wrap("toolongword x", 4), ["toolongword", "x"]);
     }
 }

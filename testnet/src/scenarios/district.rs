@@ -79,7 +79,7 @@ pub async fn run(scene: &mut Scene, codes: u64) -> anyhow::Result<()> {
     }
     scene.shows(&all[0], "yellow").await?;
     let began = Instant::now();
-    scene.steps.busy("until the region's midnight", false);
+    scene.steps.start("until the region's midnight");
     sleep(Duration::from_secs(midnight.saturating_sub(now_s()?) + 1)).await;
     let what = "the region's day ends at a full minute, by its rule";
     scene.steps.done_since("midnight", what, began);

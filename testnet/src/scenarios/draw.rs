@@ -74,7 +74,7 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
 /// Registering, killed as by `kill -9` once the first rows are certified; the receipts that it leaves.
 async fn register_and_be_killed(scene: &mut Scene, id: &str) -> anyhow::Result<Vec<u8>> {
     let began = Instant::now();
-    scene.steps.busy("registering, to be killed", false);
+    scene.steps.start("registering, to be killed");
     let first_rows = async {
         loop {
             let lottery = scene.cairn.run(args!["lottery", "show", id]).await?;

@@ -108,7 +108,7 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     println!("\n{}\n", options.scenario.title());
 
     let began = Instant::now();
-    steps.busy("keys, genesis and nodes", false);
+    steps.start("keys, genesis and nodes");
     let offline = Cairn::offline(&programs.cairn, layout.root(), &layout.commands_log());
     let ports = ports::choose(options.nodes)?;
     let plan = plan::prepare(
@@ -218,6 +218,6 @@ async fn tell(
         (Scenario::Upgrade, _) => upgrade::run(&mut scene, cluster).await,
         (Scenario::Cities, None) => Err(anyhow!("there is one city")),
     };
-    scene.steps.calm();
+    scene.steps.clear_spinner();
     told
 }

@@ -114,8 +114,8 @@ impl Scene {
         count: u32,
         register: Vec<OsString>,
     ) -> anyhow::Result<Answer> {
-        self.steps.busy("registering applicants", true);
-        let registered = self.cairn.shown(register).await?;
+        self.steps.start("registering applicants");
+        let registered = self.cairn.timed(register).await?;
         Field(&registered.value, "rows").is(count)?;
         Ok(registered)
     }
@@ -188,7 +188,7 @@ impl Scene {
     /// The beacon's round, and with it the draw.
     pub async fn beacon(&mut self, id: &str) -> anyhow::Result<()> {
         let began = Instant::now();
-        self.steps.busy("waiting for the beacon", false);
+        self.steps.start("waiting for the beacon");
         let drawn = self.cairn.run(self.desks.beacon(id)).await?;
         let detail = format!(
             "round {}; every node draws",
@@ -200,7 +200,7 @@ impl Scene {
 
     /// All batches.
     pub async fn publish(&mut self, id: &str) -> anyhow::Result<()> {
-        let published = self.cairn.shown(self.desks.publish(id)).await?;
+        let published = self.cairn.timed(self.desks.publish(id)).await?;
         Field(&published.value, "complete").holds()?;
         let detail = format!("{} batches", published.value["batches"]);
         self.steps.done("published", detail, published.took);

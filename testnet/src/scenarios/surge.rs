@@ -50,7 +50,7 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
     let size = admin.status().await?.tree_size;
     let calm = everybody(&load, peak * MORNING, SHORT).await?;
     tell(scene, "8:30", &calm);
-    scene.steps.busy("8:31, everybody opens the app", false);
+    scene.steps.start("8:31, everybody opens the app");
     let surge = everybody(&load, peak * TIMES, SURGE).await?;
     tell(scene, "8:31", &surge);
     let recovered = load.calm(surge.ended).await;

@@ -83,8 +83,8 @@ impl Scene {
     /// Issues codes, and says where they stand.
     pub async fn issue(&mut self, file: &str, count: usize) -> anyhow::Result<PathBuf> {
         let out = self.layout.codes(file);
-        self.steps.busy("issuing codes", true);
-        let issued = self.cairn.shown(self.issuing(&out, count)).await?;
+        self.steps.start("issuing codes");
+        let issued = self.cairn.timed(self.issuing(&out, count)).await?;
         Field(&issued.value, "codes").is(count)?;
         let detail = format!("{} pseudonyms for {REGION}", thousands(count as u64));
         self.steps.done("codes issued", detail, issued.took);
@@ -133,8 +133,8 @@ impl Scene {
 
     /// Gives an order that must take effect whole; its id.
     pub async fn ordered(&mut self, title: &str, order: &Order<'_>) -> anyhow::Result<String> {
-        self.steps.busy(title, true);
-        let ordered = self.cairn.shown(self.order(order)).await?;
+        self.steps.start(title);
+        let ordered = self.cairn.timed(self.order(order)).await?;
         let count = Field(&ordered.value, "count").number()?;
         let certified = ordered.value["certified_after"].as_f64();
         let what = format!(

@@ -81,24 +81,20 @@ pub async fn run(demo: &Demo) -> anyhow::Result<Issued> {
 }
 
 impl Issued {
-    /// The steps' lines.
-    pub fn tell(&self, demo: &mut Demo) -> anyhow::Result<()> {
+    pub fn print_steps(&self, demo: &mut Demo) -> anyhow::Result<()> {
         demo.remember("the minutes", &self.minutes)?;
         demo.acknowledged.extend(self.orders.clone());
-        let detail = format!("{} pseudonyms for {REGION}", thousands(self.codes as u64));
+        let detail = format!("{} health codes for {REGION}", thousands(self.codes as u64));
         demo.scene.steps.done("codes issued", detail, self.issuing);
         let detail = format!(
-            "{} yellow, {} red, each order co-signed by the health office",
+            "{} yellow, {} red; signed by two offices",
             thousands(YELLOW as u64),
             thousands(RED as u64)
         );
         demo.scene
             .steps
             .done("status orders", detail, self.ordering);
-        let detail = format!(
-            "leaf {}: the hash of the minutes",
-            self.minutes["leaf_index"]
-        );
+        let detail = "the hash of a document was recorded";
         demo.scene.steps.done("evidence", detail, self.recording);
         Ok(())
     }

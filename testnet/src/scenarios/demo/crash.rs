@@ -17,7 +17,6 @@ use super::state::{Acknowledged, Demo};
 use crate::admin::Admin;
 use crate::cairn::{Answer, Cairn, Field, args};
 use crate::cluster::Cluster;
-use crate::steps::count;
 
 /// Between two looks at the leader's log.
 const LOOK: Duration = Duration::from_millis(2);
@@ -51,7 +50,7 @@ pub async fn publish(
     let killed = Cell::new(false);
     let (published, crashed, observed) = tokio::join!(
         async {
-            let answer = demo.scene.cairn.shown(command).await;
+            let answer = demo.scene.cairn.timed(command).await;
             done.set(true);
             answer
         },
@@ -152,9 +151,7 @@ pub async fn recover(
     mut crash: Crash,
 ) -> anyhow::Result<Crash> {
     let began = Instant::now();
-    demo.scene
-        .steps
-        .busy("looking at the killed node again", false);
+    demo.scene.steps.start("looking at the killed node again");
     let height = cluster
         .admin(crash.next_leader)?
         .status()
@@ -180,18 +177,8 @@ pub async fn recover(
     crash.acknowledged_entries = demo.acknowledged.len();
     crash.all_found = true;
     let detail = format!(
-        "node {} was killed with {} recorded{}; node {} led on, certified again after {:.2} s; \
-         back and level after {:.2} s; all {} acknowledged entries are in their places",
-        crash.killed,
-        count(crash.batches_before, "batch", "batches"),
-        match crash.needed {
-            true => " and started again at once, since all institutions have to cosign",
-            false => "",
-        },
-        crash.next_leader,
-        crash.certified_again_s,
-        crash.caught_up_s,
-        crash.acknowledged_entries,
+        "node {} took over in {:.1} s; no entry was lost",
+        crash.next_leader, crash.certified_again_s,
     );
     demo.scene.steps.done_since("leader killed", detail, began);
     Ok(crash)

@@ -19,22 +19,23 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::log::TreeHash;
 use cairn_ledger::lottery::roster::{self, MAX_CHUNK_ROWS, Row, TagKey};
 
+use super::Options;
+
 /// Bytes of a row that are written: commitment and tag.
 const ROW_BYTES: usize = 64;
 /// Bytes of a receipt: serial, an identity of 18 characters, the salt in hex.
 const RECEIPT_BYTES: usize = 92;
 
-/// How often it is measured: one run takes a second, and a disk's syncs differ by more than a tenth.
-const RUNS: usize = 3;
+/// A benchmark takes the median of several runs, because a disk's syncs differ by more than a tenth.
+const BENCHMARK_RUNS: usize = 3;
 
-/// Hashes and writes `rows` rows for `nodes` nodes, with files in `folder`: the middle one of some runs.
-pub fn measure(folder: &Path, rows: u32, nodes: usize) -> anyhow::Result<Duration> {
-    let mut runs = [Duration::ZERO; RUNS];
-    for run in &mut runs {
-        *run = once(folder, rows, nodes)?;
-    }
+/// Hashes and writes the demo's rows for its nodes, with files in `folder`.
+pub fn measure(folder: &Path, options: &Options) -> anyhow::Result<Duration> {
+    let count = if options.benchmark { BENCHMARK_RUNS } else { 1 };
+    let runs = (0..count).map(|_| once(folder, options.applicants, options.nodes));
+    let mut runs = runs.collect::<anyhow::Result<Vec<_>>>()?;
     runs.sort_unstable();
-    Ok(runs[RUNS / 2])
+    Ok(runs[count / 2])
 }
 
 fn once(folder: &Path, rows: u32, nodes: usize) -> anyhow::Result<Duration> {

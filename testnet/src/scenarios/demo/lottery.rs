@@ -39,9 +39,9 @@ pub struct Drawn {
 /// it waits for its beacon.
 pub async fn run(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Drawn> {
     let began = Instant::now();
-    demo.scene.steps.busy("opening the lottery", false);
+    demo.scene.steps.start("opening the lottery");
     let id = open(demo).await?;
-    let detail = "by the organiser and the notary; the rules can no longer change";
+    let detail = "the organiser and the notary signed its rules";
     demo.scene.steps.done_since("lottery opened", detail, began);
 
     let mut register = demo.scene.desks.register(&id);
@@ -56,13 +56,8 @@ pub async fn run(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Drawn
     let rows: u64 = applicants.into();
     let per_second = rows as f64 / registered.took.as_secs_f64();
     let detail = format!(
-        "{} in {}, {} rows/s, durable on a majority and certified",
+        "{}, {} per second",
         count(rows, "row", "rows"),
-        count(
-            Field(&registered.value, "chunks").number()?,
-            "entry",
-            "entries"
-        ),
         thousands(per_second as u64),
     );
     demo.scene
@@ -72,43 +67,40 @@ pub async fn run(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Drawn
     let began = Instant::now();
     demo.scene
         .steps
-        .busy("freezing the roster, rolling the dice", false);
+        .start("freezing the roster, rolling the dice");
     let frozen = demo.scene.cairn.run(demo.scene.desks.freeze(&id)).await?;
     Field(&frozen, "roster_root").is(roster_root.as_str())?;
     demo.remember("the freeze", &frozen)?;
     let digits = dice(demo, &id).await?;
-    let detail = format!(
-        "root {}…; simulated dice {digits}",
-        roster_root.get(..16).unwrap_or("")
-    );
+    let detail = format!("the list is final; simulated dice: {digits}");
     demo.scene
         .steps
         .done_since("frozen, dice rolled", detail, began);
 
     let began = Instant::now();
-    demo.scene.steps.busy("contributions to the seed", false);
+    demo.scene.steps.start("contributions to the seed");
     let came = demo.scene.contributions(&id, |_| true).await?;
     for (who, answer) in came.values() {
         demo.remember(&format!("the contribution of {who}"), answer)?;
     }
-    let detail = format!("from all {} institutions", demo.scene.plan.nodes.len());
+    let detail = format!(
+        "all {} institutions added to the seed",
+        demo.scene.plan.nodes.len()
+    );
     demo.scene.steps.done_since("contributions", detail, began);
 
-    demo.scene.steps.busy(
-        "codes and evidence, while the lottery waits for its beacon",
-        false,
-    );
+    demo.scene
+        .steps
+        .start("codes and evidence, while the lottery waits for its beacon");
     let (beacon, issued) = tokio::join!(beacon(demo, &id), codes::run(demo));
     let (beacon, beacon_took) = beacon?;
     let issued = issued?;
-    issued.tell(demo)?;
+    issued.print_steps(demo)?;
     demo.remember("the beacon's round", &beacon)?;
     let drawn_seed = Field(&beacon, "seed").text()?;
     let beacon_round = Field(&beacon, "round").number()?;
     let label = Field(&beacon, "beacon").text()?;
-    let detail = format!(
-        "round {beacon_round} ({label}), awaited while the codes were issued; every node draws"
-    );
+    let detail = format!("round {beacon_round} completed the seed; every node drew");
     demo.scene
         .steps
         .done("beacon and draw", detail, beacon_took);
@@ -116,7 +108,7 @@ pub async fn run(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Drawn
     let crash = publish(demo, cluster, &id).await?;
 
     let began = Instant::now();
-    demo.scene.steps.busy("the notary certifies", false);
+    demo.scene.steps.start("the notary certifies");
     let certify = demo.scene.desks.certify(&id)?;
     let certified = demo.scene.cairn.run(certify).await?;
     demo.remember("the notary's certificate", &certified)?;
@@ -193,26 +185,22 @@ async fn publish(
 ) -> anyhow::Result<Option<Crash>> {
     let command = demo.scene.desks.publish(id);
     let kill = demo.options.kill_leader;
-    let what = match (kill, kill && cluster.needs_all()?) {
-        (false, _) => "publishing the winners",
-        (true, false) => "publishing the winners; the leader will be killed",
-        (true, true) => {
-            "publishing the winners; the leader will be killed, and started again at once, for \
-             here all institutions have to cosign"
-        }
+    let what = match kill {
+        false => "publishing the winners",
+        true => "publishing the winners, and killing the leader",
     };
-    demo.scene.steps.busy(what, true);
+    demo.scene.steps.start(what);
     let (published, crash) = if kill {
         let (published, crash) = crash::publish(demo, cluster, command).await?;
         (published, Some(crash))
     } else {
-        (demo.scene.cairn.shown(command).await?, None)
+        (demo.scene.cairn.timed(command).await?, None)
     };
     Field(&published.value, "complete").holds()?;
     let winners = demo.options.winners.min(demo.options.applicants);
     Field(&published.value, "winners_published").is(winners)?;
     let detail = format!(
-        "{} winners in {} batches; every node rejects a batch that it did not draw itself",
+        "{} in {} batches, checked by every node",
         thousands(winners.into()),
         published.value["batches"],
     );

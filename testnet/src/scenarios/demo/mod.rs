@@ -4,12 +4,14 @@
 //! All steps use the command `cairn` over public gRPC. A failed check ends the demo with an error
 //! and a log. The nodes are always stopped, except with `--keep`.
 
+mod benchmark;
 mod codes;
 mod crash;
 mod limit;
 mod lottery;
 mod report;
 mod state;
+mod summary;
 mod verify;
 
 use std::time::Instant;
@@ -73,6 +75,9 @@ pub struct Options {
     /// Leave the cluster running at the end
     #[arg(long)]
     pub keep: bool,
+    /// Also print times, memory and sizes, beside their goals
+    #[arg(long)]
+    pub benchmark: bool,
 }
 
 /// Runs the demo in `layout`, whose folder it replaces.
@@ -90,12 +95,12 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     let mut cluster = Cluster::new(&layout, &programs, plan)?;
     let scene = Scene::new(&layout, cairn, &cluster.plan, steps)?;
     let mut demo = Demo::new(scene, options);
-    let told = tokio::select! {
-        told = tell(&mut demo, &mut cluster) => told,
+    let report = tokio::select! {
+        report = run_steps(&mut demo, &mut cluster) => report,
         () = interrupted() => Err(anyhow!("interrupted; the cluster was stopped")),
     };
-    demo.scene.steps.calm();
-    match told {
+    demo.scene.steps.clear_spinner();
+    match report {
         Ok(report) => end(demo, cluster, &programs, report).await,
         Err(error) => Err(failed("demo", &mut cluster, error).await),
     }
@@ -131,28 +136,23 @@ async fn prepare(
     let institutions = institutions::of(options.nodes);
 
     let began = Instant::now();
-    steps.busy("keys and genesis", false);
+    steps.start("keys and genesis");
     let ports = ports::choose(institutions.len())?;
     let fixed = plan::Fixed {
         seed: seed.as_ref(),
         ..Default::default()
     };
     let plan = plan::prepare(layout, &cairn, &institutions, ports, fixed).await?;
-    let chain_id = &plan.chain_id;
-    let detail = format!(
-        "{} institutions and their offices; chain id {}…",
-        institutions.len(),
-        chain_id.get(..16).unwrap_or(chain_id)
-    );
+    let detail = format!("for {} institutions and their offices", institutions.len());
     steps.done_since("keys and genesis", detail, began);
 
     let began = Instant::now();
-    steps.busy("a list of applicants", false);
+    steps.start("a list of applicants");
     let people = seed.unwrap_or_else(|| Seed::new("")).derive("applicants");
     let csv = layout.lottery("applicants.csv");
     applicants::write_csv(&csv, options.applicants.into(), people, &[])?;
     let detail = format!(
-        "{} people who do not exist, as CSV",
+        "{} invented people, in a CSV file",
         thousands(options.applicants.into())
     );
     steps.done_since("applicants", detail, began);
@@ -160,22 +160,17 @@ async fn prepare(
 }
 
 /// From the start of the cluster to the last check.
-async fn tell(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Report> {
+async fn run_steps(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Report> {
     let began = Instant::now();
-    demo.scene.steps.busy("starting the nodes", false);
+    demo.scene.steps.start("starting the nodes");
     cluster.start_all().await?;
     cluster.form().await?;
-    let checkpoint = demo
-        .scene
-        .cairn
-        .run(crate::cairn::args!["checkpoint", "show"])
-        .await?;
+    // Fails unless the first checkpoint is certified.
+    let show = crate::cairn::args!["checkpoint", "show"];
+    demo.scene.cairn.run(show).await?;
     let leader = cluster.leader().await?;
-    let detail = format!(
-        "{} processes, peers over libp2p; node {leader} leads; checkpoint {} is certified",
-        cluster.plan.nodes.len(),
-        checkpoint["height"]
-    );
+    let nodes = cluster.plan.nodes.len();
+    let detail = format!("{nodes} nodes are running; node {leader} is the leader");
     demo.scene.steps.done_since("cluster", detail, began);
 
     let lottery = lottery::run(demo, cluster).await?;
@@ -184,7 +179,7 @@ async fn tell(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Report> 
     Report::collect(demo, cluster, lottery, proofs, whole).await
 }
 
-/// Stops the cluster, or leaves it, and tells what was seen.
+/// Stops the cluster, or leaves it, and prints the summary.
 async fn end(
     mut demo: Demo,
     mut cluster: Cluster,
@@ -197,13 +192,10 @@ async fn end(
         cluster.leave();
     } else {
         let began = Instant::now();
-        demo.scene.steps.busy("stopping the nodes", false);
+        demo.scene.steps.start("stopping the nodes");
         endings = cluster.stop_all().await?;
         let clean = endings.iter().filter(|(_, code)| *code == Some(0)).count();
-        let detail = format!(
-            "SIGTERM; {clean} of {} ended with exit code 0",
-            endings.len()
-        );
+        let detail = format!("{clean} of {} nodes shut down cleanly", endings.len());
         demo.scene.steps.done_since("stopped", detail, began);
     }
     let first = cluster.plan.nodes.first().map_or(1, |node| node.raft_id);
@@ -211,14 +203,8 @@ async fn end(
     report.ledger_bytes = bytes_below(&data.join("ledger"));
     report.raft_bytes = bytes_below(&data.join("raft"));
     report.steps = demo.scene.steps.all().to_vec();
-    report.print(&layout);
     let json = serde_json::to_vec_pretty(&report)?;
     std::fs::write(layout.report(), json).context("demo.json")?;
-    if demo.options.keep {
-        println!("\nThe cluster runs on.\n");
-        standing::print_use(&layout, programs, &cluster.plan, Some(&report.a_code));
-        return Ok(());
-    }
     let unclean: Vec<_> = endings
         .iter()
         .filter(|(_, code)| *code != Some(0))
@@ -229,6 +215,16 @@ async fn end(
             "nodes did not end with exit code 0: {unclean:?}; their logs are in {}",
             nodes.display()
         );
+    }
+    if demo.options.benchmark {
+        benchmark::print(&report);
+    }
+    summary::print(&report, &layout);
+    if demo.options.keep {
+        println!("\nThe nodes keep running.\n");
+        standing::print_use(&layout, programs, &cluster.plan, Some(&report.a_code));
+    } else {
+        summary::print_next_commands(&report, &layout, programs);
     }
     Ok(())
 }

@@ -46,30 +46,25 @@ pub struct Verified {
 /// Fetches proofs, verifies them offline, computes the draw again and replays the chain.
 pub async fn run(demo: &mut Demo, cluster: &Cluster, drawn: &Drawn) -> anyhow::Result<Verified> {
     let what = "asking for proofs, verifying them offline, computing the draw again";
-    demo.scene.steps.busy(what, false);
+    demo.scene.steps.start(what);
     let outsider = demo.scene.offline.in_folder(&demo.scene.layout.outsider());
     let (gathered, recomputed) = tokio::join!(
         gather(demo, &outsider, drawn),
         recompute(demo, &outsider, drawn)
     );
     let (gathered, recomputed) = (gathered?, recomputed?);
-    let detail = "green, yellow, red, and the absence of a code; receipts; applicants' standings";
+    let detail = "of results, health codes and documents";
     let steps = &mut demo.scene.steps;
     steps.done("proofs asked for", detail, gathered.asking);
     let detail = format!(
-        "{} proof files, with the chain id and no node; an edited file and another chain's id are \
-         rejected",
+        "{} proofs are valid; an edited one is rejected",
         gathered.proofs.len()
     );
     steps.done("verified offline", detail, gathered.verifying);
-    let detail = format!(
-        "{} rows with proofs: roster, seed and ranking are the same; the draw itself {:.0} ms",
-        thousands(demo.options.applicants.into()),
-        draw_ms(&recomputed.value),
-    );
+    let detail = "an outsider gets the same seed and ranking";
     steps.done("draw recomputed", detail, recomputed.took);
 
-    steps.busy("replaying the chain", false);
+    steps.start("replaying the chain");
     let auditor = cluster.plan.nodes.last().context("no node")?;
     // Bodies of restricted entries are shown to the operator and to auditors only.
     let urls = [demo.scene.layout.operators_url(auditor.raft_id)];
@@ -77,8 +72,8 @@ pub async fn run(demo: &mut Demo, cluster: &Cluster, drawn: &Drawn) -> anyhow::R
     let replayed = replay.timed(args!["audit", "replay"]).await?;
     Field(&replayed.value, "ok").holds()?;
     let detail = format!(
-        "{} blocks, {} entries, {} certificates: every root and outcome is the same",
-        replayed.value["blocks"], replayed.value["entries"], replayed.value["certificates"],
+        "an auditor gets the same {} blocks",
+        replayed.value["blocks"]
     );
     steps.done("chain replayed", detail, replayed.took);
 
@@ -91,7 +86,7 @@ pub async fn run(demo: &mut Demo, cluster: &Cluster, drawn: &Drawn) -> anyhow::R
         .filter(|leaves| *leaves > 0)
         .context("the mirror is empty")?;
     let detail = format!(
-        "the {} entries that were published so far, in {} files that any web server can serve",
+        "{} entries in {} static files",
         thousands(leaves),
         mirrored.value["new_files"],
     );

@@ -254,7 +254,7 @@ async fn approve(scene: &Scene, draft: &Path) -> anyhow::Result<()> {
 /// From the digits to the notary's certificate.
 async fn draw(scene: &mut Scene, notary: &mut Notary, id: &str) -> anyhow::Result<()> {
     let began = Instant::now();
-    scene.steps.busy("the list is public", false);
+    scene.steps.start("the list is public");
     tokio::time::sleep(NOTICE).await;
     let digits = scene.desks.called(id, DIGITS, CALLERS)?;
     notary.run(digits).await?;
@@ -274,7 +274,7 @@ async fn draw(scene: &mut Scene, notary: &mut Notary, id: &str) -> anyhow::Resul
     scene.publish(id).await?;
 
     let began = Instant::now();
-    scene.steps.busy("the period for objections", false);
+    scene.steps.start("the period for objections");
     let mut certify = scene.desks.certify(id)?;
     certify.extend(args!["--wait"]);
     notary.run(certify).await?;
