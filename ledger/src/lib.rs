@@ -4,51 +4,58 @@
 //! There is no clock, randomness, disk, thread, hash-map order or floating-point number here, so
 //! the same inputs give the same bytes on every machine, also as WebAssembly. Storage, transport
 //! and tokio belong to `storage`, `consensus` and `node`.
+//!
+//! # Source layout
+//!
+//! Each folder is a layer, and uses only the layers listed before it. The folders are private:
+//! their modules are exported here, so `data/entry/` is `cairn_ledger::entry`.
+//!
+//! | folder | purpose | modules |
+//! |---|---|---|
+//! | `crypto` | hashes and signatures | [`hash`], [`ed25519`], [`bls`] |
+//! | `encoding` | byte and text forms | [`canonical`], [`file`](mod@file), [`base45`], [`visible`], [`duration`] |
+//! | `data` | entries, blocks, Merkle trees, the state | [`entry`], [`admission`], [`chain`], [`header`], [`checkpoint`], [`policy`], [`log`], [`map`], [`tlog`], [`state`], [`keyspace`], `records` |
+//! | `runtime` | what a rule runs in | `rule`, `ctx`, `rejection`, [`signers`], [`allowance`], `roster_tags` |
+//! | `governance` | members, authors, rules versions | [`members`], [`epochs`], [`authors`], [`upgrade`] |
+//! | `apps` | the applications | [`lottery`]; health codes: [`code`], [`intake`]; [`evidence`]; [`spelling`] |
+//! | `engine` | computes blocks | [`genesis`], [`kinds`], [`apply`] |
+//! | `verifier` | checks what others present | [`verify`], [`pinned`], [`equivocation`], [`foreign`]; health codes: [`pass`], [`trust`] |
+//!
+//! Unit tests are beside their modules. `testing` is their ledger in memory, and `tests` checks the
+//! golden files in `ledger/vectors`.
+//!
+//! # The path of an entry
+//!
+//! 1. [`entry::sign`] signs it, and [`admission`] checks it without the state.
+//! 2. After Raft has ordered it, [`apply::apply`] runs the rule that [`kinds`] lists for it, appends
+//!    it to the [`log`] and updates the [`map`].
+//! 3. Members cosign the header of its block or a later one ([`checkpoint`]).
+//! 4. [`apply::prove_entry`] (in `data/records.rs`) proves that the log contains it, and [`verify`]
+//!    checks the receipt.
+//!
+//! A lottery's seed is made in [`lottery::seed`]. [`lottery`] has a map of its own modules.
 
-pub mod admission;
-pub mod allowance;
-pub mod apply;
-pub mod authors;
-pub mod base45;
-pub mod bls;
-pub mod canonical;
-pub mod chain;
-pub mod checkpoint;
-pub mod code;
-mod ctx;
-pub mod duration;
-pub mod ed25519;
-pub mod entry;
-pub mod epochs;
-pub mod equivocation;
-pub mod evidence;
-pub mod file;
-pub mod foreign;
-pub mod genesis;
-pub mod hash;
-pub mod header;
-pub mod intake;
-pub mod keyspace;
-pub mod kinds;
-pub mod log;
-pub mod lottery;
-pub mod map;
-pub mod members;
-pub mod pass;
-pub mod pinned;
-pub mod policy;
-mod records;
-mod rejection;
-mod rule;
-pub mod signers;
-pub mod spelling;
-pub mod state;
-mod tags;
-pub mod tlog;
-pub mod trust;
-pub mod upgrade;
-pub mod verify;
-pub mod visible;
+mod apps;
+mod crypto;
+mod data;
+mod encoding;
+mod engine;
+mod governance;
+mod runtime;
+mod verifier;
+
+pub use apps::health_codes::{code, intake};
+pub use apps::{evidence, lottery, spelling};
+pub use crypto::{bls, ed25519, hash};
+pub use data::{
+    admission, chain, checkpoint, entry, header, keyspace, log, map, policy, state, tlog,
+};
+pub use encoding::{base45, canonical, duration, file, visible};
+pub use engine::{apply, genesis, kinds};
+pub use governance::{authors, epochs, members, upgrade};
+pub use runtime::{allowance, signers};
+pub use verifier::health_codes::{pass, trust};
+pub use verifier::{equivocation, foreign, pinned, verify};
 
 #[cfg(test)]
 mod testing;

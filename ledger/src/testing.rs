@@ -12,16 +12,20 @@ use cairn_proto::v1::{self, CodeStatus, EntryKind, RejectReason, Role, Visibilit
 use ed25519_dalek::SigningKey;
 use prost::Message;
 
-use crate::apply::{self, Applied, ApplyError, Bodies, Caches, Place, Proposal, Rejection};
-use crate::bls::SeedSecret;
-use crate::chain::Chain;
-use crate::entry::{self, Draft};
-use crate::hash::{self, Hash};
-use crate::lottery::{RosterTagCache, beacon};
-use crate::map::MapCache;
-use crate::records;
-use crate::state::{MemoryState, StateError, StateRead};
-use crate::{allowance, canonical, checkpoint, evidence, keyspace, map, members};
+use crate::apps::evidence;
+use crate::apps::lottery::{RosterTagCache, beacon};
+use crate::crypto::bls::SeedSecret;
+use crate::crypto::hash::{self, Hash};
+use crate::data::chain::Chain;
+use crate::data::entry::{self, Draft};
+use crate::data::map::MapCache;
+use crate::data::records;
+use crate::data::state::{MemoryState, StateError, StateRead};
+use crate::data::{checkpoint, keyspace, map};
+use crate::encoding::canonical;
+use crate::engine::apply::{self, Applied, ApplyError, Bodies, Caches, Place, Proposal, Rejection};
+use crate::governance::members;
+use crate::runtime::allowance;
 
 // Authors, by the byte that their keys are made of.
 pub const ORGANISER: u8 = 1;

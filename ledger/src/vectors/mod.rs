@@ -11,22 +11,23 @@ use cairn_proto::v1::{self, CodeStatus, EntryKind};
 use prost::Message;
 use serde_json::{Value, json};
 
-use crate::chain::Chain;
-use crate::checkpoint::{self, CertifiedCheckpoint};
-use crate::hash::Hash;
-use crate::intake::{Journal, Said};
-use crate::lottery::check::{Opening, Verdict as Standing};
-use crate::lottery::holder::Presented;
-use crate::lottery::redemption_code::RedemptionCode;
-use crate::lottery::roster::{self, Columns};
-use crate::lottery::whole::{self, Lottery};
-use crate::lottery::{self, ATTEMPT_NAMESPACE, attempt_key, prove, recompute};
-use crate::pass::fixture::{City, HOUR, ID_CARD, NOW, SALT, code_of};
-use crate::pass::gate::{Gate, GatePolicy, Verdict};
-use crate::records::{self, Bodies};
+use crate::apps::health_codes::intake::{Journal, Said};
+use crate::apps::lottery::check::{Opening, Verdict as Standing};
+use crate::apps::lottery::holder::Presented;
+use crate::apps::lottery::redemption_code::RedemptionCode;
+use crate::apps::lottery::roster::{self, Columns};
+use crate::apps::lottery::whole::{self, Lottery};
+use crate::apps::lottery::{self, ATTEMPT_NAMESPACE, attempt_key, prove, recompute};
+use crate::crypto::hash::Hash;
+use crate::data::chain::Chain;
+use crate::data::checkpoint::{self, CertifiedCheckpoint};
+use crate::data::records::{self, Bodies};
+use crate::encoding::canonical;
 use crate::testing::{self, Ledger, NOTARY, key, public, with_offices};
-use crate::trust::Trust;
-use crate::{canonical, equivocation, verify};
+use crate::verifier::health_codes::pass::fixture::{City, HOUR, ID_CARD, NOW, SALT, code_of};
+use crate::verifier::health_codes::pass::gate::{Gate, GatePolicy, Verdict};
+use crate::verifier::health_codes::trust::Trust;
+use crate::verifier::{equivocation, verify};
 
 const LOTTERY_MAGIC: &[u8] = b"cairn-lottery-v1\n";
 

@@ -11,14 +11,14 @@ use cairn_proto::v1;
 use serde_json::{Value, json};
 
 use super::{number, read_lottery, text};
-use crate::base45;
-use crate::canonical;
-use crate::chain;
-use crate::hash::Domain;
-use crate::intake::Journal;
-use crate::pass::gate::{Gate, GatePolicy, Verdict};
-use crate::pass::{PREFIX, Pass};
-use crate::trust::{MAX_LIFETIME_MS, Trust};
+use crate::apps::health_codes::intake::Journal;
+use crate::crypto::hash::Domain;
+use crate::data::chain;
+use crate::encoding::base45;
+use crate::encoding::canonical;
+use crate::verifier::health_codes::pass::gate::{Gate, GatePolicy, Verdict};
+use crate::verifier::health_codes::pass::{PREFIX, Pass};
+use crate::verifier::health_codes::trust::{MAX_LIFETIME_MS, Trust};
 
 /// What is wrong, and the changed file.
 type Change = (&'static str, Vec<u8>);

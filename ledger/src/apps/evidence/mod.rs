@@ -1,0 +1,56 @@
+//! Evidence: records the hash of a document or recording, so that its existence and content can be
+//! proven later.
+//!
+//! It does not show who made the document, or whether its content is true.
+
+use cairn_proto::v1::{self, RejectReason};
+
+use crate::encoding::canonical;
+use crate::encoding::visible;
+use crate::runtime::ctx::Ctx;
+use crate::runtime::rejection::{RuleError, field, require};
+use crate::runtime::rule::AuthenticatedEntry;
+use crate::runtime::rule::{Kind, kind, no_approvals};
+
+/// The map's namespace of evidence; the key is the document's hash.
+pub const NAMESPACE: &str = "evidence";
+/// Longest media type, title and custodian, in bytes.
+const MAX_TEXT: usize = 200;
+
+pub(crate) static KINDS: [Kind; 1] = [kind!(Evidence: Evidence, about hash => record).erasable()];
+
+fn record(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    evidence: v1::Evidence,
+) -> Result<(), RuleError> {
+    let texts = [&evidence.media_type, &evidence.title, &evidence.custodian];
+    field(evidence.hash.len() == 32, "hash: 32 bytes")?;
+    field(
+        texts.iter().all(|text| text.len() <= MAX_TEXT),
+        format_args!("media_type, title, custodian: at most {MAX_TEXT} bytes"),
+    )?;
+    if ctx.rules_version >= 2 {
+        field(
+            !texts.iter().any(|text| text.contains(visible::is_hidden)),
+            "media_type, title, custodian: no control characters, line feeds, marks of direction or others \
+             that are not seen",
+        )?;
+    }
+    no_approvals(entry)?;
+    require(
+        ctx.map_get(NAMESPACE, &evidence.hash)?.is_none(),
+        RejectReason::EvidenceExists,
+    )?;
+
+    let state = v1::EvidenceState {
+        leaf_index: ctx.leaf_index,
+        timestamp_ms: ctx.timestamp_ms,
+        author: entry.author.clone(),
+    };
+    ctx.map_put(NAMESPACE, &evidence.hash, canonical::encode(&state));
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,108 @@
+//! Rules of check-ins: stations record that they saw the holders, and a region's rule counts the
+//! days.
+//!
+//! A code counts once per day, from the day on which its status was set. When the region's rule is
+//! met, the code is released in the same block, without a decision by anybody. Codes that the rule
+//! does not release, or that were already counted on that day, do not change.
+
+use bytes::Bytes;
+use cairn_proto::v1::{self, RejectReason};
+
+use super::regions::rule_of;
+use super::{RuleError, codes_of, keys_of, no_approvals, require};
+use crate::apps::health_codes::code::{NAMESPACE, check_in_day, effective_status, history};
+use crate::data::map;
+use crate::data::state::{StateError, Writes};
+use crate::encoding::canonical;
+use crate::runtime::ctx::Ctx;
+use crate::runtime::rule::AuthenticatedEntry;
+
+pub(super) fn record(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    given: v1::CheckIn,
+) -> Result<(), RuleError> {
+    no_approvals(entry)?;
+    let rule = rule_of(ctx, &given.region)?;
+    require(rule.check_ins > 0, RejectReason::RegionRuleMissing)?;
+    require(
+        rule.stations.contains(&entry.author),
+        RejectReason::CheckInWrongStation,
+    )?;
+    let codes = codes_of(&given.codes)?;
+    let waited = ctx.timestamp_ms.checked_sub(given.observed_at_ms);
+    require(
+        waited.is_some_and(|waited| waited <= rule.check_in_delay_ms),
+        RejectReason::CheckInTime,
+    )?;
+    let keys = keys_of(codes);
+    let found = ctx.map_get_many(&keys)?;
+    let (mut counted, mut past) = (Vec::new(), Writes::new());
+    for ((code, key), value) in codes.iter().zip(keys).zip(found) {
+        let value = value.ok_or(RejectReason::CodeUnknown)?;
+        let state = decode(code, &value)?;
+        require(state.region == given.region, RejectReason::CodeOtherRegion)?;
+        let now = ctx.timestamp_ms;
+        let sequence = state.sequence;
+        if let Some(mut after) = count(state, &rule, given.observed_at_ms, now, ctx.leaf_index) {
+            // Stored without a blind: the previous state of a released code is no secret.
+            let replaced = (after.sequence > sequence).then(|| v1::ReplacedState {
+                state: value,
+                ..Default::default()
+            });
+            if let Some(replaced) = &replaced {
+                after.previous = history::link(replaced).to_bytes();
+                past.push(history::record(&key, sequence, replaced));
+            }
+            counted.push((key, canonical::encode(&after)));
+        }
+    }
+
+    ctx.state.extend(past);
+    ctx.map_put_many(counted);
+    Ok(())
+}
+
+/// Decodes a value that this node wrote itself.
+pub(super) fn decode(code: &[u8; 32], value: &Bytes) -> Result<v1::CodeState, StateError> {
+    map::decode(value.clone(), NAMESPACE, code)
+}
+
+/// The new state of a code after a check-in, or `None` if the check-in does not count.
+fn count(
+    before: v1::CodeState,
+    rule: &v1::RegionRule,
+    observed_at_ms: u64,
+    now_ms: u64,
+    leaf_index: u64,
+) -> Option<v1::CodeState> {
+    let shown = effective_status(&before, now_ms)?;
+    if !rule.release_from.contains(&(shown as i32)) || observed_at_ms < before.valid_from_ms {
+        return None;
+    }
+    let day = check_in_day(rule, observed_at_ms);
+    let last = before.last_check_in_day;
+    if before.check_ins > 0 && day <= last {
+        return None;
+    }
+    let missed = rule.consecutive && day != last.saturating_add(1);
+    let check_ins = if missed { 1 } else { before.check_ins + 1 };
+    if check_ins < rule.check_ins {
+        return Some(v1::CodeState {
+            check_ins,
+            last_check_in_day: day,
+            ..before
+        });
+    }
+    Some(v1::CodeState {
+        status: rule.release_to,
+        sequence: before.sequence + 1,
+        valid_from_ms: now_ms,
+        lapses_at_ms: 0,
+        on_lapse: 0,
+        check_ins: 0,
+        last_check_in_day: 0,
+        released_at_leaf: leaf_index,
+        ..before
+    })
+}

@@ -1,0 +1,129 @@
+//! The rules of entries about health codes and issuing authorities. Only these rules reject such an
+//! entry or change the state for it.
+//!
+//! A rule checks everything before it writes anything. Only an order within a valid mandate, or a
+//! region's own rule, changes a code. Every accepted act of an authority is added to its log.
+//! Signatures, expiry and duplicates are checked before a rule is called.
+
+mod appeals;
+mod check_ins;
+mod effects;
+mod erasure;
+mod issue;
+mod mandates;
+mod orders;
+mod recognition;
+mod regions;
+
+use cairn_proto::v1::{self, RejectReason, Role};
+
+use super::{MANDATE_NAMESPACE, MAX_CHUNK_CODES, NAMESPACE, mandate_key};
+use crate::crypto::hash::Hash;
+use crate::data::map;
+use crate::data::state::StateError;
+use crate::runtime::ctx::Ctx;
+use crate::runtime::rejection::{Decided, Rejection, RuleError, explain, field, require};
+use crate::runtime::rule::AuthenticatedEntry;
+use crate::runtime::rule::{Kind, kind, no_approvals};
+
+pub use effects::{changeable, first_rejected};
+pub use erasure::MAX_ERASED;
+pub(crate) use mandates::problem as mandate_problem;
+pub use orders::{MAX_ORDER_CHUNKS, MAX_ORDER_CODES};
+pub use recognition::MAX_REGIONS;
+pub use regions::MAX_STATIONS;
+
+/// Longest text of an entry about codes, in bytes.
+pub const MAX_TEXT: usize = 500;
+
+/// The kinds of entries about health codes and authorities.
+pub(crate) static KINDS: [Kind; 13] = [
+    kind!(CodeIssue: CodeIssue => issue::issue)
+        .bulk()
+        .erasable(),
+    kind!(StatusOrder: StatusOrder => orders::order),
+    kind!(StatusChunk: StatusChunk, about order_id => orders::chunk)
+        .bulk()
+        .erasable(),
+    kind!(MandateGrant: Mandate, about authority => mandates::grant),
+    kind!(MandateRevoke: MandateRevoke, about authority => mandates::revoke),
+    kind!(RegionRule: RegionRule => regions::set),
+    kind!(CheckIn: CheckIn => check_ins::record)
+        .bulk()
+        .erasable(),
+    kind!(Appeal: Appeal, about order_id => appeals::appeal),
+    kind!(Decision: Decision, about appeal_id => appeals::decide),
+    kind!(BodyErasure: BodyErasure => erasure::erase),
+    kind!(Recognition: Recognition, about genesis_hash => recognition::recognise),
+    kind!(RecognitionRevoke: RecognitionRevoke, about genesis_hash => recognition::revoke),
+    kind!(OrderRejection: OrderRejection, about order_id => recognition::reject_order),
+];
+
+/// The mandate of `authority` for `region`, if it is valid now.
+fn in_force(
+    ctx: &Ctx<'_, '_>,
+    authority: &[u8],
+    region: &str,
+) -> Result<Option<v1::Mandate>, StateError> {
+    let key = mandate_key(authority, region);
+    let state: Option<v1::MandateState> = ctx.map_message(MANDATE_NAMESPACE, &key)?;
+    let state = state.filter(|state| !state.revoked);
+    Ok(state.and_then(|state| state.mandate))
+}
+
+/// The author's valid mandate for `region`; rejects the entry if there is none.
+fn mandate(
+    ctx: &Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    region: &str,
+) -> Result<v1::Mandate, RuleError> {
+    let author = ctx.author(&entry.author)?;
+    let authority = author.is_some_and(|author| author.role() == Role::Authority);
+    require(authority, RejectReason::RoleNotAllowed)?;
+    let mandate = in_force(ctx, &entry.author, region)?;
+    let none = || {
+        Rejection::new(
+            RejectReason::OutsideMandate,
+            format_args!("there is none for {region:?}"),
+        )
+    };
+    Ok(mandate.ok_or_else(none)?)
+}
+
+/// Parses the codes of an entry: 32 bytes each, strictly ascending, at most [`MAX_CHUNK_CODES`].
+fn codes_of(bytes: &[u8]) -> Result<&[[u8; 32]], Rejection> {
+    let (codes, rest) = bytes.as_chunks::<32>();
+    let sound = rest.is_empty()
+        && (1..=MAX_CHUNK_CODES).contains(&codes.len())
+        && codes.is_sorted_by(|a, b| a < b);
+    field(
+        sound,
+        format_args!("codes: 1 to {MAX_CHUNK_CODES} of 32 bytes each, ascending"),
+    )?;
+    Ok(codes)
+}
+
+/// The map keys of these codes.
+fn keys_of(codes: &[[u8; 32]]) -> Vec<Hash> {
+    let key = |code: &[u8; 32]| map::map_key(NAMESPACE, code);
+    codes.iter().map(key).collect()
+}
+
+fn text(text: &str) -> bool {
+    (1..=MAX_TEXT).contains(&text.len())
+}
+
+/// Rejects the field `name` if the text is empty or too long.
+fn text_field(name: &str, given: &str) -> Decided {
+    field(text(given), format_args!("{name}: 1 to {MAX_TEXT} bytes"))
+}
+
+/// Rejects the field `name` unless it has the length of a hash.
+fn hash_field(name: &str, given: &[u8]) -> Decided {
+    field(given.len() == 32, format_args!("{name}: 32 bytes"))
+}
+
+/// Whether the field is absent or has the length of a hash.
+fn hash_or_none(bytes: &[u8]) -> bool {
+    matches!(bytes.len(), 0 | 32)
+}

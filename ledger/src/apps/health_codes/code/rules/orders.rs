@@ -1,0 +1,267 @@
+//! Rules of status orders and their chunks: an order is accepted within a mandate and takes effect
+//! with its last chunk.
+//!
+//! The mandate must also be valid when the order is completed. An order cannot be completed after
+//! its mandate was revoked or its own status has lapsed.
+//!
+//! The order's state (authority, reason, number of codes) is public in the map. The chunks, which
+//! list the codes, may be restricted, because they concern individuals.
+
+use std::fmt;
+
+use bytes::Bytes;
+use cairn_proto::v1::{self, ActKind, CodeStatus, OrderMode, RejectReason, Role};
+
+use super::{
+    RuleError, codes_of, effects, explain, field, hash_field, hash_or_none, in_force, mandate,
+    no_approvals, require, text_field,
+};
+use crate::apps::health_codes::code::{DAY_MS, ORDER_NAMESPACE, acts};
+use crate::crypto::hash::Hash;
+use crate::data::state::StateError;
+use crate::encoding::canonical;
+use crate::runtime::allowance;
+use crate::runtime::ctx::{Awaited, Ctx};
+use crate::runtime::rejection::Decided;
+use crate::runtime::rule::AuthenticatedEntry;
+
+/// The most changes of one order: enough for a city district, in a block that still takes seconds
+/// to apply.
+pub const MAX_ORDER_CODES: u32 = 1_000_000;
+/// The most chunks of one order, four times as many as the largest order needs. The order's state
+/// lists them all and is written again with each.
+pub const MAX_ORDER_CHUNKS: usize = 1_024;
+
+pub(super) fn order(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    order: v1::StatusOrder,
+) -> Result<(), RuleError> {
+    let mandate = mandate(ctx, entry, &order.region)?;
+    check_order(&order)?;
+    // Checked before any rule that depends on time: a copy without its approval must not use up the
+    // entry id.
+    approved(ctx, entry, &mandate)?;
+    within_mandate(&order, &mandate, ctx.timestamp_ms)?;
+    if !order.corrects.is_empty() {
+        let found: Option<v1::OrderState> = ctx.map_message(ORDER_NAMESPACE, &order.corrects)?;
+        let corrected = found.and_then(|state| state.order);
+        require(
+            corrected.is_some_and(|corrected| corrected.region == order.region),
+            RejectReason::CorrectionUnknown,
+        )?;
+    }
+
+    let authority = &entry.author;
+    let act = v1::AuthorityAct {
+        region: order.region.clone(),
+        order_id: entry.id.to_bytes(),
+        reason: order.reason.clone(),
+        codes: order.count,
+        ..acts::act(ctx, ActKind::Ordered)
+    };
+    acts::append(ctx, authority, &act)?;
+    acts::count(ctx, authority, &act)?;
+    let state = v1::OrderState {
+        order: Some(order),
+        authority: authority.clone(),
+        leaf_index: ctx.leaf_index,
+        ..Default::default()
+    };
+    let value = canonical::encode(&state);
+    ctx.map_put(ORDER_NAMESPACE, entry.id.as_bytes(), value);
+    Ok(())
+}
+
+fn check_order(order: &v1::StatusOrder) -> Decided {
+    text_field("legal_basis", &order.legal_basis)?;
+    text_field("appeal_contact", &order.appeal_contact)?;
+    text_field("operator", &order.operator)?;
+    text_field("rule_version", &order.rule_version)?;
+    let has_status = order.status() != CodeStatus::Unspecified;
+    field(has_status, "status: one has to be named")?;
+    let has_mode = order.mode() != OrderMode::Unspecified;
+    field(has_mode, "mode: one has to be named")?;
+    field(
+        (order.lapses_at_ms == 0) == (order.on_lapse() == CodeStatus::Unspecified),
+        "lapses_at_ms, on_lapse: both or neither",
+    )?;
+    hash_field("evidence_commitment", &order.evidence_commitment)?;
+    field(
+        (1..=MAX_ORDER_CODES).contains(&order.count),
+        format_args!("count: 1 to {MAX_ORDER_CODES}"),
+    )?;
+    hash_field("changes_root", &order.changes_root)?;
+    let corrects = hash_or_none(&order.corrects);
+    field(corrects, "corrects: 32 bytes, or absent")
+}
+
+fn within_mandate(order: &v1::StatusOrder, mandate: &v1::Mandate, now_ms: u64) -> Decided {
+    let covers = |holds: bool, limit: fmt::Arguments<'_>| {
+        explain(holds, RejectReason::OutsideMandate, limit)
+    };
+    covers(
+        mandate.reasons.contains(&order.reason),
+        format_args!("it names the reasons: {}", mandate.reasons.join(", ")),
+    )?;
+    covers(
+        mandate.statuses.contains(&order.status),
+        format_args!(
+            "it allows the statuses: {:?}",
+            mandate.statuses().collect::<Vec<_>>()
+        ),
+    )?;
+    let longest = mandate.max_duration_ms;
+    let unlimited = longest == 0 || order.status() == CodeStatus::Green;
+    let lapses_in = order.lapses_at_ms.checked_sub(now_ms);
+    let duration = match lapses_in {
+        // 0 means that the status never lapses. Any other time is in the past, and invalid.
+        None => order.lapses_at_ms == 0 && unlimited,
+        Some(duration) => unlimited || duration <= longest,
+    };
+    let longest_days = longest as f64 / DAY_MS as f64;
+    covers(
+        duration,
+        format_args!(
+            "the status has to lapse later than now, and within {longest_days} days where the mandate sets a limit"
+        ),
+    )?;
+    // The status after the lapse applies until the code expires, so it must be green, or one that
+    // the mandate allows for that long.
+    let on_lapse = match order.on_lapse() {
+        CodeStatus::Unspecified | CodeStatus::Green => true,
+        status => longest == 0 && mandate.statuses.contains(&(status as i32)),
+    };
+    covers(
+        on_lapse,
+        format_args!(
+            "{:?} would follow the lapse without an end",
+            order.on_lapse()
+        ),
+    )
+}
+
+/// Checks that exactly one author with the role required by the mandate approved, or nobody if the
+/// mandate requires no approval.
+fn approved(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    mandate: &v1::Mandate,
+) -> Result<(), RuleError> {
+    if mandate.approver_role() == Role::Unspecified {
+        return Ok(no_approvals(entry)?);
+    }
+    let (mut given, mut fitting) = (0, false);
+    for approver in &entry.approvals {
+        let author = ctx.author(approver)?;
+        given += 1;
+        fitting |= author.is_some_and(|author| author.role == mandate.approver_role);
+    }
+    if !fitting {
+        let role = mandate.approver_role();
+        ctx.awaits(Awaited {
+            whose: format!("an author with the role {role:?}"),
+            role,
+            count: 1,
+            ..Awaited::default()
+        })?;
+    }
+    let others = given - u32::from(fitting);
+    Ok(require(others == 0, RejectReason::ApprovalUnexpected)?)
+}
+
+pub(super) fn chunk(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    chunk: v1::StatusChunk,
+) -> Result<(), RuleError> {
+    let found = ctx.map_message(ORDER_NAMESPACE, &chunk.order_id)?;
+    let mut state: v1::OrderState = found.ok_or(RejectReason::OrderUnknown)?;
+    require(
+        state.authority == entry.author,
+        RejectReason::OutsideMandate,
+    )?;
+    no_approvals(entry)?;
+    require(!state.applied, RejectReason::OrderComplete)?;
+    let codes = codes_of(&chunk.codes)?;
+    field(
+        codes.len() == chunk.expected_sequences.len(),
+        "expected_sequences: one for each code",
+    )?;
+    hash_field("blind", &chunk.blind)?;
+    field(
+        state.chunk_leaves.len() < MAX_ORDER_CHUNKS,
+        format_args!("codes: so many that an order has at most {MAX_ORDER_CHUNKS} chunks"),
+    )?;
+    require(
+        chunk.first_change == state.received
+            && state.last_code.as_ref() < codes.first().map_or(&[][..], |code| &code[..]),
+        RejectReason::OrderChunkOutOfOrder,
+    )?;
+    let order = order_of(&state)?;
+    still_within_mandate(ctx, &state, order)?;
+    let received = u64::from(state.received) + codes.len() as u64;
+    require(
+        received <= u64::from(order.count),
+        RejectReason::OrderMismatch,
+    )?;
+    let effects = if received == u64::from(order.count) {
+        ctx.work(allowance::CODE * received)?;
+        let read = |keys: &[Hash]| ctx.map_get_many(keys);
+        let now = ctx.timestamp_ms;
+        Some(effects::of_order(ctx.state, read, &state, &chunk, now)?)
+    } else {
+        None
+    };
+
+    if let Some(effects) = &effects {
+        let act = v1::AuthorityAct {
+            region: order.region.clone(),
+            order_id: chunk.order_id.clone(),
+            reason: order.reason.clone(),
+            codes: effects.outcome.changed,
+            rejected: effects.outcome.rejected,
+            rejected_root: effects.outcome.rejected_root.clone(),
+            ..acts::act(ctx, ActKind::TookEffect)
+        };
+        acts::append(ctx, &state.authority, &act)?;
+        acts::count(ctx, &state.authority, &act)?;
+    }
+    state.received += codes.len() as u32;
+    state.last_code = codes
+        .last()
+        .map_or_else(Bytes::new, |code| Bytes::copy_from_slice(code));
+    state.chunk_leaves.push(ctx.leaf_index);
+    state.applied = effects.is_some();
+    let Some(effects) = effects else {
+        ctx.map_put(ORDER_NAMESPACE, &chunk.order_id, canonical::encode(&state));
+        return Ok(());
+    };
+    state.effect = Some(effects.outcome);
+    ctx.map_put(ORDER_NAMESPACE, &chunk.order_id, canonical::encode(&state));
+    ctx.state.extend(effects.replaced);
+    ctx.map_put_many(effects.changed);
+    Ok(())
+}
+
+/// The order itself. Its state always contains it.
+pub(super) fn order_of(state: &v1::OrderState) -> Result<&v1::StatusOrder, StateError> {
+    state.order.as_ref().ok_or_else(|| StateError::Corrupt {
+        place: format!("the order at leaf {}", state.leaf_index),
+        detail: "no order".to_owned(),
+    })
+}
+
+/// Checks that the mandate is still valid and that the order's status has not lapsed before it
+/// takes effect.
+fn still_within_mandate(
+    ctx: &Ctx<'_, '_>,
+    state: &v1::OrderState,
+    order: &v1::StatusOrder,
+) -> Result<(), RuleError> {
+    let mandate = in_force(ctx, &state.authority, &order.region)?;
+    let mandate = mandate.ok_or(RejectReason::OutsideMandate)?;
+    within_mandate(order, &mandate, ctx.timestamp_ms)?;
+    let lapsed = order.lapses_at_ms != 0 && order.lapses_at_ms <= ctx.timestamp_ms;
+    Ok(require(!lapsed, RejectReason::OutsideMandate)?)
+}

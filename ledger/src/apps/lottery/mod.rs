@@ -1,0 +1,169 @@
+//! Public lotteries: immutable rules, verifiable rosters, and draws that anybody can repeat.
+//!
+//! A lottery has the stages `Open → Frozen → Contributing → Drawing → Complete → Certified`. During
+//! the notice period after the freeze, institutions can open the roster again to correct it. Members
+//! may void an attempt; the next one uses the same roster, and the voided one stays in the map. The
+//! seed consists of the notary's dice, BLS contributions of several institutions, whose
+//! values they cannot choose, and last a round of a public beacon, which was determined before
+//! anyone could know it. The seed determines every row's ticket, and each node computes the whole
+//! ranking.
+//!
+//! Contributions close at T1: the timestamp of the block that begins Contributing, plus the period
+//! in the rules. Only contributions in blocks with a time up to T1 count. The beacon's round is
+//! accepted only once the chain contains a certificate that shows the close in time.
+//!
+//! Modules: [`identity`] normalises identities, [`roster`] defines rows, [`rows`] names them, [`seed`]
+//! and [`beacon`] make the seed, [`close`] ends the contributions to it, [`draw`] computes the ranking
+//! of a tier, [`rounds`] leads through several tiers, and [`publication`] defines which ranks are
+//! published. [`holder`] and [`redemption_code`] define how prizes are redeemed, [`places`] which prizes
+//! are free and for whom, and [`unit`](mod@unit) how flats are named. [`rules`] has the rules of
+//! entries, [`index`] what nodes store, [`prove`] creates proofs, [`check`] and [`recompute`] verify
+//! them. [`replay`] applies the rules again to the [`recorded`] entries of a lottery. [`schedule`]
+//! says what a lottery waits for, [`standing`] what an applicant has, [`journey`] how it came to that.
+//!
+//! Limits: no draw can show that the roster names the right people. In the closed profile, the last
+//! contributor knows the seed before contributing, and can withhold its contribution instead. That
+//! is possible once per attempt, and visible to everybody.
+
+pub mod beacon;
+pub mod check;
+pub mod close;
+pub mod draw;
+pub mod holder;
+pub mod identity;
+pub mod index;
+pub mod journey;
+pub mod places;
+pub mod prove;
+pub mod publication;
+pub mod recompute;
+pub mod recorded;
+pub mod redemption_code;
+pub mod replay;
+pub mod roster;
+pub mod rounds;
+pub mod rows;
+pub mod rules;
+pub mod schedule;
+pub mod seed;
+pub mod standing;
+pub mod unit;
+#[cfg(test)]
+mod vectors;
+#[cfg(test)]
+pub(crate) mod whole;
+
+use cairn_proto::v1;
+
+pub use crate::apps::spelling::resident_id;
+use crate::crypto::hash::Hash;
+pub use crate::runtime::roster_tags::RosterTagCache;
+
+/// The map's namespace of lottery states.
+pub const NAMESPACE: &str = "lottery";
+/// The map's namespace of lottery states [in brief](in_brief), which applicants' proofs contain.
+pub const BRIEF_NAMESPACE: &str = "lottery in brief";
+/// The map's namespace of voided attempts; the key is [`attempt_key`].
+pub const ATTEMPT_NAMESPACE: &str = "lottery attempt";
+/// The map's namespace of objections; the key is the objection's entry id.
+pub const OBJECTION_NAMESPACE: &str = "objection";
+/// The map's namespace of the objections that outlive an attempt; the key is the lottery's id.
+pub const STANDING_NAMESPACE: &str = "objections standing";
+/// The map's namespace of the states of prizes; the key is [`place_key`].
+pub const PLACE_NAMESPACE: &str = "place";
+/// The map's namespace of rows that were removed from a roster; the key is [`row_key`].
+pub const REMOVED_NAMESPACE: &str = "removed row";
+/// The map's namespace of chosen units; the key is [`unit_key`].
+pub const UNIT_NAMESPACE: &str = "unit";
+/// The map's namespace of the list of lotteries whose close waits for a certificate, under the
+/// empty key.
+pub const CONTRIBUTING_NAMESPACE: &str = "lotteries contributing";
+
+/// The key of a voided attempt: lottery id (32) ‖ attempt (4, big-endian).
+pub fn attempt_key(lottery_id: &Hash, attempt: u32) -> Vec<u8> {
+    [&lottery_id.0[..], &attempt.to_be_bytes()].concat()
+}
+
+/// The key of a prize: lottery id (32) ‖ attempt (4, big-endian) ‖ serial (8, big-endian).
+pub fn place_key(lottery_id: &Hash, attempt: u32, serial: u64) -> Vec<u8> {
+    [&attempt_key(lottery_id, attempt)[..], &serial.to_be_bytes()].concat()
+}
+
+/// The key of a row in whatever attempt: lottery id (32) ‖ serial (8, big-endian).
+pub fn row_key(lottery_id: &Hash, serial: u64) -> Vec<u8> {
+    [&lottery_id.0[..], &serial.to_be_bytes()].concat()
+}
+
+/// The key of a unit that a winner chose: lottery id (32) ‖ attempt (4, big-endian) ‖
+/// [`unit::plain_name`].
+pub fn unit_key(lottery_id: &Hash, attempt: u32, unit: &str) -> Vec<u8> {
+    let name = unit::plain_name(unit);
+    [&attempt_key(lottery_id, attempt)[..], name.as_bytes()].concat()
+}
+
+/// The part of a lottery's state that applicants' proofs need. The rest, mainly contributions and
+/// keys, grows with the number of institutions and would double the size of a proof.
+pub fn in_brief(lottery: &v1::LotteryState) -> v1::LotteryState {
+    // Lotteries opened before an edition keep their values as they are.
+    let from_edition_3 = lottery.rules_version >= 3;
+    let from_edition_4 = lottery.rules_version >= 4;
+    let rules = lottery.rules.as_ref().map(|rules| v1::LotteryOpen {
+        title: rules.title.clone(),
+        tiers: rules.tiers.clone(),
+        rows_per_batch: rules.rows_per_batch,
+        objection_window_ms: rules.objection_window_ms,
+        redemption_window_ms: rules.redemption_window_ms,
+        full_ranking: rules.full_ranking,
+        seed_profile: rules.seed_profile,
+        identity_rule: rules.identity_rule.clone(),
+        // Applicants are told which beacon was used, and whether an institution runs it.
+        beacon: rules.beacon.clone(),
+        // Whether another attempt can follow a tainted one.
+        max_attempts: if from_edition_3 {
+            rules.max_attempts
+        } else {
+            0
+        },
+        order_of_choice: rules.order_of_choice,
+        notice_ms: rules.notice_ms,
+        test_draw: rules.test_draw,
+        first_number: rules.first_number,
+        // With the close of contributions it says when the seed began, and so how long the roster was
+        // public.
+        contribution_window_ms: if from_edition_4 {
+            rules.contribution_window_ms
+        } else {
+            0
+        },
+        ..Default::default()
+    });
+    let in_edition_4 = if from_edition_4 {
+        v1::LotteryState {
+            dice: lottery.dice.clone(),
+            contributions_close_ms: lottery.contributions_close_ms,
+            frozen_at_ms: lottery.frozen_at_ms,
+            corrections: lottery.corrections.clone(),
+            callers: lottery.callers.clone(),
+            ..Default::default()
+        }
+    } else {
+        v1::LotteryState::default()
+    };
+    v1::LotteryState {
+        stage: lottery.stage,
+        attempt: lottery.attempt,
+        completed_at_ms: lottery.completed_at_ms,
+        open_leaf_index: lottery.open_leaf_index,
+        rows: lottery.rows,
+        beacon_round: lottery.beacon_round,
+        roster_root: lottery.roster_root.clone(),
+        seed: lottery.seed.clone(),
+        results: lottery.results.clone(),
+        document_hash: lottery.document_hash.clone(),
+        rules,
+        certified_at_ms: lottery.certified_at_ms,
+        tainted: from_edition_3 && lottery.tainted,
+        rules_version: lottery.rules_version,
+        ..in_edition_4
+    }
+}

@@ -1,0 +1,251 @@
+//! The rules of entries about lotteries. Only these rules reject such an entry or change a lottery.
+//!
+//! A rule checks everything before it writes anything, so a rejected entry changes only its
+//! outcome. A failed read is an error, never a rejection. The time comes with the block.
+//! Signatures, expiry and duplicates are checked before a rule is called.
+
+mod choices;
+mod objections;
+mod open;
+mod places;
+mod redemption;
+mod results;
+mod roster;
+mod seeding;
+mod standing;
+mod void;
+
+use bytes::Bytes;
+use cairn_proto::v1::{self, LotteryStage, RejectReason, Role};
+
+use super::recompute::Missing;
+use super::{BRIEF_NAMESPACE, CONTRIBUTING_NAMESPACE, NAMESPACE, in_brief};
+use crate::apps::evidence;
+use crate::crypto::hash::Hash;
+use crate::data::state::StateError;
+use crate::encoding::{canonical, duration};
+use crate::runtime::ctx::{Awaited, Ctx};
+use crate::runtime::rejection::{Decided, Rejection, RuleError, explain, field, require};
+use crate::runtime::rule::AuthenticatedEntry;
+use crate::runtime::rule::{Kind, kind, no_approvals};
+
+pub use crate::runtime::roster_tags::MAX_LOTTERY_ROWS;
+pub use choices::MAX_CHOICES;
+pub use objections::{CONTESTABLE, MAX_OBJECTION_ROWS};
+pub use open::{
+    MAX_BATCH_ROWS, MAX_CHOOSERS, MAX_CONTRIBUTORS, MAX_TICKETS, MAX_TIERS, RulesError, check_rules,
+};
+pub use places::MAX_PROMOTED;
+pub use redemption::{Freshness, SIGNATURE_AHEAD_MS, SIGNATURE_LIFETIME_MS, freshness};
+pub use roster::{MAX_CORRECTIONS, MAX_REMOVED};
+pub use seeding::{MAX_CONTRIBUTING, MAX_DICE, note_certificate};
+pub use standing::{MAX_STANDING, MAX_STANDING_ROWS};
+pub use void::UNDER_WAY;
+
+/// The kinds of entries about lotteries.
+pub(crate) static KINDS: [Kind; 15] = [
+    kind!(LotteryOpen: LotteryOpen => open::open),
+    kind!(RosterChunk: RosterChunk, about lottery_id => roster::chunk).bulk(),
+    kind!(RosterFreeze: RosterFreeze, about lottery_id => roster::freeze),
+    kind!(RosterCorrection: RosterCorrection, about lottery_id => roster::correct),
+    kind!(DiceRoll: DiceRoll, about lottery_id => seeding::dice),
+    kind!(SeedContribution: SeedContribution, about lottery_id => seeding::contribution),
+    kind!(BeaconRound: BeaconRound, about lottery_id => seeding::beacon_round),
+    kind!(BatchResult: BatchResult, about lottery_id => results::batch).bulk(),
+    kind!(LotteryCertify: LotteryCertify, about lottery_id => results::certify),
+    kind!(LotteryVoid: LotteryVoid, about lottery_id => void::void),
+    kind!(Objection: Objection, about lottery_id => objections::object),
+    kind!(Ruling: Ruling, about lottery_id => objections::rule),
+    kind!(Promotion: Promotion, about lottery_id => places::promote),
+    kind!(Redemption: Redemption, about lottery_id => redemption::redeem),
+    kind!(UnitChoices: UnitChoices, about lottery_id => choices::choose),
+];
+
+impl From<Missing> for RuleError {
+    fn from(missing: Missing) -> Self {
+        RuleError::Failed(missing.into())
+    }
+}
+
+/// The lottery that an entry is about.
+fn lottery_of(ctx: &Ctx<'_, '_>, lottery_id: &[u8]) -> Result<(Hash, v1::LotteryState), RuleError> {
+    let id = Hash::from_slice(lottery_id).ok_or(RejectReason::LotteryUnknown)?;
+    let lottery = load(ctx, &id)?.ok_or(RejectReason::LotteryUnknown)?;
+    Ok((id, lottery))
+}
+
+fn load(ctx: &Ctx<'_, '_>, id: &Hash) -> Result<Option<v1::LotteryState>, StateError> {
+    ctx.map_message(NAMESPACE, id.as_bytes())
+}
+
+fn save(ctx: &mut Ctx<'_, '_>, id: &Hash, lottery: &v1::LotteryState) {
+    let brief = canonical::encode(&in_brief(lottery));
+    ctx.map_put(NAMESPACE, id.as_bytes(), canonical::encode(lottery));
+    ctx.map_put(BRIEF_NAMESPACE, id.as_bytes(), brief);
+}
+
+/// The lotteries whose close waits for a certificate.
+fn contributing(ctx: &Ctx<'_, '_>) -> Result<v1::ContributingLotteries, StateError> {
+    let kept = ctx.map_message(CONTRIBUTING_NAMESPACE, &[])?;
+    Ok(kept.unwrap_or_default())
+}
+
+fn save_contributing(ctx: &mut Ctx<'_, '_>, mut ids: Vec<Bytes>, before: u64) {
+    ids.sort();
+    let list = v1::ContributingLotteries {
+        revision: before + 1,
+        lottery_ids: ids,
+    };
+    ctx.map_put(CONTRIBUTING_NAMESPACE, &[], canonical::encode(&list));
+}
+
+/// Removes a lottery from the list of those whose close waits for a certificate.
+fn forget_contributing(ctx: &mut Ctx<'_, '_>, id: &Hash) -> Result<(), StateError> {
+    let list = contributing(ctx)?;
+    let mut ids = list.lottery_ids;
+    let before = ids.len();
+    ids.retain(|listed| listed != &id.0[..]);
+    if ids.len() < before {
+        save_contributing(ctx, ids, list.revision);
+    }
+    Ok(())
+}
+
+/// The rules of a lottery, which its state always has.
+fn rules_of(lottery: &v1::LotteryState) -> Result<&v1::LotteryOpen, StateError> {
+    lottery.rules.as_ref().ok_or_else(|| StateError::Corrupt {
+        place: format!("lottery opened at leaf {}", lottery.open_leaf_index),
+        detail: "no rules".to_owned(),
+    })
+}
+
+/// Checks that the entry's author is this institution of the lottery.
+fn office(
+    ctx: &Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    office: &Bytes,
+) -> Result<(), RuleError> {
+    if entry.author == office {
+        return Ok(());
+    }
+    let detail = format!("it is {}", ctx.name_of(office)?);
+    Err(Rejection::new(RejectReason::LotteryWrongOffice, detail).into())
+}
+
+/// Checks that this institution approved, and nobody else.
+fn approved_by(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    office: &Bytes,
+) -> Result<(), RuleError> {
+    let given = &entry.approvals;
+    let approved = given.contains(office);
+    if !approved {
+        ctx.awaits(Awaited {
+            whose: ctx.name_of(office)?,
+            authors: vec![office.clone()],
+            count: 1,
+            ..Awaited::default()
+        })?;
+    }
+    let others = given.len() - usize::from(approved);
+    Ok(require(others == 0, RejectReason::ApprovalUnexpected)?)
+}
+
+/// Checks that one more party of the lottery approved, and that it is of another institution than
+/// the notary.
+fn second_institution(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    rules: &v1::LotteryOpen,
+) -> Result<(), RuleError> {
+    let name = |author: Option<v1::Author>| author.map(|author| author.name);
+    let [second] = &entry.approvals[..] else {
+        require(entry.approvals.is_empty(), RejectReason::ApprovalUnexpected)?;
+        let offices = [&rules.registrar, &rules.institute];
+        let [registrar, institute] = offices.map(|id| ctx.name_of(id));
+        let whose = format!(
+            "{} or {}, whichever is of another institution than the notary",
+            registrar?, institute?
+        );
+        let notary = name(ctx.author(&rules.notary)?);
+        let mut authors = Vec::new();
+        for id in offices {
+            if name(ctx.author(id)?) != notary && !authors.contains(id) {
+                authors.push(id.clone());
+            }
+        }
+        return Ok(ctx.awaits(Awaited {
+            whose,
+            authors,
+            count: 1,
+            ..Awaited::default()
+        })?);
+    };
+    let of_lottery = *second == rules.registrar || *second == rules.institute;
+    require(
+        of_lottery && name(ctx.author(second)?) != name(ctx.author(&rules.notary)?),
+        RejectReason::ApprovalUnexpected,
+    )?;
+    Ok(())
+}
+
+/// How long it is until `until_ms`, in words.
+fn left(ctx: &Ctx<'_, '_>, until_ms: u64) -> String {
+    duration::label(until_ms.saturating_sub(ctx.timestamp_ms))
+}
+
+fn no_tier(lottery: &v1::LotteryState) -> Rejection {
+    let tiers = lottery.results.len();
+    let wanted = format_args!("tier: from 0, and the lottery has {tiers}");
+    Rejection::new(RejectReason::FieldOutOfRange, wanted)
+}
+
+/// Checks that the document is recorded as evidence, so that everybody can ask for what is cited.
+fn documented(ctx: &Ctx<'_, '_>, hash: &[u8]) -> Result<(), RuleError> {
+    let recorded = ctx.map_get(evidence::NAMESPACE, hash)?.is_some();
+    require(recorded, RejectReason::DocumentNotRecorded)?;
+    Ok(())
+}
+
+fn stage(lottery: &v1::LotteryState, wanted: LotteryStage) -> Decided {
+    stage_is_one_of(lottery, &[wanted])
+}
+
+fn stage_is_one_of(lottery: &v1::LotteryState, wanted: &[LotteryStage]) -> Decided {
+    let stage = lottery.stage();
+    let detail = format_args!("it is {stage:?}, and has to be one of {wanted:?}");
+    explain(
+        wanted.contains(&stage),
+        RejectReason::LotteryWrongStage,
+        detail,
+    )
+}
+
+fn attempt(lottery: &v1::LotteryState, attempt: u32) -> Decided {
+    explain(
+        lottery.attempt == attempt,
+        RejectReason::LotteryWrongAttempt,
+        format_args!("it is in attempt {}", lottery.attempt),
+    )
+}
+
+/// Rejects what only serves the result of an attempt, if that attempt can only be voided. Lotteries opened
+/// before edition 3 still take it.
+fn not_tainted(lottery: &v1::LotteryState) -> Result<(), RejectReason> {
+    let only_void = lottery.tainted && lottery.rules_version >= 3;
+    require(!only_void, RejectReason::AttemptTainted)
+}
+
+/// The entry's author. Entries of unregistered authors never reach a rule.
+fn author(ctx: &Ctx<'_, '_>, entry: &AuthenticatedEntry<'_>) -> Result<v1::Author, RuleError> {
+    let author = ctx.author(&entry.author)?;
+    Ok(author.ok_or(RejectReason::RoleNotAllowed)?)
+}
+
+fn has_role(author: &v1::Author, role: Role) -> bool {
+    author.role == role as i32
+}
+
+#[cfg(test)]
+mod tests;

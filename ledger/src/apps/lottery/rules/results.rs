@@ -1,0 +1,125 @@
+//! Rules for the results: the draw, its publication in batches, and the notary's certification.
+
+use cairn_proto::v1::{self, LotteryStage, RejectReason};
+
+use super::{
+    RuleError, attempt, documented, explain, left, lottery_of, no_approvals, no_tier, not_tainted,
+    office, require, rules_of, save, stage,
+};
+use crate::apps::lottery::places::objections_until;
+use crate::apps::lottery::publication::{self, public_ranks};
+use crate::apps::lottery::{index, recompute, rounds};
+use crate::crypto::hash::Hash;
+use crate::data::log::{self, TreeId};
+use crate::data::state::StateError;
+use crate::runtime::ctx::Ctx;
+use crate::runtime::rule::AuthenticatedEntry;
+
+/// Draws the lottery once the seed is known: stores rankings, ranks, trees and results of all tiers, and
+/// of the order of choice.
+pub(super) fn draw(
+    ctx: &mut Ctx<'_, '_>,
+    id: &Hash,
+    lottery: &mut v1::LotteryState,
+    seed: &Hash,
+) -> Result<(), StateError> {
+    let mut entrants = index::entrants(ctx.state, id, lottery.rows)?;
+    entrants.remove(lottery.removed.iter().copied());
+    let rules = rules_of(lottery)?;
+    let rounds = rounds::draw(seed, rules, &entrants);
+    let mut results = Vec::new();
+    for (tier, round) in (0u32..).zip(&rounds) {
+        index::put_ranking(ctx.state, id, lottery.attempt, tier, &round.ranking);
+        let tree = TreeId::ranking(id, lottery.attempt, tier);
+        let leaves = recompute::ranking_leaves(&round.ranking);
+        let root = log::append_kept_leaves(ctx.state, &tree, 0, &leaves)?;
+        results.push(recompute::tier_result(round, &root));
+    }
+    let tiers = rounds.iter().take(rules.tiers.len());
+    let rankings = tiers.map(|round| &round.ranking);
+    index::put_ranks(ctx.state, id, lottery.attempt, entrants.rows(), rankings);
+    lottery.seed = seed.to_bytes();
+    lottery.stage = LotteryStage::Drawing as i32;
+    lottery.results = results;
+    Ok(())
+}
+
+pub(super) fn batch(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    given: v1::BatchResult,
+) -> Result<(), RuleError> {
+    let (id, mut lottery) = lottery_of(ctx, &given.lottery_id)?;
+    let rules = rules_of(&lottery)?;
+    office(ctx, entry, &rules.institute)?;
+    no_approvals(entry)?;
+    stage(&lottery, LotteryStage::Drawing)?;
+    attempt(&lottery, given.attempt)?;
+    not_tainted(&lottery)?;
+    let per_batch = u64::from(rules.rows_per_batch);
+    let tier = usize::try_from(given.tier).unwrap_or(usize::MAX);
+    let result = lottery.results.get(tier);
+    let result = result.ok_or_else(|| no_tier(&lottery))?;
+    let ranks = public_ranks(rules, result);
+    let first = u64::from(given.batch) * per_batch;
+    require(
+        given.batch == result.batches_published && first < ranks,
+        RejectReason::BatchOutOfOrder,
+    )?;
+    let count = per_batch.min(ranks - first);
+    // Lengths are checked first, so that no more is read than a batch may have.
+    require(
+        given.serials.len() as u64 == count,
+        RejectReason::BatchMismatch,
+    )?;
+    let drawn = index::ranking_slice(
+        ctx.state,
+        &id,
+        lottery.attempt,
+        given.tier,
+        first,
+        given.serials.len(),
+    )?;
+    require(given.serials == drawn, RejectReason::BatchMismatch)?;
+
+    lottery.results[tier].batches_published += 1;
+    if publication::is_complete(rules_of(&lottery)?, &lottery.results) {
+        lottery.stage = LotteryStage::Complete as i32;
+        lottery.completed_at_ms = ctx.timestamp_ms;
+    }
+    save(ctx, &id, &lottery);
+    Ok(())
+}
+
+pub(super) fn certify(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    given: v1::LotteryCertify,
+) -> Result<(), RuleError> {
+    let (id, mut lottery) = lottery_of(ctx, &given.lottery_id)?;
+    office(ctx, entry, &rules_of(&lottery)?.notary)?;
+    no_approvals(entry)?;
+    stage(&lottery, LotteryStage::Complete)?;
+    attempt(&lottery, given.attempt)?;
+    require(!rules_of(&lottery)?.test_draw, RejectReason::TestDraw)?;
+    require(!lottery.tainted, RejectReason::AttemptTainted)?;
+    let waiting = lottery.objections_open;
+    explain(
+        waiting == 0,
+        RejectReason::ObjectionsOpen,
+        format_args!("{waiting} wait for a ruling"),
+    )?;
+    let until = objections_until(&lottery).unwrap_or(0);
+    explain(
+        ctx.timestamp_ms > until,
+        RejectReason::ObjectionsOpen,
+        format_args!("the window ends in {}", left(ctx, until)),
+    )?;
+    documented(ctx, &given.document_hash)?;
+
+    lottery.certified_at_ms = ctx.timestamp_ms;
+    lottery.document_hash = given.document_hash;
+    lottery.stage = LotteryStage::Certified as i32;
+    save(ctx, &id, &lottery);
+    Ok(())
+}

@@ -1,0 +1,254 @@
+//! Rules for the seed: digits, contributions, and what completes it. That is the beacon's round after
+//! a certified close, or in the closed profile the last contributor.
+//!
+//! The seed begins with the digits or, without them, with the freeze; if the rules have a notice
+//! period, not before its end.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use cairn_proto::v1::{self, LotteryStage, RejectReason, SeedProfile};
+
+use super::{
+    Decided, RuleError, attempt, contributing, documented, explain, field, left, load, lottery_of,
+    no_approvals, not_tainted, office, require, results, rules_of, save, save_contributing, stage,
+};
+use crate::apps::lottery::close::{self, Shown};
+use crate::apps::lottery::rows::{takes_part, taking_part};
+use crate::apps::lottery::schedule::notice_until;
+use crate::apps::lottery::{beacon, recompute, seed};
+use crate::crypto::hash::Hash;
+use crate::data::state::StateError;
+use crate::runtime::allowance;
+use crate::runtime::ctx::Ctx;
+use crate::runtime::rule::AuthenticatedEntry;
+
+/// The most dice of one roll: 32 give 82 bits.
+pub const MAX_DICE: usize = 32;
+/// The most lotteries whose close waits for a certificate. Every certificate checks all of them,
+/// and their list is written again with each change.
+pub const MAX_CONTRIBUTING: usize = 1_000;
+
+pub(super) fn dice(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    roll: v1::DiceRoll,
+) -> Result<(), RuleError> {
+    let (id, mut lottery) = lottery_of(ctx, &roll.lottery_id)?;
+    office(ctx, entry, &rules_of(&lottery)?.notary)?;
+    no_approvals(entry)?;
+    stage(&lottery, LotteryStage::Frozen)?;
+    attempt(&lottery, roll.attempt)?;
+    not_tainted(&lottery)?;
+    check_digits(&lottery, &roll)?;
+    after_notice(ctx, &lottery)?;
+    room_to_contribute(ctx, rules_of(&lottery)?)?;
+    documented(ctx, &roll.evidence_hash)?;
+
+    lottery.dice = roll.digits;
+    lottery.callers = roll.callers;
+    begin_contributing(ctx, &id, lottery)
+}
+
+fn check_digits(lottery: &v1::LotteryState, roll: &v1::DiceRoll) -> Result<(), RuleError> {
+    let representatives = rules_of(lottery)?.representatives;
+    if representatives == 0 {
+        let sound = (1..=MAX_DICE).contains(&roll.digits.len())
+            && roll.digits.iter().all(|digit| (1..=6).contains(digit));
+        field(
+            sound,
+            format_args!("digits: of 1 to {MAX_DICE} dice, each 1 to 6"),
+        )?;
+        return Ok(field(roll.callers.is_empty(), "callers: none for dice")?);
+    }
+    // Fewer people than that may have applied.
+    let representatives = taking_part(lottery).min(representatives.into()) as usize;
+    let sound = roll.digits.len() == representatives && roll.digits.iter().all(|digit| *digit <= 9);
+    field(
+        sound,
+        format_args!("digits: {representatives}, each 0 to 9, by the lottery's rules"),
+    )?;
+    let distinct: BTreeSet<&u64> = roll.callers.iter().collect();
+    let may_call = |serial: &u64| *serial < lottery.rows && takes_part(lottery, *serial);
+    let sound = roll.callers.len() == representatives
+        && distinct.len() == representatives
+        && roll.callers.iter().all(may_call);
+    field(
+        sound,
+        format_args!("callers: {representatives} different applicants of the roster"),
+    )?;
+    Ok(())
+}
+
+/// Checks that the roster has been public for as long as the rules say.
+fn after_notice(ctx: &Ctx<'_, '_>, lottery: &v1::LotteryState) -> Decided {
+    let until = notice_until(lottery).unwrap_or(0);
+    explain(
+        ctx.timestamp_ms >= until,
+        RejectReason::NoticePeriod,
+        format_args!("the notice period ends in {}", left(ctx, until)),
+    )
+}
+
+/// Checks that the list of lotteries that wait for a certificate is not full, if this one will be
+/// on it.
+pub(super) fn room_to_contribute(
+    ctx: &Ctx<'_, '_>,
+    rules: &v1::LotteryOpen,
+) -> Result<(), RuleError> {
+    let waits = rules.seed_profile() == SeedProfile::Beacon;
+    let full = waits && contributing(ctx)?.lottery_ids.len() >= MAX_CONTRIBUTING;
+    Ok(require(!full, RejectReason::LotteriesTooMany)?)
+}
+
+/// Begins Contributing. The block's time determines the close and the beacon's round, or the end of a
+/// notice period that is not over. The rules set a duration, not a time of day, which could pass while
+/// a long registration continues.
+pub(super) fn begin_contributing(
+    ctx: &mut Ctx<'_, '_>,
+    id: &Hash,
+    mut lottery: v1::LotteryState,
+) -> Result<(), RuleError> {
+    let rules = rules_of(&lottery)?;
+    let begin = notice_until(&lottery).unwrap_or(0).max(ctx.timestamp_ms);
+    let close = begin.saturating_add(rules.contribution_window_ms);
+    let round = match rules.seed_profile() {
+        // A closed lottery waits for its contributors, not for a certificate and a round.
+        SeedProfile::Closed => None,
+        SeedProfile::Beacon => {
+            let chain = recompute::beacon_of(ctx.chain, rules)?;
+            Some(beacon::pinned_round(chain, close, rules.beacon_margin_ms))
+        }
+    };
+    lottery.stage = LotteryStage::Contributing as i32;
+    lottery.contributions_close_ms = close;
+    lottery.beacon_round = round.unwrap_or_default();
+    if round.is_none() {
+        save(ctx, id, &lottery);
+        return Ok(());
+    }
+    let list = contributing(ctx)?;
+    let mut ids = list.lottery_ids;
+    ids.push(id.to_bytes());
+    save_contributing(ctx, ids, list.revision);
+    save(ctx, id, &lottery);
+    Ok(())
+}
+
+pub(super) fn contribution(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    given: v1::SeedContribution,
+) -> Result<(), RuleError> {
+    let (id, mut lottery) = lottery_of(ctx, &given.lottery_id)?;
+    no_approvals(entry)?;
+    stage(&lottery, LotteryStage::Contributing)?;
+    attempt(&lottery, given.attempt)?;
+    not_tainted(&lottery)?;
+    after_notice(ctx, &lottery)?;
+    let rules = rules_of(&lottery)?;
+    let closed = rules.seed_profile() == SeedProfile::Closed;
+    require(
+        close::takes_contributions(rules, &lottery, ctx.timestamp_ms),
+        RejectReason::ContributionLate,
+    )?;
+    require(
+        close::expected(rules, &lottery).any(|c| c.seed_key == given.seed_key),
+        RejectReason::ContributorUnknown,
+    )?;
+    let before = &lottery.contributions;
+    require(
+        before.iter().all(|c| c.seed_key != given.seed_key),
+        RejectReason::ContributionTwice,
+    )?;
+    ctx.work(allowance::PAIRING)?;
+    let root = recompute::drawn_root_of(&lottery)?;
+    let message =
+        seed::contribution_message(&recompute::frozen(&ctx.chain.id, &id, &lottery, &root));
+    seed::verify_contribution(&given.seed_key, &message, &given.signature)
+        .map_err(|_| RejectReason::ContributionInvalid)?;
+
+    lottery.contributions.push(v1::Contribution {
+        seed_key: given.seed_key,
+        signature: given.signature,
+        timestamp_ms: ctx.timestamp_ms,
+    });
+    if closed && close::awaited(rules_of(&lottery)?, &lottery).is_empty() {
+        let seed = recompute::seed_of(&ctx.chain.id, &id, &lottery, None)?;
+        results::draw(ctx, &id, &mut lottery, &seed)?;
+    }
+    save(ctx, &id, &lottery);
+    Ok(())
+}
+
+/// Processes a verified certificate in the chain: of a checkpoint with the time
+/// `header_timestamp_ms`, which existed by `cosigned_by_ms`, the latest time among the counted
+/// cosignatures.
+///
+/// It may prove the close of lotteries that wait for it ([`close::shown_by`]).
+pub fn note_certificate(
+    ctx: &mut Ctx<'_, '_>,
+    header_timestamp_ms: u64,
+    cosigned_by_ms: u64,
+) -> Result<(), StateError> {
+    let list = contributing(ctx)?;
+    let mut waiting: Vec<Bytes> = Vec::new();
+    for raw in &list.lottery_ids {
+        let found = match Hash::from_slice(raw) {
+            Some(id) => load(ctx, &id)?.map(|lottery| (id, lottery)),
+            None => None,
+        };
+        let Some((id, mut lottery)) = found else {
+            return Err(StateError::Corrupt {
+                place: "the list of contributing lotteries".to_owned(),
+                detail: format!("no lottery {}", hex::encode(raw)),
+            });
+        };
+        let rules = rules_of(&lottery)?;
+        let beacon = recompute::beacon_of(ctx.chain, rules)?;
+        let terms = (beacon, rules);
+        match close::shown_by(terms, &lottery, header_timestamp_ms, cosigned_by_ms) {
+            Shown::InTime => {
+                lottery.close_certified = true;
+                save(ctx, &id, &lottery);
+            }
+            Shown::NotYet => waiting.push(raw.clone()),
+            Shown::TooLate => {}
+        }
+    }
+    if waiting.len() < list.lottery_ids.len() {
+        save_contributing(ctx, waiting, list.revision);
+    }
+    Ok(())
+}
+
+pub(super) fn beacon_round(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    given: v1::BeaconRound,
+) -> Result<(), RuleError> {
+    let (id, mut lottery) = lottery_of(ctx, &given.lottery_id)?;
+    no_approvals(entry)?;
+    stage(&lottery, LotteryStage::Contributing)?;
+    // Also of a tainted attempt: it cannot be voided while the round is pending.
+    attempt(&lottery, given.attempt)?;
+    require(
+        given.round == lottery.beacon_round,
+        RejectReason::BeaconWrongRound,
+    )?;
+    require(
+        lottery.close_certified && ctx.timestamp_ms > lottery.contributions_close_ms,
+        RejectReason::BeaconCloseNotCertified,
+    )?;
+    ctx.work(allowance::PAIRING)?;
+    // A closed lottery has no certified close, so this lottery has a beacon.
+    let chain = recompute::beacon_of(ctx.chain, rules_of(&lottery)?)?;
+    let randomness = beacon::verify_round(chain, given.round, &given.signature)
+        .map_err(|_| RejectReason::BeaconInvalid)?;
+    let seed = recompute::seed_of(&ctx.chain.id, &id, &lottery, Some(&randomness))?;
+
+    lottery.beacon_signature = given.signature;
+    results::draw(ctx, &id, &mut lottery, &seed)?;
+    save(ctx, &id, &lottery);
+    Ok(())
+}

@@ -1,0 +1,212 @@
+//! Rules for voiding an attempt: who may do it, for which reasons, and how the next attempt begins.
+//!
+//! Only members who together satisfy the policy can void an attempt, never the parties of the
+//! lottery alone. A voided attempt stays in the map, with seed and ranking if they were known.
+//! Between the close of contributions and the draw no void is possible, so that nobody can reject a
+//! beacon round after seeing it. Whether the reason is a good one is for people to judge. Which objections
+//! hold in the next attempt is in `standing`.
+
+use bytes::Bytes;
+use cairn_proto::v1::{self, LotteryStage, RejectReason, SeedProfile};
+
+use super::{
+    RuleError, attempt, contributing, documented, explain, field, forget_contributing, lottery_of,
+    open, require, rules_of, save, seeding, stage_is_one_of, standing,
+};
+use crate::apps::lottery::{ATTEMPT_NAMESPACE, attempt_key, close, recompute};
+use crate::crypto::hash::Hash;
+use crate::data::state::StateError;
+use crate::encoding::canonical;
+use crate::governance::members;
+use crate::runtime::allowance;
+use crate::runtime::ctx::Ctx;
+use crate::runtime::rule::AuthenticatedEntry;
+
+/// The longest reason, in bytes. Details belong into the cited document.
+const MAX_REASON: usize = 500;
+
+/// The stages in which an attempt can be voided.
+pub const UNDER_WAY: [LotteryStage; 4] = [
+    LotteryStage::Frozen,
+    LotteryStage::Contributing,
+    LotteryStage::Drawing,
+    LotteryStage::Complete,
+];
+
+pub(super) fn void(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    given: v1::LotteryVoid,
+) -> Result<(), RuleError> {
+    let (id, mut lottery) = lottery_of(ctx, &given.lottery_id)?;
+    members::signed_by_members(ctx, entry)?;
+    stage_is_one_of(&lottery, &UNDER_WAY)?;
+    attempt(&lottery, given.attempt)?;
+    field(
+        (1..=MAX_REASON).contains(&given.reason.len()),
+        format_args!("reason: 1 to {MAX_REASON} bytes"),
+    )?;
+    field(
+        matches!(given.evidence_hash.len(), 0 | 32),
+        "evidence_hash: of 32 bytes, or absent",
+    )?;
+    field(
+        given.absentees.is_sorted_by(|a, b| a < b),
+        "absentees: ascending, each once",
+    )?;
+    let missed = close_was_missed(ctx, &id, &lottery)?;
+    explain(
+        missed || !round_is_pending(ctx, &lottery)?,
+        RejectReason::VoidRoundPending,
+        format_args!("it is round {}", lottery.beacon_round),
+    )?;
+    absent(&lottery, &given.absentees, ctx.timestamp_ms)?;
+    // If the close was missed, the chain itself proves the reason.
+    if !(missed && given.evidence_hash.is_empty()) {
+        documented(ctx, &given.evidence_hash)?;
+    }
+    let standing = standing::list(ctx, &id)?;
+    ctx.work(allowance::PLACE * standing.rows)?;
+
+    forget_contributing(ctx, &id)?;
+    lottery.voids.push(v1::AttemptVoid {
+        attempt: lottery.attempt,
+        reason: given.reason,
+        evidence_hash: given.evidence_hash,
+        leaf_index: ctx.leaf_index,
+        drawn: !lottery.seed.is_empty(),
+    });
+    let ended = v1::LotteryState {
+        stage: LotteryStage::Voided as i32,
+        ..lottery
+    };
+    let key = attempt_key(&id, ended.attempt);
+    ctx.map_put(ATTEMPT_NAMESPACE, &key, canonical::encode(&ended));
+    next_attempt(ctx, &id, ended, given.absentees, &standing)
+}
+
+/// Whether the chain shows that the close was not certified before the round could be known. The
+/// round is then never accepted, and a void needs no other document.
+fn close_was_missed(
+    ctx: &Ctx<'_, '_>,
+    id: &Hash,
+    lottery: &v1::LotteryState,
+) -> Result<bool, StateError> {
+    let waits_for_round = lottery.stage() == LotteryStage::Contributing
+        && rules_of(lottery)?.seed_profile() == SeedProfile::Beacon
+        && !lottery.close_certified;
+    let list = contributing(ctx)?;
+    Ok(waits_for_round && !list.lottery_ids.iter().any(|listed| listed == &id.0[..]))
+}
+
+fn round_is_pending(ctx: &Ctx<'_, '_>, lottery: &v1::LotteryState) -> Result<bool, StateError> {
+    let rules = rules_of(lottery)?;
+    if rules.seed_profile() == SeedProfile::Closed {
+        return Ok(false);
+    }
+    let beacon = recompute::beacon_of(ctx.chain, rules)?;
+    Ok(close::round_is_pending(beacon, lottery, ctx.timestamp_ms))
+}
+
+/// Checks that a void may name these contributors as absent, and that each is awaited.
+fn absent(lottery: &v1::LotteryState, named: &[Bytes], now_ms: u64) -> Result<(), RuleError> {
+    if named.is_empty() {
+        return Ok(());
+    }
+    let rules = rules_of(lottery)?;
+    let awaited = close::awaited(rules, lottery);
+    let all_awaited = named.iter().all(|key| {
+        awaited
+            .iter()
+            .any(|contributor| contributor.seed_key == key)
+    });
+    require(
+        all_awaited && close::may_drop(rules, lottery, now_ms),
+        RejectReason::VoidNotAbsent,
+    )?;
+    Ok(())
+}
+
+/// Begins the next attempt on the same roster, unless this was the last one, or only the authors of
+/// the rules would contribute.
+fn next_attempt(
+    ctx: &mut Ctx<'_, '_>,
+    id: &Hash,
+    ended: v1::LotteryState,
+    absentees: Vec<Bytes>,
+    standing: &v1::StandingObjections,
+) -> Result<(), RuleError> {
+    let rules = rules_of(&ended)?;
+    let mut dropped = ended.dropped.clone();
+    dropped.extend(absentees);
+    if ended.attempt >= rules.max_attempts || !others_contribute(ctx, &ended, &dropped)? {
+        save(ctx, id, &ended);
+        return Ok(());
+    }
+    let with_dice = rules.with_dice;
+    // After the close, the ranking can be computed without the ledger once the beacon's round is public. In a
+    // closed lottery, the last contributor can do it before.
+    let is_closed = (1..ctx.timestamp_ms).contains(&ended.contributions_close_ms);
+    let last_knows = rules.seed_profile() == SeedProfile::Closed
+        && !ended.contributions.is_empty()
+        && close::awaited(rules, &ended).len() <= 1;
+    let is_seen = is_closed || last_knows || !ended.seed.is_empty();
+    let seen_rows = match is_seen && ended.rules_version >= 4 {
+        true => ended.rows,
+        false => ended.seen_rows,
+    };
+    let mut next = v1::LotteryState {
+        stage: LotteryStage::Frozen as i32,
+        attempt: ended.attempt + 1,
+        open_leaf_index: ended.open_leaf_index,
+        rows: ended.rows,
+        roster_root: ended.roster_root,
+        tickets: ended.tickets,
+        rules: ended.rules,
+        voids: ended.voids,
+        organiser: ended.organiser,
+        dropped,
+        rules_version: ended.rules_version,
+        // The notice period starts again, so that people who were forgotten can be added.
+        frozen_at_ms: match ended.frozen_at_ms {
+            0 => 0,
+            _ => ctx.timestamp_ms,
+        },
+        removed: ended.removed,
+        corrections: ended.corrections,
+        seen_rows,
+        ..Default::default()
+    };
+    standing::take_over(ctx, id, standing, &mut next)?;
+    if with_dice {
+        save(ctx, id, &next);
+        return Ok(());
+    }
+    seeding::begin_contributing(ctx, id, next)
+}
+
+/// Whether a member that did not write the rules still contributes.
+fn others_contribute(
+    ctx: &Ctx<'_, '_>,
+    lottery: &v1::LotteryState,
+    dropped: &[Bytes],
+) -> Result<bool, RuleError> {
+    if dropped.is_empty() {
+        return Ok(true);
+    }
+    let rules = rules_of(lottery)?;
+    let name = |id: &Bytes| match ctx.author(id)? {
+        Some(author) => Ok(author.name),
+        None => Err(StateError::Corrupt {
+            place: format!("the lottery opened at leaf {}", lottery.open_leaf_index),
+            detail: format!("there is no author {}", hex::encode(id)),
+        }),
+    };
+    let (organiser, notary) = (name(&lottery.organiser)?, name(&rules.notary)?);
+    let set = members::current_set(ctx)?;
+    let mut left = rules.clone();
+    left.contributors
+        .retain(|contributor| !dropped.contains(&contributor.seed_key));
+    let signers = [&organiser, &notary];
+    Ok(open::has_outside_member(&left, &set, &signers))
+}

@@ -1,0 +1,120 @@
+//! Verifies a whole map against its root, for a state received from another node.
+//!
+//! When [`check`] returns, every page that a lookup, a proof or an update can reach has the hash
+//! that its parent contains, and there is exactly one value per leaf. Pages and values are read in
+//! parallel in the order of their keys, so the memory needed does not grow with the map.
+
+use bytes::Bytes;
+
+use super::page::{Branch, Leaf, Place, WIDTH, root_of_leaves};
+use super::value_hash;
+use crate::crypto::hash::Hash;
+use crate::data::keyspace;
+use crate::data::state::{StateError, StateRead};
+
+/// Values read at a time: some hundred kilobytes.
+const PORTION: usize = 1024;
+
+/// Verifies every page and value of the map with this `root`, and returns the number of keys.
+pub fn check(state: &dyn StateRead, root: &Hash) -> Result<u64, StateError> {
+    let mut values = Values::new(state);
+    if *root != Hash::ZERO {
+        check_page(state, &Place::ROOT, root, &mut values)?;
+    }
+    match values.next_if(|_| true)? {
+        None => Ok(values.taken),
+        Some(leaf) => {
+            let detail = "a value that the map does not have";
+            Err(corrupt(leaf.key.as_bytes(), detail))
+        }
+    }
+}
+
+fn check_page(
+    state: &dyn StateRead,
+    place: &Place,
+    expected: &Hash,
+    values: &mut Values<'_>,
+) -> Result<(), StateError> {
+    let Some(stored) = state.get(&place.state_key())? else {
+        let leaves = values.below(place)?;
+        return place.expect(expected, &root_of_leaves(&leaves, place.depth));
+    };
+    let branch = Branch::read(place, &stored, expected)?;
+    for slot in 0..WIDTH {
+        let hash = branch.slot(slot);
+        if hash != Hash::ZERO {
+            check_page(state, &place.child(slot), &hash, values)?;
+        }
+    }
+    Ok(())
+}
+
+fn corrupt(key: &[u8], detail: &str) -> StateError {
+    StateError::Corrupt {
+        place: format!("the map's value {}", hex::encode(key)),
+        detail: detail.to_owned(),
+    }
+}
+
+/// All values in the order of their keys.
+struct Values<'a> {
+    state: &'a dyn StateRead,
+    portion: std::iter::Peekable<std::vec::IntoIter<(Bytes, Bytes)>>,
+    from: Option<Vec<u8>>,
+    taken: u64,
+}
+
+impl<'a> Values<'a> {
+    fn new(state: &'a dyn StateRead) -> Self {
+        Self {
+            state,
+            portion: Vec::new().into_iter().peekable(),
+            from: Some(vec![keyspace::MAP_VALUE]),
+            taken: 0,
+        }
+    }
+
+    /// Reads the leaves of the bucket at `place`.
+    fn below(&mut self, place: &Place) -> Result<Vec<Leaf<'static>>, StateError> {
+        let mut leaves = Vec::new();
+        while let Some(leaf) = self.next_if(|key| place.holds(key))? {
+            leaves.push(leaf);
+            place.fits_bucket(&leaves)?;
+        }
+        Ok(leaves)
+    }
+
+    /// Returns the next leaf if its key satisfies `wanted`.
+    fn next_if(
+        &mut self,
+        wanted: impl Fn(&Hash) -> bool,
+    ) -> Result<Option<Leaf<'static>>, StateError> {
+        if self.portion.peek().is_none()
+            && let Some(from) = self.from.take()
+        {
+            let portion = self.state.scan(&[keyspace::MAP_VALUE], &from, PORTION)?;
+            if portion.len() == PORTION
+                && let Some((last, _)) = portion.last()
+            {
+                self.from = Some([last, &[0][..]].concat());
+            }
+            self.portion = portion.into_iter().peekable();
+        }
+        let Some((key, value)) = self.portion.peek() else {
+            return Ok(None);
+        };
+        let key = Hash::from_slice(&key[1..]).ok_or_else(|| corrupt(&key[1..], "no key"))?;
+        if !wanted(&key) {
+            return Ok(None);
+        }
+        let value_hash = value_hash(value);
+        self.portion.next();
+        self.taken += 1;
+        Ok(Some(Leaf {
+            key,
+            value_hash,
+            value: &[],
+        }))
+    }
+}

@@ -1,0 +1,102 @@
+//! The map: the current state as key-value pairs under one root, with proofs of values and of
+//! absence.
+//!
+//! A compact binary trie over 32-byte keys; bits are used from the most significant on. An empty
+//! subtree has the hash zero, and a subtree with one leaf has the hash of that leaf. A leaf's hash
+//! has the top bit 1, and a node's the top bit 0, so neither can be mistaken for the other. The
+//! root depends only on the pairs, not on the order of insertion.
+//!
+//! **Nothing is ever deleted**; values are only replaced. Values are never empty, because an empty
+//! value in a proof means absence. Keys are hashes ([`map_key`]), so nobody can create many keys
+//! with the same prefix.
+
+mod bucket;
+mod cache;
+mod check;
+mod page;
+mod proof;
+mod read;
+mod trie;
+
+pub use cache::MapCache;
+pub use check::check;
+pub use proof::{ProofError, implied_root, prove, verify};
+pub(crate) use read::decode;
+pub(crate) use read::in_order;
+pub use read::{get, get_many, message};
+pub use trie::update;
+
+use crate::crypto::hash::{Domain, Hash};
+
+static KEY: Domain = Domain::new("cairn v1 map key");
+static VALUE: Domain = Domain::new("cairn v1 map value");
+static LEAF: Domain = Domain::new("cairn v1 map leaf");
+static NODE: Domain = Domain::new("cairn v1 map node");
+
+/// Bits of a key: no path is longer.
+const KEY_BITS: usize = 256;
+/// The top bit of a hash's first byte: set in leaves, clear in nodes.
+const LEAF_MARK: u8 = 0x80;
+
+/// The key of `raw` in `namespace`.
+pub fn map_key(namespace: &str, raw: &[u8]) -> Hash {
+    KEY.hash_parts(&[namespace.as_bytes(), raw])
+}
+
+/// The hash of a value, as contained in its leaf.
+pub fn value_hash(value: &[u8]) -> Hash {
+    VALUE.hash(value)
+}
+
+/// The hash of a leaf.
+fn leaf_hash(key: &Hash, value_hash: &Hash) -> Hash {
+    let mut hash = LEAF.hash(&side_by_side(key, value_hash));
+    hash.0[0] |= LEAF_MARK;
+    hash
+}
+
+/// The hash of a node.
+fn node_hash(left: &Hash, right: &Hash) -> Hash {
+    let mut hash = NODE.hash(&side_by_side(left, right));
+    hash.0[0] &= !LEAF_MARK;
+    hash
+}
+
+/// The hash of a subtree from those of its halves. A single leaf moves up unchanged, and two empty
+/// halves give an empty subtree.
+fn join(left: &Hash, right: &Hash) -> Hash {
+    if *left == Hash::ZERO && (*right == Hash::ZERO || is_leaf(right)) {
+        *right
+    } else if *right == Hash::ZERO && is_leaf(left) {
+        *left
+    } else {
+        node_hash(left, right)
+    }
+}
+
+fn is_leaf(hash: &Hash) -> bool {
+    hash.0[0] & LEAF_MARK != 0
+}
+
+fn side_by_side(left: &Hash, right: &Hash) -> [u8; 64] {
+    let mut bytes = [0; 64];
+    bytes[..32].copy_from_slice(left.as_bytes());
+    bytes[32..].copy_from_slice(right.as_bytes());
+    bytes
+}
+
+/// Bit `depth` of `key`, the most significant first.
+fn bit(key: &Hash, depth: usize) -> bool {
+    key.0[depth / 8] & (0x80 >> (depth % 8)) != 0
+}
+
+/// How many leading bits two keys share.
+fn shared_bits(a: &Hash, b: &Hash) -> usize {
+    let differing = a.0.iter().zip(&b.0).position(|(x, y)| x != y);
+    differing.map_or(KEY_BITS, |at| {
+        8 * at + (a.0[at] ^ b.0[at]).leading_zeros() as usize
+    })
+}
+
+#[cfg(test)]
+mod tests;

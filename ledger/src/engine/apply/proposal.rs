@@ -1,0 +1,182 @@
+//! Reads a proposal and checks its entries as far as that needs no state.
+//!
+//! The result depends only on the chain and the payload, so a node may prepare it on another
+//! thread. An entry is recorded with the very bytes of the payload, which were found to be
+//! canonical. Who is registered, and which entries were recorded before, is checked in `apply`.
+
+use std::mem;
+
+use bytes::Bytes;
+use cairn_proto::v1;
+use prost::Message as _;
+
+use crate::crypto::hash::Hash;
+use crate::data::admission::{self, Admitted};
+use crate::data::chain::Chain;
+use crate::data::entry;
+use crate::encoding::canonical;
+
+/// The field number of `Proposal.certificate`.
+const CERTIFICATE: u32 = 3;
+/// The field number of `Proposal.entries`.
+const ENTRIES: u32 = 4;
+/// The field number of `Proposal.built_on`.
+const BUILT_ON: u32 = 5;
+
+/// A proposal that was read and checked.
+#[derive(Debug, Clone)]
+pub struct Proposal {
+    /// All fields except the entries.
+    pub(super) fields: v1::Proposal,
+    /// The entries that fit into a block.
+    pub(super) entries: Vec<ProposedEntry>,
+}
+
+/// One entry of a proposal, after the checks without state.
+#[derive(Debug, Clone)]
+pub(super) struct ProposedEntry {
+    /// The canonical bytes of the `SignedEntry`.
+    pub(super) bytes: Bytes,
+    /// The entry, if it is well-formed and its signatures verify.
+    pub(super) admitted: Option<Admitted>,
+}
+
+impl Proposal {
+    /// Reads the proposal in a committed payload. Bytes that are no canonical `Proposal` count as
+    /// an empty one on every node, so a leader cannot stop the ledger with invalid bytes. `known`
+    /// says for a leaf hash whether this node has already verified the entry's signatures.
+    pub fn read(chain: &Chain, payload: &Bytes, known: &dyn Fn(&Hash) -> bool) -> Proposal {
+        let mut fields: v1::Proposal = canonical::decode_shared(payload).unwrap_or_default();
+        // A running ledger has no restart; only [`super::restart`] makes one.
+        fields.restart = None;
+        let entries = mem::take(&mut fields.entries).into_iter();
+        let entries = entries.zip(canonical::elements(payload, ENTRIES));
+        // Copied, because certificates are kept for long and would keep the whole payload in
+        // memory.
+        let apart = |found: v1::Checkpoint| v1::Checkpoint::decode(canonical::encode(&found)).ok();
+        fields.certificate = fields.certificate.and_then(apart);
+        Proposal::new(chain, fields, entries, known)
+    }
+
+    /// Reads the proposal that a recorded block contains.
+    pub fn of(chain: &Chain, mut fields: v1::Proposal, known: &dyn Fn(&Hash) -> bool) -> Proposal {
+        let entries = mem::take(&mut fields.entries).into_iter();
+        let entries = entries.map(|signed| {
+            let bytes = canonical::encode(&signed);
+            (signed, bytes)
+        });
+        Proposal::new(chain, fields, entries, known)
+    }
+
+    /// Keeps the entries that fit into a block. A leader that proposes more only delays the rest.
+    fn new(
+        chain: &Chain,
+        fields: v1::Proposal,
+        entries: impl Iterator<Item = (v1::SignedEntry, Bytes)>,
+        known: &dyn Fn(&Hash) -> bool,
+    ) -> Proposal {
+        let limits = chain.limits();
+        let mut room = limits.max_block_bytes as usize;
+        let parse = |(signed, bytes): (v1::SignedEntry, Bytes)| {
+            debug_assert_eq!(signed.encoded_len(), bytes.len());
+            room = room.checked_sub(bytes.len())?;
+            let admitted = admission::parse(chain, signed).ok();
+            Some(ProposedEntry { bytes, admitted })
+        };
+        let entries = entries.take(limits.max_block_entries as usize);
+        let mut entries: Vec<_> = entries.map_while(parse).collect();
+        verify(chain, &mut entries, known);
+        Proposal { fields, entries }
+    }
+
+    /// The certificate in the canonical bytes of a proposal, if it has one.
+    pub fn certificate_in(payload: &Bytes) -> Option<v1::Checkpoint> {
+        let found = canonical::elements(payload, CERTIFICATE).next()?;
+        v1::Checkpoint::decode(found).ok()
+    }
+
+    /// The number of entries in the canonical bytes of a proposal.
+    pub fn count_entries(payload: &Bytes) -> usize {
+        canonical::elements(payload, ENTRIES).count()
+    }
+
+    /// The last proposal in the leader's log when it made this one: its log index and the hash of
+    /// its bytes.
+    pub fn built_on(payload: &Bytes) -> Option<(u64, Hash)> {
+        let named = canonical::elements(payload, BUILT_ON).next()?;
+        let named = v1::BuiltOn::decode(named).ok()?;
+        Some((named.log_index, Hash::from_slice(&named.hash)?))
+    }
+
+    /// The newest certificate that the leader had.
+    pub fn certificate(&self) -> Option<&v1::Checkpoint> {
+        self.fields.certificate.as_ref()
+    }
+}
+
+/// Marks entries with an invalid signature as not admitted. All signatures are verified together, which is faster.
+fn verify(chain: &Chain, entries: &mut [ProposedEntry], known: &dyn Fn(&Hash) -> bool) {
+    let (mut places, mut all) = (Vec::new(), Vec::new());
+    for (place, entry) in entries.iter().enumerate() {
+        let admitted = entry.admitted.as_ref();
+        if let Some(admitted) = admitted.filter(|admitted| !known(&admitted.signed_hash)) {
+            for signature in &admitted.signed.signatures {
+                places.push(place);
+                all.push(entry::signed(chain, &admitted.signed.envelope, signature));
+            }
+        }
+    }
+    let valid = chain.keys.verify_all(&all);
+    for (place, _) in places.into_iter().zip(valid).filter(|(_, valid)| !valid) {
+        entries[place].admitted = None;
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+    use crate::testing::Ledger;
+
+    #[test]
+    fn an_entrys_bytes_are_those_of_the_payload_and_what_its_message_encodes_to() {
+        let ledger = Ledger::new();
+        let mut garbled = ledger.evidence(3);
+        garbled.body = Bytes::from_static(b"another body");
+        let entries = vec![ledger.evidence(1), garbled, ledger.evidence(2)];
+        let mut fields = ledger.proposal(entries.clone());
+        let header = super::super::header_at(&ledger.state, 0).unwrap().unwrap();
+        fields.certificate = Some(ledger.certificate(header, &[0, 1, 2]));
+        fields.checkpoint = true;
+        let payload = canonical::encode(&fields);
+        assert_eq!(Proposal::count_entries(&payload), 3);
+        assert_eq!(Proposal::built_on(&payload), None);
+        let built_on = v1::BuiltOn {
+            log_index: 7,
+            hash: Hash([9; 32]).to_bytes(),
+        };
+        let built = v1::Proposal {
+            built_on: Some(built_on),
+            ..fields.clone()
+        };
+        let built = Proposal::built_on(&canonical::encode(&built));
+        assert_eq!(built, Some((7, Hash([9; 32]))));
+        let read = Proposal::read(&ledger.chain, &payload, &|_| false);
+        let of = Proposal::of(&ledger.chain, fields.clone(), &|_| false);
+        for (at, entry) in entries.iter().enumerate() {
+            let bytes = &read.entries[at].bytes;
+            assert_eq!(*bytes, canonical::encode(entry));
+            assert_eq!(*bytes, of.entries[at].bytes);
+            assert!(payload.as_ptr_range().contains(&bytes.as_ptr()), "a slice");
+            assert_eq!(read.entries[at].admitted.is_some(), at != 1);
+        }
+        assert_eq!(read.certificate(), fields.certificate.as_ref());
+
+        for garbage in [&payload[1..], &payload[..payload.len() - 1], b"garbage"] {
+            let garbage = Bytes::copy_from_slice(garbage);
+            let read = Proposal::read(&ledger.chain, &garbage, &|_| false);
+            assert_eq!(read.fields, v1::Proposal::default());
+            assert!(read.entries.is_empty());
+        }
+    }
+}

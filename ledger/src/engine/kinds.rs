@@ -1,0 +1,75 @@
+//! The table of entry kinds. It is the only list of all kinds.
+//!
+//! Before a rule is called, the entry's body is decoded and compared with the envelope's subject.
+//! Each rule is in the module of its row: `lottery::rules`, `code::rules`, `evidence`, `members`,
+//! `authors` or `upgrade`.
+
+use cairn_proto::v1::{EntryKind, RejectReason};
+
+use crate::apps::health_codes::code;
+use crate::apps::{evidence, lottery};
+use crate::data::state::StateError;
+use crate::governance::{authors, members, upgrade};
+use crate::runtime::ctx::Ctx;
+use crate::runtime::rejection::{Decided, decided};
+use crate::runtime::rule::AuthenticatedEntry;
+pub use crate::runtime::rule::Kind;
+
+static APPS: [&[Kind]; 6] = [
+    &lottery::rules::KINDS,
+    &evidence::KINDS,
+    &code::rules::KINDS,
+    &members::KINDS,
+    &authors::KINDS,
+    &upgrade::KINDS,
+];
+
+/// All kinds.
+pub fn all() -> impl Iterator<Item = &'static Kind> {
+    APPS.iter().copied().flatten()
+}
+
+/// The row of a kind. Only the unspecified kind has none.
+pub fn of(kind: EntryKind) -> Option<&'static Kind> {
+    all().find(|row| row.kind == kind)
+}
+
+/// Whether bodies of this kind may be erased.
+pub(crate) fn is_erasable(kind: EntryKind) -> bool {
+    of(kind).is_some_and(|row| row.erasable)
+}
+
+/// Applies an entry by the rule of its kind. The outer error is fatal; the inner result is the
+/// outcome.
+pub(crate) fn apply(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+) -> Result<Decided, StateError> {
+    match of(entry.envelope.kind()) {
+        Some(kind) => decided((kind.rule)(ctx, entry)),
+        None => Ok(Err(RejectReason::BodyMalformed.into())),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    #[test]
+    fn every_kind_has_one_row_and_its_subject_is_a_field() {
+        let known = (1..200).filter_map(|number| EntryKind::try_from(number).ok());
+        let known: Vec<i32> = known.map(|kind| kind as i32).collect();
+        let mut rows: Vec<i32> = all().map(|row| row.kind as i32).collect();
+        rows.sort_unstable();
+        assert_eq!(rows, known);
+        let bodies: BTreeSet<&str> = all().map(|row| (row.body)().name).collect();
+        assert_eq!(bodies.len(), known.len(), "two kinds have one body");
+        for row in all() {
+            let fields = (row.body)().fields.iter();
+            let named = fields.filter(|field| row.about == Some(field.name));
+            assert_eq!(named.count(), usize::from(row.about.is_some()), "{row:?}");
+        }
+    }
+}

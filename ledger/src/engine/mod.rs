@@ -1,0 +1,9 @@
+//! The state machine: runs the rules of `governance` and `apps` to compute blocks.
+//!
+//! - `genesis`: checks the configuration that precedes the first block.
+//! - `kinds`: the table of all kinds of entries, with the rule of each.
+//! - `apply`: computes the next block, and the restart after a lost quorum.
+
+pub mod apply;
+pub mod genesis;
+pub mod kinds;

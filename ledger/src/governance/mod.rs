@@ -1,0 +1,11 @@
+//! The rules with which members govern the ledger itself.
+//!
+//! - `members`: changes of the member set.
+//! - `epochs`: verifies the sequence of member sets, including restarts after a lost quorum.
+//! - `authors`: registers authors, replaces their keys and revokes them.
+//! - `upgrade`: changes of the rules version.
+
+pub mod authors;
+pub mod epochs;
+pub mod members;
+pub mod upgrade;

@@ -1,0 +1,251 @@
+//! The context of a rule: time and height of the block, the state, and the map with the changes
+//! that the block has made so far.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::mem;
+
+use bytes::Bytes;
+use cairn_proto::v1::{EntryKind, RejectReason, Role};
+use prost::Message;
+
+use crate::crypto::hash::Hash;
+use crate::data::chain::Chain;
+
+use crate::data::map::{self, MapCache};
+use crate::data::state::{Overlay, StateError, put_all};
+use crate::runtime::rejection::{Decided, Rejection, RuleError};
+use crate::runtime::roster_tags::RosterTagCache;
+
+/// In-memory caches that a node keeps between blocks. No result depends on them.
+#[derive(Debug, Clone, Copy)]
+pub struct Caches<'a> {
+    /// The cache of the map.
+    pub map: &'a MapCache,
+    /// The tags of open rosters.
+    pub rosters: &'a RosterTagCache,
+}
+
+/// Empty caches for a single block, for callers that keep none.
+pub(crate) struct EmptyCaches {
+    map: MapCache,
+    rosters: RosterTagCache,
+}
+
+impl EmptyCaches {
+    pub(crate) fn new() -> EmptyCaches {
+        EmptyCaches {
+            map: MapCache::new(0),
+            rosters: RosterTagCache::new(&[0; 32]),
+        }
+    }
+
+    pub(crate) fn caches(&self) -> Caches<'_> {
+        Caches {
+            map: &self.map,
+            rosters: &self.rosters,
+        }
+    }
+}
+
+/// The context in which the entries of one block are decided.
+pub struct Ctx<'a, 's> {
+    /// The ledger.
+    pub chain: &'a Chain,
+    /// The block's time, milliseconds since 1970.
+    pub timestamp_ms: u64,
+    /// The block's height.
+    pub height: u64,
+    /// The version of the rules for this block ([`crate::upgrade`]).
+    pub rules_version: u32,
+    /// The leaf index that the current entry gets if it is accepted.
+    pub leaf_index: u64,
+    /// Indexes, and the changes by earlier entries of this block.
+    pub state: &'a mut Overlay<'s>,
+    /// The tags of open rosters that this node has cached.
+    pub rosters: &'a RosterTagCache,
+    cache: &'a MapCache,
+    map_root: Hash,
+    map_changes: BTreeMap<Hash, Bytes>,
+    /// Results of single reads: the same few authors sign most entries of a block.
+    map_found: RefCell<BTreeMap<Hash, Option<Bytes>>>,
+    purpose: Purpose,
+    erasable: fn(EntryKind) -> bool,
+}
+
+/// Approvals that an entry lacks.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Awaited {
+    /// Whose, in words.
+    pub whose: String,
+    /// The ids of the authors who can give them. Empty: every author with the role can.
+    pub authors: Vec<Bytes>,
+    /// The role of these authors. Unspecified: the ids name them.
+    pub role: Role,
+    /// The least number that is missing.
+    pub count: u32,
+}
+
+/// The purpose for which an entry is decided.
+#[derive(Debug)]
+enum Purpose {
+    /// A real block. `work` counts the cost of computing beyond reading the entry, as in
+    /// [`crate::allowance`].
+    Block { work: u64 },
+    /// A dry run before the entry is submitted. It avoids expensive work and collects missing
+    /// approvals.
+    DryRun { awaited: Vec<Awaited> },
+}
+
+impl<'a, 's> Ctx<'a, 's> {
+    /// Creates the context for a block on top of `state`, whose map has this root.
+    pub fn new(
+        chain: &'a Chain,
+        timestamp_ms: u64,
+        height: u64,
+        state: &'a mut Overlay<'s>,
+        map_root: Hash,
+        caches: Caches<'a>,
+    ) -> Self {
+        Self {
+            chain,
+            timestamp_ms,
+            height,
+            rules_version: chain.genesis.rules_version,
+            leaf_index: 0,
+            state,
+            rosters: caches.rosters,
+            cache: caches.map,
+            map_root,
+            map_changes: BTreeMap::new(),
+            map_found: RefCell::default(),
+            purpose: Purpose::Block { work: 0 },
+            erasable: |_| false,
+        }
+    }
+
+    /// Adds the information which kinds of bodies may be erased, which the erasure rule needs.
+    pub(crate) fn with_kinds(self, erasable: fn(EntryKind) -> bool) -> Self {
+        Self { erasable, ..self }
+    }
+
+    /// Whether bodies of this kind may be erased.
+    pub(crate) fn is_erasable(&self, kind: EntryKind) -> bool {
+        (self.erasable)(kind)
+    }
+
+    /// Turns this into a dry run, which avoids the expensive work of a block.
+    pub(crate) fn into_dry_run(self) -> Self {
+        let awaited = Vec::new();
+        Self {
+            purpose: Purpose::DryRun { awaited },
+            ..self
+        }
+    }
+
+    /// Whether this is a dry run.
+    pub(crate) fn is_dry_run(&self) -> bool {
+        matches!(self.purpose, Purpose::DryRun { .. })
+    }
+
+    /// Reports that an approval is missing. A block leaves the entry out.
+    pub(crate) fn awaits(&mut self, approval: Awaited) -> Decided {
+        match &mut self.purpose {
+            Purpose::Block { .. } => Err(Rejection::new(
+                RejectReason::ApprovalMissing,
+                approval.whose,
+            )),
+            Purpose::DryRun { awaited } => {
+                awaited.push(approval);
+                Ok(())
+            }
+        }
+    }
+
+    /// The approvals that a dry run found missing.
+    pub(crate) fn awaited(self) -> Vec<Awaited> {
+        match self.purpose {
+            Purpose::DryRun { awaited } => awaited,
+            Purpose::Block { .. } => Vec::new(),
+        }
+    }
+
+    /// Counts work of this cost. A rule calls this before the work, after all cheaper checks and
+    /// the approvals.
+    pub(crate) fn work(&mut self, weight: u64) -> Result<(), RuleError> {
+        match &mut self.purpose {
+            Purpose::Block { work } => {
+                *work += weight;
+                Ok(())
+            }
+            Purpose::DryRun { .. } => Err(RuleError::DryRunEnds),
+        }
+    }
+
+    /// The cost of the work since the last call.
+    pub(crate) fn take_work(&mut self) -> u64 {
+        match &mut self.purpose {
+            Purpose::Block { work } => mem::take(work),
+            Purpose::DryRun { .. } => 0,
+        }
+    }
+
+    /// The map's value under `namespace` and `raw`.
+    pub fn map_get(&self, namespace: &str, raw: &[u8]) -> Result<Option<Bytes>, StateError> {
+        let key = map::map_key(namespace, raw);
+        if let Some(value) = self.map_changes.get(&key) {
+            return Ok(Some(value.clone()));
+        }
+        if let Some(found) = self.map_found.borrow().get(&key) {
+            return Ok(found.clone());
+        }
+        let found = map::get(self.state, &key)?;
+        self.map_found.borrow_mut().insert(key, found.clone());
+        Ok(found)
+    }
+
+    /// The map's values of many keys, each made with [`map::map_key`], in one read and in their
+    /// order.
+    pub fn map_get_many(&self, keys: &[Hash]) -> Result<Vec<Option<Bytes>>, StateError> {
+        let mut found = self.cache.get_many(self.state, &self.map_root, keys)?;
+        if !self.map_changes.is_empty() {
+            for (key, slot) in keys.iter().zip(&mut found) {
+                if let Some(value) = self.map_changes.get(key) {
+                    *slot = Some(value.clone());
+                }
+            }
+        }
+        Ok(found)
+    }
+
+    /// The map's message under `namespace` and `raw`.
+    pub fn map_message<M: Message + Default>(
+        &self,
+        namespace: &str,
+        raw: &[u8],
+    ) -> Result<Option<M>, StateError> {
+        let value = self.map_get(namespace, raw)?;
+        value
+            .map(|value| map::decode(value, namespace, raw))
+            .transpose()
+    }
+
+    /// Sets the map's value under `namespace` and `raw`. Values must not be empty, because an empty
+    /// value in a proof means absence.
+    pub fn map_put(&mut self, namespace: &str, raw: &[u8], value: Bytes) {
+        assert!(!value.is_empty(), "a rule wrote an empty value");
+        self.map_changes.insert(map::map_key(namespace, raw), value);
+    }
+
+    /// Sets the map's values of many keys, each made with [`map::map_key`].
+    pub fn map_put_many(&mut self, changes: Vec<(Hash, Bytes)>) {
+        let sound = changes.iter().all(|(_, value)| !value.is_empty());
+        assert!(sound, "a rule wrote an empty value");
+        put_all(&mut self.map_changes, changes);
+    }
+
+    /// The changes that the block makes in the map.
+    pub fn into_map_changes(self) -> BTreeMap<Hash, Bytes> {
+        self.map_changes
+    }
+}

@@ -1,0 +1,15 @@
+//! What a rule runs in, and what all rules share. The rules are in `governance` and `apps`.
+//!
+//! - `rule`: the signature of a rule, and its row in the table of kinds.
+//! - `ctx`: what a rule can read and write, and the caches.
+//! - `rejection`: how a rule rejects an entry.
+//! - `signers`: which author a key belongs to.
+//! - `allowance`: the hourly quotas of authors.
+//! - `roster_tags`: finds duplicates in rosters. Only lotteries use it, but `ctx` holds its cache.
+
+pub mod allowance;
+pub(crate) mod ctx;
+pub(crate) mod rejection;
+pub(crate) mod roster_tags;
+pub(crate) mod rule;
+pub mod signers;

@@ -1,0 +1,148 @@
+//! Definitions for rules: the entry that a rule gets, and the row that registers it.
+//!
+//! Before a rule is called, the entry's body is decoded and compared with the envelope's subject.
+//! The table of all rows is in `kinds`.
+
+use bytes::Bytes;
+use cairn_proto::schema::{Described, Schema};
+use cairn_proto::v1::{self, EntryKind, RejectReason};
+use prost::Message;
+
+use crate::crypto::hash::Hash;
+use crate::encoding::canonical::{self, CanonicalError};
+use crate::runtime::ctx::Ctx;
+use crate::runtime::rejection::{Decided, Rejection, RuleError, explain, require};
+
+/// An entry with the ids of the authors that signed it. These ids do not change when a key is
+/// replaced.
+#[derive(Debug)]
+pub(crate) struct AuthenticatedEntry<'a> {
+    /// The entry's id.
+    pub id: Hash,
+    pub envelope: &'a v1::Envelope,
+    pub body: &'a Bytes,
+    /// The author's id, 32 bytes.
+    pub author: Bytes,
+    /// The ids of the co-signers, each once.
+    pub approvals: Vec<Bytes>,
+}
+
+/// A row of the table of entry kinds.
+#[derive(Debug)]
+pub struct Kind {
+    /// The number of the kind in the envelope.
+    pub kind: EntryKind,
+    /// The field table of the body.
+    pub body: fn() -> &'static Schema,
+    /// The field of the body that the envelope's subject repeats. Without one, the subject is
+    /// empty.
+    pub about: Option<&'static str>,
+    /// Whether such entries are large, sent by the thousand, and need no approval.
+    pub bulk: bool,
+    /// Whether the body may be erased. Nothing reads it again after it was applied: the map
+    /// contains everything that follows from it.
+    pub erasable: bool,
+    pub(crate) rule: Rule,
+}
+
+/// Decides about an entry, and changes the state if it is accepted.
+pub(crate) type Rule = fn(&mut Ctx<'_, '_>, &AuthenticatedEntry<'_>) -> Result<(), RuleError>;
+
+impl Kind {
+    /// The subject that the envelope must have for this `body`.
+    pub fn subject(&self, body: &Bytes) -> Bytes {
+        subject((self.body)(), self.about, body)
+    }
+
+    pub(crate) const fn bulk(self) -> Kind {
+        Kind { bulk: true, ..self }
+    }
+
+    pub(crate) const fn erasable(self) -> Kind {
+        Kind {
+            erasable: true,
+            ..self
+        }
+    }
+}
+
+/// Defines a row: `kind!(MandateGrant: Mandate, about authority => mandates::grant)`. It names the
+/// kind, the message of its body, the field that the subject repeats, and the rule, which gets the
+/// decoded body.
+macro_rules! kind {
+    ($kind:ident: $body:ident $(, about $about:ident)? => $rule:path) => {
+        $crate::runtime::rule::Kind {
+            kind: cairn_proto::v1::EntryKind::$kind,
+            body: <cairn_proto::v1::$body as cairn_proto::schema::Described>::schema,
+            about: $crate::runtime::rule::first(&[$(stringify!($about))?]),
+            bulk: false,
+            erasable: false,
+            rule: |ctx, entry| {
+                let body: cairn_proto::v1::$body = $crate::runtime::rule::body(ctx, entry)?;
+                let schema = <cairn_proto::v1::$body as cairn_proto::schema::Described>::schema();
+                let about = $crate::runtime::rule::first(&[$(stringify!($about))?]);
+                $crate::runtime::rule::names(entry, schema, about)?;
+                $rule(ctx, entry, body)
+            },
+        }
+    };
+}
+pub(crate) use kind;
+
+pub(crate) const fn first(names: &[&'static str]) -> Option<&'static str> {
+    names.first().copied()
+}
+
+fn subject(schema: &Schema, about: Option<&str>, body: &Bytes) -> Bytes {
+    let named = schema.fields.iter().find(|field| about == Some(field.name));
+    let found = named.and_then(|field| canonical::elements(body, field.tag).next());
+    found.unwrap_or_default()
+}
+
+/// Checks that the envelope's subject matches the body.
+pub(crate) fn names(
+    entry: &AuthenticatedEntry<'_>,
+    schema: &Schema,
+    about: Option<&str>,
+) -> Decided {
+    let subject = subject(schema, about, entry.body);
+    let wanted = about.unwrap_or("empty");
+    explain(
+        entry.envelope.subject == subject,
+        RejectReason::SubjectMismatch,
+        format_args!("the subject must be {wanted}"),
+    )
+}
+
+/// The entry's body. Programs that know only the block's edition of the rules reject a later field as
+/// malformed, so every program does.
+pub(crate) fn body<M: Message + Default + Described>(
+    ctx: &Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+) -> Result<M, Rejection> {
+    canonical::decode_in(ctx.rules_version, entry.body).map_err(malformed)
+}
+
+fn malformed(error: CanonicalError) -> Rejection {
+    Rejection::new(RejectReason::BodyMalformed, error)
+}
+
+/// Checks what can be checked of a body without the rule: its format and the envelope's subject.
+pub(crate) fn format(ctx: &Ctx<'_, '_>, entry: &AuthenticatedEntry<'_>, kind: &Kind) -> Decided {
+    let schema = (kind.body)();
+    canonical::check_in(ctx.rules_version, schema, entry.body).map_err(malformed)?;
+    names(entry, schema, kind.about)
+}
+
+/// Checks that the block's time is within the entry's lifetime.
+pub(crate) fn in_lifetime(ctx: &Ctx<'_, '_>, envelope: &v1::Envelope) -> Result<(), RejectReason> {
+    let (now, not_after) = (ctx.timestamp_ms, envelope.not_after_ms);
+    require(not_after >= now, RejectReason::Expired)?;
+    let latest = now.saturating_add(ctx.chain.limits().max_entry_lifetime_ms);
+    require(not_after <= latest, RejectReason::NotAfterTooFar)
+}
+
+/// Checks that nobody but the author signed.
+pub(crate) fn no_approvals(entry: &AuthenticatedEntry<'_>) -> Result<(), RejectReason> {
+    require(entry.approvals.is_empty(), RejectReason::ApprovalUnexpected)
+}

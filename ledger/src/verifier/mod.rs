@@ -1,0 +1,13 @@
+//! Verification of what others present, starting from the pinned chain id.
+//!
+//! - `verify`: receipts and other proofs.
+//! - `pinned`: what a client knows of a ledger.
+//! - `equivocation`: proofs that a member cosigned two headers of one height.
+//! - `foreign`: a complete state, such as a snapshot from another node.
+//! - `health_codes`: passes, verified offline by gates.
+
+pub mod equivocation;
+pub mod foreign;
+pub(crate) mod health_codes;
+pub mod pinned;
+pub mod verify;
