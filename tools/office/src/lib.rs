@@ -8,39 +8,49 @@
 //!
 //! This crate knows no command line, no tables and no exit codes. What is allowed is decided in
 //! `cairn_ledger`.
+//!
+//! # Modules
+//!
+//! The folders `admin`, `files`, `gate`, `keys`, `print`, `text`, `transparency` and `util` are private:
+//! their public modules are exported here, at the root.
+//!
+//! | layer | module | content |
+//! |---|---|---|
+//! | steps | `lottery` | lotteries, from the rules to the report |
+//! | | `code` | health codes: issuing, orders, check-ins, appeals |
+//! | | `intake` | journals for places without a network |
+//! | | `gate` | trust files and policies, with which gates verify passes |
+//! | | `evidence` | hashes of documents |
+//! | | `entries` | entries of any kind, as drafts that several parties sign |
+//! | | `admin` | creating a ledger, changes of members, restarts, new rules |
+//! | checks | `audit` | replaying the ledger, and the acts of authorities |
+//! | | `transparency` | the log for other tools, proofs of equivocation |
+//! | input and output | `keys` | key files, USB tokens, cards |
+//! | | `files` | people's lists, scanned text, files that only their owner reads |
+//! | | `print` | sheets and QR codes |
+//! | base | `text` | texts in Chinese and English |
+//! | | `util` | parallel work, waiting |
 
+mod admin;
 pub mod audit;
-pub mod beacon;
-pub mod card;
 pub mod code;
-pub mod cores;
-pub mod encoding;
 pub mod entries;
-pub mod equivocations;
 pub mod evidence;
-pub mod gate_policy;
-pub mod genesis;
-pub mod holders;
-mod identity_problem;
+mod files;
+mod gate;
 pub mod intake;
-pub mod key_file;
-pub mod language;
+mod keys;
 pub mod lottery;
-pub mod members;
-pub mod missing;
-pub mod paper;
-pub mod private_file;
-pub mod problems;
-pub mod public_part;
-pub mod qr;
-pub mod rules;
-pub mod scanner;
-mod spreadsheet;
-pub mod table;
-pub mod tlog;
-pub mod token;
-mod toml_file;
-pub mod totals;
-pub mod trust;
-mod wait;
-mod workbook;
+mod print;
+mod text;
+mod transparency;
+mod util;
+
+pub use admin::{genesis, members, rules};
+pub use files::{encoding, holders, private_file, problems, scanner, table, totals};
+pub use gate::{gate_policy, trust};
+pub use keys::{card, key_file, public_part, token};
+pub use print::{paper, qr};
+pub use text::{beacon, language, missing};
+pub use transparency::{equivocations, tlog};
+pub use util::cores;

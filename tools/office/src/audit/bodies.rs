@@ -13,7 +13,7 @@ use cairn_client::session::Session;
 use cairn_ledger::{canonical, hash};
 use cairn_proto::v1;
 
-use crate::missing::Missing;
+use crate::text::missing::Missing;
 
 /// The folder with bodies that nodes do not return.
 #[derive(Debug)]

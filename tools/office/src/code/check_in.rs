@@ -24,7 +24,7 @@ use super::codes_file::List;
 use super::days::Days;
 use super::mandate::region_rule;
 use super::{STEP_MS, recent_times, states};
-use crate::problems::Problems;
+use crate::files::problems::Problems;
 
 /// Whom a station saw.
 #[derive(Debug)]

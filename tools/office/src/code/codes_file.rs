@@ -13,11 +13,12 @@ use cairn_client::failure::Failure;
 use cairn_ledger::hash::Hash;
 use csv::StringRecord;
 
-use crate::problems::{Problems, wrong_width};
-use crate::scanner::health_code;
-use crate::table::{Table, TableError};
-use crate::totals::{self, TOTAL};
-use crate::{holders, private_file};
+use crate::files::holders;
+use crate::files::private_file;
+use crate::files::problems::{Problems, wrong_width};
+use crate::files::scanner::health_code;
+use crate::files::table::{Table, TableError};
+use crate::files::totals::{self, TOTAL};
 
 /// Name of the column with the codes. Other columns are ignored.
 const CODE: &str = "code";
@@ -217,7 +218,7 @@ fn parse<T: Ord + Clone>(
 #[allow(clippy::unwrap_used)]
 mod tests {
     use super::*;
-    use crate::spreadsheet;
+    use crate::files::spreadsheet;
 
     fn read(path: &Path) -> Result<Vec<Listed>, Failure> {
         List::read(path).map(|list| list.codes)

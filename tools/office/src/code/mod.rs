@@ -25,7 +25,7 @@ use cairn_client::system;
 use cairn_ledger::entry::Signer;
 use cairn_proto::v1::{self, EntryKind, Visibility};
 
-use crate::private_file;
+use crate::files::private_file;
 
 /// Times in entries are multiples of this, so that a step that is run again soon makes equal ones.
 const STEP_MS: u64 = 300_000;

@@ -10,7 +10,7 @@ use cairn_ledger::{canonical, map};
 use cairn_proto::v1;
 
 use super::codes_file::List;
-use crate::problems::Problems;
+use crate::files::problems::Problems;
 
 /// Maximum number of codes that a node accepts in one call.
 const PAGE: usize = 1_000;

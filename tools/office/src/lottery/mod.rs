@@ -1,59 +1,33 @@
 //! The steps of a lottery, and the files that they read and write.
+//!
+//! | module | content |
+//! |---|---|
+//! | `steps` | what institutions and winners do: open, register, freeze, draw, publish, redeem |
+//! | [`report`] | the report that the notary seals |
+//! | `queries` | reading and checking: results, one applicant, the roster, the public record |
+//! | `files` | rules, lists of applicants, tags, receipts |
+//! | [`row_name`] | the serials and numbers by which people name rows |
+//! | [`state`] | a lottery's proven state, from which nearly everything starts |
+//!
+//! A module uses only those below it. The folders `steps`, `queries` and `files` are private: their
+//! public modules are exported here.
 
-pub mod applicant;
-mod applicant_row;
-pub mod applicants;
-pub mod audit_roster;
-pub mod certify;
-pub mod check;
-pub mod choices;
-pub mod choices_file;
-pub mod choose;
-pub mod close;
-pub mod cohort;
-pub mod compare_roster;
-mod continued;
-pub mod contribute;
-pub mod correct;
-pub mod counter;
-pub mod dice;
-pub mod draw;
-pub mod export;
-pub mod fetch;
-pub mod freeze;
-pub mod history;
-mod holder_keys;
-pub mod issue;
-pub mod ledger_rows;
-pub mod list;
-pub mod listed;
-pub mod objections;
-pub mod open;
-mod openings;
-mod own_list;
-pub mod present;
-pub mod promote;
-pub mod public_list;
-pub mod publish;
-pub mod receipt_file;
-pub mod receipt_sheet;
-pub mod receipts;
-pub mod record;
-pub mod redeem;
-pub mod register;
-pub mod rehearsal;
+mod files;
+mod queries;
 pub mod report;
-pub mod results;
-mod roster;
-pub mod round;
 pub mod row_name;
-mod rules_file;
-pub mod ruling;
 pub mod state;
-pub mod step;
-pub mod tag;
-pub mod tag_files;
-pub mod tag_key;
-pub mod void;
-pub mod watch;
-pub mod winners;
+mod steps;
+
+pub use files::{
+    applicants, choices_file, cohort, receipt_file, receipts, record, tag_files, tag_key,
+};
+pub use queries::{
+    applicant, audit_roster, check, choices, compare_roster, counter, export, fetch, history,
+    ledger_rows, list, listed, public_list, results, watch, winners,
+};
+pub use steps::{
+    certify, choose, close, contribute, correct, dice, draw, freeze, issue, objections, open,
+    present, promote, publish, receipt_sheet, redeem, register, rehearsal, round, ruling, step,
+    tag, void,
+};

@@ -19,8 +19,8 @@ use cairn_ledger::lottery::{NAMESPACE, PLACE_NAMESPACE, close, place_key};
 use cairn_ledger::verify::VerifiedValue;
 use cairn_proto::v1::{self, LotteryStage, SeedProfile};
 
-use crate::beacon::{self, Beacon};
-use crate::wait;
+use crate::text::beacon::{self, Beacon};
+use crate::util::wait;
 
 /// How long a node may be behind after a step, while it catches up.
 const CATCH_UP: Duration = Duration::from_secs(3);

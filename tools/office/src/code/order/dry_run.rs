@@ -10,7 +10,7 @@ use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_proto::v1;
 
 use super::{Order, Signers, present};
-use crate::problems::Problems;
+use crate::files::problems::Problems;
 
 /// The expected result of an order.
 #[derive(Debug)]

@@ -32,7 +32,7 @@ use cairn_proto::v1::{self, EntryKind, EntryState, Visibility, WaitFor};
 
 use super::codes_file::List;
 use super::{STEP_MS, lock, recent_times, states};
-use crate::problems::Problems;
+use crate::files::problems::Problems;
 use chunks::Chunks;
 use receipt::{Asked, Given};
 

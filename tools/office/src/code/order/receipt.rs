@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Change;
 use super::outcome::Outcome;
-use crate::private_file;
+use crate::files::private_file;
 
 /// Identifies the file format.
 const FORMAT: &str = "cairn-order-v1";

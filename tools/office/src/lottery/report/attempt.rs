@@ -11,7 +11,7 @@ use cairn_proto::v1::{self, LotteryStage};
 use super::html::{Cell, Html};
 use super::subject::{Subject, fact, hash, number, place};
 use super::words::{self, Both};
-use crate::lottery::history::{Attempt, Entry, Objected};
+use crate::lottery::queries::history::{Attempt, Entry, Objected};
 
 /// Maximum number of batches in the table. If there are more, only the first and the last are
 /// listed.

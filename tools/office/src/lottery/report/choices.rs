@@ -13,7 +13,7 @@ use cairn_proto::v1::{self, ChoiceResult, LotteryStage, RulingDecision};
 use super::html::{Cell, Html};
 use super::subject::{Subject, hash, number, place};
 use super::words::Both;
-use crate::lottery::history::{Attempt, Entry, History};
+use crate::lottery::queries::history::{Attempt, Entry, History};
 
 /// Maximum number of rows in a table, more than a hundred pages. The public record contains all.
 const LISTED: usize = 5_000;

@@ -12,9 +12,9 @@ use super::html::{self, Cell, Html};
 use super::subject::{Subject, fact, number};
 use super::words::{self, Both};
 use super::{attempt, choices};
-use crate::lottery::history::Attempt;
+use crate::lottery::queries::history::Attempt;
 use crate::lottery::state;
-use crate::qr::Qr;
+use crate::print::qr::Qr;
 
 /// Number of winners that fit on the first page.
 const ON_COVER: usize = 54;

@@ -9,7 +9,7 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::visible;
 
 use super::words::{Both, duration};
-use crate::qr::Qr;
+use crate::print::qr::Qr;
 
 /// Beijing's offset from UTC in milliseconds.
 const BEIJING_MS: u64 = 8 * 3_600_000;

@@ -18,8 +18,8 @@ pub mod words;
 use cairn_client::failure::Failure;
 use cairn_ledger::chain::Chain;
 
-use super::history::History;
-use super::record::Record;
+use crate::lottery::files::record::Record;
+use crate::lottery::queries::history::History;
 
 /// Writes the report. `node` is the URL of a node that serves the page for browsers; the first page
 /// then gets a QR code that links there.

@@ -10,9 +10,9 @@ use super::html::{Cell, Html};
 use super::subject::{Subject, fact, hash, number, place};
 use super::words::{self, Both};
 use super::{attempt, caveats, choices, cover, roster};
-use crate::beacon::completing;
-use crate::lottery::history::History;
-use crate::lottery::record::Record;
+use crate::lottery::files::record::Record;
+use crate::lottery::queries::history::History;
+use crate::text::beacon::completing;
 
 /// Writes the report on a lottery that was recomputed. `node` is the URL of the page for browsers.
 pub fn of(

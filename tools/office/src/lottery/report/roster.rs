@@ -7,7 +7,7 @@ use cairn_proto::v1::{self, LotteryStage};
 use super::html::{self, Cell, Html};
 use super::subject::{Subject, fact, hash, number, place};
 use super::words::Both;
-use crate::lottery::history::Entry;
+use crate::lottery::queries::history::Entry;
 
 /// Writes the section.
 pub fn section(page: &mut Html, subject: &Subject<'_>) {

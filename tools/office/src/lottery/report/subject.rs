@@ -9,8 +9,8 @@ use cairn_proto::v1::{self, SeedProfile};
 
 use super::html::Cell;
 use super::words::Both;
-use crate::lottery::history::{Attempt, History};
-use crate::lottery::record::Record;
+use crate::lottery::files::record::Record;
+use crate::lottery::queries::history::{Attempt, History};
 
 /// Data that the sections share.
 pub struct Subject<'a> {

@@ -2,7 +2,7 @@
 
 use cairn_proto::v1::{LotteryStage, Role, RulingDecision};
 
-pub use crate::language::Both;
+pub use crate::text::language::Both;
 
 /// The stage of a lottery.
 pub fn stage(stage: LotteryStage) -> Both {

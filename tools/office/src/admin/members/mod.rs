@@ -1,0 +1,212 @@
+//! Members: which of them take part, and changes of members: a planned one, and a restart after the
+//! quorum was lost.
+//!
+//! Changes become drafts that several institutions sign. The rules decide whether one is allowed.
+
+mod plan;
+pub mod recovery;
+pub mod status;
+
+use std::path::PathBuf;
+
+use cairn_client::drafts;
+use cairn_client::failure::Failure;
+use cairn_client::session::Session;
+use cairn_ledger::members;
+use cairn_proto::v1;
+
+use crate::files::toml_file;
+use crate::keys::card;
+use crate::text::language::Both;
+use plan::Plan;
+
+/// A change that an institution wants to propose.
+#[derive(Debug, Clone, Default)]
+pub struct Change {
+    /// The plan, as TOML.
+    pub plan: Option<PathBuf>,
+    /// Cards of institutions to add.
+    pub cards: Vec<PathBuf>,
+}
+
+/// The members that certify the next block.
+pub async fn in_force(session: &Session) -> Result<v1::MemberSet, Failure> {
+    let missing = || Failure::InvalidProof("the map contains no members".to_owned());
+    let state = session.map_message(members::NAMESPACE, &[]).await?;
+    let state: v1::MembershipState = state.ok_or_else(missing)?;
+    let epoch = state.epoch.to_be_bytes();
+    let set = session.map_message(members::NAMESPACE, &epoch).await?;
+    set.ok_or_else(missing)
+}
+
+/// The members after a change of those `in_force`.
+pub fn next(in_force: v1::MemberSet, change: &Change) -> Result<v1::MemberSet, Failure> {
+    let plan: Plan = match &change.plan {
+        Some(path) => toml_file::read(path)?,
+        None => Plan::default(),
+    };
+    let mut next = plan.next(in_force)?;
+    for card in &change.cards {
+        next.members.push(card::read(card)?.format());
+    }
+    Ok(next)
+}
+
+/// The member set that a draft proposes. Fails if the members have changed since.
+pub fn proposed(
+    entry: &v1::SignedEntry,
+    in_force: &v1::MemberSet,
+) -> Result<v1::MemberSet, Failure> {
+    let kind = v1::EntryKind::MembershipChange;
+    let body: v1::MembershipChange = drafts::body_of(entry, kind)?;
+    let next = body.next_members.unwrap_or_default();
+    if next.epoch != in_force.epoch + 1 {
+        return Err(Failure::Failed(format!(
+            "the draft is for epoch {}, but the members are in epoch {} now; draft the change \
+             again, and have it signed again",
+            next.epoch.saturating_sub(1),
+            in_force.epoch
+        )));
+    }
+    Ok(next)
+}
+
+/// Describes a change for each member that it concerns.
+pub fn differences(old: &v1::MemberSet, next: &v1::MemberSet) -> Vec<Both> {
+    let stays = |id| next.members.iter().find(|member| member.raft_id == id);
+    let mut told = Vec::new();
+    for member in &old.members {
+        let (id, name) = (member.raft_id, &member.institution);
+        let Some(new) = stays(id) else {
+            told.push(Both::of(
+                format!("{name}（{id}）退出"),
+                format!("{id}  {name} leaves"),
+            ));
+            continue;
+        };
+        let fields = [
+            (
+                ("认证密钥", "cosigning key"),
+                member.cosign_key != new.cosign_key,
+            ),
+            (("节点标识", "peer id"), member.peer_id != new.peer_id),
+            (
+                ("参与摇号的密钥", "seed key"),
+                member.seed_key != new.seed_key,
+            ),
+            (
+                ("机构签名密钥", "office key"),
+                member.office_key != new.office_key,
+            ),
+            (("角色", "role"), member.role != new.role),
+            (("节点地址", "address"), member.address != new.address),
+        ];
+        let changed = fields.iter().filter(|(_, is_other)| *is_other);
+        let (zh, en): (Vec<&str>, Vec<&str>) = changed.map(|(names, _)| *names).unzip();
+        if !en.is_empty() {
+            told.push(Both::of(
+                format!("{name}（{id}）更换{}", zh.join("、")),
+                format!("{id}  {name} gets another {}", en.join(", ")),
+            ));
+        }
+    }
+    let new = next.members.iter().filter(|member| member.raft_id == 0);
+    told.extend(new.map(|member| {
+        let name = &member.institution;
+        Both::of(format!("{name}加入"), format!("new  {name} comes in"))
+    }));
+    if old.policy != next.policy {
+        told.push(Both::of("签名规则改变", "the policy becomes another"));
+    }
+    told
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use cairn_ledger::canonical;
+
+    use super::*;
+
+    fn set(epoch: u64) -> v1::MemberSet {
+        let member = |raft_id| v1::Member {
+            raft_id,
+            ..v1::Member::default()
+        };
+        v1::MemberSet {
+            epoch,
+            members: (1..=4).map(member).collect(),
+            policy: None,
+        }
+    }
+
+    fn draft_of(next: v1::MemberSet) -> v1::SignedEntry {
+        let body = canonical::encode(&v1::MembershipChange {
+            next_members: Some(next),
+        });
+        let envelope = canonical::encode(&v1::Envelope {
+            kind: v1::EntryKind::MembershipChange.into(),
+            body_hash: cairn_ledger::hash::plain(&body).to_bytes(),
+            ..v1::Envelope::default()
+        });
+        v1::SignedEntry {
+            envelope,
+            body,
+            signatures: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn a_draft_for_another_epoch_or_with_another_body_is_rejected() {
+        let mut draft = draft_of(set(5));
+        assert_eq!(proposed(&draft, &set(4)).unwrap(), set(5));
+        draft.body = draft_of(set(4)).body;
+        assert!(proposed(&draft, &set(4)).is_err());
+        let late = proposed(&draft_of(set(4)), &set(4)).unwrap_err();
+        assert!(late.to_string().contains("epoch 4 now"), "{late}");
+    }
+
+    #[test]
+    fn a_plan_changes_only_what_it_names() {
+        let plan = "remove = [4]\n[[rotate]]\nraft_id = 2\naddress = \"b:1\"";
+        let next = toml::from_str::<Plan>(plan).unwrap().next(set(4)).unwrap();
+        let numbers: Vec<u64> = next.members.iter().map(|m| m.raft_id).collect();
+        assert_eq!((next.epoch, numbers), (5, vec![1, 2, 3]));
+        assert_eq!(next.members[1].address, "b:1");
+        let unknown = toml::from_str::<Plan>("remove = [7]").unwrap();
+        let unknown = unknown.next(set(4)).unwrap_err().to_string();
+        assert!(unknown.contains("raft_id 7"), "{unknown}");
+    }
+
+    #[test]
+    fn what_a_draft_changes_is_described() {
+        let member = |raft_id: u64| v1::Member {
+            raft_id,
+            institution: format!("institution {raft_id}"),
+            cosign_key: vec![raft_id as u8; 32].into(),
+            ..v1::Member::default()
+        };
+        let old = v1::MemberSet {
+            members: (1..=4).map(member).collect(),
+            ..set(4)
+        };
+        let mut next = old.clone();
+        next.members.remove(3);
+        next.members[1].cosign_key = vec![9; 32].into();
+        next.members.push(v1::Member {
+            raft_id: 0,
+            ..member(7)
+        });
+        let told: Vec<String> = differences(&old, &next)
+            .into_iter()
+            .map(|told| told.en)
+            .collect();
+        let expected = [
+            "2  institution 2 gets another cosigning key",
+            "4  institution 4 leaves",
+            "new  institution 7 comes in",
+        ];
+        assert_eq!(told, expected);
+        assert!(differences(&next, &next).len() == 1, "the new one");
+    }
+}

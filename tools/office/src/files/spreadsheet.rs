@@ -1,0 +1,105 @@
+//! What spreadsheet programs do to the values of a list, and how texts are protected from them.
+
+use csv::ByteRecord;
+
+use crate::text::language::Text;
+
+/// Error for a long number that a spreadsheet program converted to a floating-point number.
+pub const ROUNDED: Text = Text {
+    zh: "号码被表格软件四舍五入，后几位已丢失；请从原系统重新导出，并先把这一列设为“文本”，再打开或填写",
+    en: "a spreadsheet program has rounded this number, and its last digits are lost; export the list \
+         again from its source, and format the column as text before you open or fill in the file",
+};
+
+/// Significant digits that spreadsheet programs keep; they replace the others by zeros.
+pub const KEPT_DIGITS: usize = 15;
+
+/// Whether a number has trailing zeros like a rounded one. Some valid numbers do, too.
+pub fn looks_rounded(number: &str) -> bool {
+    let lost = number.get(KEPT_DIGITS..).unwrap_or_default();
+    !lost.is_empty() && lost.bytes().all(|digit| digit == b'0')
+}
+
+/// Describes what a spreadsheet program did to a value that it misinterpreted. None if the value is
+/// intact.
+pub fn spoiled(value: &str) -> Option<Text> {
+    let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    let is_rounded = |(number, exponent): (&str, &str)| {
+        digits(exponent.trim_start_matches('+')) && digits(&number.replacen('.', "", 1))
+    };
+    if value.split_once(['E', 'e']).is_some_and(is_rounded) && value.contains(['.', '+']) {
+        return Some(ROUNDED);
+    }
+    if value.contains(['\u{fffd}', '?', '？']) {
+        return Some(Text {
+            zh: "名单用其他编码保存时丢失了字符；请从原系统重新导出，格式选“CSV UTF-8”",
+            en: "characters were lost when the list was saved in another encoding; export it again \
+                 from its source, as \"CSV UTF-8\"",
+        });
+    }
+    match value.chars().next() {
+        Some('#') => Some(Text {
+            zh: "这是表格软件的错误提示，不是内容；请对照原件填写",
+            en: "this is an error message of a spreadsheet program, not a value",
+        }),
+        Some('=') => Some(Text {
+            zh: "这是表格公式；请先把这一列设为“文本”，再导出它的值",
+            en: "this is a spreadsheet formula; export its value, with the column formatted as text",
+        }),
+        Some('\'' | '‘' | '’') => Some(Text {
+            zh: "开头多了表格软件标记文本用的撇号；请删掉撇号",
+            en: "this begins with the apostrophe that marks text in a spreadsheet program; remove it",
+        }),
+        _ => None,
+    }
+}
+
+/// Characters with which spreadsheet programs recognise a formula, some also in full width.
+const FORMULAS: [&str; 11] = ["=", "+", "-", "@", "\t", "\r", "\n", "＝", "＋", "－", "＠"];
+/// The mark that makes spreadsheet programs treat a value as text.
+const MARK: &str = "'";
+
+/// Whether a value gets a mark in the file. One that begins with a mark gets a second one, so that
+/// reading restores it exactly.
+fn is_marked(text: &str) -> bool {
+    let begins = |with: &str| text.starts_with(with);
+    begins(MARK) || FORMULAS.into_iter().any(begins)
+}
+
+/// Writes a text from an applicant, marked if a spreadsheet program would run it.
+pub(crate) fn push_text(record: &mut ByteRecord, text: &str) {
+    match is_marked(text) {
+        true => record.push_field([MARK, text].concat().as_bytes()),
+        false => record.push_field(text.as_bytes()),
+    }
+}
+
+/// Removes the mark from a value.
+pub(crate) fn unmarked(field: &str) -> &str {
+    let unmarked = field.strip_prefix(MARK);
+    unmarked.filter(|text| is_marked(text)).unwrap_or(field)
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_a_spreadsheet_left_in_a_value_is_named() {
+        for (value, what) in [
+            ("4.2E+17", "rounded"),
+            ("1.10105E+17", "rounded"),
+            ("4E+17", "rounded"),
+            ("=\"110\"", "a spreadsheet formula"),
+            ("'110", "apostrophe"),
+            ("王?", "characters were lost"),
+            ("#N/A", "error message"),
+        ] {
+            assert!(spoiled(value).unwrap().en.contains(what), "{value}");
+        }
+        for value in ["", "110", "12E45", "E12", "O'Hara", "1.2", "a=b"] {
+            assert_eq!(spoiled(value), None, "{value}");
+        }
+    }
+}

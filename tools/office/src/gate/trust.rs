@@ -1,0 +1,142 @@
+//! Trust files, with which a gate verifies passes offline.
+//!
+//! A file is used only as far as it proves itself from its genesis, both when it is written and when
+//! it is read. The content is defined in `cairn_ledger::trust`.
+
+use std::collections::BTreeMap;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+
+use cairn_client::failure::Failure;
+use cairn_client::file;
+use cairn_client::session::Session;
+use cairn_ledger::code::{self, DAY_MS};
+use cairn_ledger::hash::Hash;
+use cairn_ledger::trust::{Trust, UpdateError};
+use cairn_proto::v1;
+
+use crate::files::private_file;
+
+/// What a trust file contains besides the members of the session's ledger.
+#[derive(Debug, Clone)]
+pub struct Export {
+    /// Number of days for which gates may use the file.
+    pub days: u64,
+    /// Trust files of other cities, whose ledgers are added.
+    pub with: Vec<PathBuf>,
+    /// Orders that regions of this ledger do not recognise.
+    pub rejections: Vec<RejectedOrder>,
+}
+
+/// An order, and the region that does not recognise it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RejectedOrder {
+    /// The region.
+    pub region: String,
+    /// Chain id of the order's ledger. None for the session's ledger.
+    pub chain_id: Option<Hash>,
+    /// The order's id.
+    pub order: Hash,
+}
+
+/// Reads and verifies a trust file. It must belong to the ledger `pinned`, if there is one.
+pub fn read(path: &Path, pinned: Option<&Hash>) -> Result<Trust, Failure> {
+    let name = path.display();
+    let trust = Trust::read(&file::read(path)?)
+        .map_err(|error| Failure::InvalidProof(format!("{name}: {error}")))?;
+    let found = trust.own().chain().id;
+    match pinned {
+        Some(pinned) if *pinned != found => Err(Failure::InvalidProof(format!(
+            "{name} is of the ledger {found}, and you pinned {pinned}"
+        ))),
+        _ => Ok(trust),
+    }
+}
+
+/// Writes the current members, with their proof from the genesis on, to the file `out`.
+pub async fn export(session: &Session, what: &Export, out: &Path) -> Result<Trust, Failure> {
+    // Fetch them before the newest checkpoint: otherwise their proofs could need members that the
+    // file does not contain.
+    let rejections = rejections(session, &what.rejections).await?;
+    let newest = session.checkpoint().await?;
+    let epochs = usize::try_from(newest.header().epoch).unwrap_or(usize::MAX);
+    let own = v1::TrustedLedger {
+        genesis: session.chain.bytes.clone(),
+        epoch_changes: session.epoch_changes().into_iter().take(epochs).collect(),
+        checkpoint: Some(newest.to_proto()),
+    };
+    let mut others = Vec::new();
+    for path in &what.with {
+        // The other file proves its own chain, and the gate's policy names it.
+        let trust = read(path, None)?;
+        others.push((trust.own().chain().id, trust.file().ledgers[0].clone()));
+    }
+    others.sort_by_key(|(id, _)| *id);
+    let file = v1::TrustFile {
+        ledgers: std::iter::once(own)
+            .chain(others.into_iter().map(|(_, ledger)| ledger))
+            .collect(),
+        not_after_ms: newest.latest_as_of_ms().saturating_add(what.days * DAY_MS),
+        rejections,
+    };
+    let trust = Trust::of(file).map_err(|error| Failure::Failed(error.to_string()))?;
+    write(out, &trust)?;
+    Ok(trust)
+}
+
+/// Replaces the trust file `path` by `newer`, if that is a newer one of the same ledger. A file that
+/// is up to date stays, so this can run every day.
+pub fn update(path: &Path, newer: &Path, pinned: Option<&Hash>) -> Result<Trust, Failure> {
+    let own = read(path, pinned)?;
+    let newer = read(newer, pinned)?;
+    let trust = match own.updated(&newer) {
+        Ok(trust) => trust,
+        Err(UpdateError::NothingNew) => own,
+        Err(error) => return Err(rejected(&error)),
+    };
+    write(path, &trust)?;
+    Ok(trust)
+}
+
+fn write(path: &Path, trust: &Trust) -> Result<(), Failure> {
+    let bytes = trust.write();
+    let written = private_file::write(path, |file| file.write_all(&bytes));
+    written.map_err(|error| Failure::Failed(format!("cannot write {}: {error}", path.display())))
+}
+
+fn rejected(error: &UpdateError) -> Failure {
+    let message = error.to_string();
+    match error {
+        UpdateError::Fork { .. } => Failure::Fork(message),
+        UpdateError::OtherLedger { .. } | UpdateError::Trust(_) => Failure::InvalidProof(message),
+        UpdateError::Older { .. } | UpdateError::NothingNew => Failure::Failed(message),
+    }
+}
+
+/// Fetches the proofs that the regions do not recognise the orders, by key.
+async fn rejections(
+    session: &Session,
+    orders: &[RejectedOrder],
+) -> Result<Vec<v1::MapReceipt>, Failure> {
+    let mut proven = BTreeMap::new();
+    for rejected in orders {
+        let (region, order) = (&rejected.region, &rejected.order);
+        let chain_id = rejected.chain_id.unwrap_or(session.chain.id);
+        let key = code::order_rejection_key(&chain_id.0, &order.0, region);
+        let found = session.map_receipt(code::ORDER_REJECTION_NAMESPACE, &key);
+        let (receipt, value) = found.await?;
+        if value.value.is_none() {
+            return Err(Failure::NotFound(format!(
+                "the region {region} did not record that it rejects the order {order}; the map \
+                 proves it"
+            )));
+        }
+        // The file contains these parts once for all proofs.
+        let receipt = v1::MapReceipt {
+            epoch_changes: Vec::new(),
+            ..receipt
+        };
+        proven.insert(key, receipt);
+    }
+    Ok(proven.into_values().collect())
+}

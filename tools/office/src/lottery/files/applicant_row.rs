@@ -1,0 +1,174 @@
+//! Reads one row of the list of applicants: identity, tier, tickets and holder key.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+use cairn_ledger::ed25519;
+use cairn_ledger::lottery::roster::MAX_WEIGHT;
+use cairn_ledger::spelling::plain;
+use csv::StringRecord;
+
+use super::cohort::{ColumnNames, RowRules};
+use crate::files::identity_problem;
+use crate::files::problems::wrong_width;
+use crate::files::spreadsheet;
+use crate::files::table::{Table, TableError};
+use crate::text::language::Both;
+
+/// Indexes of the columns.
+pub(super) struct Columns {
+    count: usize,
+    pub identity: usize,
+    tier: Option<usize>,
+    weight: Option<usize>,
+    pub holder_key: Option<usize>,
+    tier_values: BTreeMap<String, String>,
+}
+
+/// A valid row.
+pub(super) struct Row<'a> {
+    pub identity: Cow<'a, str>,
+    /// Tier and weight.
+    pub cell: (u32, u32),
+    /// The tier, if the file gives its number instead of its name.
+    pub position: Option<u32>,
+    pub holder_key: Option<[u8; 32]>,
+}
+
+/// Why a row is invalid.
+pub(super) struct Wrong {
+    pub what: Both,
+    /// Whether the tier is a number that names none.
+    pub is_number: bool,
+}
+
+impl From<Both> for Wrong {
+    fn from(what: Both) -> Wrong {
+        Wrong {
+            what,
+            is_number: false,
+        }
+    }
+}
+
+impl Columns {
+    pub fn find(table: &Table, names: &ColumnNames) -> Result<Columns, TableError> {
+        let place = |wanted: &String| table.column(wanted);
+        Ok(Columns {
+            count: table.width(),
+            tier: names.tier.as_ref().map(place).transpose()?,
+            weight: names.weight.as_ref().map(place).transpose()?,
+            holder_key: names.holder_key.as_ref().map(place).transpose()?,
+            identity: table.main_column(&names.identity)?,
+            tier_values: names.tier_values.clone(),
+        })
+    }
+
+    pub fn row<'a>(&self, record: &'a StringRecord, rules: &RowRules) -> Result<Row<'a>, Wrong> {
+        // Spreadsheet programs add empty fields at the end.
+        let extra = record.iter().skip(self.count);
+        if record.len() < self.count || extra.into_iter().any(|field| !field.trim().is_empty()) {
+            return Err(wrong_width(record.len(), self.count).into());
+        }
+        let written = &record[self.identity];
+        if let Some(what) = spreadsheet::spoiled(written) {
+            return Err(Both::from(what).into());
+        }
+        let identity = rules.identity.spell(written);
+        let identity = identity.map_err(|error| match spreadsheet::looks_rounded(written) {
+            true => Both::from(spreadsheet::ROUNDED),
+            false => identity_problem::told(&error),
+        })?;
+        let tier = self.tier.map(|at| self.tier_of(&record[at], &rules.tiers));
+        let (tier, position) = match tier.transpose()? {
+            None => (0, None),
+            Some(Tier::Named(tier)) => (tier, None),
+            Some(Tier::Numbered(tier)) => (tier, Some(tier)),
+        };
+        let weight = self.weight.map_or(Ok(1), |at| weight_of(&record[at]))?;
+        let holder_key = self.holder_key.map(|at| holder_key_of(&record[at]));
+        Ok(Row {
+            identity,
+            cell: (tier, weight),
+            position,
+            holder_key: holder_key.transpose()?.flatten(),
+        })
+    }
+
+    fn tier_of(&self, field: &str, tiers: &[String]) -> Result<Tier, Wrong> {
+        let field = field.trim();
+        let name = self.tier_values.get(field).map_or(field, String::as_str);
+        let found = |fits: &dyn Fn(&str) -> bool| {
+            let at = tiers.iter().position(|tier| fits(tier));
+            at.and_then(|at| u32::try_from(at).ok())
+        };
+        let alike = |tier: &str| plain(tier).to_lowercase() == plain(name).to_lowercase();
+        if let Some(tier) = found(&|tier| tier == name).or_else(|| found(&alike)) {
+            return Ok(Tier::Named(tier));
+        }
+        let tier = number(name).filter(|tier| !name.is_empty() && *tier < tiers.len());
+        let tier = tier.and_then(|tier| u32::try_from(tier).ok());
+        tier.map(Tier::Numbered).ok_or_else(|| no_tier(name, tiers))
+    }
+}
+
+/// How the file gives a tier.
+enum Tier {
+    Named(u32),
+    /// Its number, counted from 0.
+    Numbered(u32),
+}
+
+fn no_tier(field: &str, tiers: &[String]) -> Wrong {
+    let known = tiers.join(", ");
+    let zh = format!("没有“{field}”这一组别；规则中有：{}", tiers.join("、"));
+    let en = format!("no tier \"{field}\"; the rules have: {known}");
+    match is_number(field) && !field.is_empty() {
+        true => Wrong {
+            what: Both::of(
+                format!("{zh}。请说明这个数字的含义"),
+                format!("{en}; say what the number means"),
+            ),
+            is_number: true,
+        },
+        false => Both::of(zh, en).into(),
+    }
+}
+
+fn weight_of(field: &str) -> Result<u32, Both> {
+    let weight = number(&plain(field)).and_then(|w| u32::try_from(w).ok());
+    let allowed = weight.filter(|w| (1..=MAX_WEIGHT).contains(w));
+    allowed.ok_or_else(|| {
+        Both::of(
+            format!("签数“{field}”应为 1 到 {MAX_WEIGHT} 的数字；请更正"),
+            format!("the weight \"{field}\" is not a number from 1 to {MAX_WEIGHT}"),
+        )
+    })
+}
+
+/// Parses a holder key. An empty field means that the applicant has none.
+fn holder_key_of(field: &str) -> Result<Option<[u8; 32]>, Both> {
+    let field = field.trim();
+    if field.is_empty() {
+        return Ok(None);
+    }
+    let wrong = |en: &str| Both::of("持有人公钥不对；请申请人重新提供", en);
+    let mut key = [0; 32];
+    let read = hex::decode_to_slice(field, &mut key);
+    read.map_err(|_| wrong("the holder key is not 64 hex digits"))?;
+    match ed25519::public_key(&key) {
+        Some(_) => Ok(Some(key)),
+        None => Err(wrong("the holder key is not a valid Ed25519 public key")),
+    }
+}
+
+/// Parses a number without sign.
+pub(super) fn number(field: &str) -> Option<usize> {
+    // `parse` would also accept a plus sign.
+    is_number(field).then(|| field.parse().ok()).flatten()
+}
+
+/// Whether the text has no other characters than digits.
+pub(super) fn is_number(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_digit())
+}

@@ -1,0 +1,213 @@
+//! Reads the list of applicants for a lottery, by its rules.
+
+use std::fmt::Display;
+use std::path::PathBuf;
+
+use cairn_client::cause::Cause;
+use cairn_client::failure::Failure;
+use cairn_client::progress::Progress;
+use cairn_client::system;
+use cairn_client::text::count;
+use cairn_ledger::lottery::roster::TagKey;
+use cairn_ledger::lottery::rows::taking_part;
+use cairn_ledger::lottery::rules::MAX_TICKETS;
+use cairn_proto::v1;
+
+use super::cohort::{Cohort, ColumnNames, RowRules};
+use crate::files::encoding::Encoding;
+use crate::files::problems::Problems;
+use crate::files::table::{Table, TableError};
+use crate::lottery::state::Proven;
+
+/// A CSV file with applicants. A line above them names the columns.
+#[derive(Debug, Clone)]
+pub struct Applicants {
+    /// The file.
+    pub csv: PathBuf,
+    /// The columns to read.
+    pub columns: ColumnNames,
+    /// Its character encoding. None: detected.
+    pub encoding: Option<Encoding>,
+    /// Lines that name a person, although they look like a total or like another person's.
+    pub confirmed_lines: Vec<u64>,
+    /// Whether everybody is in the first tier, although there are several and no column names them.
+    pub in_first_tier: bool,
+}
+
+impl Applicants {
+    /// A file in which only the column with the identities matters.
+    pub fn new(csv: impl Into<PathBuf>, identity_column: &str) -> Applicants {
+        Applicants {
+            csv: csv.into(),
+            columns: ColumnNames {
+                identity: identity_column.to_owned(),
+                ..Default::default()
+            },
+            encoding: None,
+            confirmed_lines: Vec::new(),
+            in_first_tier: false,
+        }
+    }
+
+    /// Reads the file. Fails if a row is invalid, or if the rules allow fewer rows.
+    pub fn read(
+        &self,
+        lottery: &Proven,
+        registrar_tag_key: &TagKey,
+        progress: &dyn Progress,
+    ) -> Result<Cohort, Failure> {
+        self.read_table(&self.table()?, lottery, registrar_tag_key, progress)
+    }
+
+    /// Reads the file, and returns its invalid lines instead of failing: all of them, but at most the first
+    /// `most`.
+    pub fn examine(&self, lottery: &Proven, most: usize) -> Result<(Cohort, Problems), Failure> {
+        self.check_tier_column(&lottery.rules()?.tiers)?;
+        // Any key is sufficient to find duplicates.
+        let key = TagKey::new(&system::random(), &lottery.id);
+        let mut problems = Problems::up_to(most);
+        let cohort = self.read_noting(&self.table()?, lottery, &key, &mut problems, &())?;
+        Ok((cohort, problems))
+    }
+
+    /// Like [`Applicants::read`], from a table that [`Applicants::table`] returned.
+    pub(crate) fn read_table(
+        &self,
+        table: &Table,
+        lottery: &Proven,
+        registrar_tag_key: &TagKey,
+        progress: &dyn Progress,
+    ) -> Result<Cohort, Failure> {
+        let mut problems = Problems::default();
+        let cohort =
+            self.read_noting(table, lottery, registrar_tag_key, &mut problems, progress)?;
+        if !problems.is_empty() {
+            return Err(problems.into_failure(&self.csv));
+        }
+        let (rows, most) = (cohort.len(), lottery.rules()?.max_rows);
+        if rows == 0 {
+            return Err(self.failed(&"the file contains no applicants"));
+        }
+        if rows as u64 > u64::from(most) {
+            let message = format!("{rows} rows, but the rules allow only {most}");
+            return Err(self.failed(&message));
+        }
+        let tickets = cohort.tickets();
+        if tickets > MAX_TICKETS {
+            let message =
+                format!("{tickets} tickets, but a lottery can have at most {MAX_TICKETS}");
+            return Err(self.failed(&message));
+        }
+        Ok(cohort)
+    }
+
+    /// Fails if there are several tiers, no column is named for them, and it is not confirmed that
+    /// everybody is in the first one: rows cannot be changed later.
+    pub(crate) fn check_tier_column(&self, tiers: &[v1::Tier]) -> Result<(), Failure> {
+        if tiers.len() < 2 || self.columns.tier.is_some() || self.in_first_tier {
+            return Ok(());
+        }
+        let names: Vec<&str> = tiers.iter().map(|tier| tier.name.as_str()).collect();
+        let message = format!(
+            "the lottery has {} tiers ({}), and it is not known who is in which",
+            names.len(),
+            names.join(", ")
+        );
+        Err(self.failed(&message).because(Cause::NoTierColumn))
+    }
+
+    /// Reads the table, and adds invalid rows to `problems`. Does not check the number of rows.
+    fn read_noting(
+        &self,
+        table: &Table,
+        lottery: &Proven,
+        registrar_tag_key: &TagKey,
+        problems: &mut Problems,
+        progress: &dyn Progress,
+    ) -> Result<Cohort, Failure> {
+        let tiers = lottery.rules()?.tiers.iter().map(|tier| tier.name.clone());
+        let row_rules = RowRules {
+            identity: lottery.identity_rule()?,
+            tiers: tiers.collect(),
+        };
+        let columns = &self.columns;
+        let cohort = Cohort::read(table, columns, &row_rules, registrar_tag_key, problems);
+        let cohort = cohort.map_err(|error| self.unread(&error))?;
+        let settled = settled(&lottery.state, cohort.len());
+        let confirmed = &self.confirmed_lines;
+        cohort.note_doubts(row_rules.identity, settled, confirmed, problems);
+        if cohort.empty_rows() > 0 {
+            let (path, rows) = (self.csv.display(), count(cohort.empty_rows()));
+            progress.note(&format!("{path}: {rows} empty rows are skipped"));
+        }
+        Ok(cohort)
+    }
+
+    /// The file, with its header.
+    pub(crate) fn table(&self) -> Result<Table, Failure> {
+        let table = Table::read(&self.csv, self.encoding);
+        let table = table.map_err(|error| self.unread(&error))?;
+        Ok(table.headed(&self.columns.wanted()))
+    }
+
+    /// The failure for a file that cannot be read.
+    pub(crate) fn unread(&self, error: &TableError) -> Failure {
+        let failure = self.failed(error);
+        match error {
+            TableError::Guessed { .. } => failure.because(Cause::Guessed(Encoding::Gb18030.name())),
+            _ => failure,
+        }
+    }
+
+    fn failed(&self, what: &dyn Display) -> Failure {
+        Failure::Failed(format!("{}: {what}", self.csv.display()))
+    }
+}
+
+/// How many of the first lines are registered, so that nobody has to confirm them again. After a
+/// correction of the roster, new people can be anywhere in the list, so it is none or all of them.
+fn settled(lottery: &v1::LotteryState, people: usize) -> usize {
+    let taking_part = usize::try_from(taking_part(lottery)).unwrap_or(usize::MAX);
+    match lottery.corrections.is_empty() || taking_part >= people {
+        true => taking_part,
+        false => 0,
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn after_a_correction_new_people_can_be_in_any_line() {
+        let mut lottery = v1::LotteryState {
+            rows: 4,
+            ..Default::default()
+        };
+        assert_eq!(settled(&lottery, 6), 4);
+        lottery.corrections.push(v1::RosterCorrected {
+            removed: 1,
+            ..Default::default()
+        });
+        assert_eq!(settled(&lottery, 4), 0);
+        assert_eq!(settled(&lottery, 3), 3);
+    }
+
+    #[test]
+    fn several_tiers_need_a_column() {
+        let tier = |name: &str| v1::Tier {
+            name: name.to_owned(),
+            ..Default::default()
+        };
+        let (one, two) = ([tier("all")], [tier("homeless"), tier("others")]);
+        let mut list = Applicants::new("a.csv", "id");
+        assert!(list.check_tier_column(&one).is_ok());
+        let failure = list.check_tier_column(&two).unwrap_err();
+        assert_eq!(failure.cause(), Some(&Cause::NoTierColumn));
+        let text = failure.to_string();
+        assert!(text.contains("2 tiers (homeless, others)"), "{text}");
+        list.columns.tier = Some("tier".to_owned());
+        assert!(list.check_tier_column(&two).is_ok());
+    }
+}

@@ -1,0 +1,94 @@
+//! Finds the lines of the office's own list that belong to rows of a roster, and writes them with more
+//! columns.
+//!
+//! The ledger knows people by serial only. The receipts file says whose serial it is, and the list has the
+//! rest. All of this happens on the office's machine.
+
+use std::collections::HashMap;
+use std::io::Write as _;
+use std::path::Path;
+
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::identity::IdentityRule;
+use csv::{ByteRecord, StringRecord};
+
+use super::receipts::{Lines, ReceiptsError};
+use crate::files::private_file;
+use crate::files::table::{Table, TableError};
+
+/// The lines of some people. `T` is what is known about a person.
+pub(crate) struct Joined<T> {
+    /// In the order of the list.
+    pub lines: Vec<(T, StringRecord)>,
+    /// People without a line.
+    pub missing: Vec<T>,
+    /// The line numbers of others.
+    pub others: Vec<u64>,
+}
+
+/// Finds out from the receipts whose serials these are: the same by identity.
+pub(crate) fn by_identity<T>(
+    receipts: &Path,
+    lottery_id: &Hash,
+    mut rows: HashMap<u64, T>,
+) -> Result<HashMap<String, T>, ReceiptsError> {
+    let mut people = HashMap::with_capacity(rows.len());
+    let mut lines = Lines::open(receipts, lottery_id)?;
+    while let Some(receipt) = lines.next_receipt()? {
+        if let Some(row) = rows.remove(&receipt.serial) {
+            people.insert(receipt.identity, row);
+        }
+    }
+    // An incomplete file; the identity is unknown.
+    let lost = rows.into_iter();
+    people.extend(lost.map(|(serial, row)| (format!("serial {serial}"), row)));
+    Ok(people)
+}
+
+/// Finds the lines of these people, whose identities are normalised.
+pub(crate) fn join<T>(
+    table: &Table,
+    identity_column: &str,
+    rule: IdentityRule,
+    mut people: HashMap<String, T>,
+) -> Result<Joined<T>, TableError> {
+    let column = table.main_column(identity_column)?;
+    let (mut lines, mut others) = (Vec::new(), Vec::new());
+    let mut rows = table.body()?;
+    let mut row = StringRecord::new();
+    while let Some(line) = rows.next_row(&mut row)? {
+        let identity = rule.spell(row.get(column).unwrap_or_default());
+        match identity.ok().and_then(|identity| people.remove(&*identity)) {
+            Some(person) => lines.push((person, row.clone())),
+            None => others.push(line),
+        }
+    }
+    Ok(Joined {
+        lines,
+        missing: people.into_values().collect(),
+        others,
+    })
+}
+
+/// Writes a CSV file for spreadsheet programs, which only its owner can read. `fill` turns a line into
+/// fields.
+pub(crate) fn write<L>(
+    out: &Path,
+    header: &[&str],
+    lines: &[L],
+    fill: impl Fn(&mut ByteRecord, &L),
+) -> std::io::Result<()> {
+    private_file::write(out, |file| {
+        // Spreadsheet programs read the file as UTF-8 only with this mark.
+        file.write_all("\u{feff}".as_bytes())?;
+        let mut writer = csv::WriterBuilder::new().flexible(true).from_writer(file);
+        writer.write_record(header)?;
+        let mut record = ByteRecord::new();
+        for line in lines {
+            record.clear();
+            fill(&mut record, line);
+            writer.write_byte_record(&record)?;
+        }
+        writer.flush()
+    })
+}

@@ -1,0 +1,249 @@
+//! The public record of a lottery: its states and all of its entries except redemptions, with their
+//! proofs.
+//!
+//! Records from a node and from a file are verified by the same function. Each entry is checked as
+//! a node checks it (encoding, signatures, body), and must be in the log at its leaf index, under a
+//! certified root. Which entries must be there follows from the states, and is checked in `history`,
+//! which also says what cannot be detected. Redemptions do not affect the draw and would show who
+//! redeemed what, so they are not included.
+
+use std::path::Path;
+
+use bytes::Bytes;
+use cairn_client::authors::Names;
+use cairn_client::failure::Failure;
+use cairn_client::file;
+use cairn_client::session::{rejected, uncertified};
+use cairn_ledger::admission;
+use cairn_ledger::chain::Chain;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::epochs::Epochs;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::recorded::{Act, Recorded};
+use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, NAMESPACE, attempt_key};
+use cairn_ledger::{canonical, verify};
+use cairn_proto::v1::{self, EntryKind};
+
+use crate::lottery::state::Proven;
+use crate::util::cores;
+
+/// The first bytes of a record file.
+const MAGIC: &[u8] = b"cairn-lottery-v1\n";
+
+/// The record of a lottery, whose entries are verified.
+#[derive(Debug)]
+pub struct Record {
+    /// The present state, or that of the last attempt.
+    pub lottery: Proven,
+    /// The states of voided attempts, oldest first.
+    pub voided: Vec<v1::LotteryState>,
+    /// The entries, in the order of the log.
+    pub entries: Vec<Recorded>,
+    /// The institutions and all signers.
+    pub names: Names,
+    /// The member sets up to the state.
+    pub epochs: Epochs,
+}
+
+impl Record {
+    /// Verifies a record from a node or a file.
+    pub fn of(chain: &Chain, file: v1::LotteryFile) -> Result<Record, Failure> {
+        let lottery = lottery_of(chain, file.lottery.unwrap_or_default())?;
+        let voided = voided_of(chain, &lottery, &file.attempts)?;
+        let names = Names::of(chain, &file.authors)?;
+        let followed = Epochs::follow(chain, &lottery.receipt.epoch_changes);
+        let mut entries = Vec::new();
+        let mut sources = Vec::new();
+        for page in file.pages {
+            let checkpoint = page.checkpoint.unwrap_or_default();
+            let epochs = Epochs::follow(chain, &page.epoch_changes);
+            let epochs = epochs.map_err(|error| rejected(error.into()))?;
+            let checkpoint = epochs.certify(&checkpoint).map_err(uncertified)?;
+            sources.push((checkpoint, page.entries));
+        }
+        let size = lottery.checkpoint.header().tree_size;
+        for (checkpoint, page) in &mut sources {
+            let reader = Reader {
+                chain,
+                lottery_id: &lottery.id,
+                checkpoint,
+                names: &names,
+            };
+            entries.extend(reader.all(std::mem::take(page))?);
+        }
+        let ascending = entries.is_sorted_by(|a, b| a.leaf_index < b.leaf_index);
+        let last = entries.last().map_or(0, |entry| entry.leaf_index);
+        if !ascending || last >= size {
+            return Err(Failure::InvalidProof(format!(
+                "the record's entries are not in the order of the log, or are newer than its \
+                 state, which covers {size} entries"
+            )));
+        }
+        Ok(Record {
+            lottery,
+            voided,
+            entries,
+            names,
+            epochs: followed.map_err(|error| rejected(error.into()))?,
+        })
+    }
+
+    /// All chunks of the roster, in order.
+    pub fn chunks(&self) -> impl Iterator<Item = &v1::RosterChunk> {
+        self.entries.iter().filter_map(|entry| match &entry.act {
+            Act::Chunk(chunk) => Some(chunk),
+            _ => None,
+        })
+    }
+}
+
+/// Encodes a record as the content of a file.
+pub fn encode(file: &v1::LotteryFile) -> Bytes {
+    [MAGIC, &canonical::encode(file)].concat().into()
+}
+
+/// Reads a record file, which must belong to the pinned ledger.
+pub fn read(pinned: &Hash, path: &Path) -> Result<(Chain, Record), Failure> {
+    let name = path.display();
+    let bytes = file::read(path)?;
+    let (chain, file) =
+        decode(pinned, &bytes).map_err(|failure| failure.during(&name.to_string()))?;
+    let record = Record::of(&chain, file).map_err(|failure| failure.during(&name.to_string()))?;
+    Ok((chain, record))
+}
+
+fn decode(pinned: &Hash, bytes: &[u8]) -> Result<(Chain, v1::LotteryFile), Failure> {
+    let message = bytes.strip_prefix(MAGIC).ok_or_else(|| {
+        Failure::Failed(
+            "this is not a record of a lottery: it does not begin with the line cairn-lottery-v1; \
+             use a file from cairn lottery export"
+                .to_owned(),
+        )
+    })?;
+    let file: v1::LotteryFile = canonical::decode(message).map_err(|error| {
+        Failure::InvalidProof(format!("the record is incomplete or was edited: {error}"))
+    })?;
+    let chain = Chain::from_bytes(&file.genesis)
+        .map_err(|error| Failure::InvalidProof(format!("the record's genesis: {error}")))?;
+    if chain.id == *pinned {
+        return Ok((chain, file));
+    }
+    let id = chain.id;
+    Err(Failure::InvalidProof(format!(
+        "the record is for the ledger {id}, but you pinned {pinned}"
+    )))
+}
+
+fn lottery_of(chain: &Chain, receipt: v1::MapReceipt) -> Result<Proven, Failure> {
+    let value = verify::map_receipt(chain, &receipt).map_err(rejected)?;
+    match Hash::from_slice(&value.key) {
+        Some(id) if value.namespace == NAMESPACE => Proven::of(chain, id, receipt, value),
+        _ => Err(Failure::InvalidProof(
+            "the record does not prove a lottery's state".to_owned(),
+        )),
+    }
+}
+
+/// The states of the attempts that the lottery's state lists as voided.
+fn voided_of(
+    chain: &Chain,
+    lottery: &Proven,
+    receipts: &[v1::MapReceipt],
+) -> Result<Vec<v1::LotteryState>, Failure> {
+    let voids = &lottery.state.voids;
+    if receipts.len() != voids.len() {
+        let (have, all) = (receipts.len(), voids.len());
+        return Err(Failure::InvalidProof(format!(
+            "the record contains {have} of the {all} voided attempts"
+        )));
+    }
+    let mut states = Vec::new();
+    for (void, receipt) in voids.iter().zip(receipts) {
+        let value = verify::map_receipt(chain, receipt).map_err(rejected)?;
+        let key = attempt_key(&lottery.id, void.attempt);
+        let unproven = || {
+            let attempt = void.attempt;
+            Failure::InvalidProof(format!("the state of attempt {attempt} is not proven"))
+        };
+        let ours = value.namespace == ATTEMPT_NAMESPACE && value.key == key;
+        let bytes = value.value.filter(|_| ours).ok_or_else(unproven)?;
+        let state: v1::LotteryState = canonical::decode(&bytes).map_err(|_| unproven())?;
+        states.push(state);
+    }
+    Ok(states)
+}
+
+/// The kind of an entry, if it belongs to the lottery. This is a fast check before verification. An
+/// entry that is wrongly skipped is reported as missing later.
+pub fn kind_of(signed: &v1::SignedEntry, lottery_id: &Hash) -> Option<EntryKind> {
+    use EntryKind::{
+        BatchResult, BeaconRound, DiceRoll, LotteryCertify, LotteryOpen, LotteryVoid, Objection,
+        Promotion, RosterChunk, RosterCorrection, RosterFreeze, Ruling, SeedContribution,
+        UnitChoices,
+    };
+    let envelope: v1::Envelope = canonical::decode(&signed.envelope).ok()?;
+    let kind = envelope.kind();
+    let ours = match kind {
+        LotteryOpen => cairn_ledger::hash::plain(&signed.envelope) == *lottery_id,
+        RosterChunk | RosterFreeze | RosterCorrection | DiceRoll | SeedContribution
+        | BeaconRound | BatchResult | LotteryCertify | LotteryVoid | Objection | Ruling
+        | Promotion | UnitChoices => envelope.subject == lottery_id.as_bytes().as_slice(),
+        _ => false,
+    };
+    ours.then_some(kind)
+}
+
+/// Verifies the entries of one page.
+struct Reader<'a> {
+    chain: &'a Chain,
+    lottery_id: &'a Hash,
+    checkpoint: &'a CertifiedCheckpoint,
+    names: &'a Names,
+}
+
+impl Reader<'_> {
+    /// Verifies all entries of a page, on all cores.
+    fn all(&self, entries: Vec<v1::RecordedEntry>) -> Result<Vec<Recorded>, Failure> {
+        let read = cores::map(entries.len(), |at| self.one(&entries[at]));
+        read.into_iter().collect()
+    }
+
+    fn one(&self, entry: &v1::RecordedEntry) -> Result<Recorded, Failure> {
+        let inclusion = entry.inclusion.clone().unwrap_or_default();
+        let leaf = inclusion.leaf_index;
+        let signed = entry.entry.clone().unwrap_or_default();
+        kind_of(&signed, self.lottery_id).ok_or_else(|| {
+            let id = self.lottery_id;
+            Failure::InvalidProof(format!(
+                "the entry at leaf {leaf} does not belong to lottery {id}"
+            ))
+        })?;
+        let admitted = admission::admit(self.chain, signed)
+            .map_err(|error| Failure::InvalidProof(format!("the entry at leaf {leaf}: {error}")))?;
+        self.in_log(&admitted.signed, &inclusion)?;
+        let id_of = |key: &[u8]| self.names.id_of(key);
+        let recorded = Recorded::of(leaf, &admitted, id_of).map_err(|error| {
+            Failure::InvalidProof(format!("the body of the entry at leaf {leaf}: {error}"))
+        })?;
+        recorded.ok_or_else(|| {
+            Failure::InvalidProof(format!(
+                "the entry at leaf {leaf} does not belong into a lottery's record"
+            ))
+        })
+    }
+
+    fn in_log(
+        &self,
+        signed: &v1::SignedEntry,
+        inclusion: &v1::InclusionProof,
+    ) -> Result<(), Failure> {
+        let leaf = inclusion.leaf_index;
+        let (envelope, signatures) = (&signed.envelope, &signed.signatures);
+        let proven = verify::log_inclusion(self.checkpoint, envelope, signatures, inclusion);
+        proven.map_err(|why| {
+            Failure::InvalidProof(format!(
+                "the entry at leaf {leaf} is not proven to be in the log: {why}"
+            ))
+        })
+    }
+}

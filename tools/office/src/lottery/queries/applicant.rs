@@ -1,0 +1,69 @@
+//! The proof of one applicant.
+
+use std::path::Path;
+
+use cairn_client::failure::Failure;
+use cairn_client::proofs;
+use cairn_client::session::{Session, rejected};
+use cairn_ledger::chain::Chain;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::check::Checked;
+use cairn_ledger::lottery::rows::RowName;
+use cairn_ledger::verify;
+use cairn_proto::v1;
+
+use crate::lottery::files::receipts::{self, Receipt};
+use crate::lottery::row_name;
+use crate::lottery::state::Proven;
+
+/// Fetches the proof of one row from a node, without verifying it.
+pub async fn fetch(
+    session: &Session,
+    lottery_id: &Hash,
+    serial: u64,
+) -> Result<v1::ApplicantProof, Failure> {
+    match proofs::of_applicant(session, lottery_id, serial).await {
+        Err(Failure::NotFound(said)) => Err(absent(session, lottery_id, serial, &said).await),
+        proof => proof,
+    }
+}
+
+/// Whether the row that a node does not find is proven to be absent. Otherwise the answer is unknown:
+/// the node may be behind or wrong.
+async fn absent(session: &Session, lottery_id: &Hash, serial: u64, said: &str) -> Failure {
+    let unknown = |row: RowName, why: &str| {
+        let node = session.node();
+        Failure::Unknown(format!(
+            "{node} has no proof for {row} of lottery {lottery_id}, {why}. It said: {said}"
+        ))
+    };
+    let asked = RowName::Serial(serial);
+    match Proven::read(session, lottery_id).await {
+        Ok(lottery) if serial < lottery.state.rows => {
+            let row = RowName::of(&lottery.state, serial);
+            unknown(row, "although the lottery has this row")
+        }
+        Ok(lottery) => row_name::absent(&lottery, asked),
+        Err(failure) if matches!(failure.kind(), Failure::NotFound(_)) => failure,
+        Err(_) => unknown(asked, "and does not prove that there is none"),
+    }
+}
+
+/// Verifies a proof, and that `receipt` opens its row.
+pub fn verify(
+    chain: &Chain,
+    proof: &v1::ApplicantProof,
+    lottery_id: &Hash,
+    receipt: &Receipt,
+) -> Result<(Checked, CertifiedCheckpoint), Failure> {
+    proofs::is_of(proof, lottery_id, receipt.serial)?;
+    verify::applicant(chain, proof, Some(&receipt.opening())).map_err(rejected)
+}
+
+/// Reads the applicant's receipt of one serial, which the lottery's file must contain.
+pub fn find(path: &Path, lottery: &Hash, serial: u64) -> Result<Receipt, Failure> {
+    let found = receipts::find(path, lottery, serial);
+    let found = found.map_err(|error| Failure::Failed(error.to_string()))?;
+    found.ok_or_else(|| Failure::NotFound(format!("{} has no serial {serial}", path.display())))
+}

@@ -1,0 +1,125 @@
+//! Fetches the public record of a lottery from a node.
+//!
+//! Nothing is verified here: `record` verifies fetched records and files in the same way. The
+//! record ends at the block of its state. Which entries must be there is checked in `history`.
+
+use cairn_client::authors;
+use cairn_client::entries;
+use cairn_client::failure::Failure;
+use cairn_client::progress::Progress;
+use cairn_client::session::{Session, ledger_client};
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, attempt_key};
+use cairn_proto::v1;
+
+use crate::lottery::files::record::kind_of;
+use crate::lottery::state::Proven;
+
+/// Maximum number of proofs that a node returns at once.
+const PROOFS: usize = 1_000;
+
+/// Fetches the present record of a lottery. The progress counts blocks.
+pub async fn fetch(
+    session: &Session,
+    id: &Hash,
+    progress: &dyn Progress,
+) -> Result<v1::LotteryFile, Failure> {
+    let lottery = Proven::read(session, id).await?;
+    let mut attempts = Vec::new();
+    for void in &lottery.state.voids {
+        let key = attempt_key(id, void.attempt);
+        let (receipt, _) = session.map_receipt(ATTEMPT_NAMESPACE, &key).await?;
+        attempts.push(receipt);
+    }
+    let entries = entries_of(session, &lottery, progress).await?;
+    let signatures = entries.iter().flat_map(|(_, entry)| &entry.signatures);
+    let signers = signatures.map(|signature| signature.public_key.clone());
+    let rules = lottery.rules()?;
+    let offices = [&rules.notary, &rules.registrar, &rules.institute];
+    let offices = offices
+        .into_iter()
+        .chain([&lottery.state.organiser])
+        .cloned();
+    let authors = authors::receipts(session, signers.chain(offices)).await?;
+    Ok(v1::LotteryFile {
+        genesis: session.chain.bytes.clone(),
+        attempts,
+        pages: prove(session, entries).await?,
+        authors,
+        lottery: Some(lottery.receipt),
+    })
+}
+
+/// An accepted entry of the lottery, and its leaf index.
+type Placed = (u64, v1::SignedEntry);
+
+/// The lottery's entries in the blocks from the opening to the state.
+async fn entries_of(
+    session: &Session,
+    lottery: &Proven,
+    progress: &dyn Progress,
+) -> Result<Vec<Placed>, Failure> {
+    // The node's answer needs no proof: with a later block, rows would be missing, which is detected.
+    let opening = entries::fetch(session, lottery.state.open_leaf_index).await?;
+    let first_height = opening.height;
+    let last_height = lottery.checkpoint.header().height;
+    let blocks_in_all = last_height - first_height.min(last_height);
+    let request = v1::StreamBlocksRequest {
+        first_height,
+        last_height,
+    };
+    let stream = session.retry("reading the lottery's blocks", async |channel| {
+        let mut client = ledger_client(channel);
+        client.stream_blocks(request).await
+    });
+    let mut blocks = stream.await?.into_inner();
+    let mut found = Vec::new();
+    let mut done = 0;
+    while let Some(answer) = blocks.message().await? {
+        let block = answer.block.unwrap_or_default();
+        let entries = block.proposal.unwrap_or_default().entries;
+        for (signed, outcome) in entries.into_iter().zip(block.outcomes) {
+            let accepted = outcome.rejected() == v1::RejectReason::Unspecified;
+            if accepted && kind_of(&signed, &lottery.id).is_some() {
+                found.push((outcome.leaf_index, signed));
+            }
+        }
+        done += u64::from(!answer.more);
+        progress.at(done, blocks_in_all);
+    }
+    Ok(found)
+}
+
+/// Fetches the inclusion proofs of the entries.
+async fn prove(session: &Session, entries: Vec<Placed>) -> Result<Vec<v1::LotteryPage>, Failure> {
+    let mut pages = Vec::new();
+    let mut entries = entries.into_iter().peekable();
+    while entries.peek().is_some() {
+        let page: Vec<Placed> = entries.by_ref().take(PROOFS).collect();
+        let request = v1::BatchGetInclusionProofsRequest {
+            leaf_indexes: page.iter().map(|(leaf, _)| *leaf).collect(),
+        };
+        let answer = session.retry("asking for inclusion proofs", async |channel| {
+            let mut client = ledger_client(channel);
+            client.batch_get_inclusion_proofs(request.clone()).await
+        });
+        let answer = answer.await?.into_inner();
+        let checkpoint = answer.checkpoint.unwrap_or_default();
+        // Also fetches the membership changes up to this checkpoint.
+        let epoch = session.certify(&checkpoint).await?.header().epoch;
+        let changes = session.epoch_changes();
+        let known = usize::try_from(epoch)
+            .unwrap_or(usize::MAX)
+            .min(changes.len());
+        let recorded = |((_, entry), inclusion): (Placed, v1::InclusionProof)| v1::RecordedEntry {
+            entry: Some(entry),
+            inclusion: Some(inclusion),
+        };
+        pages.push(v1::LotteryPage {
+            checkpoint: Some(checkpoint),
+            epoch_changes: changes[..known].to_vec(),
+            entries: page.into_iter().zip(answer.proofs).map(recorded).collect(),
+        });
+    }
+    Ok(pages)
+}

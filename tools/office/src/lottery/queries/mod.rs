@@ -1,0 +1,26 @@
+//! Reading a lottery from the ledger, and checking it. Nothing here submits an entry.
+//!
+//! - Lotteries: [`list`], [`watch`].
+//! - Results: [`results`] with `ranking`, and [`choices`]; joined with the office's list in
+//!   [`winners`] and [`public_list`].
+//! - One applicant: [`applicant`] (the proof), [`check`] (the result), [`listed`] (tier and tickets),
+//!   [`counter`] (a redemption code).
+//! - The roster: [`ledger_rows`], [`compare_roster`], [`audit_roster`].
+//! - The public record: [`fetch`], [`history`] (its replay), [`export`].
+
+pub mod applicant;
+pub mod audit_roster;
+pub mod check;
+pub mod choices;
+pub mod compare_roster;
+pub mod counter;
+pub mod export;
+pub mod fetch;
+pub mod history;
+pub mod ledger_rows;
+pub mod list;
+pub mod listed;
+pub mod public_list;
+pub mod results;
+pub mod watch;
+pub mod winners;

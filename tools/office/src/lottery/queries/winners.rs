@@ -1,0 +1,232 @@
+//! Joins the winners of a lottery with the office's own list, so that the office can reach them.
+//!
+//! This happens on the office's machine (`own_list`), and the result is written to a file that only its
+//! owner can read. Winners whose prize was struck, renounced or passed on are left out.
+
+use std::collections::HashMap;
+use std::path::Path;
+
+use cairn_client::failure::Failure;
+use cairn_client::progress::Progress;
+use cairn_client::session::Session;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::identity::IdentityRule;
+use cairn_ledger::lottery::places::reached;
+use cairn_ledger::lottery::rows::RowName;
+use cairn_proto::v1::{LotteryStage, PlaceStatus};
+use csv::StringRecord;
+
+use super::choices::serials_in_order;
+use super::results::certified_ranking;
+use crate::files::spreadsheet::push_text;
+use crate::files::table::{Table, TableError};
+use crate::lottery::files::applicants::Applicants;
+use crate::lottery::files::own_list::{self, Joined};
+use crate::lottery::files::receipts::ReceiptsError;
+use crate::lottery::state::Proven;
+
+/// Names of the columns in front of those of the list.
+const COLUMNS: [&str; 3] = ["tier", "rank", "serial"];
+/// Behind them, if people see other numbers than the serials.
+const NUMBER: &str = "number";
+/// Behind them, if winners choose in an order.
+const POSITION: &str = "choice_position";
+
+/// A winner.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Winner {
+    /// The tier's name.
+    pub tier: String,
+    /// The rank in the tier, from 1.
+    pub rank: u64,
+    /// The row's serial in the roster.
+    pub serial: u64,
+    /// How people name the row.
+    pub name: RowName,
+    /// The position in the order of choice, from 1. None if there is no order, or if the row moved
+    /// up.
+    pub choice_position: Option<u64>,
+}
+
+/// What was written.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Listed {
+    /// Number of winners in the file.
+    pub winners: usize,
+    /// Winners whose identity is not in the list, which may have changed since.
+    pub missing: Vec<Winner>,
+    /// Whether this is a test draw, in which nobody gets a prize.
+    pub test_draw: bool,
+}
+
+/// Writes the rows of the list that belong to winners to the CSV file `out`, by tier and rank.
+/// `receipts` is the file that `register` wrote.
+pub async fn winners(
+    session: &Session,
+    lottery_id: &Hash,
+    receipts: &Path,
+    list: &Applicants,
+    out: &Path,
+    progress: &dyn Progress,
+) -> Result<Listed, Failure> {
+    let lottery = Proven::read(session, lottery_id).await?;
+    let rule = lottery.identity_rule()?;
+    // Read the files first, because asking about many prizes takes a while.
+    let table = list.table()?;
+    let drawn = drawn(session, &lottery, progress).await?;
+    let people = identities(receipts, lottery_id, drawn);
+    let people = people.map_err(|error| Failure::Failed(error.to_string()))?;
+    let tiers = &lottery.rules()?.tiers;
+    let tiers: Vec<&str> = tiers.iter().map(|tier| tier.name.as_str()).collect();
+    let found = join(&table, &list.columns.identity, rule, people, &tiers);
+    let (rows, missing) = found.map_err(|error| list.unread(&error))?;
+    let written = write(out, table.header(), &rows);
+    written.map_err(|error| Failure::Failed(format!("{}: {error}", out.display())))?;
+    Ok(Listed {
+        winners: rows.len(),
+        missing,
+        test_draw: lottery.rules()?.test_draw,
+    })
+}
+
+/// Everybody who has a prize now.
+async fn drawn(
+    session: &Session,
+    lottery: &Proven,
+    progress: &dyn Progress,
+) -> Result<Vec<Winner>, Failure> {
+    lottery.expect_winners()?;
+    let (rules, state) = (lottery.rules()?, &lottery.state);
+    let order = serials_in_order(session, lottery).await?;
+    let positions: HashMap<u64, u64> = order.into_iter().zip(1..).collect();
+    let mut winners = Vec::new();
+    for (number, (tier, result)) in (0..).zip(rules.tiers.iter().zip(&state.results)) {
+        let serials = certified_ranking(session, lottery, number, result).await?;
+        let winner = |(rank, serial)| Winner {
+            tier: tier.name.clone(),
+            rank,
+            serial,
+            name: RowName::of(state, serial),
+            choice_position: positions.get(&serial).copied(),
+        };
+        let reached = usize::try_from(reached(result)).unwrap_or(usize::MAX);
+        winners.extend((1..).zip(serials).take(reached).map(winner));
+    }
+    // Before the certificate, prizes change hands only after an objection. After it, winners can
+    // also miss the period for redemption and, from edition 4 on, renounce. The lottery's state
+    // does not show who did.
+    let promoted = state
+        .results
+        .iter()
+        .any(|result| result.promoted_through > 0);
+    let renounceable = state.stage() == LotteryStage::Certified && state.rules_version >= 4;
+    if state.objections == 0 && !promoted && !renounceable {
+        return Ok(winners);
+    }
+    let serials: Vec<u64> = winners.iter().map(|winner| winner.serial).collect();
+    let places = lottery.places(session, &serials, progress).await?;
+    let left = winners.into_iter().zip(places).filter(|(_, place)| {
+        use PlaceStatus::{Renounced, Struck, Vacated};
+        !matches!(place.status(), Struck | Vacated | Renounced)
+    });
+    Ok(left.map(|(winner, _)| winner).collect())
+}
+
+/// The winners by identity, as the receipts name them.
+fn identities(
+    receipts: &Path,
+    lottery_id: &Hash,
+    winners: Vec<Winner>,
+) -> Result<HashMap<String, Winner>, ReceiptsError> {
+    let winners = winners.into_iter().map(|winner| (winner.serial, winner));
+    own_list::by_identity(receipts, lottery_id, winners.collect())
+}
+
+type Rows = Vec<(Winner, StringRecord)>;
+
+/// The winners' rows by tier, in the order of `tiers`, and rank; and the winners without a row.
+fn join(
+    table: &Table,
+    identity_column: &str,
+    rule: IdentityRule,
+    people: HashMap<String, Winner>,
+    tiers: &[&str],
+) -> Result<(Rows, Vec<Winner>), TableError> {
+    let Joined {
+        lines: mut found,
+        mut missing,
+        ..
+    } = own_list::join(table, identity_column, rule, people)?;
+    let order = |winner: &Winner| {
+        let tier = tiers.iter().position(|tier| *tier == winner.tier);
+        (tier, winner.rank)
+    };
+    found.sort_by_key(|(winner, _)| order(winner));
+    missing.sort_by_key(order);
+    Ok((found, missing))
+}
+
+fn write(out: &Path, header: &[String], rows: &Rows) -> std::io::Result<()> {
+    let any = |holds: fn(&Winner) -> bool| rows.iter().any(|(winner, _)| holds(winner));
+    let numbered = any(|winner| winner.name.number().is_some());
+    let in_order = any(|winner| winner.choice_position.is_some());
+    let names = COLUMNS.into_iter().chain(numbered.then_some(NUMBER));
+    let names = names.chain(in_order.then_some(POSITION));
+    let names: Vec<&str> = names.chain(header.iter().map(String::as_str)).collect();
+    own_list::write(out, &names, rows, |record, (winner, row)| {
+        push_text(record, &winner.tier);
+        record.push_field(winner.rank.to_string().as_bytes());
+        record.push_field(winner.serial.to_string().as_bytes());
+        if numbered {
+            record.push_field(winner.name.value().to_string().as_bytes());
+        }
+        if in_order {
+            let position = winner.choice_position.map(|position| position.to_string());
+            record.push_field(position.unwrap_or_default().as_bytes());
+        }
+        row.iter().for_each(|field| push_text(record, field));
+    })
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+    use crate::lottery::files::receipts::tests::write_list;
+
+    const ID: Hash = Hash([9; 32]);
+
+    #[test]
+    fn winners_are_found_in_the_list_however_they_are_spelled_there() {
+        let folder = tempfile::tempdir().unwrap();
+        let [receipts, out] = ["receipts.csv", "winners.csv"].map(|name| folder.path().join(name));
+        write_list(&receipts, ID, &["甲一", "古丽买买提", "ANN SAMPLE"]);
+        let winner = |tier: &str, rank, serial, choice_position| Winner {
+            tier: tier.to_owned(),
+            rank,
+            serial,
+            name: RowName::Number(serial + 1),
+            choice_position,
+        };
+        let missing_winners = [
+            winner("homes", 3, 0, Some(1)),
+            winner("flats", 1, 7, Some(2)),
+        ];
+        // The second one moved up.
+        let mut drawn = vec![winner("homes", 1, 2, Some(3)), winner("flats", 2, 1, None)];
+        drawn.extend(missing_winners.clone());
+        let people = identities(&receipts, &ID, drawn).unwrap();
+        let list = "报名表\nname,phone\n古丽·买买提,+86 1\nAnn  Sample,\"2,3\"\n乙二,4\n";
+        let table = Table::from_bytes(list.as_bytes(), None).unwrap();
+        let table = table.headed(&["name"]);
+        let tiers = ["homes", "flats"];
+        let (rows, missing) = join(&table, "name", IdentityRule::Name, people, &tiers).unwrap();
+        assert_eq!(missing, missing_winners);
+        write(&out, table.header(), &rows).unwrap();
+        let expected = "\u{feff}tier,rank,serial,number,choice_position,name,phone\n\
+                        homes,1,2,3,3,Ann  Sample,\"2,3\"\nflats,2,1,2,,古丽·买买提,'+86 1\n";
+        assert_eq!(fs::read_to_string(&out).unwrap(), expected);
+    }
+}

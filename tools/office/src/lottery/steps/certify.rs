@@ -1,0 +1,76 @@
+//! Records the notary's certificate of the result.
+
+use std::path::Path;
+
+use cairn_client::failure::Failure;
+use cairn_client::progress::Progress;
+use cairn_client::session::Session;
+use cairn_ledger::canonical;
+use cairn_ledger::entry::Signer;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::places::objections_until;
+use cairn_proto::v1::{self, EntryKind, LotteryStage};
+
+use super::step::{Cited, Recorded, Step};
+use crate::evidence::document_hash;
+use crate::lottery::state::{Proven, has_passed};
+use crate::util::wait;
+
+/// Waits until the period for objections against the published result has ended. The progress
+/// counts seconds.
+pub async fn wait_for_objections(
+    session: &Session,
+    lottery_id: &Hash,
+    progress: &dyn Progress,
+) -> Result<(), Failure> {
+    let lottery = Proven::read_from(session, lottery_id, LotteryStage::Complete).await?;
+    expect_no_test_draw(&lottery)?;
+    if let Some(until_ms) = objections_until(&lottery.state) {
+        let at_ms = until_ms + wait::CLOCK_MARGIN_MS;
+        wait::until(at_ms, "seconds for objections", progress).await;
+    }
+    Ok(())
+}
+
+/// Records the certificate, with the hash of the notarial document.
+pub async fn certify(
+    session: &Session,
+    lottery_id: &Hash,
+    notary: &dyn Signer,
+    document: &Path,
+) -> Result<Cited, Failure> {
+    let document_hash = document_hash(document)?;
+    let complete = LotteryStage::Complete;
+    let lottery = Proven::read_from(session, lottery_id, complete).await?;
+    expect_no_test_draw(&lottery)?;
+    let attempt = lottery.state.attempt;
+    let step = Step {
+        lottery: &lottery,
+        stage: Some(complete),
+        kind: EntryKind::LotteryCertify,
+        body: canonical::encode(&v1::LotteryCertify {
+            lottery_id: lottery_id.to_bytes(),
+            attempt,
+            document_hash: document_hash.to_bytes(),
+        }),
+    };
+    let status = step.submit_citing(session, notary, document).await?;
+    let certified = |s: &v1::LotteryState| has_passed(s, attempt, LotteryStage::Certified);
+    let lottery = Proven::wait_until(session, lottery_id, "the certificate", certified).await?;
+    Ok(Cited {
+        recorded: Recorded { lottery, status },
+        document_hash,
+    })
+}
+
+/// Fails for a test draw, also before anybody waits for the end of a period.
+fn expect_no_test_draw(lottery: &Proven) -> Result<(), Failure> {
+    if !lottery.rules()?.test_draw {
+        return Ok(());
+    }
+    let id = lottery.id;
+    Err(Failure::Failed(format!(
+        "lottery {id} is a test draw: its result does not count and is never certified. For the \
+         real draw, open a lottery whose rules do not have test_draw = true"
+    )))
+}

@@ -1,0 +1,165 @@
+//! Drafts the record of what winners chose. The registrar or the institute signs it with its own
+//! key, whichever is of another institution than the notary.
+//!
+//! Each choice is compared with the proven order first: a recorded rejection is final, and would
+//! come only after the second signature. A long list becomes several drafts. Choices that are
+//! recorded are left out, so the same list is used again for the next one.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use cairn_client::failure::Failure;
+use cairn_client::progress::Progress;
+use cairn_client::session::Session;
+use cairn_ledger::canonical;
+use cairn_ledger::entry::Signer;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::rounds::choice_tier;
+use cairn_ledger::lottery::rules::MAX_CHOICES;
+use cairn_proto::v1::{self, ChoiceResult, EntryKind, LotteryStage, Visibility};
+
+use crate::entries::{self, Approvals};
+use crate::evidence::{self, document_hash};
+use crate::lottery::files::choices_file::Choice;
+use crate::lottery::queries::choices;
+use crate::lottery::row_name::serial_in;
+use crate::lottery::state::Proven;
+
+/// Choices to record.
+#[derive(Debug)]
+pub struct Choosing {
+    /// The lottery's id.
+    pub lottery_id: Hash,
+    /// In the order in which they were made.
+    pub choices: Vec<Choice>,
+    /// The minutes, or the written renunciation; only its hash is recorded.
+    pub document: PathBuf,
+}
+
+/// Choices that were drafted.
+#[derive(Debug)]
+pub struct Drafted {
+    /// The lottery.
+    pub lottery: Proven,
+    /// Number of choices in the draft.
+    pub choices: usize,
+    /// Number of choices that need another draft, because one has room for [`MAX_CHOICES`].
+    pub left: usize,
+    /// Units that were recorded wrongly, and that this draft replaces.
+    pub replaced: Vec<String>,
+    /// BLAKE3 hash of the document.
+    pub document_hash: Hash,
+    /// Whose signature the draft lacks, in words.
+    pub awaited: Vec<String>,
+}
+
+/// Writes a draft with the next choices, signed by the notary, to the file `out`. The progress
+/// counts prizes.
+pub async fn propose(
+    session: &Session,
+    notary: &dyn Signer,
+    what: &Choosing,
+    out: &Path,
+    progress: &dyn Progress,
+) -> Result<Drafted, Failure> {
+    let lottery = Proven::read_in(session, &what.lottery_id, LotteryStage::Certified).await?;
+    let document_hash = document_hash(&what.document)?;
+    let next = next_choices(session, &lottery, &what.choices, progress).await?;
+    let choices = next.made.len();
+    let body = canonical::encode(&v1::UnitChoices {
+        lottery_id: what.lottery_id.to_bytes(),
+        attempt: lottery.state.attempt,
+        choices: next.made,
+        document_hash: document_hash.to_bytes(),
+    });
+    let (kind, visibility) = (EntryKind::UnitChoices, Visibility::Public);
+    let draft = entries::compose(session, kind, visibility, body, notary).await?;
+    evidence::before(session, &draft, &what.document, notary).await?;
+    let written = entries::write_draft(session, &draft, out).await?;
+    Ok(Drafted {
+        lottery,
+        choices,
+        left: next.left,
+        replaced: next.replaced,
+        document_hash,
+        awaited: match written.approvals {
+            Approvals::Missing(awaited) => awaited,
+            Approvals::Unchecked => Vec::new(),
+        },
+    })
+}
+
+/// The choices for one entry.
+struct Next {
+    made: Vec<v1::UnitChoice>,
+    /// Number of choices that come after it.
+    left: usize,
+    /// Recorded units that these choices replace.
+    replaced: Vec<String>,
+}
+
+/// Takes the choices for one entry from a list. Fails if one of them would be rejected.
+async fn next_choices(
+    session: &Session,
+    lottery: &Proven,
+    choices: &[Choice],
+    progress: &dyn Progress,
+) -> Result<Next, Failure> {
+    if choices.is_empty() {
+        let message = "there is nothing to draft: the list contains no choices yet";
+        return Err(Failure::NotFound(message.to_owned()));
+    }
+    let mut given = Vec::with_capacity(choices.len());
+    for choice in choices {
+        let serial = serial_in(lottery, choice.row);
+        let unit = v1::UnitChoice {
+            serial: serial.map_err(|failure| in_line(choice.line, failure))?,
+            result: choice.result.into(),
+            unit: choice.unit.clone(),
+        };
+        given.push((choice.line, unit));
+    }
+    let named: Vec<u64> = given.iter().map(|(_, choice)| choice.serial).collect();
+    // Where nobody chooses in turn, other winners do not matter.
+    let only = match choice_tier(lottery.rules()?) {
+        Some(_) => None,
+        None => Some(&named[..]),
+    };
+    let mut choosers = choices::read(session, lottery, only, progress).await?;
+    // What a row chose before it renounced is in the list, too, but not in the state of its prize.
+    let renounced = given
+        .iter()
+        .filter(|(_, choice)| choice.result() == ChoiceResult::Renounced && choosers.has(choice));
+    let renounced: BTreeSet<u64> = renounced.map(|(_, choice)| choice.serial).collect();
+    given.retain(|(_, choice)| !renounced.contains(&choice.serial) && !choosers.has(choice));
+    if given.is_empty() {
+        let message = "there is nothing to draft: all of these choices are recorded";
+        return Err(Failure::NotFound(message.to_owned()));
+    }
+    let left = given.len().saturating_sub(MAX_CHOICES);
+    given.truncate(MAX_CHOICES);
+    let chosen = given.iter().map(|(_, choice)| choice);
+    let chosen = chosen.filter(|choice| choice.result() == ChoiceResult::Chosen);
+    let replaced = chosen.filter_map(|choice| choosers.unit(choice.serial));
+    let replaced: Vec<String> = replaced.map(str::to_owned).collect();
+    for (line, choice) in &given {
+        // A list may be older than a correction, which it must not undo.
+        let corrects = line.is_none();
+        let entered = choosers.enter(&lottery.state, choice, corrects);
+        entered.map_err(|why| in_line(*line, Failure::Failed(why)))?;
+    }
+    let made = given.into_iter().map(|(_, choice)| choice);
+    Ok(Next {
+        made: made.collect(),
+        left,
+        replaced,
+    })
+}
+
+/// Adds the line of the list to a failure.
+fn in_line(line: Option<u64>, failure: Failure) -> Failure {
+    match line {
+        Some(line) => failure.during(&format!("line {line}")),
+        None => failure,
+    }
+}

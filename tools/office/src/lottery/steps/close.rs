@@ -1,0 +1,182 @@
+//! Waits until contributions close, and until the chain proves that they closed in time.
+//!
+//! A beacon's round counts only if contributions closed before the round could be known. The proof
+//! is a certificate, in a later block, of a checkpoint after the close. On a quiet ledger, this step
+//! submits the entries that produce it.
+
+use std::time::Duration;
+
+use cairn_client::clock;
+use cairn_client::failure::Failure;
+use cairn_client::progress::Progress;
+use cairn_client::session::Session;
+use cairn_client::submit::sign_entry;
+use cairn_client::system;
+use cairn_client::text::timestamp;
+use cairn_ledger::canonical;
+use cairn_ledger::entry::Signer;
+use cairn_ledger::hash::{self, Hash};
+use cairn_ledger::lottery::close;
+use cairn_proto::v1::{self, EntryKind, LotteryStage, Visibility, WaitFor};
+
+use crate::lottery::state::Proven;
+use crate::util::wait;
+
+/// Pause between two entries after the close.
+const NOTE_PAUSE: Duration = Duration::from_millis(100);
+/// Minimum number of entries, even if it is late: the first may carry an earlier certificate that
+/// is still in time, the second carries the certificate of the first.
+const LAST_NOTES: u32 = 2;
+
+/// A close of contributions that the chain proves.
+#[derive(Debug)]
+pub struct Closed {
+    /// The lottery afterwards.
+    pub lottery: Proven,
+    /// Number of entries that this run submitted for the proof.
+    pub notes: u32,
+}
+
+/// Waits for the close, and proves it. The author is any registered one. The progress counts
+/// seconds.
+pub async fn close(
+    session: &Session,
+    lottery_id: &Hash,
+    author: &dyn Signer,
+    progress: &dyn Progress,
+) -> Result<Closed, Failure> {
+    let lottery = Proven::read_in(session, lottery_id, LotteryStage::Contributing).await?;
+    expect_beacon(&lottery)?;
+    let notes = prove(session, &lottery, author, progress).await?;
+    let lottery = Proven::read(session, lottery_id).await?;
+    Ok(Closed { lottery, notes })
+}
+
+/// Fails for a closed lottery, which has no beacon, and names the missing contributors.
+pub(super) fn expect_beacon(lottery: &Proven) -> Result<(), Failure> {
+    if lottery.with_beacon()? {
+        return Ok(());
+    }
+    let id = lottery.id;
+    let missing = lottery.awaited()?.into_iter();
+    let missing: Vec<&str> = missing.map(|c| c.institution.as_str()).collect();
+    Err(Failure::Failed(format!(
+        "lottery {id} is closed: it has no beacon, and its seed is complete after the last \
+         contribution. The contributions of {} are missing. Each of them runs: cairn lottery \
+         contribute {id}. If one will never contribute, members void the attempt and name it as \
+         absent: cairn lottery void {id}",
+        missing.join(", ")
+    )))
+}
+
+/// Waits for the close, and submits entries until the chain contains a certificate that proves it in
+/// time. Returns their number.
+pub(super) async fn prove(
+    session: &Session,
+    lottery: &Proven,
+    author: &dyn Signer,
+    progress: &dyn Progress,
+) -> Result<u32, Failure> {
+    let close_ms = lottery.state.contributions_close_ms;
+    let at_ms = close_ms + wait::CLOCK_MARGIN_MS;
+    wait::until(at_ms, "seconds to the close", progress).await;
+    let latest = close::show_before_ms(lottery.rules()?, lottery.round_time_ms()?);
+    let (mut notes, mut height) = (0, 0);
+    loop {
+        let now = Proven::read(session, &lottery.id).await?;
+        if let Some(what) = overtaken(&lottery.state, &now.state) {
+            let id = lottery.id;
+            return Err(Failure::Failed(format!(
+                "lottery {id}: {what}; see: cairn lottery show {id}"
+            )));
+        }
+        if now.state.close_certified {
+            return Ok(notes);
+        }
+        // A node that is behind does not show what the last entry proved.
+        let is_newest = now.checkpoint.header().height >= height;
+        if is_newest && notes >= LAST_NOTES && system::now_ms() > latest {
+            return Err(too_late(lottery, latest));
+        }
+        // The first block after the close is a checkpoint; the next block carries its certificate.
+        clock::check_now(session).await?;
+        let note = note(session, lottery, author)?;
+        height = session.submit(&note, WaitFor::Certified).await?.height;
+        notes += 1;
+        tokio::time::sleep(NOTE_PAUSE * notes.saturating_sub(1).min(10)).await;
+    }
+}
+
+/// Why the close that was known `before` is none `now`: the attempt was voided or, in a notice period
+/// without digits, the roster was corrected.
+fn overtaken(before: &v1::LotteryState, now: &v1::LotteryState) -> Option<String> {
+    if now.attempt > before.attempt {
+        return Some(format!("attempt {} was voided", before.attempt));
+    }
+    (now.corrections.len() > before.corrections.len()).then(|| {
+        "the roster was corrected, so contributions close later; run the same command again once the \
+         roster is frozen"
+            .to_owned()
+    })
+}
+
+/// An evidence entry whose only purpose is to produce a block after the close.
+fn note(
+    session: &Session,
+    lottery: &Proven,
+    author: &dyn Signer,
+) -> Result<v1::SignedEntry, Failure> {
+    let (id, attempt) = (lottery.id, lottery.state.attempt);
+    let close = timestamp(lottery.state.contributions_close_ms);
+    // A hash can be recorded only once, so each entry needs another one.
+    let nonce = hex::encode(system::random::<16>());
+    let text =
+        format!("contributions to lottery {id}, attempt {attempt}, closed at {close}; {nonce}");
+    let hash = hash::plain(text.as_bytes());
+    let body = canonical::encode(&v1::Evidence {
+        hash: hash.to_bytes(),
+        media_type: "text/plain".to_owned(),
+        title: format!("contributions to lottery {id} closed"),
+        custodian: String::new(),
+    });
+    let (kind, visibility) = (EntryKind::Evidence, Visibility::Public);
+    sign_entry(&session.chain, kind, visibility, body, author, &[])
+}
+
+fn too_late(lottery: &Proven, latest: u64) -> Failure {
+    let (id, round) = (lottery.id, lottery.state.beacon_round);
+    let latest = timestamp(latest);
+    Failure::Failed(format!(
+        "no certificate on the chain proves that contributions to lottery {id} were closed before \
+         {latest}, in time before round {round}: this attempt cannot be drawn. After the time of \
+         the round, members can end it with: cairn lottery void {id}. In the next attempt, start \
+         cairn lottery beacon or cairn lottery close before contributions close; a new lottery may \
+         need a longer beacon_margin_ms"
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn who_waits_for_a_close_reads_why_it_does_not_come() {
+        let before = v1::LotteryState {
+            attempt: 1,
+            ..Default::default()
+        };
+        assert_eq!(overtaken(&before, &before), None);
+        let voided = v1::LotteryState {
+            attempt: 2,
+            ..Default::default()
+        };
+        let corrected = v1::LotteryState {
+            corrections: vec![v1::RosterCorrected::default()],
+            ..before.clone()
+        };
+        for (now, expected) in [(voided, "attempt 1 was voided"), (corrected, "corrected")] {
+            let told = overtaken(&before, &now).unwrap_or_default();
+            assert!(told.contains(expected), "{told}");
+        }
+    }
+}

@@ -1,0 +1,190 @@
+//! Records objections, and lists them.
+//!
+//! Objections and rulings are as in the certified map, and the length of the list is compared with
+//! the certified number. Of documents, only the hash is recorded.
+
+use std::path::Path;
+
+use cairn_client::cause::Cause;
+use cairn_client::entries;
+use cairn_client::failure::Failure;
+use cairn_client::session::Session;
+use cairn_ledger::canonical;
+use cairn_ledger::entry::Signer;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::OBJECTION_NAMESPACE;
+use cairn_ledger::lottery::places::response_deadline;
+use cairn_ledger::lottery::rows::RowName;
+use cairn_proto::v1::{self, EntryKind};
+
+use super::step::{Cited, Recorded, Step};
+use crate::evidence::document_hash;
+use crate::lottery::row_name::serials_in;
+use crate::lottery::state::Proven;
+use crate::util::wait;
+
+/// An objection in the certified map.
+#[derive(Debug)]
+pub struct Objection {
+    /// Its id, which is the id of its entry.
+    pub id: Hash,
+    /// What it is about, and the ruling.
+    pub state: v1::ObjectionState,
+}
+
+impl Objection {
+    /// Whether the lottery's state counts it: it was recorded in the current attempt, or it was open when
+    /// that attempt began and holds there, too.
+    fn counts_in(&self, lottery: &v1::LotteryState) -> bool {
+        let began = lottery.voids.last().map_or(0, |void| void.leaf_index);
+        let was_open = match self.state.decision() {
+            v1::RulingDecision::Unspecified => true,
+            _ => self.state.ruling_leaf_index > began,
+        };
+        self.state.attempt == lottery.attempt || (lottery.rules_version >= 3 && was_open)
+    }
+}
+
+/// An objection that was recorded.
+#[derive(Debug)]
+pub struct Objected {
+    /// The entry, the lottery afterwards, and the document.
+    pub cited: Cited,
+    /// The objection.
+    pub objection: Objection,
+    /// Until when those concerned can respond: no prize is struck before.
+    pub respond_until_ms: u64,
+}
+
+/// All objections of a lottery.
+#[derive(Debug)]
+pub struct Listed {
+    /// The lottery.
+    pub lottery: Proven,
+    /// The objections, oldest first.
+    pub objections: Vec<Objection>,
+}
+
+/// Records an objection against these rows, or against the whole attempt if there are none.
+pub async fn object(
+    session: &Session,
+    lottery_id: &Hash,
+    notary: &dyn Signer,
+    rows: &[RowName],
+    document: &Path,
+) -> Result<Objected, Failure> {
+    let lottery = Proven::read(session, lottery_id).await?;
+    let mut serials = serials_in(&lottery, rows)?;
+    serials.sort_unstable();
+    serials.dedup();
+    let document_hash = document_hash(document)?;
+    let step = Step {
+        lottery: &lottery,
+        stage: None,
+        kind: EntryKind::Objection,
+        body: canonical::encode(&v1::Objection {
+            lottery_id: lottery_id.to_bytes(),
+            attempt: lottery.state.attempt,
+            serials,
+            document_hash: document_hash.to_bytes(),
+        }),
+    };
+    let status = step.submit_citing(session, notary, document).await?;
+    let id = Hash::from_slice(&status.entry_id).unwrap_or_default();
+    let state = wait_for(session, &id, "the objection", |_| true).await?;
+    let lottery = Proven::read(session, lottery_id).await?;
+    Ok(Objected {
+        respond_until_ms: response_deadline(&lottery.state, state.since_ms),
+        objection: Objection { id, state },
+        cited: Cited {
+            recorded: Recorded { lottery, status },
+            document_hash,
+        },
+    })
+}
+
+/// Lists all objections of a lottery.
+pub async fn list(session: &Session, lottery_id: &Hash) -> Result<Listed, Failure> {
+    let lottery = Proven::read(session, lottery_id).await?;
+    let entries = entries::of_kind(session, EntryKind::Objection).await?;
+    let about = |envelope: &v1::Envelope| envelope.subject == lottery_id.0[..];
+    let ours = entries.into_iter().filter(|(_, envelope)| about(envelope));
+    let mut found = Vec::new();
+    for (id, _) in ours {
+        let state = read(session, &id).await?;
+        found.extend(state.map(|state| Objection { id, state }));
+    }
+    let (attempt, certified) = (lottery.state.attempt, lottery.state.objections as usize);
+    let listed = found.iter().filter(|o| o.counts_in(&lottery.state)).count();
+    if listed < certified {
+        let node = session.node();
+        let lists = Failure::InvalidProof(format!(
+            "{node} lists {listed} objections in attempt {attempt}, but {certified} are certified"
+        ));
+        return Err(lists.because(Cause::WrongAnswer));
+    }
+    Ok(Listed {
+        lottery,
+        objections: found,
+    })
+}
+
+/// Reads an objection from the certified map.
+pub(super) async fn read(
+    session: &Session,
+    id: &Hash,
+) -> Result<Option<v1::ObjectionState>, Failure> {
+    session
+        .map_message(OBJECTION_NAMESPACE, id.as_bytes())
+        .await
+}
+
+/// Reads an objection until `holds` returns true. `what` was recorded, and has this effect.
+pub(super) async fn wait_for(
+    session: &Session,
+    id: &Hash,
+    what: &str,
+    holds: impl Fn(&v1::ObjectionState) -> bool,
+) -> Result<v1::ObjectionState, Failure> {
+    let read = || async { Ok::<_, Failure>(read(session, id).await?.filter(|state| holds(state))) };
+    wait::certified(session, what, read).await
+}
+
+#[cfg(test)]
+mod tests {
+    use cairn_proto::v1::RulingDecision;
+
+    use super::*;
+
+    #[test]
+    fn an_open_objection_counts_in_the_next_attempt_from_edition_3_on() {
+        let lottery = |rules_version| v1::LotteryState {
+            attempt: 2,
+            voids: vec![v1::AttemptVoid {
+                leaf_index: 50,
+                ..Default::default()
+            }],
+            rules_version,
+            ..Default::default()
+        };
+        for (attempt, ruled, counts) in [
+            (2, None, [true, true]),
+            (1, None, [false, true]),
+            (1, Some(60), [false, true]),
+            (1, Some(40), [false, false]),
+        ] {
+            let mut state = v1::ObjectionState {
+                attempt,
+                ruling_leaf_index: ruled.unwrap_or(0),
+                ..Default::default()
+            };
+            if ruled.is_some() {
+                state.set_decision(RulingDecision::Dismissed);
+            }
+            let id = Hash::default();
+            let objection = Objection { id, state };
+            let found = [0, 3].map(|edition| objection.counts_in(&lottery(edition)));
+            assert_eq!(found, counts, "{attempt} {ruled:?}");
+        }
+    }
+}

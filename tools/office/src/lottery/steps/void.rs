@@ -1,0 +1,82 @@
+//! The entry with which members end the current attempt of a lottery, with a public reason.
+//!
+//! It is a draft that all members sign. The rules decide whether it is accepted.
+
+use std::path::PathBuf;
+
+use bytes::Bytes;
+use cairn_client::failure::Failure;
+use cairn_client::session::Session;
+use cairn_client::system;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::schedule::Wait;
+use cairn_proto::v1;
+
+use crate::evidence::document_hash;
+use crate::lottery::state::Proven;
+
+/// Why an attempt ends.
+#[derive(Debug)]
+pub struct Void {
+    /// The lottery's id.
+    pub lottery_id: Hash,
+    /// The reason, at most 500 bytes; public.
+    pub reason: String,
+    /// The document with the reason, which must be recorded on the ledger. Not needed if the chain
+    /// proves that the close was not certified in time.
+    pub document: Option<PathBuf>,
+    /// Names of contributors who did not take part in a closed lottery. The next attempts go
+    /// without them.
+    pub absent: Vec<String>,
+}
+
+/// The void of the current attempt, and the lottery before it.
+pub async fn proposal(
+    session: &Session,
+    what: &Void,
+) -> Result<(Proven, v1::LotteryVoid), Failure> {
+    let lottery = Proven::read(session, &what.lottery_id).await?;
+    let document = what.document.as_deref().map(document_hash).transpose()?;
+    let void = v1::LotteryVoid {
+        lottery_id: what.lottery_id.to_bytes(),
+        attempt: lottery.state.attempt,
+        reason: what.reason.clone(),
+        evidence_hash: document.map(Hash::to_bytes).unwrap_or_default(),
+        absentees: absentees(&lottery, &what.absent)?,
+    };
+    Ok((lottery, void))
+}
+
+/// From when a certified block can show that the close of this attempt was missed, if it was and the
+/// ledger does not show it yet. Until then, the rules wait for the beacon's round and reject a void.
+///
+/// A block after this time must be certified, and a later block must contain that certificate. An
+/// idle ledger makes neither.
+pub fn shown_from_ms(session: &Session, lottery: &Proven) -> Result<Option<u64>, Failure> {
+    let wait = lottery.waits_for(&session.chain, system::now_ms())?;
+    Ok(match wait {
+        Wait::Void { from_ms } if !lottery.state.tainted => Some(from_ms),
+        _ => None,
+    })
+}
+
+/// The seed keys of the contributors with these names, in ascending order.
+fn absentees(lottery: &Proven, names: &[String]) -> Result<Vec<Bytes>, Failure> {
+    let id = lottery.id;
+    let awaited = lottery.awaited()?;
+    let mut keys = Vec::new();
+    for name in names {
+        let found = awaited.iter().find(|c| c.institution == *name);
+        let contributor = found.ok_or_else(|| {
+            let missing: Vec<&str> = awaited.iter().map(|c| c.institution.as_str()).collect();
+            Failure::Failed(format!(
+                "lottery {id} does not wait for \"{name}\"; it waits for: {}",
+                missing.join(", ")
+            ))
+        })?;
+        keys.push(contributor.seed_key.clone());
+    }
+    keys.sort();
+    keys.dedup();
+    Ok(keys)
+}
