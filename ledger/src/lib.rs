@@ -60,4 +60,4 @@ pub use verifier::{equivocation, foreign, pinned, verify};
 #[cfg(test)]
 mod testing;
 #[cfg(test)]
-mod vectors;
+mod tests;

@@ -48,10 +48,9 @@ pub mod schedule;
 pub mod seed;
 pub mod standing;
 pub mod unit;
+
 #[cfg(test)]
-mod vectors;
-#[cfg(test)]
-pub(crate) mod whole;
+pub(crate) mod tests;
 
 use cairn_proto::v1;
 

@@ -201,6 +201,6 @@ fn newest_quorum(
 }
 
 #[cfg(test)]
-pub(crate) mod fixture;
+pub(crate) mod testing;
 #[cfg(test)]
 mod tests;

@@ -3,8 +3,8 @@
 
 use proptest::prelude::*;
 
-use super::fixture::{City, DAY, HOUR, NOW, SALT, code_of};
 use super::gate::{Gate, GatePolicy, Verdict};
+use super::testing::{City, DAY, HOUR, NOW, SALT, code_of};
 use super::*;
 use crate::data::chain;
 

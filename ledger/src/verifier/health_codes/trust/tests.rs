@@ -6,7 +6,7 @@ use crate::apps::health_codes::code;
 use crate::crypto::hash;
 use crate::data::checkpoint::CertifyError;
 use crate::encoding::canonical;
-use crate::verifier::health_codes::pass::fixture::{City, DAY, NOW, code_of, file};
+use crate::verifier::health_codes::pass::testing::{City, DAY, NOW, code_of, file};
 
 fn alone(city: &mut City, at_ms: u64) -> v1::TrustFile {
     let checkpoint = city.checkpoint(at_ms);

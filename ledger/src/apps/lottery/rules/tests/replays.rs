@@ -11,7 +11,7 @@ use super::schedule::{Walk, op};
 use super::*;
 use crate::apps::lottery::recorded::{Act, Recorded};
 use crate::apps::lottery::replay::{self, ReplayError};
-use crate::apps::lottery::whole;
+use crate::apps::lottery::tests::end_to_end;
 use crate::data::{admission, records};
 use crate::governance::epochs::Epochs;
 
@@ -310,8 +310,8 @@ proptest! {
 /// In the first ones, the first close is not certified in time, and a void needs no document.
 #[test]
 fn a_lottery_in_real_blocks_is_accepted_again() {
-    let voided_once = [1, 2, 3].map(whole::Lottery::whole_in);
-    for lottery in voided_once.iter().chain([&whole::Lottery::housing()]) {
+    let voided_once = [1, 2, 3].map(end_to_end::Lottery::whole_in);
+    for lottery in voided_once.iter().chain([&end_to_end::Lottery::housing()]) {
         let (ledger, id) = (&lottery.ledger, lottery.id);
         let state = lottery.state();
         let voided = |void: &v1::AttemptVoid| {

@@ -4,7 +4,7 @@
 mod certificates;
 
 use super::super::certify::UncertifiedError;
-use super::super::fixture::{City, DAY, HOUR, ID_CARD, NOW, SALT, code_of, file, green};
+use super::super::testing::{City, DAY, HOUR, ID_CARD, NOW, SALT, code_of, file, green};
 use super::super::{DecodeError, PREFIX};
 use super::*;
 use crate::testing::REGION;

@@ -1,7 +1,7 @@
 //! Makes the vectors from fixed inputs. Run by hand, when a format changes on purpose:
 //!
 //! ```text
-//! cargo test --release -p cairn-ledger --test formats -- --ignored --nocapture print_the_vectors
+//! cargo test --release -p cairn-ledger --test ledger -- --ignored --nocapture print_the_vectors
 //! ```
 
 use std::collections::BTreeMap;
@@ -18,8 +18,8 @@ use cairn_proto::v1::{self, CodeStatus, RejectReason, SignaturePurpose};
 use prost::Message as _;
 use serde_json::{Value, json};
 
-use crate::scene::{Ledger, NOW_MS, PLACE, genesis, key, late_order, public};
-use crate::{CANONICAL_REJECTED, TAGS, map_proof_json};
+use super::scene::{Ledger, NOW_MS, PLACE, genesis, key, late_order, public};
+use super::{CANONICAL_REJECTED, TAGS, map_proof_json};
 
 fn hexed(bytes: impl AsRef<[u8]>) -> String {
     hex::encode(bytes)

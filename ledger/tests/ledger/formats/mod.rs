@@ -1,11 +1,8 @@
 //! The golden vectors in `ledger/vectors/formats.json`, recomputed from their inputs through the
 //! public API. They are readable from any language, and `docs/formats.md` explains them; a value
 //! that changes here needs another `rules_version`.
-#![allow(clippy::unwrap_used)]
 
-#[path = "formats/generate.rs"]
 mod generate;
-#[path = "formats/scene.rs"]
 mod scene;
 
 use std::collections::BTreeMap;
@@ -83,7 +80,7 @@ const CANONICAL_REJECTED: [(&str, &str, &str); 24] = [
 ];
 
 fn vectors() -> Value {
-    serde_json::from_str(include_str!("../vectors/formats.json")).unwrap()
+    serde_json::from_str(include_str!("../../../vectors/formats.json")).unwrap()
 }
 
 fn bytes(v: &Value) -> Vec<u8> {
@@ -173,8 +170,8 @@ fn receipt_file(vectors: &Value) -> Bytes {
 
 #[test]
 fn the_page_shows_how_to_verify_the_receipt_beside_the_vectors() {
-    let page = include_str!("../../docs/verify-a-receipt.md");
-    let file = include_bytes!("../vectors/receipt.proof");
+    let page = include_str!("../../../../docs/verify-a-receipt.md");
+    let file = include_bytes!("../../../vectors/receipt.proof");
     assert_eq!(receipt_file(&vectors()), file[..]);
     let pinned = hash(&vectors()["genesis"]["chain_id"]);
     let (chain, file) = verify::read_file(&pinned, file).unwrap();

@@ -5,10 +5,10 @@
 use cairn_proto::v1;
 use serde_json::Value;
 
-use super::index::Entrants;
-use super::roster::{self, Row, TagKey};
-use super::seed::{self, Beacon, Frozen};
-use super::{draw, holder::Presented, rounds, unit_key};
+use crate::apps::lottery::index::Entrants;
+use crate::apps::lottery::roster::{self, Row, TagKey};
+use crate::apps::lottery::seed::{self, Beacon, Frozen};
+use crate::apps::lottery::{draw, holder::Presented, rounds, unit_key};
 use crate::crypto::bls::{self, SeedSecret};
 use crate::crypto::hash::Hash;
 
@@ -29,7 +29,7 @@ fn list(v: &Value) -> &[Value] {
 }
 
 fn published() -> Value {
-    serde_json::from_str(include_str!("../../../vectors/lottery.json")).unwrap()
+    serde_json::from_str(include_str!("../../../../vectors/lottery.json")).unwrap()
 }
 
 #[test]

@@ -1,5 +1,4 @@
 //! The verifier in Python, which was written from `docs/verify-a-receipt.md` alone, judges the vectors.
-#![allow(clippy::unwrap_used)]
 
 use std::path::Path;
 use std::process::Command;

@@ -1,6 +1,6 @@
 //! Sections 2 and 19: messages by their fields, and a reader of their canonical bytes.
 
-use crate::{Hash, Rejected, reject_unless};
+use super::{Hash, Rejected, reject_unless};
 
 /// What a field holds; `R` for repeated.
 #[derive(Clone, Copy)]

@@ -6,8 +6,8 @@
 use cairn_proto::v1::{self, EntryKind, LotteryStage, RejectReason, Role};
 use prost::Message;
 
-use super::holder::Presented;
-use super::{NAMESPACE, beacon, index, prove, recompute, roster, seed};
+use crate::apps::lottery::holder::Presented;
+use crate::apps::lottery::{NAMESPACE, beacon, index, prove, recompute, roster, seed};
 use crate::crypto::bls;
 use crate::crypto::bls::SeedSecret;
 use crate::crypto::hash::{self, Hash};

@@ -26,7 +26,7 @@ type Change = (&'static str, Vec<u8>);
 static PASS_CHECKSUM: Domain = Domain::new("cairn v1 pass");
 
 fn committed() -> Value {
-    serde_json::from_str(include_str!("../../vectors/rejected.json")).unwrap()
+    serde_json::from_str(include_str!("../../../vectors/rejected.json")).unwrap()
 }
 
 /// What was given in the first case of this kind.

@@ -16,7 +16,7 @@ use crate::apps::lottery::check::{Opening, Verdict as Standing};
 use crate::apps::lottery::holder::Presented;
 use crate::apps::lottery::redemption_code::RedemptionCode;
 use crate::apps::lottery::roster::{self, Columns};
-use crate::apps::lottery::whole::{self, Lottery};
+use crate::apps::lottery::tests::end_to_end::{self, Lottery};
 use crate::apps::lottery::{self, ATTEMPT_NAMESPACE, attempt_key, prove, recompute};
 use crate::crypto::hash::Hash;
 use crate::data::chain::Chain;
@@ -24,8 +24,8 @@ use crate::data::checkpoint::{self, CertifiedCheckpoint};
 use crate::data::records::{self, Bodies};
 use crate::encoding::canonical;
 use crate::testing::{self, Ledger, NOTARY, key, public, with_offices};
-use crate::verifier::health_codes::pass::fixture::{City, HOUR, ID_CARD, NOW, SALT, code_of};
 use crate::verifier::health_codes::pass::gate::{Gate, GatePolicy, Verdict};
+use crate::verifier::health_codes::pass::testing::{City, HOUR, ID_CARD, NOW, SALT, code_of};
 use crate::verifier::health_codes::trust::Trust;
 use crate::verifier::{equivocation, verify};
 
@@ -44,7 +44,7 @@ const KINDS: [(&str, Reader); 6] = [
 ];
 
 fn committed() -> Value {
-    serde_json::from_str(include_str!("../../vectors/files.json")).unwrap()
+    serde_json::from_str(include_str!("../../../vectors/files.json")).unwrap()
 }
 
 fn vectors() -> Value {
@@ -133,7 +133,7 @@ fn made() -> Value {
             applicant(&housing, first[0], &latest),
             applicant(&housing, second[0], &latest),
             applicant(&housing, second[2], &latest),
-            applicant(&housing, whole::REMOVED.into(), &latest),
+            applicant(&housing, end_to_end::REMOVED.into(), &latest),
         ],
         "lottery": [
             record(&lottery, &checkpoint),
@@ -172,9 +172,9 @@ fn applicant(lottery: &Lottery, serial: u64, checkpoint: &v1::Checkpoint) -> Val
     };
     json!({
         "chain_id": ledger.chain.id.to_string(),
-        "salt": hex::encode(whole::SALT),
-        "identity": whole::identity(serial),
-        "holder_key": hex::encode(public(whole::holder(serial))),
+        "salt": hex::encode(end_to_end::SALT),
+        "identity": end_to_end::identity(serial),
+        "holder_key": hex::encode(public(end_to_end::holder(serial))),
         "file": utf8(&verify::write_file(&file)),
     })
 }
@@ -335,7 +335,7 @@ fn redemption_code(lottery: &Lottery, serial: u64) -> Value {
         "chain_id": lottery.ledger.chain.id.to_string(),
         "lottery_id": lottery.id.to_string(),
         "attempt": redemption.attempt,
-        "shop": hex::encode(public(whole::SHOP)),
+        "shop": hex::encode(public(end_to_end::SHOP)),
         "text": code.to_text(),
     })
 }

@@ -3,9 +3,7 @@
 //! then judges every flipped bit of them as the first verifier does.
 //!
 //! It does not check lotteries, nor the contents of a genesis, whose hash is pinned.
-#![allow(clippy::unwrap_used)]
 
-#[path = "independent/canonical.rs"]
 mod canonical;
 
 use std::collections::BTreeSet;
@@ -418,7 +416,7 @@ impl Ledger {
 // The vectors, and the first verifier beside this one.
 
 fn vectors() -> Value {
-    serde_json::from_str(include_str!("../vectors/formats.json")).unwrap()
+    serde_json::from_str(include_str!("../../../vectors/formats.json")).unwrap()
 }
 
 fn hex(v: &Value) -> Vec<u8> {
