@@ -13,6 +13,8 @@ use crate::governance::{authors, members, upgrade};
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::{Decided, decided};
 use crate::runtime::rule::AuthenticatedEntry;
+#[doc(hidden)]
+pub use crate::runtime::rule::Explainer;
 pub use crate::runtime::rule::Kind;
 
 static APPS: [&[Kind]; 6] = [
@@ -32,6 +34,15 @@ pub fn all() -> impl Iterator<Item = &'static Kind> {
 /// The row of a kind. Only the unspecified kind has none.
 pub fn of(kind: EntryKind) -> Option<&'static Kind> {
     all().find(|row| row.kind == kind)
+}
+
+/// The function that finds the details of a rejection for `reason`, if the rule of `kind` leaves
+/// them out because they are expensive. The lookup is cheap. Anybody can submit a rejected entry
+/// again, so the caller must limit how often the function runs.
+#[doc(hidden)]
+pub fn explainer(kind: EntryKind, reason: RejectReason) -> Option<Explainer> {
+    let (reasons, explainer) = of(kind)?.explainer?;
+    reasons.contains(&reason).then_some(explainer)
 }
 
 /// Whether bodies of this kind may be erased.
@@ -56,6 +67,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
+    use crate::data::state::MemoryState;
 
     #[test]
     fn every_kind_has_one_row_and_its_subject_is_a_field() {
@@ -71,5 +83,30 @@ mod tests {
             let named = fields.filter(|field| row.about == Some(field.name));
             assert_eq!(named.count(), usize::from(row.about.is_some()), "{row:?}");
         }
+    }
+
+    #[test]
+    fn only_mismatched_batches_and_rejected_codes_have_an_explainer() {
+        let mut explained = Vec::new();
+        for row in all() {
+            for reason in (0..1_000).filter_map(|number| RejectReason::try_from(number).ok()) {
+                if let Some(explain) = explainer(row.kind, reason) {
+                    assert!(row.bulk, "nodes explain other kinds with a dry run");
+                    let state = MemoryState::default();
+                    assert_eq!(explain(&state, b""), Ok(String::new()));
+                    assert_eq!(explain(&state, b"\xff"), Ok(String::new()));
+                    explained.push((row.kind, reason));
+                }
+            }
+        }
+        let mut expected = [
+            (EntryKind::BatchResult, RejectReason::BatchMismatch),
+            (EntryKind::StatusChunk, RejectReason::CodeUnknown),
+            (EntryKind::StatusChunk, RejectReason::CodeOtherRegion),
+            (EntryKind::StatusChunk, RejectReason::CodeStaleSequence),
+        ];
+        explained.sort_unstable();
+        expected.sort_unstable();
+        assert_eq!(explained, expected);
     }
 }

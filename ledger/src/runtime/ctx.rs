@@ -26,25 +26,47 @@ pub struct Caches<'a> {
     pub rosters: &'a RosterTagCache,
 }
 
+/// Owns the caches that only rules use, so that a node need not know which there are.
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct RuleCaches {
+    rosters: RosterTagCache,
+}
+
+impl RuleCaches {
+    /// Creates empty caches. `secret` must be random, or authors could choose data that makes
+    /// lookups slow. Results do not depend on it.
+    pub fn new(secret: &[u8; 32]) -> RuleCaches {
+        RuleCaches {
+            rosters: RosterTagCache::new(secret),
+        }
+    }
+
+    /// These caches together with the map's, which a node shares with its readers.
+    pub fn with_map<'a>(&'a self, map: &'a MapCache) -> Caches<'a> {
+        Caches {
+            map,
+            rosters: &self.rosters,
+        }
+    }
+}
+
 /// Empty caches for a single block, for callers that keep none.
 pub(crate) struct EmptyCaches {
     map: MapCache,
-    rosters: RosterTagCache,
+    rules: RuleCaches,
 }
 
 impl EmptyCaches {
     pub(crate) fn new() -> EmptyCaches {
         EmptyCaches {
             map: MapCache::new(0),
-            rosters: RosterTagCache::new(&[0; 32]),
+            rules: RuleCaches::new(&[0; 32]),
         }
     }
 
     pub(crate) fn caches(&self) -> Caches<'_> {
-        Caches {
-            map: &self.map,
-            rosters: &self.rosters,
-        }
+        self.rules.with_map(&self.map)
     }
 }
 

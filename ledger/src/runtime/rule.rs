@@ -9,6 +9,7 @@ use cairn_proto::v1::{self, EntryKind, RejectReason};
 use prost::Message;
 
 use crate::crypto::hash::Hash;
+use crate::data::state::{StateError, StateRead};
 use crate::encoding::canonical::{self, CanonicalError};
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::{Decided, Rejection, RuleError, explain, require};
@@ -43,7 +44,14 @@ pub struct Kind {
     /// contains everything that follows from it.
     pub erasable: bool,
     pub(crate) rule: Rule,
+    /// The reasons for which the rule gives no details, and the function that finds them later.
+    pub(crate) explainer: Option<(&'static [RejectReason], Explainer)>,
 }
+
+/// Finds the details of a rejection from a state and the entry's body. Returns an empty text if the
+/// state shows none. It may read a million records, so blocks never call it.
+#[doc(hidden)]
+pub type Explainer = fn(&dyn StateRead, &[u8]) -> Result<String, StateError>;
 
 /// Decides about an entry, and changes the state if it is accepted.
 pub(crate) type Rule = fn(&mut Ctx<'_, '_>, &AuthenticatedEntry<'_>) -> Result<(), RuleError>;
@@ -64,6 +72,13 @@ impl Kind {
             ..self
         }
     }
+
+    pub(crate) const fn explained(self, reasons: &'static [RejectReason], by: Explainer) -> Kind {
+        Kind {
+            explainer: Some((reasons, by)),
+            ..self
+        }
+    }
 }
 
 /// Defines a row: `kind!(MandateGrant: Mandate, about authority => mandates::grant)`. It names the
@@ -77,6 +92,7 @@ macro_rules! kind {
             about: $crate::runtime::rule::first(&[$(stringify!($about))?]),
             bulk: false,
             erasable: false,
+            explainer: None,
             rule: |ctx, entry| {
                 let body: cairn_proto::v1::$body = $crate::runtime::rule::body(ctx, entry)?;
                 let schema = <cairn_proto::v1::$body as cairn_proto::schema::Described>::schema();

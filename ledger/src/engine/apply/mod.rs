@@ -29,7 +29,6 @@ use crate::encoding::canonical::Problem;
 use crate::engine::kinds;
 use crate::governance::{members, upgrade};
 use crate::runtime::allowance;
-pub use crate::runtime::ctx::Awaited;
 use crate::runtime::ctx::{Ctx, EmptyCaches};
 use crate::runtime::rejection::Decided;
 use crate::runtime::rule::{self, AuthenticatedEntry};
@@ -39,7 +38,9 @@ pub use crate::data::records::{
     Bodies, EntryOutcome, Tip, entry_outcome, header_at, leaf_data, prove_entries, prove_entry,
     read_block, read_entry, read_signed, tip,
 };
-pub use crate::runtime::ctx::Caches;
+#[doc(hidden)]
+pub use crate::runtime::ctx::RuleCaches;
+pub use crate::runtime::ctx::{Awaited, Caches};
 pub use crate::runtime::rejection::Rejection;
 pub use proposal::Proposal;
 use proposal::ProposedEntry;

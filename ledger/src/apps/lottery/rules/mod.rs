@@ -51,7 +51,9 @@ pub(crate) static KINDS: [Kind; 15] = [
     kind!(DiceRoll: DiceRoll, about lottery_id => seeding::dice),
     kind!(SeedContribution: SeedContribution, about lottery_id => seeding::contribution),
     kind!(BeaconRound: BeaconRound, about lottery_id => seeding::beacon_round),
-    kind!(BatchResult: BatchResult, about lottery_id => results::batch).bulk(),
+    kind!(BatchResult: BatchResult, about lottery_id => results::batch)
+        .bulk()
+        .explained(&[RejectReason::BatchMismatch], results::explain_mismatch),
     kind!(LotteryCertify: LotteryCertify, about lottery_id => results::certify),
     kind!(LotteryVoid: LotteryVoid, about lottery_id => void::void),
     kind!(Objection: Objection, about lottery_id => objections::object),

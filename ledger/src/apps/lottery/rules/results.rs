@@ -8,10 +8,11 @@ use super::{
 };
 use crate::apps::lottery::places::objections_until;
 use crate::apps::lottery::publication::{self, public_ranks};
-use crate::apps::lottery::{index, recompute, rounds};
+use crate::apps::lottery::{index, prove, recompute, rounds};
 use crate::crypto::hash::Hash;
 use crate::data::log::{self, TreeId};
-use crate::data::state::StateError;
+use crate::data::state::{StateError, StateRead};
+use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;
 
@@ -89,6 +90,22 @@ pub(super) fn batch(
     }
     save(ctx, &id, &lottery);
     Ok(())
+}
+
+/// Names the first rank at which a rejected batch differs from the draw.
+pub(super) fn explain_mismatch(state: &dyn StateRead, body: &[u8]) -> Result<String, StateError> {
+    let Ok(batch) = canonical::decode::<v1::BatchResult>(body) else {
+        return Ok(String::new());
+    };
+    let id = Hash::from_slice(&batch.lottery_id).unwrap_or_default();
+    let Some(rank) = prove::first_difference(state, &id, &batch)? else {
+        return Ok(String::new());
+    };
+    // Messages count batches and ranks from 1.
+    let (tier, number, rank) = (batch.tier, u64::from(batch.batch) + 1, rank + 1);
+    Ok(format!(
+        "batch {number} of tier {tier} differs from the draw at rank {rank}"
+    ))
 }
 
 pub(super) fn certify(

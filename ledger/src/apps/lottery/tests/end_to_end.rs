@@ -14,6 +14,7 @@ use crate::crypto::hash::{self, Hash};
 use crate::data::chain::Chain;
 use crate::data::log::{self, TreeId};
 use crate::encoding::canonical;
+use crate::engine::kinds;
 use crate::testing::{
     self, GOVERNMENT, INSTITUTE, Ledger, MEMBERS, NOTARY, OFFICES, ORGANISER, REGISTRAR, key,
     private_beacon, public,
@@ -517,6 +518,16 @@ fn a_missed_close_is_voided_by_members_and_the_second_attempt_ends_in_a_prize() 
     let rejected = lottery.publish(wrong.to_vec());
     assert_eq!(rejected, Err(RejectReason::BatchMismatch));
     assert_eq!(differs(&lottery, right), None);
+    let explain = kinds::explainer(EntryKind::BatchResult, RejectReason::BatchMismatch).unwrap();
+    let detail = |serials: &[u64]| {
+        let body = canonical::encode(&lottery.batch(serials.to_vec()));
+        explain(&lottery.ledger.state, &body).unwrap()
+    };
+    assert_eq!(
+        detail(&wrong),
+        "batch 1 of tier 0 differs from the draw at rank 2"
+    );
+    assert_eq!(detail(right), "");
     lottery.publish(right.to_vec()).unwrap();
     lottery.certify();
 

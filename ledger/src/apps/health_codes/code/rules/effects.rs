@@ -21,6 +21,13 @@ use crate::data::records::{self, Bodies};
 use crate::data::state::{StateError, StateRead, Writes};
 use crate::encoding::canonical;
 
+/// The reasons for which [`changeable`] rejects a code.
+pub(super) const CODE_REASONS: [RejectReason; 3] = [
+    RejectReason::CodeUnknown,
+    RejectReason::CodeOtherRegion,
+    RejectReason::CodeStaleSequence,
+];
+
 /// The changes that an order makes.
 pub(super) struct Effects {
     /// New values of the map, by key.
@@ -210,6 +217,24 @@ pub fn first_rejected(
         }
     }
     Ok(first.map(|(_, why)| why))
+}
+
+/// Names the first code for which the last chunk of an order was rejected.
+pub(super) fn explain_rejected(state: &dyn StateRead, body: &[u8]) -> Result<String, StateError> {
+    let Ok(last) = canonical::decode::<v1::StatusChunk>(body) else {
+        return Ok(String::new());
+    };
+    let Some(rejected) = first_rejected(state, &last)? else {
+        return Ok(String::new());
+    };
+    let (code, expected) = (hex::encode(rejected.code), rejected.expected);
+    Ok(match (rejected.reason, rejected.found) {
+        (RejectReason::CodeStaleSequence, Some(found)) => {
+            format!("code {code} has sequence {found}, the order expects {expected}")
+        }
+        (RejectReason::CodeOtherRegion, _) => format!("code {code} is of another region"),
+        _ => format!("code {code} was never issued"),
+    })
 }
 
 /// The body of an accepted chunk.

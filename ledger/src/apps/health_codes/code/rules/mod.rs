@@ -44,7 +44,8 @@ pub(crate) static KINDS: [Kind; 13] = [
     kind!(StatusOrder: StatusOrder => orders::order),
     kind!(StatusChunk: StatusChunk, about order_id => orders::chunk)
         .bulk()
-        .erasable(),
+        .erasable()
+        .explained(&effects::CODE_REASONS, effects::explain_rejected),
     kind!(MandateGrant: Mandate, about authority => mandates::grant),
     kind!(MandateRevoke: MandateRevoke, about authority => mandates::revoke),
     kind!(RegionRule: RegionRule => regions::set),

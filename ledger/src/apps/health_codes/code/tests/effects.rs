@@ -100,6 +100,29 @@ fn the_first_code_that_keeps_an_order_from_taking_effect_is_named() {
 }
 
 #[test]
+fn a_rejected_chunk_is_explained_by_its_first_rejected_code() {
+    let details = [
+        "has sequence 2, the order expects 1",
+        "is of another region",
+        "was never issued",
+    ];
+    for (rejected, detail) in expected_rejections().into_iter().zip(details) {
+        let (mut ledger, _) = issued();
+        mixed(&mut ledger);
+        let changes = each(&[code(10), rejected.code], 1);
+        let order = order(&mut ledger, AUTHORITY, &changes);
+        assert_eq!(
+            chunk(&mut ledger, &order, 0, &changes),
+            Err(rejected.reason)
+        );
+        let explain = kinds::explainer(EntryKind::StatusChunk, rejected.reason).unwrap();
+        let body = chunk_draft(&ledger, &order, 0, &changes).body;
+        let expected = format!("code {} {detail}", hex::encode(rejected.code));
+        assert_eq!(explain(&ledger.state, &body).unwrap(), expected);
+    }
+}
+
+#[test]
 fn an_order_that_changes_nothing_is_still_in_effect_and_seen() {
     let (mut ledger, _) = issued();
     let changes = each(&codes(90..93), 1);
