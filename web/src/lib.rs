@@ -5,13 +5,13 @@
 //! visible. Rules are in `cairn_ledger`, and network, clock, camera and texts in `web/page`.
 
 mod acts;
-mod asks;
 mod draw;
 mod gate;
 mod ledger;
 mod log;
 mod lottery;
 mod preparation;
+mod requests;
 mod standing;
 mod winners;
 

@@ -12,13 +12,13 @@ use cairn_client::settings::Tls;
 use cairn_office::language::Language;
 use maud::{Markup, html};
 
-use crate::Options;
-use crate::folder::{Folder, Settings, failed};
-use crate::keys::Keys;
-use crate::page::{self, Tab};
-use crate::words::Words;
-use crate::work::Work;
-use crate::wrong::Wrong;
+use crate::error::Wrong;
+use crate::job_runner::Work;
+use crate::options::Options;
+use crate::store::folder::{self, Folder, Settings, failed};
+use crate::store::keys::{self, Keys};
+use crate::ui::messages::Words;
+use crate::ui::widgets::{self, Tab};
 
 /// How long a page waits for a node. Steps wait longer.
 const PATIENCE: Duration = Duration::from_secs(8);
@@ -53,7 +53,7 @@ impl Desk {
         if let Some(genesis) = &options.genesis {
             read_genesis(genesis)?;
             let bytes = std::fs::read(genesis).map_err(|error| failed(genesis, &error))?;
-            crate::folder::write(&folder.genesis(), &bytes)?;
+            folder::write(&folder.genesis(), &bytes)?;
         }
         if !options.nodes.is_empty() {
             settings.nodes.clone_from(&options.nodes);
@@ -171,14 +171,14 @@ impl Desk {
                 let title = w.not_done();
                 let body = html! {
                     h1 { (title) }
-                    (page::wrong(w, &failed))
+                    (widgets::wrong(w, &failed))
                     p.actions { a.button.second href="" data-back { (w.back()) } }
                 };
                 (StatusCode::UNPROCESSABLE_ENTITY, title, body)
             }
         };
         let office = self.name().await;
-        (status, Html(page::page(w, tab, &office, &title, &body))).into_response()
+        (status, Html(widgets::page(w, tab, &office, &title, &body))).into_response()
     }
 
     /// The names of the office, as the ledger knows them. Empty if no node answers.
@@ -186,7 +186,7 @@ impl Desk {
         let Some(session) = self.session.lock().await.clone() else {
             return String::new();
         };
-        let authors = crate::keys::authors(&session, &self.keys()).await;
+        let authors = keys::authors(&session, &self.keys()).await;
         let mut names: Vec<String> = authors
             .unwrap_or_default()
             .into_iter()

@@ -1,6 +1,6 @@
 //! `cairn intake`: a journal for registrations and tests at places without a network.
 
-mod listed;
+mod list;
 mod sync;
 
 use std::io;
@@ -115,7 +115,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         Command::Begin(begin) => begin.run(global),
         Command::Register(register) => register.run(global),
         Command::Test(test) => test.run(global),
-        Command::List { journal, open } => listed::run(global, &journal, open),
+        Command::List { journal, open } => list::run(global, &journal, open),
         Command::Sync(sync) => sync.run(global).await,
     }
 }

@@ -5,8 +5,8 @@
 //! certified members. The rules decide whether a change is allowed.
 
 mod recover;
-mod shown;
 mod status;
+mod view;
 
 use std::path::PathBuf;
 
@@ -23,7 +23,7 @@ use crate::global::Global;
 use crate::output;
 use crate::session;
 use recover::Recover;
-use shown::{MembersView, told, told_restart};
+use view::{MembersView, told, told_restart};
 
 /// The example in `cairn member propose --help`.
 const EXAMPLE: &str = r#"Example:

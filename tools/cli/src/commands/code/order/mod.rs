@@ -1,7 +1,7 @@
 //! `cairn code order`: changes the status of many health codes with one order, all or none.
 
 mod dry_run;
-mod ordered;
+mod view;
 
 use std::path::PathBuf;
 use std::time::Instant;
@@ -21,7 +21,7 @@ use crate::global::Global;
 use crate::output;
 use crate::session::{self, parse_hash};
 use crate::{key_file, progress};
-use ordered::OrderedView;
+use view::OrderedView;
 
 /// Arguments of `cairn code order`.
 #[derive(Debug, Args)]

@@ -1,7 +1,7 @@
 //! `cairn lottery audit-roster`: compares every row of the ledger's roster with the registrations,
 //! before or after the freeze.
 
-mod shown;
+mod view;
 
 use std::path::PathBuf;
 
@@ -17,7 +17,7 @@ use crate::global::Global;
 use crate::key_file;
 use crate::output;
 use crate::progress::Notes;
-use shown::Shown;
+use view::Shown;
 
 /// Arguments of `cairn lottery audit-roster`.
 #[derive(Debug, Args)]

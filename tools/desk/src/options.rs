@@ -1,0 +1,33 @@
+//! What the caller of [`run`](crate::run) chooses.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+/// Without a request for this time, nobody uses the desk: an open page asks every few seconds, or every
+/// minute if it is in the background.
+const UNUSED: Duration = Duration::from_secs(300);
+
+/// How the desk is started.
+#[derive(Debug)]
+pub struct Options {
+    /// The office's folder.
+    pub folder: PathBuf,
+    /// The ledger to trust, for the first start.
+    pub genesis: Option<PathBuf>,
+    /// Addresses of nodes, for the first start, or if they have changed.
+    pub nodes: Vec<String>,
+    /// How long it may be unused before it ends.
+    pub unused: Duration,
+}
+
+impl Options {
+    /// A desk that works with this folder.
+    pub fn new(folder: PathBuf) -> Options {
+        Options {
+            folder,
+            genesis: None,
+            nodes: Vec::new(),
+            unused: UNUSED,
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! Appeals that wait for a decision, the oldest first.
+
+use std::sync::Arc;
+
+use cairn_client::entries;
+use cairn_client::session::{Session, connect};
+use cairn_keys::Purpose;
+use cairn_ledger::code::APPEAL_NAMESPACE;
+use cairn_ledger::hash::Hash;
+use cairn_office::code::{appeal, states};
+use cairn_office::evidence::document_hash;
+use cairn_office::language::Both;
+use cairn_proto::v1::{self, EntryKind, Role};
+use maud::{Markup, html};
+
+use crate::desk::{Desk, id};
+use crate::error::Wrong;
+use crate::store::documents;
+use crate::store::keys::{self, Author, Passphrases};
+use crate::ui::form::Form;
+use crate::ui::messages::Words;
+use crate::ui::widgets::{self, facts, field, file, passphrase, told};
+
+/// Where decisions are recorded.
+const PLACE: &str = "codes/appeals";
+
+/// The appeals without a decision, with a form for each.
+pub async fn open(
+    desk: &Desk,
+    w: Words,
+    session: &Session,
+    author: &Author,
+) -> Result<Markup, Wrong> {
+    let mut waiting = Vec::new();
+    for (id, _) in entries::of_kind(session, EntryKind::Appeal).await? {
+        let state: Option<v1::AppealState> =
+            session.map_message(APPEAL_NAMESPACE, id.as_bytes()).await?;
+        // An appeal that was rejected has no state.
+        let Some(state) = state.filter(|state| state.decision.is_none()) else {
+            continue;
+        };
+        let order = state.appeal.unwrap_or_default().order_id;
+        let order = Hash::from_slice(&order).unwrap_or_default();
+        let order = states::order(session, &order).await?.0.unwrap_or_default();
+        waiting.push((id, order.order.unwrap_or_default()));
+    }
+    let job = desk.work.at(PLACE);
+    Ok(html! {
+        section {
+            h2 { (w.appeals()) }
+            (widgets::job(w, "appeals", job.as_deref()))
+            @if waiting.is_empty() { p.hint { (w.no_appeals()) } }
+            @for (id, order) in &waiting {
+                section.next {
+                    h3 { (w.appeal_about(widgets::told_plain(&order.reason))) }
+                    (facts(&[
+                        (w.region(), told(&order.region)),
+                        (w.legal_basis(), told(&order.legal_basis)),
+                    ]))
+                    (widgets::form("/codes/decide", &html! {
+                        input type="hidden" name="appeal" value=(id);
+                        (field(&w.decision(), &w.decision_hint(), &html! {
+                            select name="granted" required {
+                                option value="" { (w.choose()) }
+                                option value="yes" { (w.grant_appeal()) }
+                                option value="no" { (w.reject_appeal()) }
+                            }
+                        }))
+                        (file(w, "document", &w.reasons(), &w.only_hash(), ""))
+                        (passphrase(w, &[&author.key]))
+                        button { (w.decide()) }
+                    }))
+                }
+            }
+        }
+    })
+}
+
+/// Records a decision.
+pub async fn decide(desk: &Arc<Desk>, form: &Form) -> Result<(), Wrong> {
+    let appeal = id(form.text("appeal"))?;
+    let granted = match form.text("granted") {
+        "yes" => true,
+        "no" => false,
+        _ => {
+            return Err(Wrong::told(
+                "请先选择处理结果。",
+                "Choose the decision first.",
+            ));
+        }
+    };
+    let reasons = document_hash(&documents::keep(&desk.folder, form.file("document")?)?)?;
+    let (connection, passphrases) = (desk.connection()?, Passphrases::in_form(form));
+    let known = desk.keys();
+    let what = Both::of("正在记录处理结果", "Recording the decision");
+    let job = desk.work.start(PLACE, what, async move |_| {
+        let session = connect(&connection).await?;
+        let own = keys::authors(&session, &known).await?;
+        let author = own.iter().find(|author| author.role != Role::Authority);
+        let author = author.ok_or_else(|| keys::no_key(Purpose::Author))?;
+        let decision = v1::Decision {
+            appeal_id: appeal.to_bytes(),
+            granted,
+            reasons_commitment: reasons.to_bytes(),
+            ..Default::default()
+        };
+        let signer = author.key.signer(&passphrases)?;
+        appeal::decide(&session, &signer, &decision).await?;
+        Ok(Both::of(
+            "处理结果已记入账本。",
+            "The decision is recorded.",
+        ))
+    })?;
+    job.settle().await;
+    Ok(())
+}

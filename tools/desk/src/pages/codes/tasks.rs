@@ -1,0 +1,486 @@
+//! Codes that an authority issues, and orders that it gives. Each has a folder with all that it needs, so that
+//! it can be continued after an interruption, and after the second office has approved it.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use cairn_client::cause::Cause;
+use cairn_client::failure::Failure;
+use cairn_client::session::{Session, connect, parse_hash};
+use cairn_client::text::count;
+use cairn_client::{drafts, system};
+use cairn_keys::Purpose;
+use cairn_ledger::hash::{self, Hash};
+use cairn_office::code::codes_file::{self, List};
+use cairn_office::code::issue::{Issue, People, issue};
+use cairn_office::code::order::{Approval, Order, Signers, order};
+use cairn_office::evidence::document_hash;
+use cairn_office::language::Both;
+use cairn_office::table::Table;
+use cairn_proto::schema::CODE_STATUS;
+use cairn_proto::v1::{self, CodeStatus, OrderMode, Role, Visibility};
+use csv::StringRecord;
+use maud::{Markup, html};
+use serde::{Deserialize, Serialize};
+
+use crate::desk::Desk;
+use crate::error::Wrong;
+use crate::job_runner::Job;
+use crate::pages::entry::label;
+use crate::store::documents;
+use crate::store::draft_store::{self, Item};
+use crate::store::folder::{self, Folder, failed};
+use crate::store::keys::{self, Author, Passphrases};
+use crate::ui::form::Form;
+use crate::ui::messages::Words;
+use crate::ui::widgets::{self, SHEETS, field, notice, passphrase, time, told};
+
+/// The longest validity of a code, in days.
+const MAX_DAYS: u32 = 36_500;
+
+/// Codes that are issued, or an order.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Task {
+    id: String,
+    /// The region of the codes.
+    pub region: String,
+    /// When it was begun.
+    at_ms: u64,
+    /// Whether a file has the people, or the codes.
+    has_list: bool,
+    /// For codes that are issued.
+    issue: Option<NewCodes>,
+    /// For an order.
+    order: Option<NewStatus>,
+    /// The draft that waits for an approval.
+    draft: String,
+    /// What was achieved, in Chinese and in English. Empty: it is not finished.
+    done: (String, String),
+}
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+struct NewCodes {
+    count: u64,
+    days: u64,
+    column: String,
+}
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+struct NewStatus {
+    status: i32,
+    reason: String,
+    legal_basis: String,
+    lapses_days: Option<u64>,
+    /// The hash of the document that justifies it, in hex.
+    evidence: String,
+    contact: String,
+    operator: String,
+    rule_version: String,
+}
+
+impl Task {
+    fn new(folder: &Folder, form: &Form, list: &str) -> Result<Task, Wrong> {
+        let task = Task {
+            id: hex::encode(system::random::<8>()),
+            region: form.text("region").to_owned(),
+            at_ms: system::now_ms(),
+            has_list: !form.files(list).is_empty(),
+            ..Task::default()
+        };
+        let place = task.place(folder);
+        fs::create_dir_all(&place).map_err(|error| failed(&place, &error))?;
+        if let Some(file) = form.files(list).first() {
+            let path = task.list(folder);
+            fs::rename(&file.path, &path).map_err(|error| failed(&path, &error))?;
+        }
+        Ok(task)
+    }
+
+    /// Codes to issue, as a form describes them.
+    pub fn issue(folder: &Folder, form: &Form) -> Result<Task, Wrong> {
+        let count = form.number("count").unwrap_or(0);
+        if count == 0 && form.files("people").is_empty() {
+            return Err(Wrong::told(
+                "请选择人员名单，或填写数量。",
+                "Choose a list of people, or enter a number.",
+            ));
+        }
+        let column = form.text("column");
+        if let Some(people) = form.files("people").first() {
+            let found = lines(&people.path, column);
+            if found.is_none_or(|(has_column, _)| !has_column) {
+                return Err(Wrong::told(
+                    format!("名单里没有“{column}”这一列。请填写证件号码所在列的名称。"),
+                    format!(
+                        "The list has no column \"{column}\". Enter the name of the column with the identity numbers."
+                    ),
+                ));
+            }
+        }
+        let days = form.number("days").filter(|days| *days > 0);
+        let days = days.ok_or_else(|| {
+            Wrong::told("请填写有效天数。", "Enter how many days they are valid.")
+        })?;
+        Ok(Task {
+            issue: Some(NewCodes {
+                count,
+                days,
+                column: column.to_owned(),
+            }),
+            ..Task::new(folder, form, "people")?
+        })
+    }
+
+    /// An order, as a form describes it.
+    pub fn order(folder: &Folder, form: &Form) -> Result<Task, Wrong> {
+        form.file("codes")?;
+        let text = |name: &str| form.text(name).to_owned();
+        let evidence = match form.files("document").first() {
+            Some(file) => document_hash(&documents::keep(folder, file)?)?,
+            None => hash::plain(&[]),
+        };
+        Ok(Task {
+            order: Some(NewStatus {
+                status: form.number("status").unwrap_or_default(),
+                reason: text("reason"),
+                legal_basis: text("basis"),
+                lapses_days: form.number("lapses").filter(|days| *days > 0),
+                evidence: evidence.to_string(),
+                contact: text("contact"),
+                operator: text("operator"),
+                rule_version: text("version"),
+            }),
+            ..Task::new(folder, form, "codes")?
+        })
+    }
+
+    /// The task with this id.
+    pub fn read(folder: &Folder, id: &str) -> Result<Task, Wrong> {
+        let is_id = id.len() == 16 && id.bytes().all(|digit| digit.is_ascii_hexdigit());
+        let text = is_id.then(|| fs::read(folder.codes().join(id).join("task.json")).ok());
+        let task = text
+            .flatten()
+            .and_then(|text| serde_json::from_slice(&text).ok());
+        task.ok_or_else(|| Wrong::told("找不到这项工作。", "There is no such task."))
+    }
+
+    /// Removes a task that was not begun on the ledger.
+    pub fn remove(&self, folder: &Folder) -> Result<(), Failure> {
+        let place = self.place(folder);
+        fs::remove_dir_all(&place).map_err(|error| failed(&place, &error))
+    }
+
+    fn write(&self, folder: &Folder) -> Result<(), Failure> {
+        let path = self.place(folder).join("task.json");
+        let text = serde_json::to_vec(self).map_err(|error| failed(&path, &error))?;
+        folder::write(&path, &text)
+    }
+
+    fn place(&self, folder: &Folder) -> PathBuf {
+        folder.codes().join(&self.id)
+    }
+
+    fn list(&self, folder: &Folder) -> PathBuf {
+        self.place(folder).join("list")
+    }
+
+    /// The file with the codes that were issued.
+    pub fn codes(&self, folder: &Folder) -> PathBuf {
+        self.place(folder).join("codes.csv")
+    }
+
+    /// The file with the codes for people: beside each line of the list, if there is one.
+    pub fn for_people(&self, folder: &Folder) -> Result<Vec<u8>, Failure> {
+        let codes = self.codes(folder);
+        let plain = || fs::read(&codes).map_err(|error| failed(&codes, &error));
+        let column = self.issue.as_ref().map(|new| new.column.as_str());
+        let Some(column) = column.filter(|_| self.has_list) else {
+            return plain();
+        };
+        let joined = || -> Option<Vec<u8>> {
+            let (_, list) = lines(&self.list(folder), column)?;
+            let (_, issued) = lines(&codes, "code")?;
+            // They have the same order. One line more or less would give people others' codes.
+            (list.len() == issued.len()).then_some(())?;
+            let mut out = csv::Writer::from_writer(b"\xef\xbb\xbf".to_vec());
+            for (person, code) in list.iter().zip(&issued) {
+                out.write_record(person.iter().chain(code.iter())).ok()?;
+            }
+            out.into_inner().ok()
+        };
+        joined().map_or_else(plain, Ok)
+    }
+
+    fn title(&self, w: Words) -> String {
+        match &self.order {
+            Some(order) => {
+                let status = CODE_STATUS.value(order.status);
+                let status = status.map_or("", |status| label(w, &status.label));
+                format!(
+                    "{}: {status} · {}",
+                    w.order_status(),
+                    widgets::told_plain(&order.reason)
+                )
+            }
+            None => w.issue_codes(),
+        }
+    }
+}
+
+/// Whether a table has this column, and all of its lines, the names of the columns first.
+fn lines(path: &Path, column: &str) -> Option<(bool, Vec<StringRecord>)> {
+    let table = Table::read(path, None).ok()?.headed(&[column]);
+    let mut all = vec![StringRecord::from(table.header().to_vec())];
+    let (mut rows, mut row) = (table.body().ok()?, StringRecord::new());
+    while rows.next_row(&mut row).ok()?.is_some() {
+        all.push(row.iter().take(table.width()).collect());
+    }
+    Some((table.has(column), all))
+}
+
+/// The tasks, the newest first.
+pub fn list(desk: &Desk, w: Words, authority: &Author) -> Markup {
+    let found = fs::read_dir(desk.folder.codes())
+        .into_iter()
+        .flatten()
+        .flatten();
+    let ids = found.filter_map(|entry| entry.file_name().into_string().ok());
+    let mut tasks: Vec<Task> = ids
+        .filter_map(|id| Task::read(&desk.folder, &id).ok())
+        .collect();
+    tasks.sort_by_key(|task| std::cmp::Reverse(task.at_ms));
+    html! {
+        @if !tasks.is_empty() {
+            section {
+                h2 { (w.my_tasks()) }
+                @for task in &tasks {
+                    @let job = desk.work.at(&running(task));
+                    @let is_running = job.as_ref().is_some_and(|job| job.is_running());
+                    section.next {
+                        h3 { (task.title(w)) }
+                        p { (told(&task.region)) " · " (time(task.at_ms)) }
+                        @let done = w.pick(&task.done.0, &task.done.1);
+                        @if done.is_empty() {
+                            (widgets::job(w, &format!("task-{}", task.id), job.as_deref()))
+                            @if !is_running {
+                                @if task.draft.is_empty() { p { (w.interrupted()) } }
+                                @else { p { (w.order_awaits_approval()) " " a href={ "/draft/" (task.draft) } { (w.open_draft()) } } }
+                                (widgets::form("/codes/continue", &html! {
+                                    input type="hidden" name="task" value=(task.id);
+                                    (passphrase(w, &[&authority.key]))
+                                    button { (w.go_on()) }
+                                }))
+                                // The file with issued codes is the only copy of them.
+                                @if task.draft.is_empty() && (task.order.is_some() || !task.codes(&desk.folder).exists()) {
+                                    (widgets::form("/codes/remove", &html! {
+                                        input type="hidden" name="task" value=(task.id);
+                                        button.second { (w.remove_task()) }
+                                    }))
+                                }
+                            }
+                        } @else {
+                            (notice("yes", &html! { p { strong { (done) } } }))
+                            @if task.issue.is_some() {
+                                p.actions { a.button.second href={ "/codes/file/" (task.id) } download { (w.save_codes()) } }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// The forms for new codes and for an order.
+pub fn forms(w: Words, session: &Session, authority: &Author) -> Markup {
+    let mandates = session.chain.genesis.mandates.iter();
+    let mandates: Vec<&v1::Mandate> = mandates
+        .filter(|mandate| mandate.authority == authority.id)
+        .collect();
+    let region = mandates
+        .first()
+        .map_or("", |mandate| mandate.region.as_str());
+    let text = |name: &str, label: String, hint: String, value: &str| {
+        field(
+            &label,
+            &hint,
+            &html! { input name=(name) value=(value) required; },
+        )
+    };
+    html! {
+        details {
+            summary { (w.issue_codes()) }
+            (widgets::form("/codes/issue", &html! {
+                (text("region", w.region(), String::new(), region))
+                label.field.drop {
+                    span { (w.people_list()) }
+                    input name="people" type="file" accept=(SHEETS);
+                    small { (w.people_list_hint()) }
+                }
+                (field(&w.id_column(), "", &html! { input name="column" value=(codes_file::ID_CARD); }))
+                (field(&w.how_many(), &w.how_many_hint(), &html! { input name="count" type="number" min="1"; }))
+                (field(&w.valid_days(), "", &html! { input name="days" type="number" min="1" max=(MAX_DAYS) required; }))
+                (passphrase(w, &[&authority.key]))
+                button { (w.issue_codes()) }
+            }))
+        }
+        details {
+            summary { (w.order_status()) }
+            (widgets::form("/codes/order", &html! {
+                (text("region", w.region(), String::new(), region))
+                (widgets::file(w, "codes", &w.codes_list(), &w.codes_list_hint(), SHEETS))
+                (field(&w.new_status(), "", &html! {
+                    select name="status" required {
+                        option value="" { (w.choose()) }
+                        @for status in CODE_STATUS.values.iter().filter(|status| status.number > 0) {
+                            option value=(status.number) { (label(w, &status.label)) }
+                        }
+                    }
+                }))
+                (field(&w.order_reason(), &w.order_reason_hint(), &html! {
+                    input name="reason" list="reasons" required;
+                    datalist id="reasons" {
+                        @for reason in mandates.iter().flat_map(|mandate| &mandate.reasons) { option value=(reason) {} }
+                    }
+                }))
+                (text("basis", w.legal_basis(), String::new(), ""))
+                (field(&w.lapses(), &w.lapses_hint(), &html! { input name="lapses" type="number" min="1" max=(MAX_DAYS); }))
+                label.field.drop {
+                    span { (w.evidence()) }
+                    input name="document" type="file";
+                    small { (w.only_hash()) }
+                }
+                (text("contact", w.appeal_contact(), String::new(), ""))
+                (text("operator", w.operator(), w.operator_hint(), ""))
+                (text("version", w.rule_version(), String::new(), ""))
+                (passphrase(w, &[&authority.key]))
+                button { (w.draft_order()) }
+            }))
+        }
+    }
+}
+
+/// Where a task runs.
+fn running(task: &Task) -> String {
+    format!("codes/{}", task.id)
+}
+
+/// Begins or continues a task.
+pub async fn start(desk: &Arc<Desk>, task: Task, form: &Form) -> Result<(), Wrong> {
+    task.write(&desk.folder)?;
+    let (ours, passphrases) = (desk.clone(), Passphrases::in_form(form));
+    let what = match task.order {
+        Some(_) => Both::of("正在改变状态", "Changing the status"),
+        None => Both::of("正在发放健康码", "Issuing the codes"),
+    };
+    let job = desk.work.start(&running(&task), what, async move |job| {
+        run(&ours, task, &passphrases, &job).await
+    })?;
+    job.settle().await;
+    Ok(())
+}
+
+async fn run(desk: &Desk, mut task: Task, typed: &Passphrases, job: &Job) -> Result<Both, Wrong> {
+    let session = connect(&desk.connection()?).await?;
+    let own = keys::authors(&session, &desk.keys()).await?;
+    let authority = own.iter().find(|author| author.role == Role::Authority);
+    let authority = authority.ok_or_else(|| keys::no_key(Purpose::Author))?;
+    let signer = authority.key.signer(typed)?;
+    let done = if let Some(new) = &task.issue {
+        let people = match task.has_list {
+            true => People::Holders(codes_file::read_id_cards(
+                &task.list(&desk.folder),
+                &new.column,
+            )?),
+            false => People::Unnamed(new.count),
+        };
+        let what = Issue {
+            region: task.region.clone(),
+            people,
+            valid_days: new.days,
+            out: task.codes(&desk.folder),
+            visibility: Visibility::Restricted,
+        };
+        let codes = count(issue(&session, &signer, what, job).await?.codes);
+        Both::of(
+            format!("已发放 {codes} 个健康码，都是绿色。"),
+            format!("{codes} codes are issued, all green."),
+        )
+    } else {
+        let Some(what) = task.asked(&desk.folder)? else {
+            return Err(Wrong::told("找不到这项工作。", "There is no such task."));
+        };
+        let draft = task.place(&desk.folder).join("order.draft");
+        task.take_approval(&desk.folder, &draft)?;
+        let signers = Signers {
+            authority: signer,
+            approval: Approval::Draft(draft.clone()),
+        };
+        match order(&session, &signers, &what, job).await {
+            Err(failure) if matches!(failure.cause(), Some(Cause::Awaited(_))) => {
+                let entry = drafts::read(&draft)?;
+                let name = format!("{}.draft", desk.words().order_status());
+                let id = draft_store::keep(&desk.folder, &session.chain.id, entry, &name)?;
+                task.draft = id.to_string();
+                task.write(&desk.folder)?;
+                return Ok(Both::of("", ""));
+            }
+            ordered => {
+                let codes = count(ordered?.outcome.changed.into());
+                Both::of(
+                    format!("命令已生效，改变了 {codes} 个健康码。"),
+                    format!("The order is in effect: {codes} codes changed."),
+                )
+            }
+        }
+    };
+    task.done = (done.zh.clone(), done.en.clone());
+    task.write(&desk.folder)?;
+    Ok(done)
+}
+
+impl Task {
+    /// The order, as the office gives it.
+    fn asked(&self, folder: &Folder) -> Result<Option<Order>, Failure> {
+        let Some(new) = &self.order else {
+            return Ok(None);
+        };
+        let evidence = parse_hash(&new.evidence).unwrap_or_default();
+        Ok(Some(Order {
+            codes: List::read(&self.list(folder))?,
+            order: v1::StatusOrder {
+                region: self.region.clone(),
+                reason: new.reason.clone(),
+                legal_basis: new.legal_basis.clone(),
+                status: new.status,
+                on_lapse: new.lapses_days.map_or(0, |_| CodeStatus::Green.into()),
+                evidence_commitment: evidence.to_bytes(),
+                appeal_contact: new.contact.clone(),
+                mode: OrderMode::AllOrNothing.into(),
+                operator: new.operator.clone(),
+                rule_version: new.rule_version.clone(),
+                ..Default::default()
+            },
+            lapses_days: new.lapses_days,
+            visibility: Visibility::Restricted,
+            receipt: Some(self.place(folder).join("order.json")),
+        }))
+    }
+
+    /// Takes the signatures of the draft in the inbox, if it came back with more.
+    fn take_approval(&self, folder: &Folder, draft: &Path) -> Result<(), Failure> {
+        let Some(id) = parse_hash(&self.draft)
+            .ok()
+            .filter(|id: &Hash| id.0 != [0; 32])
+        else {
+            return Ok(());
+        };
+        match Item::read(folder, &id) {
+            Ok(item) => drafts::write(draft, &item.entry),
+            // Somebody removed it from the inbox: the order's own copy is still here.
+            Err(_) => Ok(()),
+        }
+    }
+}

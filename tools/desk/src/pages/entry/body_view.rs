@@ -1,0 +1,159 @@
+//! The content of an entry for people who do not know its format: labels, names instead of ids, and times.
+
+use std::collections::BTreeMap;
+
+use cairn_client::authors;
+use cairn_client::session::Session;
+use cairn_json::words::word;
+use cairn_ledger::hash::{self, Hash};
+use cairn_office::lottery::state::Proven;
+use cairn_proto::schema::{Field, Kind, Schema};
+use maud::{Markup, html};
+use serde_json::{Map, Value};
+
+use super::inputs::is_moment;
+use super::{Names, label};
+use crate::error::Wrong;
+use crate::store::documents;
+use crate::store::folder::Folder;
+use crate::ui::messages::Words;
+use crate::ui::widgets::{facts, time, told};
+
+/// Digits of an id in hex.
+const ID: usize = 64;
+/// Values of a list that are shown one by one.
+const MAX_SHOWN: usize = 20;
+
+/// The names of what a body refers to.
+pub struct Shown {
+    w: Words,
+    /// By id or hash, in hex.
+    names: BTreeMap<String, String>,
+}
+
+impl Shown {
+    /// Looks up all names that the body `fields` needs.
+    pub async fn of(
+        w: Words,
+        folder: &Folder,
+        session: &Session,
+        schema: &Schema,
+        fields: &Map<String, Value>,
+    ) -> Result<Shown, Wrong> {
+        let mut wanted = Vec::new();
+        collect(schema, fields, &mut wanted);
+        let mut names = BTreeMap::new();
+        for (kind, id) in wanted {
+            let bytes = hex::decode(&id).unwrap_or_default();
+            let name = match kind {
+                Names::Authors => authors::name(session, &bytes).await?,
+                Names::Document => documents::name(folder, &bytes).unwrap_or_default(),
+                Names::Lottery => {
+                    let lottery = Hash::from_slice(&bytes).unwrap_or_default();
+                    Proven::read(session, &lottery)
+                        .await?
+                        .rules()?
+                        .title
+                        .clone()
+                }
+                Names::Other => continue,
+            };
+            names.insert(id, name);
+        }
+        names.retain(|_, name| !name.is_empty());
+        Ok(Shown { w, names })
+    }
+
+    /// The fields that are present.
+    pub fn rows(&self, schema: &Schema, fields: &Map<String, Value>) -> Vec<(String, Markup)> {
+        let present = schema.fields.iter().filter_map(|field| {
+            let value = fields.get(field.name).filter(|value| !is_empty(value))?;
+            // A checksum of other content, which programs compare.
+            if field.doc.contains("root over") {
+                return None;
+            }
+            Some((
+                label(self.w, &field.label).to_owned(),
+                self.value(field, value),
+            ))
+        });
+        present.collect()
+    }
+
+    fn value(&self, field: &Field, value: &Value) -> Markup {
+        let w = self.w;
+        match (&field.kind, value) {
+            (_, Value::Array(all)) => html! {
+                @if all.len() > MAX_SHOWN { p { (w.so_many(all.len())) } }
+                ul.inner { @for one in all.iter().take(MAX_SHOWN) { li { (self.value(field, one)) } } }
+            },
+            (Kind::Message(inner), Value::Object(fields)) => facts(&self.rows(inner, fields)),
+            (Kind::Bool, _) => html! { (w.yes()) },
+            (Kind::Enum(of), Value::String(text)) => {
+                let known = of.values.iter().find(|value| word(value.name) == *text);
+                let known = known.map(|value| label(w, &value.label));
+                html! { strong { (known.unwrap_or(text)) } }
+            }
+            (_, Value::Number(number)) => match number.as_u64() {
+                Some(ms) if field.name.ends_with("_ms") && is_moment(field) => time(ms),
+                Some(ms) if field.name.ends_with("_ms") => html! { (w.duration(ms)) },
+                _ => html! { (number) },
+            },
+            (Kind::Bytes, Value::String(text)) => self.bytes(text),
+            (_, Value::String(text)) => told(text),
+            (_, other) => told(&other.to_string()),
+        }
+    }
+
+    fn bytes(&self, text: &str) -> Markup {
+        if text.len() > ID && text.len().is_multiple_of(ID) && !self.names.contains_key(&text[..ID])
+        {
+            return html! { (self.w.so_many(text.len() / ID)) };
+        }
+        let parts = (0..text.len())
+            .step_by(ID)
+            .map(|at| &text[at..text.len().min(at + ID)]);
+        html! {
+            @for (at, part) in parts.enumerate() {
+                @if at > 0 { (self.w.comma()) }
+                @match self.names.get(part) {
+                    Some(name) => strong { (told(name)) },
+                    None => span.code { (part) },
+                }
+            }
+        }
+    }
+}
+
+/// All ids and hashes with names, also those in inner messages.
+fn collect(schema: &Schema, fields: &Map<String, Value>, wanted: &mut Vec<(Names, String)>) {
+    for field in schema.fields {
+        let values = match fields.get(field.name) {
+            Some(Value::Array(all)) => all.iter().collect(),
+            Some(one) => vec![one],
+            None => Vec::new(),
+        };
+        for value in values {
+            match (&field.kind, value) {
+                (Kind::Message(inner), Value::Object(fields)) => collect(inner, fields, wanted),
+                (Kind::Bytes, Value::String(text)) if Names::of(field) != Names::Other => {
+                    let ids =
+                        (0..text.len() / ID).map(|at| text[at * ID..(at + 1) * ID].to_owned());
+                    wanted.extend(ids.map(|id| (Names::of(field), id)));
+                }
+                _ => {}
+            }
+        }
+    }
+}
+
+fn is_empty(value: &Value) -> bool {
+    match value {
+        Value::Null | Value::Bool(false) => true,
+        // An order without a document has the hash of nothing.
+        Value::String(text) => text.is_empty() || *text == hash::plain(&[]).to_string(),
+        Value::Array(all) => all.is_empty(),
+        Value::Number(number) => number.as_u64() == Some(0),
+        _ => false,
+    }
+}

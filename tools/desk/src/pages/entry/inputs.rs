@@ -1,0 +1,243 @@
+//! The inputs of a form, for every field of a message, and the fields that somebody filled in.
+
+use std::path::PathBuf;
+
+use cairn_client::failure::Failure;
+use cairn_client::text;
+use cairn_json::words::word;
+use cairn_office::evidence::document_hash;
+use cairn_office::lottery::state::Proven;
+use cairn_proto::schema::{Enum, Field, Kind, Schema};
+use maud::{Markup, html};
+use serde_json::{Map, Value};
+
+use super::{Names, help, label};
+use crate::error::Wrong;
+use crate::store::documents;
+use crate::store::folder::Folder;
+use crate::store::offices::Office;
+use crate::ui::form::Form;
+use crate::ui::messages::Words;
+use crate::ui::widgets::{self, told};
+
+/// The names of all inputs for a body begin with this.
+pub const BODY: &str = "body";
+/// The spelling of the default value of an enum.
+const UNSPECIFIED: &str = "UNSPECIFIED";
+
+/// What inputs offer for choice.
+pub struct Inputs<'a> {
+    /// The texts.
+    pub w: Words,
+    /// Authors that a field can name.
+    pub offices: &'a [Office],
+    /// Lotteries that a field can name.
+    pub lotteries: &'a [Proven],
+}
+
+/// Whether a number of milliseconds is a time, not a duration.
+pub fn is_moment(field: &Field) -> bool {
+    field.doc.contains("since 1970") || field.name.ends_with("timestamp_ms")
+}
+
+impl Inputs<'_> {
+    /// The inputs for the fields of a message. Their names begin with `path`.
+    pub fn of(&self, schema: &Schema, path: &str) -> Markup {
+        html! {
+            @for field in schema.fields { (self.field(field, &format!("{path}.{}", field.name))) }
+        }
+    }
+
+    fn field(&self, field: &Field, path: &str) -> Markup {
+        let (w, title) = (self.w, label(self.w, &field.label));
+        let hint = help(w, &field.label, field.doc);
+        match (&field.kind, field.repeated) {
+            (Kind::Message(inner), true) => html! {
+                fieldset {
+                    legend { (title) }
+                    p.hint { (hint) }
+                    // The script adds more.
+                    div.items data-items=(path) {
+                        fieldset { legend { (title) " 1" } (self.of(inner, &format!("{path}.0"))) }
+                    }
+                    button.second type="button" data-more { (w.one_more()) }
+                }
+            },
+            (Kind::Message(inner), false) => html! {
+                fieldset { legend { (title) } p.hint { (hint) } (self.of(inner, path)) }
+            },
+            (Kind::Enum(of), true) => html! {
+                fieldset {
+                    legend { (title) }
+                    @for (word, label) in self.values(of) {
+                        label.box { input type="checkbox" name=(path) value=(word); " " (label) }
+                    }
+                    p.hint { (hint) }
+                }
+            },
+            _ => widgets::field(title, &hint, &self.input(field, path)),
+        }
+    }
+
+    fn input(&self, field: &Field, path: &str) -> Markup {
+        let w = self.w;
+        match &field.kind {
+            Kind::Enum(of) => html! {
+                select name=(path) {
+                    option value="" { (w.not_chosen()) }
+                    @for (word, label) in self.values(of) { option value=(word) { (label) } }
+                }
+            },
+            Kind::Bool => html! {
+                select name=(path) {
+                    option value="" { (w.no()) }
+                    option value="true" { (w.yes()) }
+                }
+            },
+            Kind::Bytes => match Names::of(field) {
+                Names::Authors => html! {
+                    select name=(path) multiple[field.doc.contains("each")] {
+                        @if !field.doc.contains("each") { option value="" { (w.not_chosen()) } }
+                        @for office in self.offices { option value=(office.id) { (office.told(w)) } }
+                    }
+                },
+                Names::Lottery => html! {
+                    select name=(path) {
+                        option value="" { (w.not_chosen()) }
+                        @for lottery in self.lotteries {
+                            option value=(lottery.id) { (told(lottery.rules().map_or("", |rules| &rules.title))) }
+                        }
+                    }
+                },
+                Names::Document => html! { input type="file" name=(path); },
+                Names::Other => html! { input name=(path) autocomplete="off" spellcheck="false"; },
+            },
+            Kind::Uint64 | Kind::Uint32 if !field.repeated => match field.name.ends_with("_ms") {
+                // The script sends it with the machine's offset from UTC.
+                true if is_moment(field) => {
+                    html! { input type="datetime-local" step="1" name=(path); }
+                }
+                true => widgets::period(w, path, 0),
+                false => html! { input type="number" min="0" step="1" name=(path); },
+            },
+            _ => html! { input name=(path) autocomplete="off"; },
+        }
+    }
+
+    /// The values of an enum with their labels, without the default one.
+    fn values(&self, of: &'static Enum) -> impl Iterator<Item = (String, &'static str)> {
+        let (w, values) = (self.w, of.values.iter());
+        let known = values.filter(|value| value.name != UNSPECIFIED);
+        known.map(move |value| (word(value.name), label(w, &value.label)))
+    }
+}
+
+/// The fields of a message that were filled in, as JSON. Files become their hashes; the office keeps them
+/// among its documents.
+pub fn read(
+    folder: &Folder,
+    form: &Form,
+    schema: &'static Schema,
+    documents: &mut Vec<PathBuf>,
+) -> Result<Map<String, Value>, Wrong> {
+    message(folder, form, schema, BODY, documents)
+}
+
+fn message(
+    folder: &Folder,
+    form: &Form,
+    schema: &'static Schema,
+    path: &str,
+    documents: &mut Vec<PathBuf>,
+) -> Result<Map<String, Value>, Wrong> {
+    let mut fields = Map::new();
+    for field in schema.fields {
+        let path = format!("{path}.{}", field.name);
+        let value = match (&field.kind, field.repeated) {
+            (Kind::Message(inner), false) => {
+                let one = message(folder, form, inner, &path, documents)?;
+                (!one.is_empty()).then_some(Value::Object(one))
+            }
+            (Kind::Message(inner), true) => {
+                let mut all = Vec::new();
+                for at in (0..).take_while(|at| form.has_below(&format!("{path}.{at}."))) {
+                    let one = message(folder, form, inner, &format!("{path}.{at}"), documents)?;
+                    all.extend((!one.is_empty()).then_some(Value::Object(one)));
+                }
+                (!all.is_empty()).then_some(Value::Array(all))
+            }
+            _ => one(folder, form, field, &path, documents)?,
+        };
+        fields.extend(value.map(|value| (field.name.to_owned(), value)));
+    }
+    Ok(fields)
+}
+
+fn one(
+    folder: &Folder,
+    form: &Form,
+    field: &Field,
+    path: &str,
+    documents: &mut Vec<PathBuf>,
+) -> Result<Option<Value>, Wrong> {
+    if Names::of(field) == Names::Document && matches!(field.kind, Kind::Bytes) {
+        let Some(file) = form.files(path).first() else {
+            return Ok(None);
+        };
+        let kept = documents::keep(folder, file)?;
+        let hash = document_hash(&kept)?;
+        documents.push(kept);
+        return Ok(Some(hash.to_string().into()));
+    }
+    let texts = form.all(path).iter().filter(|text| !text.is_empty());
+    let texts: Vec<&String> = texts.collect();
+    let Some(first) = texts.first() else {
+        return Ok(None);
+    };
+    let name = || {
+        (
+            label(Words::CHINESE, &field.label),
+            label(Words::ENGLISH, &field.label),
+        )
+    };
+    let number = |text: &str| -> Result<Value, Wrong> {
+        let read = text.replace(',', "").trim().parse::<u64>();
+        let read = read.map_err(|_| {
+            let (zh, en) = name();
+            Wrong::told(
+                format!("“{zh}”里的“{text}”不是数字。"),
+                format!("{en}: \"{text}\" is not a number."),
+            )
+        });
+        Ok(read?.into())
+    };
+    Ok(Some(match (&field.kind, field.repeated) {
+        (Kind::Bool, _) => true.into(),
+        (Kind::Uint32 | Kind::Uint64, true) => {
+            let parts = text::list(first, |part| Ok(part.to_owned())).map_err(Failure::Usage)?;
+            let all = parts.iter().flat_map(|part| part.split_whitespace());
+            Value::Array(all.map(number).collect::<Result<_, _>>()?)
+        }
+        (Kind::Uint32 | Kind::Uint64, false) if !field.name.ends_with("_ms") => number(first)?,
+        (Kind::Uint32 | Kind::Uint64, false) if is_moment(field) => widgets::moment(first).into(),
+        (Kind::Uint32 | Kind::Uint64, false) => match form.period(path)? {
+            0 => return Ok(None),
+            ms => ms.into(),
+        },
+        (Kind::String, true) => {
+            let parts = text::list(first, |part| Ok(part.to_owned())).map_err(Failure::Usage)?;
+            parts.into()
+        }
+        (Kind::Enum(_), true) => {
+            Value::Array(texts.iter().map(|text| text.as_str().into()).collect())
+        }
+        (Kind::Bytes, repeated) if repeated || texts.len() > 1 || first.contains([',', ' ']) => {
+            let parts = texts
+                .iter()
+                .flat_map(|text| text.split([',', ' ', '，', '、']));
+            let parts = parts.filter(|part| !part.is_empty());
+            Value::Array(parts.map(|part| part.into()).collect())
+        }
+        _ => first.as_str().into(),
+    }))
+}

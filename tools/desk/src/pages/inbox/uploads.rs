@@ -1,0 +1,117 @@
+//! Files from other offices: drafts, tags, cards and documents. Each is put where it belongs.
+
+use std::fs::File;
+use std::io::Read as _;
+use std::path::Path as FilePath;
+use std::sync::Arc;
+
+use axum::extract::{Multipart, Path, State};
+use axum::response::Response;
+use cairn_client::drafts;
+use cairn_ledger::entry::read_draft;
+use cairn_office::lottery::tag_files;
+use maud::html;
+
+use crate::desk::{Answer, Desk, id};
+use crate::error::Wrong;
+use crate::pages::lottery;
+use crate::store::draft_store::{add, all};
+use crate::store::{documents, offices};
+use crate::ui::form::{Form, Upload};
+use crate::ui::widgets::{Tab, notice, told};
+
+/// No draft is longer, in bytes: the largest entry, as text.
+const MAX_DRAFT: u64 = 5 << 20;
+
+/// Files of any of these kinds.
+pub async fn receive(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
+    let received = async {
+        let form = Form::read(&desk.folder, parts).await?;
+        let files = form.files("files");
+        let mut next = None;
+        for file in files {
+            next = Some(file_away(&desk, file).await?);
+        }
+        let next = next.ok_or_else(|| Wrong::told("请先选择文件。", "Choose a file first."))?;
+        Ok(Answer::Go(match files {
+            [_] => next,
+            _ => "/".to_owned(),
+        }))
+    };
+    desk.answer(Tab::Inbox, received).await
+}
+
+/// Puts a file where it belongs. Returns the address of the page that shows it.
+async fn file_away(desk: &Desk, file: &Upload) -> Result<String, Wrong> {
+    if is_key(&file.path) {
+        let _ = std::fs::remove_file(&file.path);
+        let place = desk.folder.keys();
+        let place = place.display();
+        return Err(Wrong::told(
+            format!("这是密钥。密钥不经过浏览器，请用文件管理器把它放到 {place}。"),
+            format!(
+                "This is a key. Keys do not pass through the browser: put it into {place} yourself."
+            ),
+        ));
+    }
+    if let Some(tags) = tag_files::announced(&file.path) {
+        lottery::receive_tags(desk, &tags, file)?;
+        return Ok(format!("/lottery/{}", tags.lottery_id));
+    }
+    if offices::receive_card(desk, file)? {
+        return Ok("/settings#offices".to_owned());
+    }
+    let is_short = std::fs::metadata(&file.path).is_ok_and(|about| about.len() <= MAX_DRAFT);
+    let is_draft = is_short && std::fs::read(&file.path).is_ok_and(|it| read_draft(&it).is_ok());
+    if is_draft {
+        let session = desk.session().await?;
+        let id = add(&desk.folder, &session.chain.id, &file.path, &file.name)?;
+        return Ok(format!("/draft/{id}"));
+    }
+    // Perhaps a damaged draft, which must not look like a document.
+    if file.name.ends_with(".draft") {
+        drafts::read(&file.path)?;
+    }
+    let kept = documents::keep(&desk.folder, file)?;
+    let hash = cairn_office::evidence::document_hash(&kept)?;
+    Ok(format!("/document/{hash}"))
+}
+
+/// Whether the file holds a key.
+fn is_key(path: &FilePath) -> bool {
+    let mut beginning = Vec::new();
+    let read = File::open(path).and_then(|file| file.take(64).read_to_end(&mut beginning));
+    let beginning = String::from_utf8_lossy(&beginning);
+    read.is_ok() && beginning.starts_with("cairn-") && beginning.contains("-key-v")
+}
+
+/// A document that the office has, and the draft that refers to it.
+pub async fn document(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Response {
+    let shown = async {
+        let w = desk.words();
+        let hash = id(&name)?;
+        let title = documents::name(&desk.folder, hash.as_bytes())
+            .ok_or_else(|| Wrong::told("没有这份文件。", "There is no such document."))?;
+        let cited = all(&desk.folder).into_iter().find(|item| {
+            let body = &item.entry.body;
+            body.windows(hash.0.len()).any(|part| part == hash.0)
+        });
+        let body = html! {
+            div.page {
+                h1 { (told(&title)) }
+                @match &cited {
+                    Some(item) => {
+                        (notice("yes", &html! { p { strong { (w.document_fits()) } } }))
+                        p.actions { a.button href={ "/draft/" (item.id) } { (w.open_draft()) } }
+                    }
+                    None => {
+                        (notice("care", &html! { p { strong { (w.document_unknown()) } } }))
+                        p.actions { a.button.second href="/" { (w.back()) } }
+                    }
+                }
+            }
+        };
+        Ok(Answer::Page(title, body))
+    };
+    desk.answer(Tab::Inbox, shown).await
+}

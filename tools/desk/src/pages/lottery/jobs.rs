@@ -1,0 +1,485 @@
+//! Steps that can take long. Each reads only files of the lottery's folder, in which its name stands until
+//! it has ended, so that the desk can continue it after a restart.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use cairn_client::failure::Failure;
+use cairn_client::session::{Session, connect};
+use cairn_client::text::count;
+use cairn_keys::Purpose;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::rows::taking_part;
+use cairn_office::language::Both;
+use cairn_office::lottery::audit_roster::{Inner, Registrations, audit};
+use cairn_office::lottery::certify::{certify, wait_for_objections};
+use cairn_office::lottery::draw::draw;
+use cairn_office::lottery::fetch::fetch;
+use cairn_office::lottery::history::History;
+use cairn_office::lottery::issue::{Issuer, issue_all};
+use cairn_office::lottery::publish::publish;
+use cairn_office::lottery::receipt_sheet::{Sheets, Stack, cells};
+use cairn_office::lottery::receipts::{self, Lines};
+use cairn_office::lottery::record::Record;
+use cairn_office::lottery::register::{Registrar, Registration, Tags, register};
+use cairn_office::lottery::round::Source;
+use cairn_office::lottery::state::Proven;
+use cairn_office::lottery::{public_list, report, tag, winners};
+use serde::{Deserialize, Serialize};
+
+use super::list::List;
+use super::{Files, INNER, OPEN_RECEIPTS, OUTER, RECEIPTS, RECEIVED, RETURNED, Roles};
+use crate::desk::Desk;
+use crate::error::Wrong;
+use crate::job_runner::Job;
+use crate::store::folder::{self, failed};
+use crate::store::keys::{self, Key, Passphrases, no_key};
+
+/// The file with the name of the step that runs, and the one for steps that only write files.
+const RUNNING: [&str; 2] = ["running.json", "writing.json"];
+/// What the registrar publishes.
+pub const PUBLIC: &str = "public-list.csv";
+/// The winners, with their lines of the office's list.
+pub const WINNERS: &str = "winners.csv";
+/// The report to print and seal.
+pub const REPORT: &str = "report.html";
+/// The folder with everybody's receipt.
+pub const SHEETS: &str = "receipts";
+
+/// A long step.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Long {
+    /// Checks the office's list.
+    Check,
+    /// The registrar makes its part of the tags.
+    Tags,
+    /// The notary makes the complete tags.
+    Blind,
+    /// The registrar registers the list.
+    Register,
+    /// The notary compares every row with the registrar's list.
+    Compare,
+    /// The registrar writes everybody's receipt.
+    Receipts,
+    /// The registrar writes the list for the public, without these columns.
+    PublicList(Vec<String>),
+    /// Any office fetches the beacon's round, which draws the lottery.
+    Draw,
+    /// The institute publishes the results.
+    Publish,
+    /// The notary certifies the result with this document, once that is possible.
+    Certify(PathBuf),
+    /// The registrar finds out who the winners are.
+    Winners,
+    /// Anybody writes the report.
+    Report,
+}
+
+impl Long {
+    /// Whether it only writes files for people, so that it can run beside a step of the lottery.
+    fn is_writing(&self) -> bool {
+        matches!(
+            self,
+            Long::Receipts | Long::PublicList(_) | Long::Winners | Long::Report
+        )
+    }
+
+    /// What people read while it runs.
+    fn what(&self) -> Both {
+        match self {
+            Long::Check => Both::of("正在核对名单", "Checking the list"),
+            Long::Tags => Both::of("正在生成给公证处的文件", "Making the file for the notary"),
+            Long::Blind => Both::of("正在处理登记单位的文件", "Working on the registrar's file"),
+            Long::Register => Both::of("正在登记名单", "Registering the list"),
+            Long::Compare => Both::of("正在逐行核对", "Comparing every row"),
+            Long::Receipts => Both::of("正在生成凭证", "Writing the receipts"),
+            Long::PublicList(_) => Both::of("正在生成公示名单", "Writing the list for the public"),
+            Long::Draw => Both::of(
+                "正在等待公共随机数，然后摇号",
+                "Waiting for the random number, then drawing",
+            ),
+            Long::Publish => Both::of("正在公布结果", "Publishing the results"),
+            Long::Certify(_) => Both::of(
+                "异议期结束后确认结果",
+                "Certifying the result after the period for objections",
+            ),
+            Long::Winners => Both::of("正在对照本单位名单", "Finding the winners in your list"),
+            Long::Report => Both::of("正在生成报告", "Writing the report"),
+        }
+    }
+}
+
+/// Starts a step, which reads its keys with this passphrase.
+pub fn start(
+    desk: &Arc<Desk>,
+    id: Hash,
+    step: Long,
+    passphrases: Passphrases,
+) -> Result<Arc<Job>, Wrong> {
+    let files = Files::of(desk, &id)?;
+    let what = step.what();
+    let path = files.path(RUNNING[usize::from(step.is_writing())]);
+    let place = if step.is_writing() {
+        writing_place(&id)
+    } else {
+        place(&id)
+    };
+    let text = serde_json::to_vec(&step).map_err(|error| failed(&path, &error))?;
+    let ours = desk.clone();
+    desk.work.start(&place, what, async move |job| {
+        folder::write(&path, &text)?;
+        // Also if somebody stops the step.
+        let _ended = Remove(&path);
+        let done = Context::new(&ours, id, files, &passphrases, &job).await;
+        done?.run(step).await
+    })
+}
+
+/// Removes a file when it is dropped.
+struct Remove<'a>(&'a Path);
+
+impl Drop for Remove<'_> {
+    fn drop(&mut self) {
+        let _ = std::fs::remove_file(self.0);
+    }
+}
+
+/// Continues the steps that a restart has interrupted.
+pub fn resume(desk: &Arc<Desk>, id: &Hash) {
+    let interrupted = |name| -> Option<Long> {
+        let text = std::fs::read(Files::of(desk, id).ok()?.path(name)).ok()?;
+        serde_json::from_slice(&text).ok()
+    };
+    for step in RUNNING.into_iter().filter_map(interrupted) {
+        // If a key has a passphrase, the step ends by asking for it, and the page offers it again.
+        let _ = start(desk, *id, step, Passphrases::default());
+    }
+}
+
+/// Where steps of a lottery run.
+pub fn place(id: &Hash) -> String {
+    format!("lottery/{id}")
+}
+
+/// Where steps run that only write files.
+pub fn writing_place(id: &Hash) -> String {
+    format!("lottery/{id}/files")
+}
+
+/// What a step works with.
+struct Context<'a> {
+    desk: &'a Desk,
+    id: Hash,
+    files: Files,
+    session: Session,
+    roles: Roles,
+    passphrases: &'a Passphrases,
+    job: &'a Job,
+}
+
+impl<'a> Context<'a> {
+    async fn new(
+        desk: &'a Desk,
+        id: Hash,
+        files: Files,
+        passphrases: &'a Passphrases,
+        job: &'a Job,
+    ) -> Result<Context<'a>, Wrong> {
+        let session = connect(&desk.connection()?).await?;
+        let known = desk.keys();
+        let authors = keys::authors(&session, &known).await?;
+        Ok(Context {
+            desk,
+            id,
+            files,
+            session,
+            roles: Roles::new(known, authors),
+            passphrases,
+            job,
+        })
+    }
+
+    async fn run(self, step: Long) -> Result<Both, Wrong> {
+        let lottery = Proven::read(&self.session, &self.id).await?;
+        match step {
+            Long::Check => self.list()?.check(&self.files, &lottery),
+            Long::Tags => self.tags(&lottery).await,
+            Long::Blind => self.blind(&lottery).await,
+            Long::Register => self.register(&lottery).await,
+            Long::Compare => self.compare(&lottery).await,
+            Long::Receipts => self.receipts(&lottery).await,
+            Long::PublicList(omitted) => self.public_list(&omitted).await,
+            Long::Draw => self.draw(&lottery).await,
+            Long::Publish => self.publish(&lottery).await,
+            Long::Certify(document) => self.certify(&lottery, &document).await,
+            Long::Winners => self.winners().await,
+            Long::Report => self.report().await,
+        }
+    }
+
+    fn list(&self) -> Result<List, Wrong> {
+        List::read(&self.files).ok_or_else(|| Wrong::told("还没有名单。", "There is no list yet."))
+    }
+
+    async fn tags(&self, lottery: &Proven) -> Result<Both, Wrong> {
+        let key = self.tag_key(&lottery.rules()?.registrar_tag_key_commitment)?;
+        let (applicants, out) = (self.list()?.applicants(&self.files), self.files.path(INNER));
+        self.files.drop(&[RETURNED]);
+        let secret = key.secret(self.passphrases)?;
+        let people = tag::inner(
+            &self.session,
+            &self.id,
+            &applicants,
+            &secret,
+            &out,
+            self.job,
+        );
+        let people = count(people.await? as u64);
+        Ok(Both::of(
+            format!("文件已生成，共 {people} 人。"),
+            format!("The file is ready: {people} people."),
+        ))
+    }
+
+    async fn blind(&self, lottery: &Proven) -> Result<Both, Wrong> {
+        let key = self.tag_key(&lottery.rules()?.notary_tag_key_commitment)?;
+        let secret = key.secret(self.passphrases)?;
+        let (inner, out) = (self.files.path(RECEIVED), self.files.path(OUTER));
+        let people = tag::outer(&self.session, &self.id, &inner, &secret, &out).await?;
+        let people = count(people as u64);
+        Ok(Both::of(
+            format!("已处理 {people} 人。"),
+            format!("Done for {people} people."),
+        ))
+    }
+
+    async fn register(&self, lottery: &Proven) -> Result<Both, Wrong> {
+        let rules = lottery.rules()?;
+        let registrar = Registrar {
+            author: self.author(&rules.registrar)?.signer(self.passphrases)?,
+            tag: self
+                .tag_key(&rules.registrar_tag_key_commitment)?
+                .secret(self.passphrases)?,
+        };
+        let mut list = self.list()?;
+        let tags = Tags::File(self.files.path(RETURNED));
+        let applicants = list.applicants(&self.files);
+        let receipts = self.files.path(RECEIPTS);
+        let mut what = Registration::new(self.id, applicants, tags, receipts);
+        // Without a period to redeem, nobody needs a key.
+        what.with_holder_keys = rules.redemption_window_ms > 0;
+        let done = register(&self.session, &registrar, &what, self.job).await?;
+        self.files.drop(&[OPEN_RECEIPTS]);
+        let open = self.files.path(OPEN_RECEIPTS);
+        receipts::without_secrets(&self.id, &self.files.path(RECEIPTS), &open)
+            .map_err(|error| Failure::Failed(error.to_string()))?;
+        list.registered = Some(done.lottery.state.corrections.len());
+        list.is_new = false;
+        list.write(&self.files)?;
+        let people = count(taking_part(&done.lottery.state));
+        Ok(Both::of(
+            format!("已登记 {people} 人。"),
+            format!("{people} people are registered."),
+        ))
+    }
+
+    async fn compare(&self, lottery: &Proven) -> Result<Both, Wrong> {
+        let key = self.tag_key(&lottery.rules()?.notary_tag_key_commitment)?;
+        let files = self.files.compared();
+        let list = List::read(&files).unwrap_or_default();
+        let with = Registrations {
+            applicants: list.applicants(&files),
+            receipts: files.path(OPEN_RECEIPTS),
+            notary_tag_key: key.secret(self.passphrases)?,
+            inner: Inner::File(self.files.path(RECEIVED)),
+        };
+        let chain = &self.session.chain;
+        let record = Record::of(chain, fetch(&self.session, &self.id, self.job).await?)?;
+        History::of(chain, &record)?;
+        let audited = audit(chain, &record, &with, self.job)?;
+        let people = count(audited.people as u64);
+        if audited.findings.count == 0 {
+            self.files.note_compared(lottery.state.rows)?;
+        }
+        match audited.findings.count {
+            0 => Ok(Both::of(
+                format!("逐行核对一致：名单上的 {people} 人都已登记，没有其他人。"),
+                format!("Every row agrees: all {people} people are registered, and nobody else."),
+            )),
+            _ => Err(Failure::Failed(audited.findings.told())
+                .during("the registered rows differ from the list")
+                .into()),
+        }
+    }
+
+    async fn receipts(&self, lottery: &Proven) -> Result<Both, Wrong> {
+        let (receipts, folder) = (self.files.path(RECEIPTS), self.files.path(SHEETS));
+        let about = Lines::open(&receipts, &self.id).map(|lines| lines.about);
+        let about = about.map_err(|error| Failure::Failed(error.to_string()))?;
+        let settings = self.desk.settings();
+        let state = &lottery.state;
+        let sheets = match settings.page.is_empty() {
+            true => None,
+            false => {
+                let of = (&self.id, state);
+                Some(Sheets {
+                    node: &settings.page,
+                    about: &about,
+                    lottery: Some(state),
+                    cells: cells(&self.session, of, &receipts, None, self.job).await?,
+                    stack: Some(Stack::new(&folder)),
+                })
+            }
+        };
+        let issuer = Issuer {
+            chain_id: self.session.chain.id,
+            lottery_id: self.id,
+            lottery: Some(state),
+            proofs: None,
+            written: &|file, path| match &sheets {
+                Some(sheets) => sheets.write(file, path),
+                None => Ok(()),
+            },
+        };
+        let issued = issue_all(&issuer, &receipts, &folder, self.job).await?;
+        if let Some(stack) = sheets.as_ref().and_then(|sheets| sheets.stack.as_ref()) {
+            stack.finish().map_err(|error| failed(&folder, &error))?;
+        }
+        let (written, place) = (count(issued.receipts), folder.display());
+        Ok(match sheets {
+            Some(_) => Both::of(
+                format!(
+                    "{written} 份凭证在文件夹 {place}。打印 sheets-*.html，每个文件有 100 份。"
+                ),
+                format!(
+                    "{written} receipts are in {place}. Print sheets-*.html, which have 100 each."
+                ),
+            ),
+            None => Both::of(
+                format!(
+                    "{written} 份凭证在文件夹 {place}。要打印二维码，请先在设置中填写查询网址。"
+                ),
+                format!(
+                    "{written} receipts are in {place}. To print them with QR codes, enter the address of the page for applicants in the settings."
+                ),
+            ),
+        })
+    }
+
+    async fn public_list(&self, omitted: &[String]) -> Result<Both, Wrong> {
+        let list = self.list()?.applicants(&self.files);
+        let (receipts, out) = (self.files.path(RECEIPTS), self.files.path(PUBLIC));
+        let session = &self.session;
+        let written =
+            public_list::write(session, &self.id, &receipts, &list, omitted, &out, self.job);
+        let written = written.await?;
+        let people = count(written.people as u64);
+        Ok(match written.identities {
+            Some(column) => Both::of(
+                format!("名单已生成，共 {people} 人。注意：其中有“{column}”一列。"),
+                format!(
+                    "The list is ready: {people} people. Note that it shows the column \"{column}\"."
+                ),
+            ),
+            None => Both::of(
+                format!("名单已生成，共 {people} 人。"),
+                format!("The list is ready: {people} people."),
+            ),
+        })
+    }
+
+    async fn draw(&self, lottery: &Proven) -> Result<Both, Wrong> {
+        let author = self.any()?.signer(self.passphrases)?;
+        let beacon = lottery.beacon()?;
+        let source = match self.roles.beacon(beacon) {
+            Some(key) => Source::Own(key.seed(self.passphrases)?),
+            None => Source::Relay(relay(&self.desk.settings().relay, beacon)),
+        };
+        self.job.allow_stop();
+        draw(&self.session, &self.id, &author, &source, false, self.job).await?;
+        Ok(Both::of("摇号完成。", "The lottery is drawn."))
+    }
+
+    async fn publish(&self, lottery: &Proven) -> Result<Both, Wrong> {
+        let institute = self.author(&lottery.rules()?.institute)?;
+        let institute = institute.signer(self.passphrases)?;
+        let done = publish(&self.session, &institute, &self.id, None, self.job).await?;
+        let winners = count(done.winners.done);
+        Ok(Both::of(
+            format!("已公布 {winners} 个中签编号。"),
+            format!("{winners} winning numbers are published."),
+        ))
+    }
+
+    async fn certify(&self, lottery: &Proven, document: &Path) -> Result<Both, Wrong> {
+        let notary = self
+            .author(&lottery.rules()?.notary)?
+            .signer(self.passphrases)?;
+        self.job.allow_stop();
+        wait_for_objections(&self.session, &self.id, self.job).await?;
+        certify(&self.session, &self.id, &notary, document).await?;
+        Ok(Both::of("结果已确认。", "The result is certified."))
+    }
+
+    async fn winners(&self) -> Result<Both, Wrong> {
+        let list = self.list()?.applicants(&self.files);
+        let (receipts, out) = (self.files.path(RECEIPTS), self.files.path(WINNERS));
+        let found = winners::winners(&self.session, &self.id, &receipts, &list, &out, self.job);
+        let found = found.await?;
+        let (winners, missing) = (count(found.winners as u64), found.missing.len());
+        Ok(match missing {
+            0 => Both::of(
+                format!("{winners} 位中签者都在名单中找到了。"),
+                format!("All {winners} winners are in your list."),
+            ),
+            _ => Both::of(
+                format!("找到 {winners} 位中签者，另有 {missing} 位不在名单中：名单可能改过。"),
+                format!(
+                    "{winners} winners are in your list, and {missing} are not: it may have changed."
+                ),
+            ),
+        })
+    }
+
+    async fn report(&self) -> Result<Both, Wrong> {
+        let file = fetch(&self.session, &self.id, self.job).await?;
+        let chain = &self.session.chain;
+        let record = Record::of(chain, file)?;
+        let history = History::of(chain, &record)?;
+        let page = self.desk.settings().page;
+        let page = Some(page.as_str()).filter(|page| !page.is_empty());
+        let text = report::html(chain, &record, &history, page)?;
+        folder::write(&self.files.path(REPORT), text.as_bytes())?;
+        Ok(Both::of("报告已生成。", "The report is ready."))
+    }
+
+    fn tag_key(&self, commitment: &[u8]) -> Result<&Key, Wrong> {
+        self.roles.tag(commitment).ok_or_else(|| {
+            Wrong::told(
+                "规则中写的标签密钥不在本机。",
+                "The tag key that the rules name is not on this machine.",
+            )
+        })
+    }
+
+    fn author(&self, id: &[u8]) -> Result<&Key, Wrong> {
+        Ok(&self.roles.office(id)?.key)
+    }
+
+    fn any(&self) -> Result<&Key, Wrong> {
+        let author = self.roles.any().map(|author| &author.key);
+        author.ok_or_else(|| no_key(Purpose::Author))
+    }
+}
+
+/// Where the rounds of a public beacon are fetched from.
+fn relay(set: &str, beacon: &cairn_proto::v1::BeaconChain) -> String {
+    match set {
+        "" => {
+            let chain = hex::encode(cairn_ledger::lottery::beacon::chain_hash(beacon));
+            format!("https://api.drand.sh/{chain}")
+        }
+        set => set.to_owned(),
+    }
+}

@@ -1,0 +1,339 @@
+//! The office's list of applicants: which columns matter, and what is wrong with its lines.
+
+use std::collections::BTreeMap;
+
+use cairn_client::cause::Cause;
+use cairn_client::failure::Failure;
+use cairn_client::text::count;
+use cairn_office::encoding::Encoding;
+use cairn_office::language::Both;
+use cairn_office::lottery::applicants::Applicants;
+use cairn_office::lottery::cohort::ColumnNames;
+use cairn_office::lottery::state::Proven;
+use cairn_office::table::Table;
+use cairn_proto::v1;
+use csv::StringRecord;
+use serde::{Deserialize, Serialize};
+
+use super::Files;
+use crate::error::Wrong;
+use crate::store::folder::{self, failed};
+use crate::ui::form::{Form, Upload};
+
+/// The list, whatever its format.
+const LIST: &str = "list";
+/// What is known about it.
+const ABOUT: &str = "list.json";
+/// The invalid lines, to be sent back.
+pub const PROBLEMS: &str = "problems.csv";
+/// Most invalid lines that are kept.
+const MOST: usize = 10_000;
+/// Most values of the tier column that are assigned one by one.
+const MOST_VALUES: usize = 50;
+
+/// Names that columns with identities often have.
+const IDENTITIES: [&str; 9] = [
+    "身份证号",
+    "身份证号码",
+    "证件号码",
+    "证件号",
+    "公民身份号码",
+    "id",
+    "id number",
+    "identity",
+    "passport",
+];
+/// Names that columns with tiers often have.
+const TIERS: [&str; 6] = ["组别", "类别", "分组", "家庭类别", "tier", "group"];
+
+/// The office's list.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct List {
+    /// The name of the file that was chosen.
+    pub name: String,
+    /// The column with the identities.
+    pub identity: String,
+    /// The column with the tiers. Empty: everybody is in the only one.
+    pub tier: String,
+    /// The column with the number of tickets. Empty: everybody has one.
+    pub tickets: String,
+    /// What the values in the tier column mean.
+    pub tier_values: BTreeMap<String, String>,
+    /// Lines that name a person, although they do not look like it.
+    pub confirmed: Vec<u64>,
+    /// Whether the file is in GB18030, which somebody confirmed.
+    pub is_gb18030: bool,
+    /// The number of people. 0 while the list was not checked, or has invalid lines.
+    pub people: u64,
+    /// How many there are in each tier.
+    pub by_tier: Vec<u64>,
+    /// Number of corrections of the roster when a list was last registered. None: none was.
+    pub registered: Option<usize>,
+    /// Whether this list was chosen after that, and is not registered yet.
+    pub is_new: bool,
+    /// What it offers, for the choice of columns.
+    pub offer: Offer,
+    /// The different values of the tier column, if they are few.
+    pub values: Vec<String>,
+    /// The invalid lines: the line's number, and what is wrong in both languages.
+    pub problems: Vec<(u64, String, String)>,
+    /// The number of all invalid lines.
+    pub wrong: u64,
+    /// Lines that only have to be confirmed.
+    pub doubtful: Vec<u64>,
+}
+
+/// What a list offers, for the choice of columns.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Offer {
+    /// The names of the columns.
+    pub columns: Vec<String>,
+    /// The first line below them.
+    pub example: Vec<String>,
+}
+
+impl List {
+    /// The list of a lottery, if there is one.
+    pub fn read(files: &Files) -> Option<List> {
+        let text = std::fs::read(files.path(ABOUT)).ok()?;
+        serde_json::from_slice(&text).ok()
+    }
+
+    /// Writes what is known about it.
+    pub fn write(&self, files: &Files) -> Result<(), Failure> {
+        let path = files.path(ABOUT);
+        let text = serde_json::to_vec(self).map_err(|error| failed(&path, &error))?;
+        folder::write(&path, &text)
+    }
+
+    /// Takes a new list, with the columns of the one before where it has them.
+    pub fn replace(files: &Files, upload: &Upload, tiers: usize) -> Result<(), Failure> {
+        let before = List::read(files).unwrap_or_default();
+        let table = Table::read(&upload.path, None);
+        let table = table.map_err(|error| Failure::Failed(format!("{}: {error}", upload.name)))?;
+        let is_named = |table: &Table, name: &String| !name.is_empty() && table.has(name);
+        let table = match is_named(&table, &before.identity) {
+            true => table.headed(&[&before.identity]),
+            false => headed(table),
+        };
+        let guess = |before: &String, names: &[&str]| match is_named(&table, before) {
+            true => before.clone(),
+            false => {
+                let found = names.iter().find(|name| table.has(name));
+                let column = found.and_then(|name| table.column(name).ok());
+                let column = column.and_then(|at| table.header().get(at));
+                column.cloned().unwrap_or_default()
+            }
+        };
+        let mut list = List {
+            name: upload.name.clone(),
+            identity: guess(&before.identity, &IDENTITIES),
+            tier: match tiers {
+                0 | 1 => String::new(),
+                _ => guess(&before.tier, &TIERS),
+            },
+            tickets: guess(&before.tickets, &[]),
+            tier_values: before.tier_values,
+            registered: before.registered,
+            is_new: true,
+            ..List::default()
+        };
+        files.take(upload, LIST)?;
+        files.drop(&[super::INNER, super::RETURNED, PROBLEMS]);
+        list.offer = list.columns(files)?;
+        list.values = list.different_values(files);
+        list.write(files)
+    }
+
+    /// Whether its people are on the ledger, whose roster has been corrected so many times.
+    pub fn is_registered(&self, corrections: usize) -> bool {
+        !self.is_new && self.registered == Some(corrections)
+    }
+
+    /// Takes the choice of columns. Returns whether somebody has to say first what the values in another
+    /// column with tiers mean.
+    pub fn choose(&mut self, files: &Files, form: &Form, tiers: &[v1::Tier]) -> bool {
+        form.text("identity").clone_into(&mut self.identity);
+        form.text("tickets").clone_into(&mut self.tickets);
+        let meant = form.all("value").iter().zip(form.all("means"));
+        let meant = meant.filter(|(_, means)| !means.is_empty());
+        self.tier_values = meant.map(|(a, b)| (a.clone(), b.clone())).collect();
+        if self.tier == form.text("tier") {
+            return false;
+        }
+        form.text("tier").clone_into(&mut self.tier);
+        self.values = self.different_values(files);
+        !self.unclear(tiers).is_empty()
+    }
+
+    /// Values of the tier column that are no tier's name.
+    pub fn unclear(&self, tiers: &[v1::Tier]) -> Vec<&String> {
+        let is_known = |value: &String| tiers.iter().any(|tier| tier.name == *value);
+        let values = self.values.iter();
+        values.filter(|value| !is_known(value)).collect()
+    }
+
+    fn columns(&self, files: &Files) -> Result<Offer, Failure> {
+        let encoding = self.is_gb18030.then_some(Encoding::Gb18030);
+        let unread = |error| Failure::Failed(format!("{}: {error}", self.name));
+        let table = Table::read(&files.path(LIST), encoding).map_err(unread)?;
+        let table = match self.identity.is_empty() {
+            true => headed(table),
+            false => table.headed(&[&self.identity]),
+        };
+        let mut first = StringRecord::new();
+        table
+            .body()
+            .and_then(|mut rows| rows.next_row(&mut first))
+            .map_err(unread)?;
+        Ok(Offer {
+            columns: table.header().to_vec(),
+            example: first.iter().map(str::to_owned).collect(),
+        })
+    }
+
+    fn different_values(&self, files: &Files) -> Vec<String> {
+        if self.tier.is_empty() {
+            return Vec::new();
+        }
+        let encoding = self.is_gb18030.then_some(Encoding::Gb18030);
+        let read = || {
+            let table = Table::read(&files.path(LIST), encoding).ok()?;
+            let table = table.headed(&[&self.identity, &self.tier]);
+            let column = table.column(&self.tier).ok()?;
+            let (mut rows, mut row) = (table.body().ok()?, StringRecord::new());
+            let mut values = Vec::<String>::new();
+            while rows.next_row(&mut row).ok()?.is_some() {
+                let value = row.get(column).unwrap_or_default().trim();
+                if !value.is_empty() && !values.iter().any(|known| known == value) {
+                    values.push(value.to_owned());
+                }
+                if values.len() > MOST_VALUES {
+                    return None;
+                }
+            }
+            Some(values)
+        };
+        read().unwrap_or_default()
+    }
+
+    /// The list as the steps of the office read it.
+    pub fn applicants(&self, files: &Files) -> Applicants {
+        let named = |name: &String| Some(name.clone()).filter(|name| !name.is_empty());
+        Applicants {
+            columns: ColumnNames {
+                identity: self.identity.clone(),
+                tier: named(&self.tier),
+                tier_values: self.tier_values.clone(),
+                weight: named(&self.tickets),
+                holder_key: None,
+            },
+            encoding: self.is_gb18030.then_some(Encoding::Gb18030),
+            confirmed_lines: self.confirmed.clone(),
+            in_first_tier: self.tier.is_empty(),
+            ..Applicants::new(files.path(LIST), &self.identity)
+        }
+    }
+
+    /// Checks every line, and keeps what is wrong.
+    pub fn check(mut self, files: &Files, lottery: &Proven) -> Result<Both, Wrong> {
+        let tiers = lottery.rules()?.tiers.len();
+        let checked = self.applicants(files).examine(lottery, MOST);
+        let (cohort, problems) = match checked {
+            Ok(checked) => checked,
+            Err(failure) if matches!(failure.cause(), Some(Cause::Guessed(_))) => {
+                self.is_gb18030 = true;
+                self.applicants(files).examine(lottery, MOST)?
+            }
+            Err(failure) => return Err(failure.into()),
+        };
+        self.wrong = problems.count() as u64;
+        self.doubtful = problems
+            .causes()
+            .iter()
+            .filter_map(|cause| match cause {
+                Cause::Doubtful(lines) => Some(lines.clone()),
+                _ => None,
+            })
+            .flatten()
+            .collect();
+        let told = problems.told().iter();
+        self.problems = told
+            .map(|(line, what)| (*line, what.zh.clone(), what.en.clone()))
+            .collect();
+        self.people = match problems.is_empty() {
+            true => cohort.len() as u64,
+            false => 0,
+        };
+        self.by_tier = cohort.people_by_tier(tiers);
+        files.drop(&[PROBLEMS]);
+        if !self.problems.is_empty() {
+            let path = files.path(PROBLEMS);
+            let written = self.write_problems(&path);
+            written.map_err(|error| failed(&path, &error))?;
+        }
+        self.write(files)?;
+        let people = count(self.people);
+        Ok(match self.wrong {
+            0 => Both::of(
+                format!("名单没有问题，共 {people} 人。"),
+                format!("The list is valid: {people} people."),
+            ),
+            // The page shows them.
+            _ => Both::of("", ""),
+        })
+    }
+
+    /// Writes the invalid lines as a table for spreadsheet programs.
+    fn write_problems(&self, path: &std::path::Path) -> Result<(), csv::Error> {
+        let mut lines = csv::Writer::from_path(path)?;
+        // The mark lets spreadsheet programs recognise UTF-8.
+        lines.write_record([
+            "\u{feff}行 Line",
+            "问题 Problem",
+            "怎么办 What to do",
+            "In English",
+        ])?;
+        for (line, zh, en) in &self.problems {
+            let (what, remedy) = parted(zh);
+            lines.write_record([&line.to_string(), what, remedy, en])?;
+        }
+        lines.flush()?;
+        Ok(())
+    }
+}
+
+/// The table below the row that most likely names the columns.
+fn headed(mut table: Table) -> Table {
+    for name in IDENTITIES {
+        if table.has(name) {
+            return table;
+        }
+        table = table.headed(&[name]);
+    }
+    table
+}
+
+/// A problem, parted into what is wrong and what to do.
+pub fn parted(problem: &str) -> (&str, &str) {
+    let parted = problem
+        .split_once('；')
+        .or_else(|| problem.split_once("; "));
+    parted.unwrap_or((problem, ""))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_is_wrong_stands_beside_what_to_do() {
+        assert_eq!(parted("号码不对；请对照原件"), ("号码不对", "请对照原件"));
+        assert_eq!(
+            parted("a total; delete the line"),
+            ("a total", "delete the line")
+        );
+        assert_eq!(parted("nothing else"), ("nothing else", ""));
+    }
+}

@@ -1,0 +1,184 @@
+//! The pages of lotteries: all of them, and one with the office's next step.
+
+use std::sync::Arc;
+
+use axum::extract::{Path, State};
+use axum::response::Response;
+use cairn_client::failure::Failure;
+use cairn_client::system;
+use cairn_client::text::count;
+use cairn_ledger::lottery::journey::is_test_draw;
+use cairn_ledger::lottery::rows::taking_part;
+use cairn_ledger::lottery::schedule::Wait;
+use cairn_office::lottery::list::list as lotteries;
+use cairn_office::lottery::state::Proven;
+use cairn_proto::v1::{self, LotteryStage};
+use maud::{Markup, html};
+
+use super::jobs::{PUBLIC, REPORT, WINNERS, place, writing_place};
+use super::panels::Panels;
+use super::{Files, INNER, OPEN_RECEIPTS, OUTER, Roles, list};
+use crate::desk::{Answer, Desk, id};
+use crate::error::Wrong;
+use crate::store::folder::{failed, file_name};
+use crate::store::keys;
+use crate::ui::messages::Words;
+use crate::ui::widgets::{self, Tab, notice, time, told};
+
+/// All lotteries: first those in which the office takes part.
+pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
+    let shown = async {
+        let w = desk.words();
+        let session = desk.session().await?;
+        let own = keys::authors(&session, &desk.keys()).await?;
+        let roles = Roles::new(desk.keys(), own);
+        let (mut ours, mut others) = (Vec::new(), Vec::new());
+        for lottery in lotteries(&session).await?.iter().rev() {
+            let rules = lottery.rules()?;
+            let offices = [&rules.notary, &rules.registrar, &rules.institute];
+            let is_ours = offices.iter().any(|id| roles.is(id).is_some())
+                || roles.is(&lottery.state.organiser).is_some()
+                || roles.contributes(&rules.contributors).is_some();
+            let row = html! {
+                li { a href={ "/lottery/" (lottery.id) } { span {
+                    strong { (told(&rules.title)) }
+                    @if rules.test_draw { " " strong.red { (w.test_draw()) } }
+                    small { (w.stage(lottery.state.stage())) " · " (w.people_count(count(taking_part(&lottery.state)))) }
+                } } }
+            };
+            match is_ours {
+                true => ours.push(row),
+                false => others.push(row),
+            }
+        }
+        let body = html! {
+            div.page {
+                h1 { (w.lotteries()) }
+                p.actions { a.button href="/lotteries/new" { (w.new_lottery()) } }
+                @if ours.is_empty() { p.hint { (w.no_lottery()) } }
+                ul.list { @for row in &ours { (row) } }
+                @if !others.is_empty() {
+                    details { summary { (w.other_lotteries()) } ul.list { @for row in &others { (row) } } }
+                }
+            }
+        };
+        Ok(Answer::Page(w.lotteries(), body))
+    };
+    desk.answer(Tab::Lotteries, shown).await
+}
+
+/// One lottery.
+pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Response {
+    let shown = async {
+        let w = desk.words();
+        let id = id(&name)?;
+        let session = desk.session().await?;
+        let lottery = Proven::read(&session, &id).await?;
+        let own = keys::authors(&session, &desk.keys()).await?;
+        let panels = Panels {
+            w,
+            files: Files::of(&desk, &id)?,
+            settings: desk.settings(),
+            roles: Roles::new(desk.keys(), own),
+            session: &session,
+            lottery: &lottery,
+        };
+        let wait = lottery.waits_for(&session.chain, system::now_ms())?;
+        let job = desk.work.at(&place(&id));
+        let writing = desk.work.at(&writing_place(&id));
+        let may_stop = job.as_ref().is_some_and(|job| job.may_stop());
+        let is_busy = job.as_ref().is_some_and(|job| job.is_running());
+        let old = lottery.old_since_ms(system::now_ms());
+        let title = lottery.rules()?.title.clone();
+        let body = html! {
+            div.page {
+                h1 { (told(&title)) }
+                @if is_test_draw(&lottery.state) { p.test-mark { (w.test_gives_nothing()) } }
+                @if let Some(since) = old {
+                    (notice("unknown", &html! { p { strong { (w.old_answer()) } " " (time(since)) } }))
+                }
+                (widgets::job(w, "job", job.as_deref()))
+                @if may_stop { (widgets::form(&format!("/lottery/{id}/stop"), &html! { button.second { (w.stop_waiting()) } })) }
+                @if !is_busy { (panels.next(&wait).await?) }
+                (way(w, &lottery.state, &wait))
+                (widgets::job(w, "writing", writing.as_deref()))
+                (panels.files_to_save())
+                (panels.more(&wait)?)
+            }
+        };
+        Ok(Answer::Page(title, body))
+    };
+    desk.answer(Tab::Lotteries, shown).await
+}
+
+/// All steps, with the present one marked.
+fn way(w: Words, state: &v1::LotteryState, wait: &Wait<'_>) -> Markup {
+    let rules = state.rules.as_ref();
+    let has = |of: fn(&v1::LotteryOpen) -> bool| rules.is_some_and(of);
+    let steps = [
+        (w.step_list(), true),
+        (w.step_notice(), has(|rules| rules.notice_ms > 0)),
+        (w.step_digits(), has(|rules| rules.with_dice)),
+        (w.step_contributions(), true),
+        (w.step_draw(), true),
+        (w.step_results(), true),
+        (w.step_certificate(), !is_test_draw(state)),
+        (
+            w.step_choices(),
+            has(|rules| rules.order_of_choice && !rules.test_draw),
+        ),
+    ];
+    let here = match wait {
+        Wait::Registration => 0,
+        Wait::Notice { .. } => 1,
+        Wait::Dice => 2,
+        Wait::Contributions { .. } | Wait::Absentees { .. } => 3,
+        Wait::Close { .. } | Wait::Round { .. } | Wait::Draw | Wait::Void { .. } => 4,
+        Wait::Results { .. } => 5,
+        Wait::Objections { .. } | Wait::Rulings { .. } | Wait::Certificate => 6,
+        Wait::Choices { .. } => 7,
+        Wait::Nothing => steps.len(),
+    };
+    if state.stage() == LotteryStage::Voided {
+        return html! {};
+    }
+    html! {
+        section {
+            h2 { (w.all_steps()) }
+            ol.steps {
+                @for (at, (name, there)) in steps.iter().enumerate() {
+                    @if *there {
+                        li.done[at < here].here[at == here].later[at > here] aria-current=[(at == here).then_some("step")] {
+                            span aria-hidden="true" { @if at < here { "✓" } @else if at == here { "→" } @else { "·" } }
+                            span { (name) }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// A file of the lottery, to save or to hand on.
+pub async fn file(
+    State(desk): State<Arc<Desk>>,
+    Path((name, file)): Path<(String, String)>,
+) -> Response {
+    let found = async {
+        let id = id(&name)?;
+        let kind = match file.as_str() {
+            REPORT => "text/html; charset=utf-8",
+            INNER | OUTER | OPEN_RECEIPTS | PUBLIC | WINNERS | list::PROBLEMS => {
+                "application/octet-stream"
+            }
+            _ => return Err(Wrong::told("没有这个文件。", "There is no such file.")),
+        };
+        let path = Files::of(&desk, &id)?.path(&file);
+        let content = std::fs::read(&path);
+        let content = content.map_err(|error| -> Failure { failed(&path, &error) })?;
+        let lottery = Proven::read(&*desk.session().await?, &id).await?;
+        let title = file_name(&lottery.rules()?.title);
+        Ok(Answer::File(format!("{title}-{file}"), kind, content))
+    };
+    desk.answer(Tab::Lotteries, found).await
+}

@@ -1,0 +1,404 @@
+//! The form with which an organiser writes the rules of a lottery, first for a test draw.
+//!
+//! It becomes a rules file as `cairn lottery open` reads it, so that both are checked in the same way.
+
+use std::sync::Arc;
+
+use axum::extract::{Multipart, RawQuery, State};
+use axum::response::Response;
+use cairn_client::session::{Session, connect};
+use cairn_ledger::entry::Signer;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::beacon::chain_hash;
+use cairn_ledger::lottery::rounds::most_rankings;
+use cairn_ledger::lottery::rules::MAX_LOTTERY_ROWS;
+use cairn_office::entries;
+use cairn_office::lottery::open::read_rules;
+use cairn_office::lottery::state::Proven;
+use cairn_proto::v1::{self, EntryKind, Role, Visibility};
+use maud::{Markup, html};
+use serde::Serialize;
+
+use crate::desk::{Answer, Desk, id};
+use crate::error::Wrong;
+use crate::store::keys::{self, Passphrases};
+use crate::store::offices::{Card, Office, cards, own_card};
+use crate::store::{draft_store, folder};
+use crate::ui::form::Form;
+use crate::ui::messages::Words;
+use crate::ui::widgets::{self, Tab, field, notice, passphrase, told};
+
+/// Rows of tiers in the form.
+const TIERS: usize = 4;
+/// Numbers of rows in a batch of results.
+const BATCH: u32 = 1_000;
+/// The most people if the form does not say it.
+const PEOPLE: u32 = 1_000_000;
+/// Least and most time from the close of contributions to the beacon's round, in milliseconds: half of it
+/// is left to certify the close.
+const MARGIN: (u64, u64) = (4_000, 600_000);
+/// An hour and a day in milliseconds.
+const HOUR: u64 = 3_600_000;
+const DAY: u64 = 24 * HOUR;
+
+/// The empty form, or with `like=ID` one filled with the rules of that test draw.
+pub async fn blank(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> Response {
+    let shown = async {
+        let w = desk.words();
+        let session = desk.session().await?;
+        let known = desk.keys();
+        let own = keys::authors(&session, &known).await?;
+        let Some(organiser) = own.first() else {
+            return Err(keys::no_key(cairn_keys::Purpose::Author));
+        };
+        let like = query
+            .as_deref()
+            .and_then(|query| query.strip_prefix("like="));
+        let before = match like {
+            None => v1::LotteryOpen {
+                test_draw: true,
+                ..v1::LotteryOpen::default()
+            },
+            Some(like) => v1::LotteryOpen {
+                test_draw: false,
+                ..Proven::read(&session, &id(like)?).await?.rules()?.clone()
+            },
+        };
+        let mut cards = cards(&desk.folder);
+        cards.extend(own_card(&known, &own));
+        let offices = Office::all(&session, &cards).await?;
+        let with_tags = offices.iter().filter(|office| office.tag.is_some());
+        let body = html! {
+            div.page {
+                h1 { (w.new_lottery()) }
+                @if with_tags.count() < 2 {
+                    (notice("care", &html! { p { strong { (w.cards_are_missing()) } } p { a href="/" { (w.inbox()) } } }))
+                }
+                (widgets::form("/lotteries/new", &html! {
+                    @if let Some(like) = like { input type="hidden" name="like" value=(like); }
+                    (fields(w, &session, &before, &offices))
+                    (passphrase(w, &[&organiser.key]))
+                    button { (w.draft_rules()) }
+                }))
+            }
+        };
+        Ok(Answer::Page(w.new_lottery(), body))
+    };
+    desk.answer(Tab::Lotteries, shown).await
+}
+
+fn fields(w: Words, session: &Session, before: &v1::LotteryOpen, offices: &[Office]) -> Markup {
+    let number = |name: &str, value: u64, least: u32| {
+        html! {
+            input name=(name) type="number" min=(least) value=[(value > 0).then_some(value)];
+        }
+    };
+    let office = |name: &str, chosen: &[u8], role: Role, with_tag: bool| {
+        html! {
+            select name=(name) required {
+                @for office in offices.iter().filter(|office| !with_tag || office.tag.is_some()) {
+                    @let is_chosen = match chosen.is_empty() { true => office.role == role, false => office.id == hex::encode(chosen) };
+                    option value=(office.id) selected[is_chosen] { (office.told(w)) }
+                }
+            }
+        }
+    };
+    let members = &session.chain.members.members;
+    let is_in = |member: &v1::Member| {
+        let named = &before.contributors;
+        named.is_empty() || named.iter().any(|one| one.seed_key == member.seed_key)
+    };
+    let is_first = before.title.is_empty();
+    // Short for a test draw; for the real one at least as long as usual.
+    let usual = |ms: u64, test: u64, real: u64| if is_first { test } else { ms.max(real) };
+    html! {
+        fieldset {
+            legend { (w.test_first()) }
+            label.box { input type="radio" name="kind" value="test" checked[before.test_draw]; " " (w.a_test_draw()) }
+            label.box { input type="radio" name="kind" value="real" checked[!before.test_draw]; " " (w.the_real_draw()) }
+        }
+        (field(&w.title(), "", &html! { input name="title" value=(before.title) required; }))
+        (field(&w.contact(), &w.contact_hint(), &html! { input name="contact" value=(before.contact); }))
+        fieldset {
+            legend { (w.tiers_and_prizes()) }
+            @for at in 0..TIERS.max(before.tiers.len()) {
+                @let tier = before.tiers.get(at);
+                div.pair {
+                    input name="tier" aria-label=(w.tier_name(at + 1)) placeholder=(w.tier_name(at + 1)) value=(tier.map_or("", |tier| tier.name.as_str())) required[at == 0];
+                    input name="prizes" type="number" min="1" aria-label=(w.tier_prizes(at + 1)) placeholder=(w.tier_prizes(at + 1)) value=[tier.map(|tier| tier.quota)] required[at == 0];
+                }
+            }
+            label.box { input type="checkbox" name="rounds" checked[before.tiers.iter().any(|tier| tier.then > 0)]; " " (w.rounds()) }
+            label.box { input type="checkbox" name="order" checked[before.order_of_choice]; " " (w.order_of_choice()) }
+            (field(&w.waiting(), "", &number("waiting", before.tiers.last().map_or(0, |tier| tier.waiting_list.into()), 0)))
+        }
+        (field(&w.identities(), "", &html! {
+            select name="identity" {
+                @for (rule, label) in &identity_rules(w) { option value=(rule) selected[before.identity_rule.starts_with(rule)] { (label) } }
+            }
+        }))
+        (field(&w.notice_period(), &w.notice_period_hint(), &widgets::period(w, "notice", usual(before.notice_ms, 0, 3 * DAY))))
+        (field(&w.digits_from_applicants(), &w.digits_from_applicants_hint(), &number("callers", before.representatives.into(), 0)))
+        (field(&w.contribution_period(), "", &widgets::period(w, "contributions", usual(before.contribution_window_ms, HOUR / 6, HOUR))))
+        (field(&w.objection_period(), "", &widgets::period(w, "objections", usual(before.objection_window_ms, HOUR / 6, 3 * DAY))))
+        fieldset {
+            legend { (w.offices()) }
+            (field(&w.notary(), "", &office("notary", &before.notary, Role::Notary, true)))
+            (field(&w.registrar(), "", &office("registrar", &before.registrar, Role::Registrar, true)))
+            (field(&w.institute(), "", &office("institute", &before.institute, Role::Institute, false)))
+        }
+        fieldset {
+            legend { (w.contributors()) }
+            @for member in members {
+                label.box { input type="checkbox" name="contributor" value=(hex::encode(&member.seed_key)) checked[is_in(member)]; " " (told(&member.institution)) }
+            }
+        }
+        (field(&w.randomness(), "", &html! {
+            select name="beacon" {
+                @for beacon in &session.chain.genesis.beacons {
+                    option value=(beacon.id) selected[before.beacon == chain_hash(beacon)[..]] { (told(&beacon.id)) " · " @if beacon.private { (w.private_beacon()) } @else { (w.public_beacon()) } }
+                }
+                option value="" selected[!is_first && before.beacon.is_empty()] { (w.no_beacon()) }
+            }
+        }))
+    }
+}
+
+/// What identifies people: the rule in words, and the description that can follow it.
+pub fn identity_rule(w: Words, rule: &str) -> String {
+    let (name, description) = rule.split_once(':').unwrap_or((rule, ""));
+    let known = identity_rules(w)
+        .into_iter()
+        .find(|(known, _)| *known == name);
+    let told = known.map_or_else(|| name.to_owned(), |(_, told)| told);
+    match description.trim() {
+        "" => told,
+        description => format!("{told} ({description})"),
+    }
+}
+
+/// The names of all rules for identities, with what they mean.
+pub fn identity_rules(w: Words) -> [(&'static str, String); 4] {
+    [
+        ("resident-id", w.by_resident_id()),
+        ("document", w.by_document()),
+        ("name", w.by_name()),
+        ("text", w.by_text()),
+    ]
+}
+
+/// A rules file.
+#[derive(Debug, Serialize)]
+struct Rules {
+    title: String,
+    contact: String,
+    identity_rule: String,
+    rows_per_batch: u32,
+    max_rows: u32,
+    with_dice: bool,
+    representatives: u32,
+    contribution_window_ms: u64,
+    beacon_margin_ms: u64,
+    closed: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    beacon: Option<String>,
+    objection_window_ms: u64,
+    redemption_window_ms: u64,
+    full_ranking: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    max_attempts: Option<u32>,
+    notice_ms: u64,
+    order_of_choice: bool,
+    test_draw: bool,
+    notary: String,
+    registrar: String,
+    institute: String,
+    registrar_tag_key_commitment: String,
+    notary_tag_key_commitment: String,
+    tier: Vec<Tier>,
+    contributor: Vec<Contributor>,
+}
+
+#[derive(Debug, Serialize)]
+struct Tier {
+    name: String,
+    quota: u32,
+    waiting_list: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    then: Option<String>,
+}
+
+#[derive(Debug, Serialize)]
+struct Contributor {
+    institution: String,
+    seed_key: String,
+}
+
+impl Rules {
+    /// What the form has no field for is as `before`.
+    fn of(
+        form: &Form,
+        cards: &[Card],
+        members: &[v1::Member],
+        before: &v1::LotteryOpen,
+    ) -> Result<Rules, Wrong> {
+        let tag = |id: &str| {
+            let card = cards.iter().find(|card| card.author == id);
+            let tag = card.map(|card| card.tag_key_commitment.clone());
+            let tag = tag.filter(|tag| !tag.is_empty());
+            tag.ok_or_else(|| {
+                Wrong::told(
+                    "还缺少公证处或登记单位的名片。",
+                    "The card of the notary or the registrar is missing.",
+                )
+            })
+        };
+        let callers = form.number("callers").unwrap_or(0);
+        let contribution_window_ms = form.period("contributions")?;
+        let beacon = Some(form.text("beacon").to_owned()).filter(|beacon| !beacon.is_empty());
+        let chosen = form.all("contributor");
+        let contributors = members.iter().filter(|member| {
+            let key = hex::encode(&member.seed_key);
+            chosen.contains(&key)
+        });
+        let tier = tiers(form)?;
+        let identity = form.text("identity");
+        let is_described = before.identity_rule.split(':').next() == Some(identity);
+        let dice = before.with_dice && before.representatives == 0;
+        Ok(Rules {
+            title: form.text("title").to_owned(),
+            contact: form.text("contact").to_owned(),
+            identity_rule: match is_described {
+                true => before.identity_rule.clone(),
+                false => identity.to_owned(),
+            },
+            rows_per_batch: BATCH,
+            max_rows: most_rows(&tier, form.is_set("order")),
+            with_dice: callers > 0 || dice,
+            representatives: callers,
+            contribution_window_ms,
+            beacon_margin_ms: match beacon {
+                Some(_) => contribution_window_ms.clamp(MARGIN.0, MARGIN.1),
+                None => 0,
+            },
+            closed: beacon.is_none(),
+            beacon,
+            objection_window_ms: form.period("objections")?,
+            redemption_window_ms: before.redemption_window_ms,
+            full_ranking: before.full_ranking,
+            max_attempts: Some(before.max_attempts).filter(|most| *most > 0),
+            notice_ms: form.period("notice")?,
+            order_of_choice: form.is_set("order"),
+            test_draw: form.text("kind") != "real",
+            registrar_tag_key_commitment: tag(form.text("registrar"))?,
+            notary_tag_key_commitment: tag(form.text("notary"))?,
+            notary: form.text("notary").to_owned(),
+            registrar: form.text("registrar").to_owned(),
+            institute: form.text("institute").to_owned(),
+            tier,
+            contributor: contributors
+                .map(|member| Contributor {
+                    institution: member.institution.clone(),
+                    seed_key: hex::encode(&member.seed_key),
+                })
+                .collect(),
+        })
+    }
+}
+
+/// The most people that the ledger's limit allows, because each can be in several rankings.
+fn most_rows(tiers: &[Tier], order_of_choice: bool) -> u32 {
+    let place = |name: &String| tiers.iter().position(|tier| tier.name == *name);
+    let then = |tier: &Tier| tier.then.as_ref().and_then(place);
+    let rules = v1::LotteryOpen {
+        tiers: tiers
+            .iter()
+            .map(|tier| v1::Tier {
+                then: then(tier).map_or(0, |place| place as u32 + 1),
+                ..v1::Tier::default()
+            })
+            .collect(),
+        order_of_choice,
+        ..v1::LotteryOpen::default()
+    };
+    let rankings = u32::try_from(most_rankings(&rules)).unwrap_or(u32::MAX);
+    PEOPLE.min(MAX_LOTTERY_ROWS / rankings.max(1))
+}
+
+/// The tiers. In rounds, whoever is not drawn takes part in the next one, and only the last one has a
+/// waiting list.
+fn tiers(form: &Form) -> Result<Vec<Tier>, Wrong> {
+    let names = form.all("tier").iter().zip(form.all("prizes"));
+    let named: Vec<_> = names.filter(|(name, _)| !name.is_empty()).collect();
+    let waiting = form.number("waiting").unwrap_or(0);
+    let rounds = form.is_set("rounds");
+    let tiers = named.iter().enumerate().map(|(at, (name, prizes))| {
+        let then = named.get(at + 1).filter(|_| rounds);
+        let quota = prizes.parse().map_err(|_| {
+            Wrong::told(
+                format!("“{name}”还没有名额数。"),
+                format!("Enter the number of prizes of \"{name}\"."),
+            )
+        });
+        Ok(Tier {
+            name: (*name).clone(),
+            quota: quota?,
+            waiting_list: if then.is_some() { 0 } else { waiting },
+            then: then.map(|(name, _)| (*name).clone()),
+        })
+    });
+    tiers.collect()
+}
+
+/// Drafts the opening, which the notary signs.
+pub async fn draft(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
+    let drafted = async {
+        let form = Form::read(&desk.folder, parts).await?;
+        let session = connect(&desk.connection()?).await?;
+        let known = desk.keys();
+        let own = keys::authors(&session, &known).await?;
+        let organiser = own
+            .first()
+            .ok_or_else(|| keys::no_key(cairn_keys::Purpose::Author))?;
+        let mut cards = cards(&desk.folder);
+        cards.extend(own_card(&known, &own));
+        let before = match form.text("like") {
+            "" => v1::LotteryOpen::default(),
+            like => Proven::read(&session, &id(like)?).await?.rules()?.clone(),
+        };
+        let rules = Rules::of(&form, &cards, &session.chain.members.members, &before)?;
+        let signer = organiser.key.signer(&Passphrases::in_form(&form))?;
+        let draft = sign(&desk, &session, &rules, &signer).await?;
+        Ok(Answer::Go(format!("/draft/{draft}")))
+    };
+    desk.answer(Tab::Lotteries, drafted).await
+}
+
+async fn sign(
+    desk: &Desk,
+    session: &Session,
+    rules: &Rules,
+    organiser: &dyn Signer,
+) -> Result<Hash, Wrong> {
+    let path = desk.folder.arriving().join("rules.toml");
+    let text = toml::to_string(rules).map_err(|error| folder::failed(&path, &error))?;
+    folder::write(&path, text.as_bytes())?;
+    let rules = read_rules(session, &path).await?;
+    let (kind, body) = (
+        EntryKind::LotteryOpen,
+        cairn_ledger::canonical::encode(&rules),
+    );
+    let entry = entries::compose(session, kind, Visibility::Public, body, organiser).await?;
+    session.check(&entry).await?;
+    let name = format!(
+        "{}-{}.draft",
+        desk.words().rules(),
+        folder::file_name(&rules.title)
+    );
+    Ok(draft_store::keep(
+        &desk.folder,
+        &session.chain.id,
+        entry,
+        &name,
+    )?)
+}

@@ -1,0 +1,16 @@
+//! The handlers of requests, one module for each subject. Each reads a form, calls `cairn_office`, and
+//! renders a page.
+//!
+//! - `inbox`: drafts that wait for signatures, and files from other offices.
+//! - `entry`: a form for every kind of entry.
+//! - `lottery`: the steps of a lottery, and the jobs that take them.
+//! - `codes`: health codes, orders and appeals.
+//! - `settings`, `members`, `health`: nodes and keys, the ledger's members, and the office's own node.
+
+pub mod codes;
+pub mod entry;
+pub mod health;
+pub mod inbox;
+pub mod lottery;
+pub mod members;
+pub mod settings;

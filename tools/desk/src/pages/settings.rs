@@ -1,0 +1,308 @@
+//! The page where an office enters its nodes, makes its keys, and tells other offices who it is.
+
+use std::fs;
+use std::path::Path;
+use std::sync::Arc;
+
+use axum::extract::{Multipart, State};
+use axum::response::Response;
+use cairn_client::failure::Failure;
+use cairn_client::session::read_genesis;
+use cairn_keys::Purpose;
+use cairn_office::{key_file, token};
+use maud::{Markup, html};
+
+use crate::desk::{Answer, Desk};
+use crate::error::Wrong;
+use crate::store::folder::{self, failed};
+use crate::store::keys;
+use crate::store::offices::{CardFile, cards, own_card};
+use crate::ui::form::Form;
+use crate::ui::messages::Words;
+use crate::ui::widgets::{self, Tab, facts, field, form, notice, told};
+
+/// The settings.
+pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
+    let shown = async {
+        let w = desk.words();
+        let settings = desk.settings();
+        let ledger = match desk.is_set_up() {
+            true => Some(ledger(&desk, w).await),
+            false => None,
+        };
+        let body = html! {
+            div.page {
+                h1 { (w.settings()) }
+                @match &ledger {
+                    None => { (notice("care", &html! { p { strong { (w.welcome()) } } })) }
+                    Some(ledger) => { (ledger) }
+                }
+                section {
+                    h2 { (w.connection()) }
+                    (form("/settings", &html! {
+                        (field(&w.nodes(), &w.nodes_hint(), &html! {
+                            input name="nodes" value=(settings.nodes.join(", ")) required;
+                        }))
+                        label.field.drop {
+                            span { (w.genesis()) }
+                            input name="genesis" type="file" required[!desk.folder.genesis().exists()];
+                            small { (w.genesis_hint()) }
+                        }
+                        (field(&w.page_address(), &w.page_address_hint(), &html! {
+                            input name="page" type="url" value=(settings.page) placeholder="https://notary.example:7401";
+                        }))
+                        button { (w.save()) }
+                    }))
+                }
+                section #telephones {
+                    h2 { (w.telephones()) }
+                    (form("/settings", &html! {
+                        input type="hidden" name="telephones" value="yes";
+                        @for name in offices(&desk).await {
+                            label.field {
+                                span { (told(&name)) }
+                                input type="hidden" name="office" value=(name);
+                                input name="telephone" type="tel" value=(settings.telephones.get(&name).map_or("", String::as_str));
+                            }
+                        }
+                        button.second { (w.save()) }
+                    }))
+                }
+            }
+        };
+        Ok(Answer::Page(w.settings(), body))
+    };
+    desk.answer(Tab::Settings, shown).await
+}
+
+/// The names of the offices that one may have to call.
+async fn offices(desk: &Desk) -> Vec<String> {
+    let Ok(session) = desk.session().await else {
+        return desk.settings().telephones.into_keys().collect();
+    };
+    let genesis = &session.chain.genesis;
+    let members = session.chain.members.members.iter();
+    let members = members.map(|member| member.institution.clone());
+    let mut names: Vec<String> = genesis
+        .authors
+        .iter()
+        .map(|author| author.name.clone())
+        .collect();
+    names.extend(members);
+    names.extend(cards(&desk.folder).into_iter().map(|card| card.name));
+    names.sort();
+    names.dedup();
+    names
+}
+
+/// Which ledger it is, and the office's keys.
+async fn ledger(desk: &Desk, w: Words) -> Markup {
+    let known = desk.keys();
+    let found = async {
+        let session = desk.session().await?;
+        let authors = keys::authors(&session, &known).await?;
+        Ok::<_, Failure>((session, authors))
+    };
+    let (session, authors) = match found.await {
+        Ok(found) => found,
+        Err(failure) => return widgets::wrong(w, &failure.into()),
+    };
+    let members = session.chain.members.members.iter();
+    let members: Vec<&str> = members.map(|member| member.institution.as_str()).collect();
+    let name_of = |public: &[u8]| {
+        let author = authors.iter().find(|author| author.key.public == public);
+        author.map(|author| author.name.clone())
+    };
+    let places = known
+        .of(Purpose::Author)
+        .chain(known.of(Purpose::Tag))
+        .chain(known.of(Purpose::Seed));
+    let has = |purpose| known.of(purpose).next().is_some();
+    html! {
+        section {
+            h2 { (w.ledger()) }
+            (facts(&[
+                (w.ledger_name(), told(&session.chain.genesis.name)),
+                (w.kept_by(), told(&members.join(&w.comma()))),
+                (w.ledger_number(), html! { span.code { (session.chain.id) } " " (w.compare_number()) }),
+            ]))
+        }
+        section {
+            h2 { (w.keys()) }
+            ul.signers {
+                @for key in places {
+                    li {
+                        span { strong { (w.key_for(key.purpose)) } " " span.code { (key.path.file_name().unwrap_or_default().to_string_lossy()) } }
+                        small {
+                            @if key.is_locked { (w.has_passphrase()) " · " }
+                            @if key.purpose == Purpose::Author {
+                                @match name_of(&key.public) {
+                                    Some(name) => { (w.registered_as()) " " strong { (told(&name)) } }
+                                    None => { (w.not_registered()) " " span.code { (hex::encode(&key.public)) } }
+                                }
+                            }
+                        }
+                    }
+                }
+            }
+            @for unfit in &known.unfit { (notice("no", &html! { p.code lang="en" { (told(unfit)) } })) }
+            details {
+                summary { (w.use_token()) }
+                (form("/settings/token", &html! {
+                    (field(&w.token_module(), &w.token_module_hint(), &html! {
+                        input name="module" required placeholder="/usr/lib/…/lib….so";
+                    }))
+                    button.second { (w.find_keys()) }
+                }))
+            }
+            p.hint { (w.keys_are_in()) " " span.code { (told(&desk.folder.keys().display().to_string())) } }
+            @for purpose in [Purpose::Author, Purpose::Tag] {
+                @if !has(purpose) {
+                    (form("/settings/key", &html! {
+                        input type="hidden" name="purpose" value=(purpose.name());
+                        (field(&w.new_passphrase(), &w.new_passphrase_hint(), &html! {
+                            input name="new-passphrase" type="password" autocomplete="new-password";
+                        }))
+                        (field(&w.passphrase_again(), "", &html! {
+                            input name="passphrase-again" type="password" autocomplete="new-password";
+                        }))
+                        button.second { (w.make_key(purpose)) }
+                    }))
+                }
+            }
+        }
+        ul.list {
+            li { a href="/members" { (w.members()) } }
+            li { a href="/health" { (w.node_health()) } }
+        }
+        section #offices {
+            h2 { (w.cards()) }
+            @if own_card(&known, &authors).is_some() {
+                p { (w.card_hint()) }
+                @if !has(Purpose::Tag) { (notice("care", &html! { p { (w.card_without_tag()) } })) }
+                p.actions { a.button.second href="/settings/card" download { (w.save_card()) } }
+            }
+            @let cards = cards(&desk.folder);
+            @if !cards.is_empty() {
+                p { (w.cards_received()) }
+                ul { @for card in &cards { li { (told(&card.name)) } } }
+            }
+        }
+    }
+}
+
+/// Changes the settings.
+pub async fn keep(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
+    let kept = async {
+        let form = Form::read(&desk.folder, parts).await?;
+        if let Some(genesis) = form.files("genesis").first() {
+            read_genesis(&genesis.path).map_err(|_| {
+                Wrong::told(
+                    "这不是创世文件。请向运维人员索取 genesis.bin。",
+                    "This is no genesis file. Ask your operator for genesis.bin.",
+                )
+            })?;
+            let path = desk.folder.genesis();
+            fs::rename(&genesis.path, &path).map_err(|error| failed(&path, &error))?;
+        }
+        desk.change(|settings| {
+            if form.is_set("telephones") {
+                let numbers = form.all("office").iter().zip(form.all("telephone"));
+                settings.telephones = numbers.map(|(a, b)| (a.clone(), b.clone())).collect();
+            } else {
+                let nodes = form.text("nodes").split([',', '，', ' ']);
+                let nodes = nodes.map(str::trim).filter(|node| !node.is_empty());
+                settings.nodes = nodes.map(str::to_owned).collect();
+                form.text("page").clone_into(&mut settings.page);
+            }
+        })
+        .await?;
+        Ok(Answer::Go("/settings".to_owned()))
+    };
+    desk.answer(Tab::Settings, kept).await
+}
+
+/// Makes a key that the office lacks.
+pub async fn new_key(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
+    let made = async {
+        let form = Form::read(&desk.folder, parts).await?;
+        let purpose: Purpose = form.text("purpose").parse().map_err(Failure::Usage)?;
+        if form.text("new-passphrase") != form.text("passphrase-again") {
+            return Err(Wrong::told(
+                "两次输入的口令不同。还没有生成密钥。",
+                "The two passphrases differ. No key was made.",
+            ));
+        }
+        let path = desk.folder.keys().join(format!("{purpose}.key"));
+        match form.text("new-passphrase") {
+            "" => key_file::create(purpose, &path)?,
+            passphrase => key_file::create_locked(purpose, &path, passphrase)?,
+        };
+        Ok(Answer::Go("/settings".to_owned()))
+    };
+    desk.answer(Tab::Settings, made).await
+}
+
+/// Finds the signing keys in USB tokens, and keeps where they are.
+pub async fn tokens(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
+    let found = async {
+        let form = Form::read(&desk.folder, parts).await?;
+        let found = token::keys(Path::new(form.text("module")))?;
+        if found.is_empty() {
+            return Err(Wrong::told(
+                "令牌里没有 Ed25519 密钥。请用令牌厂商的软件生成。只支持 SM2 的令牌还不能使用。",
+                "The token has no Ed25519 key. Make one with its manufacturer's software. Tokens with SM2 only cannot \
+                 be used yet.",
+            ));
+        }
+        let known = desk.keys();
+        for found in found {
+            if known.with(Purpose::Author, &found.key.public).is_none() {
+                let name = format!("token-{}.key", hex::encode(&found.key.public[..4]));
+                key_file::create_token(&desk.folder.keys().join(name), &found.key)?;
+            }
+        }
+        Ok(Answer::Go("/settings".to_owned()))
+    };
+    desk.answer(Tab::Settings, found).await
+}
+
+/// The office's card, for the organiser of a lottery.
+pub async fn card(State(desk): State<Arc<Desk>>) -> Response {
+    let made = async {
+        let session = desk.session().await?;
+        let known = desk.keys();
+        let authors = keys::authors(&session, &known).await?;
+        let card = own_card(&known, &authors).ok_or_else(|| {
+            Wrong::told(
+                "账本认识本单位的签名密钥之后，才能生成名片。",
+                "There is a card once the ledger knows your signing key.",
+            )
+        })?;
+        let name = format!("{}.card", folder::file_name(&card.name));
+        let text = toml::to_string(&CardFile {
+            lottery_office: card,
+        });
+        let text = text.map_err(|error| Failure::Failed(error.to_string()))?;
+        Ok(Answer::File(name, "application/octet-stream", text.into()))
+    };
+    desk.answer(Tab::Settings, made).await
+}
+
+/// Changes to the other language.
+pub async fn language(State(desk): State<Arc<Desk>>, headers: axum::http::HeaderMap) -> Response {
+    let changed = async {
+        let next = match desk.words().0 {
+            cairn_office::language::Language::Chinese => "en",
+            cairn_office::language::Language::English => "zh",
+        };
+        desk.change(|settings| next.clone_into(&mut settings.language))
+            .await?;
+        // Back to the page that asked for it, which is one of the desk's.
+        let from = headers.get(axum::http::header::REFERER);
+        let from = from.and_then(|from| from.to_str().ok()).unwrap_or_default();
+        let path = from.splitn(4, '/').nth(3).unwrap_or_default();
+        Ok(Answer::Go(format!("/{path}")))
+    };
+    desk.answer(Tab::Settings, changed).await
+}

@@ -1,0 +1,30 @@
+//! Documents that entries refer to. The ledger has only their hashes; here they have names.
+
+use std::fs;
+use std::path::PathBuf;
+
+use cairn_client::failure::Failure;
+use cairn_ledger::hash::Hash;
+use cairn_office::evidence::document_hash;
+
+use crate::store::folder::{Folder, failed};
+use crate::ui::form::Upload;
+
+/// Keeps a document under its name, and returns where it is.
+pub fn keep(folder: &Folder, upload: &Upload) -> Result<PathBuf, Failure> {
+    let place = folder
+        .documents()
+        .join(document_hash(&upload.path)?.to_string());
+    fs::create_dir_all(&place).map_err(|error| failed(&place, &error))?;
+    let path = place.join(&upload.name);
+    fs::rename(&upload.path, &path).map_err(|error| failed(&path, &error))?;
+    Ok(path)
+}
+
+/// The name of the document with this hash, if the office has it.
+pub fn name(folder: &Folder, hash: &[u8]) -> Option<String> {
+    let hash = Hash::from_slice(hash)?;
+    let mut files = fs::read_dir(folder.documents().join(hash.to_string())).ok()?;
+    let file = files.next()?.ok()?;
+    Some(file.file_name().to_string_lossy().into_owned())
+}

@@ -1,0 +1,195 @@
+//! The office's keys, and who it is on the ledger.
+//!
+//! The page never receives a key: it names one by its public part, and the key file is read when
+//! something is signed.
+
+use std::fs;
+use std::path::PathBuf;
+
+use bytes::Bytes;
+use cairn_client::authors;
+use cairn_client::failure::Failure;
+use cairn_client::session::Session;
+use cairn_keys::{KeyFile, Purpose, Secret};
+use cairn_ledger::bls::SeedSecret;
+use cairn_ledger::entry::Signer;
+use cairn_office::key_file;
+use cairn_office::public_part::PublicPart;
+use cairn_office::token::Token;
+use cairn_proto::v1::Role;
+use ed25519_dalek::SigningKey;
+use zeroize::Zeroizing;
+
+use crate::error::Wrong;
+use crate::store::folder::{Folder, failed};
+use crate::ui::form::Form;
+
+/// A key file of the office.
+#[derive(Debug, Clone)]
+pub struct Key {
+    /// The file.
+    pub path: PathBuf,
+    /// What the key is used for.
+    pub purpose: Purpose,
+    /// The public key, or the commitment of a tag key.
+    pub public: Bytes,
+    /// Whether it needs a passphrase.
+    pub is_locked: bool,
+}
+
+impl Key {
+    fn read(path: PathBuf) -> Result<Key, Failure> {
+        let (purpose, public, is_locked) = match key_file::open(&path)? {
+            KeyFile::Locked(locked) => (locked.purpose, locked.public, true),
+            KeyFile::Token(key) => (Purpose::Author, key.public.to_vec(), true),
+            KeyFile::Open(purpose, secret) => {
+                let part = PublicPart::of(purpose, secret, &path)?;
+                let public = part.public_key.or(part.commitment).unwrap_or_default();
+                (purpose, hex::decode(public).unwrap_or_default(), false)
+            }
+        };
+        Ok(Key {
+            path,
+            purpose,
+            public: public.into(),
+            is_locked,
+        })
+    }
+
+    /// The secret, which a passphrase may protect.
+    pub fn secret(&self, typed: &Passphrases) -> Result<Secret, Wrong> {
+        let locked = match key_file::open(&self.path)? {
+            KeyFile::Open(_, secret) => return Ok(secret),
+            KeyFile::Locked(locked) => locked,
+            KeyFile::Token(_) => {
+                return Err(Wrong::told(
+                    "令牌里的密钥不能用于这一步。",
+                    "A key in a token cannot do this.",
+                ));
+            }
+        };
+        match typed.of(self.purpose) {
+            "" => Err(Wrong::told(
+                "这个密钥有口令。请输入口令，再试一次。",
+                "This key has a passphrase. Enter it, and try again.",
+            )),
+            passphrase => locked.unlock(passphrase).ok_or_else(|| {
+                Wrong::told(
+                    "口令不对。请再输入一次。",
+                    "The passphrase is wrong. Enter it again.",
+                )
+            }),
+        }
+    }
+
+    /// The author key.
+    pub fn signer(&self, typed: &Passphrases) -> Result<Box<dyn Signer>, Wrong> {
+        Ok(match key_file::open(&self.path)? {
+            KeyFile::Token(key) => Box::new(Token::open(&key, typed.of(self.purpose))?),
+            _ => Box::new(SigningKey::from_bytes(&*self.secret(typed)?)),
+        })
+    }
+
+    /// The seed key.
+    pub fn seed(&self, typed: &Passphrases) -> Result<SeedSecret, Wrong> {
+        let secret = SeedSecret::from_bytes(&self.secret(typed)?[..]);
+        let secret = secret.map_err(|error| failed(&self.path, &error));
+        Ok(secret?)
+    }
+}
+
+/// The passphrases that were typed for a step, by what the keys are for.
+#[derive(Default, Clone)]
+pub struct Passphrases(Vec<(Purpose, Zeroizing<String>)>);
+
+impl Passphrases {
+    /// Those in a form.
+    pub fn in_form(form: &Form) -> Passphrases {
+        let typed = Purpose::ALL.into_iter().map(|purpose| {
+            let value = form.text(&Passphrases::field(purpose));
+            (purpose, Zeroizing::new(value.to_owned()))
+        });
+        Passphrases(typed.filter(|(_, value)| !value.is_empty()).collect())
+    }
+
+    /// The name of the field for keys of this purpose.
+    pub fn field(purpose: Purpose) -> String {
+        format!("passphrase-{purpose}")
+    }
+
+    fn of(&self, purpose: Purpose) -> &str {
+        let typed = self.0.iter().find(|(of, _)| *of == purpose);
+        typed.map_or("", |(_, value)| value.as_str())
+    }
+}
+
+/// The office's keys.
+#[derive(Debug, Clone, Default)]
+pub struct Keys {
+    all: Vec<Key>,
+    /// Files that cannot be used, with the reasons.
+    pub unfit: Vec<String>,
+}
+
+impl Keys {
+    /// Reads the public parts of all key files.
+    pub fn read(folder: &Folder) -> Keys {
+        let mut keys = Keys::default();
+        let files = fs::read_dir(folder.keys()).into_iter().flatten().flatten();
+        let mut files: Vec<PathBuf> = files.map(|file| file.path()).collect();
+        files.sort();
+        for path in files {
+            match Key::read(path) {
+                Ok(key) => keys.all.push(key),
+                Err(failure) => keys.unfit.push(failure.to_string()),
+            }
+        }
+        keys
+    }
+
+    /// The keys for this purpose.
+    pub fn of(&self, purpose: Purpose) -> impl Iterator<Item = &Key> {
+        self.all.iter().filter(move |key| key.purpose == purpose)
+    }
+
+    /// The key with this public part.
+    pub fn with(&self, purpose: Purpose, public: &[u8]) -> Option<&Key> {
+        self.of(purpose).find(|key| key.public == public)
+    }
+}
+
+/// The office, as the ledger knows one of its author keys.
+#[derive(Debug, Clone)]
+pub struct Author {
+    /// The key.
+    pub key: Key,
+    /// The author's id, by which rules and entries refer to it.
+    pub id: Bytes,
+    /// The registered name.
+    pub name: String,
+    /// The registered role.
+    pub role: Role,
+}
+
+/// Finds out under which names the ledger knows the office's author keys.
+pub async fn authors(session: &Session, keys: &Keys) -> Result<Vec<Author>, Failure> {
+    let mut found = Vec::new();
+    for key in keys.of(Purpose::Author) {
+        let signer = authors::of_key(session, &key.public).await?;
+        found.extend(signer.map(|signer| Author {
+            key: key.clone(),
+            id: signer.id,
+            role: signer.author.role(),
+            name: signer.author.name,
+        }));
+    }
+    Ok(found)
+}
+
+/// The failure if the office has no key for this purpose.
+pub fn no_key(purpose: Purpose) -> Wrong {
+    Wrong::told(
+        format!("本单位还没有账本认识的密钥（{purpose}）。请看设置。"),
+        format!("The ledger knows no {purpose} key of this office. See the settings."),
+    )
+}

@@ -1,0 +1,12 @@
+//! What the office keeps on disk. Nothing here knows HTTP or HTML.
+//!
+//! - `folder`: the layout of the office's folder, and its settings.
+//! - `keys`: key files, and the authors that they belong to.
+//! - `draft_store`, `documents`, `offices`: drafts, the documents that entries refer to, and other offices'
+//!   cards.
+
+pub mod documents;
+pub mod draft_store;
+pub mod folder;
+pub mod keys;
+pub mod offices;

@@ -1,0 +1,143 @@
+//! Other offices: the cards that they send about themselves, and all that the desk can name.
+
+use std::fs;
+
+use cairn_client::authors;
+use cairn_client::session::Session;
+use cairn_keys::Purpose;
+use cairn_proto::v1::Role;
+use serde::{Deserialize, Serialize};
+
+use crate::desk::Desk;
+use crate::error::Wrong;
+use crate::store::folder::{self, Folder};
+use crate::store::keys::{Author, Keys};
+use crate::ui::form::Upload;
+use crate::ui::messages::Words;
+use crate::ui::widgets::told_plain;
+
+/// The longest card, in bytes.
+const MAX_CARD: u64 = 4_096;
+
+/// What an office tells the organiser of a lottery about itself. It contains no secrets.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Card {
+    /// The registered name.
+    pub name: String,
+    /// The author's id, in hex.
+    pub author: String,
+    /// The commitment of the tag key, in hex. Empty: it has none, because only notaries and registrars
+    /// need one.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub tag_key_commitment: String,
+}
+
+/// The file of a card.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct CardFile {
+    /// The card.
+    pub lottery_office: Card,
+}
+
+/// Keeps the card in a file, if it is one.
+pub fn receive_card(desk: &Desk, file: &Upload) -> Result<bool, Wrong> {
+    let is_small = fs::metadata(&file.path).is_ok_and(|meta| meta.len() <= MAX_CARD);
+    let text = match is_small {
+        true => fs::read_to_string(&file.path).unwrap_or_default(),
+        false => String::new(),
+    };
+    let Some(CardFile {
+        lottery_office: card,
+    }) = toml::from_str::<CardFile>(&text).ok()
+    else {
+        return Ok(false);
+    };
+    let id = hex::decode(&card.author).unwrap_or_default();
+    if id.len() != 32 {
+        return Ok(false);
+    }
+    let path = desk
+        .folder
+        .offices()
+        .join(format!("{}.toml", hex::encode(id)));
+    folder::write(&path, text.as_bytes())?;
+    let _ = fs::remove_file(&file.path);
+    Ok(true)
+}
+
+/// The cards of other offices.
+pub fn cards(folder: &Folder) -> Vec<Card> {
+    let files = fs::read_dir(folder.offices())
+        .into_iter()
+        .flatten()
+        .flatten();
+    let cards = files.filter_map(|file| {
+        let text = fs::read_to_string(file.path()).ok()?;
+        Some(toml::from_str::<CardFile>(&text).ok()?.lottery_office)
+    });
+    let mut cards: Vec<Card> = cards.collect();
+    cards.sort_by(|a, b| a.name.cmp(&b.name));
+    cards
+}
+
+/// The card of this office. None if the ledger does not know its key.
+pub fn own_card(keys: &Keys, authors: &[Author]) -> Option<Card> {
+    let author = authors.first()?;
+    let tag = keys.of(Purpose::Tag).next();
+    Some(Card {
+        name: author.name.clone(),
+        author: hex::encode(&author.id),
+        tag_key_commitment: tag.map_or_else(String::new, |tag| hex::encode(&tag.public)),
+    })
+}
+
+/// An author that entries can name.
+#[derive(Debug)]
+pub struct Office {
+    /// The id, in hex.
+    pub id: String,
+    /// The registered name.
+    pub name: String,
+    /// The registered role.
+    pub role: Role,
+    /// The commitment of its tag key, if its card is here.
+    pub tag: Option<String>,
+}
+
+impl Office {
+    /// The name and the role, because an institution can have several authors.
+    pub fn told(&self, w: Words) -> String {
+        format!("{} · {}", told_plain(&self.name), w.role_of(self.role))
+    }
+
+    /// The authors of the genesis, and those whose cards are here.
+    pub async fn all(session: &Session, cards: &[Card]) -> Result<Vec<Office>, Wrong> {
+        let genesis = session.chain.genesis.authors.iter();
+        let mut offices: Vec<Office> = genesis
+            .map(|author| Office {
+                id: hex::encode(&author.public_key),
+                name: author.name.clone(),
+                role: author.role(),
+                tag: None,
+            })
+            .collect();
+        for card in cards {
+            let tag = Some(card.tag_key_commitment.clone()).filter(|tag| !tag.is_empty());
+            if let Some(known) = offices.iter_mut().find(|office| office.id == card.author) {
+                known.tag = tag;
+                continue;
+            }
+            let id = hex::decode(&card.author).unwrap_or_default();
+            let author = authors::of_id(session, &id).await?;
+            offices.extend(author.map(|author| Office {
+                id: card.author.clone(),
+                role: author.role(),
+                name: author.name,
+                tag,
+            }));
+        }
+        Ok(offices)
+    }
+}

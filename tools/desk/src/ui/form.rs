@@ -1,0 +1,178 @@
+//! What the page sends: fields, and files of any size, which are written to the office's folder.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::str::FromStr;
+
+use axum::extract::Multipart;
+use axum::extract::multipart::MultipartError;
+use cairn_client::failure::Failure;
+use cairn_client::system;
+use tokio::fs::File;
+use tokio::io::AsyncWriteExt as _;
+
+use crate::error::Wrong;
+use crate::store::folder::{Folder, failed};
+
+/// The longest field, in bytes.
+const MAX_FIELD: usize = 1 << 20;
+/// No period is longer, in milliseconds: about 30,000 years.
+const MAX_PERIOD: f64 = 1e15;
+/// The longest name of a file, in bytes, which file systems accept.
+const MAX_NAME: usize = 200;
+
+/// A file from the page.
+#[derive(Debug, Clone)]
+pub struct Upload {
+    /// Its name, without a folder.
+    pub name: String,
+    /// Where its content is.
+    pub path: PathBuf,
+}
+
+/// A filled form.
+#[derive(Debug, Default)]
+pub struct Form {
+    fields: BTreeMap<String, Vec<String>>,
+    files: BTreeMap<String, Vec<Upload>>,
+}
+
+impl Form {
+    /// Reads a form. Empty files are those that nobody chose.
+    pub async fn read(folder: &Folder, mut parts: Multipart) -> Result<Form, Failure> {
+        let broken = |error: MultipartError| {
+            Failure::Failed(format!("the form did not arrive completely: {error}"))
+        };
+        let mut form = Form::default();
+        while let Some(mut part) = parts.next_field().await.map_err(broken)? {
+            let name = part.name().unwrap_or_default().to_owned();
+            let Some(file) = part.file_name().map(plain_name) else {
+                let mut value = Vec::new();
+                while let Some(chunk) = part.chunk().await.map_err(broken)? {
+                    value.extend_from_slice(&chunk);
+                    if value.len() > MAX_FIELD {
+                        let message = format!("the field {name} is too long");
+                        return Err(Failure::Usage(message));
+                    }
+                }
+                let value = String::from_utf8_lossy(&value);
+                let value = match name.contains("passphrase") {
+                    true => value.into_owned(),
+                    false => value.trim().to_owned(),
+                };
+                form.fields.entry(name).or_default().push(value);
+                continue;
+            };
+            if file.is_empty() {
+                continue;
+            }
+            // Under its own name, which messages about it have.
+            let place = folder.arriving().join(hex::encode(system::random::<8>()));
+            let path = place.join(&file);
+            let written = write(&place, &path, &mut part).await;
+            written.map_err(|error| failed(Path::new(&file), &error))?;
+            let upload = Upload { name: file, path };
+            form.files.entry(name).or_default().push(upload);
+        }
+        Ok(form)
+    }
+
+    /// The value of a field, or an empty text.
+    pub fn text(&self, name: &str) -> &str {
+        let values = self.all(name);
+        values.first().map_or("", String::as_str)
+    }
+
+    /// All values of a field that can be chosen several times.
+    pub fn all(&self, name: &str) -> &[String] {
+        self.fields.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// A number. None if the field is empty or has something else.
+    pub fn number<N: FromStr>(&self, name: &str) -> Option<N> {
+        self.text(name).replace(',', "").parse().ok()
+    }
+
+    /// A period in milliseconds, from a number and its unit. 0 if the number is left out.
+    pub fn period(&self, name: &str) -> Result<u64, Wrong> {
+        if self.text(name).is_empty() {
+            return Ok(0);
+        }
+        let unit = self.number::<f64>(&format!("{name}-unit"));
+        let amount = self.number::<f64>(name);
+        let ms = amount
+            .zip(unit)
+            .map(|(amount, unit)| (amount * unit).round());
+        let ms = ms.filter(|ms| (0.0..MAX_PERIOD).contains(ms));
+        let ms =
+            ms.ok_or_else(|| Wrong::told("有一个时间没有填对。", "A period is not a number."))?;
+        #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
+        Ok(ms as u64)
+    }
+
+    /// Whether there are fields whose names begin with this.
+    pub fn has_below(&self, beginning: &str) -> bool {
+        let mut names = self.fields.keys().chain(self.files.keys());
+        names.any(|name| name.starts_with(beginning))
+    }
+
+    /// Whether a box was ticked.
+    pub fn is_set(&self, name: &str) -> bool {
+        !self.text(name).is_empty()
+    }
+
+    /// The files that were chosen in a field.
+    pub fn files(&self, name: &str) -> &[Upload] {
+        self.files.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// The file that was chosen in a field.
+    pub fn file(&self, name: &str) -> Result<&Upload, Wrong> {
+        let file = self.files(name).first();
+        file.ok_or_else(|| Wrong::told("请先选择文件。", "Choose a file first."))
+    }
+}
+
+async fn write(
+    place: &Path,
+    path: &Path,
+    part: &mut axum::extract::multipart::Field<'_>,
+) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
+    tokio::fs::create_dir(place).await?;
+    let mut file = File::from_std(cairn_platform::private_file().open(path)?);
+    while let Some(chunk) = part.chunk().await? {
+        file.write_all(&chunk).await?;
+    }
+    file.flush().await?;
+    Ok(())
+}
+
+/// The last part of a path, without characters that no file name has.
+fn plain_name(name: &str) -> String {
+    let last = name.rsplit(['/', '\\']).next().unwrap_or_default();
+    let mut name: String = last.chars().filter(|c| !c.is_control()).collect();
+    name.truncate(name.floor_char_boundary(MAX_NAME));
+    match name.as_str() {
+        "." | ".." => String::new(),
+        _ => name,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_keeps_its_name_and_leaves_its_folder() {
+        for (given, kept) in [
+            ("名单.xlsx", "名单.xlsx"),
+            ("C:\\Users\\a\\list.csv", "list.csv"),
+            ("../../etc/passwd", "passwd"),
+            ("..", ""),
+            ("a\u{0}\nb", "ab"),
+        ] {
+            assert_eq!(plain_name(given), kept, "{given:?}");
+        }
+        assert!(plain_name(&"单".repeat(100)).len() <= MAX_NAME);
+    }
+}

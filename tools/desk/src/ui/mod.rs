@@ -1,0 +1,9 @@
+//! What all pages are made of.
+//!
+//! - `messages`: the texts, in Chinese and in English.
+//! - `widgets`: the frame of a page, and shared pieces of HTML.
+//! - `form`: the fields and files of a submitted form.
+
+pub mod form;
+pub mod messages;
+pub mod widgets;

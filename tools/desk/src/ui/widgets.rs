@@ -1,0 +1,250 @@
+//! The frame of the desk's pages, and the parts that several of them use.
+//!
+//! Text from a ledger or a file is escaped, and its hidden characters are shown, so that it cannot look
+//! like the desk's own words.
+
+use cairn_client::text;
+use cairn_ledger::visible;
+use cairn_office::language::Language;
+use maud::{DOCTYPE, Markup, html};
+
+use crate::error::Wrong;
+use crate::job_runner::Job;
+use crate::store::folder::Settings;
+use crate::store::keys::{Key, Passphrases};
+use crate::ui::messages::Words;
+
+/// Beijing's offset from UTC in milliseconds.
+const BEIJING_MS: u64 = 8 * 3_600_000;
+
+/// Files that spreadsheet programs write, for inputs.
+pub const SHEETS: &str = ".xlsx,.xls,.ods,.csv,.txt";
+
+/// The desk's pages.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Tab {
+    /// Drafts from other offices.
+    Inbox,
+    /// Lotteries, and their steps.
+    Lotteries,
+    /// Health codes.
+    Codes,
+    /// Nodes, keys and other offices.
+    Settings,
+}
+
+/// A complete page. `office` names the user's office, as far as it is known.
+pub fn page(w: Words, tab: Tab, office: &str, title: &str, body: &Markup) -> String {
+    let (lang, other) = match w.0 {
+        Language::Chinese => ("zh-Hans", "en"),
+        Language::English => ("en", "zh-Hans"),
+    };
+    let tabs = [
+        (Tab::Inbox, "/", w.inbox()),
+        (Tab::Lotteries, "/lotteries", w.lotteries()),
+        (Tab::Codes, "/codes", w.codes()),
+        (Tab::Settings, "/settings", w.settings()),
+    ];
+    let html = html! {
+        (DOCTYPE)
+        html lang=(lang) {
+            head {
+                meta charset="utf-8";
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                title { (title) " · Cairn" }
+                link rel="icon" href="data:,";
+                link rel="stylesheet" href="/desk.css";
+                script src="/desk.js" defer {}
+            }
+            body data-gone=(w.desk_is_gone()) data-working=(w.working()) {
+                a.skip href="#main" { (w.skip()) }
+                header {
+                    p.brand { strong { (w.desk()) } @if !office.is_empty() { span { (told(office)) } } }
+                    p.local { (w.only_here()) }
+                    form method="post" action="/language" enctype="multipart/form-data" {
+                        button.plain lang=(other) { (w.other_language()) }
+                    }
+                }
+                nav aria-label=(w.desk()) {
+                    @for (this, address, name) in &tabs {
+                        a href=(address) aria-current=[(*this == tab).then_some("page")] { (name) }
+                    }
+                }
+                main #main { (body) }
+            }
+        }
+    };
+    html.into_string()
+}
+
+/// Text that is not the desk's own.
+pub fn told(text: &str) -> Markup {
+    html! { bdi { (visible::escape(text)) } }
+}
+
+/// The same within a sentence.
+pub fn told_plain(text: &str) -> String {
+    visible::escape(text).into_owned()
+}
+
+/// A time, which the page shows as the reader's machine does. Without scripts, it is Beijing time.
+pub fn time(ms: u64) -> Markup {
+    let beijing = text::timestamp(ms.saturating_add(BEIJING_MS)).replace('T', " ");
+    let minute: String = beijing.chars().take(16).collect();
+    html! { time data-ms=(ms) { (minute) " (UTC+8)" } }
+}
+
+/// Names and what they are.
+pub fn facts(rows: &[(String, Markup)]) -> Markup {
+    html! {
+        dl.terms {
+            @for (name, value) in rows { dt { (name) } dd { (value) } }
+        }
+    }
+}
+
+/// Something that people should know. `kind` is `yes`, `no`, `care`, `unknown` or `wait`.
+pub fn notice(kind: &str, body: &Markup) -> Markup {
+    let sign = match kind {
+        "yes" => "✓",
+        "no" => "✕",
+        "care" => "!",
+        "unknown" => "?",
+        _ => "…",
+    };
+    let role = if kind == "no" { "alert" } else { "status" };
+    html! {
+        div class={ "notice " (kind) } role=(role) {
+            span.sign aria-hidden="true" { (sign) }
+            div { (body) }
+        }
+    }
+}
+
+/// Why a step was not taken.
+pub fn wrong(w: Words, wrong: &Wrong) -> Markup {
+    let kind = if wrong.is_unknown() { "unknown" } else { "no" };
+    notice(
+        kind,
+        &html! {
+            p { strong { (wrong.headline().told(w.0)) } }
+            @if let Some(details) = wrong.details() {
+                details open { summary { (w.details()) } pre lang="en" { (visible::escape_lines(&details)) } }
+            }
+        },
+    )
+}
+
+/// A form that sends its fields to `action`.
+pub fn form(action: &str, body: &Markup) -> Markup {
+    html! { form.step method="post" enctype="multipart/form-data" action=(action) { (body) } }
+}
+
+/// A labelled field with a hint.
+pub fn field(label: &str, hint: &str, input: &Markup) -> Markup {
+    html! {
+        label.field {
+            span { (label) }
+            (input)
+            @if !hint.is_empty() { small { (hint) } }
+        }
+    }
+}
+
+/// Inputs for a period, as a number and its unit ([`Form::period`](crate::ui::form::Form::period)).
+pub fn period(w: Words, name: &str, ms: u64) -> Markup {
+    let fits = |unit: &&(u64, String)| ms.is_multiple_of(unit.0);
+    let units = w.units();
+    let chosen = units.iter().find(fits).map_or(1_000, |unit| unit.0);
+    html! {
+        span.period {
+            input name=(name) type="number" min="0" step="any" value=(ms / chosen);
+            select name={ (name) "-unit" } aria-label=(w.unit()) {
+                @for (unit, label) in &units { option value=(unit) selected[*unit == chosen] { (label) } }
+            }
+        }
+    }
+}
+
+/// A time that somebody entered. Without scripts, the browser does not send the offset from UTC, and it is
+/// Beijing time.
+pub fn moment(typed: &str) -> String {
+    let has_offset = typed.ends_with('Z');
+    let seconds = if typed.len() == "2026-06-01T08:30".len() {
+        ":00"
+    } else {
+        ""
+    };
+    match has_offset {
+        true => typed.to_owned(),
+        false => format!("{typed}{seconds}+08:00"),
+    }
+}
+
+/// A field for a file, onto which one can be dropped.
+pub fn file(w: Words, name: &str, label: &str, hint: &str, accept: &str) -> Markup {
+    html! {
+        label.field.drop {
+            span { (label) }
+            input name=(name) type="file" accept=[(!accept.is_empty()).then_some(accept)] required;
+            small { (w.drop_here()) @if !hint.is_empty() { " " (hint) } }
+        }
+    }
+}
+
+/// Asks for the passphrases of those of these keys that have one.
+pub fn passphrase(w: Words, keys: &[&Key]) -> Markup {
+    html! {
+        @for key in keys.iter().filter(|key| key.is_locked) {
+            (field(&w.passphrase_of(w.key_for(key.purpose)), "", &html! {
+                input name=(Passphrases::field(key.purpose)) type="password" autocomplete="off" required;
+            }))
+        }
+    }
+}
+
+/// A step that runs, or how the last one ended, in a part of the page with this id.
+pub fn job(w: Words, id: &str, job: Option<&Job>) -> Markup {
+    let Some(job) = job else {
+        return html! { div id=(id) data-live {} };
+    };
+    let (done, total) = job.progress();
+    let ended = job.with_outcome(|outcome| match outcome {
+        Ok(said) if said.en.is_empty() => html! {},
+        Ok(said) => notice("yes", &html! { p { strong { (said.told(w.0)) } } }),
+        Err(failed) => wrong(w, failed),
+    });
+    html! {
+        div id=(id) data-live data-busy[job.is_running()] {
+            @if let Some(ended) = ended { (ended) } @else {
+                (notice("wait", &html! {
+                    p { strong { (job.what.told(w.0)) } }
+                    @if total > 0 {
+                        progress max=(total) value=(done) aria-label=(job.what.told(w.0)) {}
+                        p { (text::count(done)) " / " (text::count(total)) }
+                    } @else { progress aria-label=(job.what.told(w.0)) {} }
+                    p { (w.may_close()) }
+                }))
+            }
+            @let notes = job.notes();
+            @if !notes.is_empty() {
+                details { summary { (w.details()) }
+                    @for note in &notes { pre lang="en" { (visible::escape_lines(note)) } }
+                }
+            }
+        }
+    }
+}
+
+/// The name of an office that is awaited, with its telephone number.
+pub fn call(w: Words, settings: &Settings, name: &str) -> Markup {
+    let telephone = settings
+        .telephones
+        .get(name)
+        .filter(|number| !number.is_empty());
+    html! {
+        strong { (told(name)) }
+        @if let Some(number) = telephone { " " (w.telephone()) " " (told(number)) }
+        @else { " " a href="/settings#telephones" { (w.add_telephone()) } }
+    }
+}
