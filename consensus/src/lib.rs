@@ -11,72 +11,36 @@
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
-mod admitted;
-mod applier;
-pub mod backup;
-mod complaints;
-mod config;
+mod apply;
 mod core;
 mod cosign;
-mod evidence;
-pub mod fsck;
-mod gossip;
-mod hand_over;
-mod heartbeat;
-mod heights;
-mod inbound;
-mod installer;
-mod lag;
+mod leadership;
 mod ledger_state;
-mod links;
-mod log;
-mod log_hashes;
-mod lost_leader;
-mod members_clock;
-mod membership;
-mod message_checks;
 pub mod network;
-mod purge;
-mod queue;
-mod quorum;
-mod quorum_monitor;
+mod ordering;
+mod peers;
+mod pending;
 mod raft;
-mod raft_network;
-mod receiver;
-mod recent;
-mod relay;
-mod replay;
-mod rollback;
-mod sequencer;
-mod shared;
+mod recovery;
 mod snapshot;
-mod state_machine;
-mod status;
-pub mod stopped;
-mod submit;
-#[cfg(test)]
-mod suite;
-mod timing;
-mod tracker;
-mod tree_heads;
 mod types;
-mod unfit_leader;
 
-pub use crate::config::{
+pub use crate::core::Core;
+pub use crate::core::config::{
     CoreConfig, InitError, Io, SIMULATED_RECENT, SNAPSHOT_EVERY_BLOCKS, SNAPSHOT_EVERY_BYTES,
     SnapshotRules, StartError,
 };
-pub use crate::core::Core;
+pub use crate::core::lag::Lag;
+pub use crate::core::status::{CoreStatus, PeerView};
 pub use crate::cosign::CosignError;
-pub use crate::lag::Lag;
 pub use crate::network::{
     Clock, Inbound, Lane, MAX_FRAME_BYTES, Network, NetworkError, SystemClock,
 };
-pub use crate::queue::SubmitRejected;
-pub use crate::quorum::Quorum;
-pub use crate::receiver::STALLED_AFTER;
-pub use crate::status::{CoreStatus, PeerView};
-pub use crate::timing::Timing;
+pub use crate::peers::quorum::Quorum;
+pub use crate::pending::queue::SubmitRejected;
+pub use crate::raft::snapshot_transfer::receive::STALLED_AFTER;
+pub use crate::raft::timing::Timing;
+pub use crate::recovery::{backup, fsck, stopped};
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::sync::{Mutex, MutexGuard, PoisonError};

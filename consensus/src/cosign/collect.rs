@@ -16,10 +16,11 @@ use cairn_storage::EquivocationKey;
 use tokio::time::Instant;
 
 use super::{Candidate, CosignError, Cosigner, Inner, MAX_EARLY, times};
-use crate::complaints::ComplaintKind;
-use crate::message_checks::Bounds;
+use crate::cosign::evidence;
+use crate::locked;
 use crate::network::Clock as _;
-use crate::{evidence, locked};
+use crate::peers::log_throttle::ComplaintKind;
+use crate::peers::message_checks::Bounds;
 
 impl Cosigner {
     /// Handles the cosignature of another member. The answer contains this node's cosignature of

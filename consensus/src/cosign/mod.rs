@@ -16,6 +16,8 @@
 
 mod collect;
 mod epochs;
+mod evidence;
+pub(crate) mod gossip;
 mod observer;
 mod progress;
 mod relay;
@@ -23,6 +25,7 @@ mod relay;
 #[allow(clippy::unwrap_used)]
 mod tests;
 mod times;
+pub(crate) mod tree_heads;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -49,13 +52,13 @@ pub(crate) use self::observer::RollbackVerdict;
 pub use self::progress::CosignError;
 pub(crate) use self::progress::Progress;
 pub(crate) use self::relay::Wanted;
-use crate::complaints::ComplaintLog;
-use crate::evidence::Contradictions;
-use crate::heights::Heights;
+use crate::cosign::evidence::Contradictions;
 use crate::ledger_state::LedgerState;
 use crate::locked;
-use crate::members_clock::MembersClock;
-use crate::message_checks::clocks::{News, OwnClock};
+use crate::peers::heights::Heights;
+use crate::peers::log_throttle::ComplaintLog;
+use crate::peers::members_clock::MembersClock;
+use crate::peers::message_checks::clocks::{News, OwnClock};
 
 /// The most checkpoints without certificate whose state is held as a database snapshot. Each keeps
 /// old versions in the database. Normally there is one.

@@ -17,8 +17,8 @@ use prost::Message as _;
 
 use super::collect::CosignatureCheck;
 use super::{CosignError, Cosigner};
-use crate::complaints::ComplaintKind;
 use crate::locked;
+use crate::peers::log_throttle::ComplaintKind;
 
 /// The newest cosignature of each member.
 #[derive(Debug, Default)]

@@ -2,7 +2,7 @@
 //!
 //! Each is verified before it counts, like one that came from its signer. The rest of an answer is
 //! ignored after the first invalid one, which is logged as a problem of the member that passed it
-//! on. Whom to ask, and when, is in `crate::relay`.
+//! on. Whom to ask, and when, is in `crate::leadership::relay`.
 
 use std::time::Duration;
 
@@ -12,9 +12,9 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 
 use super::{CosignError, Cosigner, STALE_AFTER};
-use crate::complaints::ComplaintKind;
 use crate::locked;
 use crate::network::Clock as _;
+use crate::peers::log_throttle::ComplaintKind;
 
 /// A checkpoint for which this node lacks cosignatures.
 #[derive(Debug, Clone)]

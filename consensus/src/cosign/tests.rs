@@ -8,8 +8,8 @@ use cairn_sim::fixture;
 use cairn_storage::{LogStore, SimDisk};
 
 use super::*;
-use crate::message_checks::clocks::MAX_AHEAD_MS;
 use crate::network::{Clock, SystemClock};
+use crate::peers::message_checks::clocks::MAX_AHEAD_MS;
 
 /// Member 1 of 3, and its first block, which is a checkpoint.
 struct Case {
@@ -30,7 +30,7 @@ impl Case {
         let chain = ledger.chain.clone();
         let log = Arc::new(LogStore::open(Arc::new(SimDisk::new())).unwrap());
         let store = Arc::new(StateStore::open(Arc::new(SimDisk::new()), &chain.id).unwrap());
-        crate::applier::ensure_genesis(&chain, &store).unwrap();
+        crate::apply::applier::ensure_genesis(&chain, &store).unwrap();
         let ledger_state = Arc::new(LedgerState::of(store.clone()));
         let cosigner = Cosigner::open(
             1,

@@ -13,7 +13,7 @@ use prost::Message as _;
 use super::observer::Observer;
 use super::{Cosigner, others};
 use crate::locked;
-use crate::message_checks::clocks::MAX_AHEAD_MS;
+use crate::peers::message_checks::clocks::MAX_AHEAD_MS;
 
 /// A timestamp counts only if more than one other member cosigned it, because one may lie.
 const MORE_THAN_ONE: usize = 2;

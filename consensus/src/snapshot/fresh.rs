@@ -11,12 +11,9 @@ use cairn_ledger::apply::{self, Place};
 use tokio::time::Instant;
 
 use super::{Snapshots, StoredSnapshot};
-use crate::config::Io;
-use crate::config::off_thread;
+use crate::core::config::{Io, off_thread};
 use crate::locked;
-use crate::types::Position;
-use crate::types::from_bytes;
-use crate::types::place_of;
+use crate::types::{Position, from_bytes, place_of};
 
 /// Before a snapshot is sent, a new one is made if the newest one is behind by this fraction of the
 /// normal interval between snapshots. Blocks after the snapshot take the receiver some twenty times

@@ -23,10 +23,9 @@ use prost::Message as _;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 
-use crate::config::SnapshotRules;
+use crate::core::config::SnapshotRules;
 use crate::locked;
-use crate::types::Position;
-use crate::types::{SnapshotMeta, from_bytes, to_bytes};
+use crate::types::{Position, SnapshotMeta, from_bytes, to_bytes};
 
 /// How many snapshots are kept. The newest is sent, and the log is purged below the oldest.
 const SNAPSHOTS: usize = 2;

@@ -7,8 +7,8 @@ use cairn_sim::fixture;
 use cairn_storage::SimDatabaseVersions;
 
 use super::*;
-use crate::applier::ensure_genesis;
-use crate::replay::log_id;
+use crate::apply::applier::ensure_genesis;
+use crate::recovery::replay::log_id;
 
 fn position(index: u64) -> Position {
     Position {

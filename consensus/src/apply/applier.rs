@@ -1,0 +1,220 @@
+//! Applying: turns a committed log entry into a block, and writes it to the state.
+//!
+//! `cairn_ledger::apply` decides what the block contains. The block's writes and Raft's position
+//! are one batch, and waiting clients are notified after it. Reading an entry and verifying its
+//! signatures needs no state, so this is a separate step that can run ahead. An error is fatal: the
+//! node stops before its state can diverge. Threads and openraft's traits are in `state_machine`.
+
+use std::io;
+use std::sync::{Arc, Mutex};
+
+use cairn_ledger::apply::{self, Caches, Place, Proposal};
+use cairn_ledger::chain::Chain;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::RosterTagCache;
+use cairn_ledger::state::Writes;
+use cairn_storage::{LogStore, StateStore};
+use openraft::EntryPayload;
+
+use crate::cosign::Cosigner;
+use crate::ledger_state::LedgerState;
+use crate::pending::admitted::AdmittedCache;
+use crate::pending::queue::Queue;
+use crate::pending::tracker::Tracker;
+use crate::snapshot::Snapshots;
+use crate::types::{
+    Applied, Entry, LogId, Membership, Position, StoredMembership, from_bytes, place_of, to_bytes,
+};
+use crate::{locked, secret};
+
+/// A committed log entry that was read, with its verified signatures.
+#[derive(Debug)]
+pub(crate) struct ReadEntry {
+    log_id: LogId,
+    content: Content,
+}
+
+#[derive(Debug)]
+enum Content {
+    Nothing,
+    Membership(Membership),
+    Block {
+        proposal: Box<Proposal>,
+        /// The size of the payload.
+        bytes: u64,
+    },
+}
+
+/// Turns committed log entries into blocks.
+pub struct Applier {
+    chain: Arc<Chain>,
+    store: Arc<StateStore>,
+    rosters: RosterTagCache,
+    admitted: Arc<AdmittedCache>,
+    tracker: Arc<Tracker>,
+    cosigner: Arc<Cosigner>,
+    ledger: Arc<LedgerState>,
+    queue: Arc<Queue>,
+    snapshots: Arc<Snapshots>,
+    position: Mutex<Position>,
+}
+
+/// Writes the genesis block to an empty store.
+pub(crate) fn ensure_genesis(chain: &Chain, store: &StateStore) -> io::Result<()> {
+    if apply::tip(store).map_err(io::Error::other)?.is_some() {
+        return Ok(());
+    }
+    let genesis = apply::genesis_block(chain).map_err(io::Error::other)?;
+    let position = to_bytes(&Position::default())?;
+    store
+        .commit_block(&genesis.writes, &position)
+        .map_err(io::Error::other)
+}
+
+/// The last index that the Raft log no longer has: it was purged, or an interrupted install left a
+/// state that reaches beyond the end of the log, and Raft is about to purge it. Other nodes then
+/// need a snapshot that reaches at least this index.
+pub(crate) fn purged_up_to(store: &StateStore, log: &LogStore) -> io::Result<Option<u64>> {
+    let Some(bytes) = store.applied().map_err(io::Error::other)? else {
+        return Ok(None);
+    };
+    let position: Position = from_bytes(&bytes)?;
+    let applied = position.last_applied.map(|applied| applied.index);
+    let purged = log.purged().map_err(io::Error::other)?;
+    Ok(match applied > log.last_index() {
+        true => applied,
+        false => purged.map(|(index, _)| index),
+    })
+}
+
+impl Applier {
+    pub(crate) fn open(
+        chain: Arc<Chain>,
+        ledger: Arc<LedgerState>,
+        admitted: Arc<AdmittedCache>,
+        tracker: Arc<Tracker>,
+        cosigner: Arc<Cosigner>,
+        queue: Arc<Queue>,
+        snapshots: Arc<Snapshots>,
+    ) -> io::Result<Self> {
+        let store = ledger.store.clone();
+        let position = match store.applied().map_err(io::Error::other)? {
+            None => Position::default(),
+            Some(bytes) => from_bytes(&bytes)?,
+        };
+        Ok(Self {
+            chain,
+            store,
+            ledger,
+            rosters: RosterTagCache::new(&secret()),
+            admitted,
+            tracker,
+            cosigner,
+            queue,
+            snapshots,
+            position: Mutex::new(position),
+        })
+    }
+
+    pub(crate) fn position(&self) -> Position {
+        locked(&self.position).clone()
+    }
+
+    /// Continues after this position, because another state was installed.
+    pub(crate) fn moved_to(&self, position: Position) {
+        *locked(&self.position) = position;
+    }
+
+    /// Reads a committed log entry, and verifies the signatures that this node has not verified
+    /// yet.
+    pub(crate) fn read(&self, entry: Entry) -> ReadEntry {
+        let content = match entry.payload {
+            EntryPayload::Blank => Content::Nothing,
+            EntryPayload::Membership(membership) => Content::Membership(membership),
+            EntryPayload::Normal(payload) => {
+                let known = |signed_hash: &Hash| self.admitted.contains(signed_hash);
+                Content::Block {
+                    proposal: Box::new(Proposal::read(&self.chain, &payload.0, &known)),
+                    bytes: payload.0.len() as u64,
+                }
+            }
+        };
+        ReadEntry {
+            log_id: entry.log_id,
+            content,
+        }
+    }
+
+    /// Applies the next entry. After an error the caller must not apply another.
+    pub(crate) fn apply(&self, entry: ReadEntry) -> io::Result<Applied> {
+        let _still = self.snapshots.still();
+        let log_id = entry.log_id;
+        let result = self.try_apply(entry);
+        if let Err(error) = &result {
+            tracing::error!(%log_id, %error, "a committed entry could not be applied; this node stops");
+        }
+        result
+    }
+
+    fn try_apply(&self, entry: ReadEntry) -> io::Result<Applied> {
+        let mut position = self.position();
+        position.last_applied = Some(entry.log_id);
+        let done = match entry.content {
+            Content::Nothing => self.commit(&Writes::new(), &position).map(|()| None),
+            Content::Membership(membership) => {
+                position.membership = StoredMembership::new(Some(entry.log_id), membership);
+                self.commit(&Writes::new(), &position).map(|()| None)
+            }
+            Content::Block { proposal, bytes } => {
+                let place = place_of(&entry.log_id);
+                self.block(&proposal, bytes, place, &position).map(Some)
+            }
+        }?;
+        *locked(&self.position) = position;
+        Ok(Applied {
+            height: done.unwrap_or(0),
+        })
+    }
+
+    fn block(
+        &self,
+        proposal: &Proposal,
+        bytes: u64,
+        place: Place,
+        position: &Position,
+    ) -> io::Result<u64> {
+        let caches = Caches {
+            map: &self.ledger.cache,
+            rosters: &self.rosters,
+        };
+        let block = apply::apply(&self.chain, &*self.store, caches, proposal, place)
+            .map_err(io::Error::other)?;
+        // This certificate may begin the epoch of the new block, so it is adopted first.
+        if let Some(certificate) = proposal.certificate() {
+            self.cosigner.adopt(certificate).map_err(io::Error::other)?;
+        }
+        self.cosigner
+            .block_computed(&block.header, &block.header_bytes, &block.header_hash)
+            .map_err(io::Error::other)?;
+        self.commit(&block.writes, position)?;
+        self.cosigner
+            .block_applied(&block.header, bytes)
+            .map_err(io::Error::other)?;
+        self.snapshots
+            .block_applied(&block.header, bytes, position)?;
+        let outcomes = block.outcomes.iter().zip(&block.details);
+        self.tracker.applied(block.header.height, outcomes);
+        for entry in &block.dropped {
+            self.tracker.dropped(&entry.entry_id, &entry.signed_hash);
+        }
+        self.queue.wake();
+        Ok(block.header.height)
+    }
+
+    fn commit(&self, writes: &Writes, position: &Position) -> io::Result<()> {
+        let position = to_bytes(position)?;
+        self.store
+            .commit_block(writes, &position)
+            .map_err(io::Error::other)
+    }
+}

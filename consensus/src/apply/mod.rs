@@ -1,0 +1,7 @@
+//! Changes the state of a running node. `raft::state_machine` calls both modules.
+//!
+//! - `applier`: turns a committed log entry into a block, and writes it.
+//! - `installer`: replaces the state by a verified snapshot.
+
+pub(crate) mod applier;
+pub(crate) mod installer;

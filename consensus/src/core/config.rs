@@ -1,0 +1,232 @@
+//! The configuration of a node's consensus, and errors at its start.
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use cairn_ledger::chain::Chain;
+use cairn_ledger::members;
+use cairn_ledger::state::StateError;
+use cairn_storage::{
+    DatabaseVersions, Disk, Durability, LogError, LogStore, Slot, StateStore, StoreError,
+};
+use ed25519_dalek::SigningKey;
+
+use crate::cosign::CosignError;
+use crate::network::{Clock, MAX_FRAME_BYTES, Network};
+use crate::raft::timing::Timing;
+
+/// The number of blocks between two snapshots: a few minutes at some 50 blocks per second. This
+/// keeps the Raft log of small blocks short.
+pub const SNAPSHOT_EVERY_BLOCKS: u64 = 5_000;
+/// The bytes of proposals between two snapshots. The Raft log holds at most about twice as much.
+/// Each snapshot flushes a memtable, which takes the apply thread about 0.2 s.
+pub const SNAPSHOT_EVERY_BYTES: u64 = 64 << 20;
+
+/// When snapshots are made.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SnapshotRules {
+    /// Blocks since the last snapshot.
+    pub every_blocks: u64,
+    /// Bytes of proposals since the last snapshot.
+    pub every_bytes: u64,
+}
+
+impl Default for SnapshotRules {
+    fn default() -> Self {
+        Self {
+            every_blocks: SNAPSHOT_EVERY_BLOCKS,
+            every_bytes: SNAPSHOT_EVERY_BYTES,
+        }
+    }
+}
+
+/// The largest block that fits into an append with its other fields.
+const MAX_BLOCK_BYTES: usize = MAX_FRAME_BYTES - (1 << 20);
+
+/// How many bytes of Raft's newest entries a simulated member keeps in memory. This is so little
+/// that it also reads entries from disk.
+pub const SIMULATED_RECENT: usize = 4 << 10;
+
+/// Whether work is done on other threads.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Io {
+    /// Apply and sync have their own threads, and forwarded signatures are verified on others.
+    Threads,
+    /// Everything runs as tasks on the calling runtime.
+    Simulated {
+        /// How long a sync takes.
+        sync: Duration,
+        /// How many bytes of Raft's newest entries stay in memory: [`SIMULATED_RECENT`], or 0.
+        recent: usize,
+    },
+}
+
+/// The parts and settings of a node's consensus.
+pub struct CoreConfig {
+    /// This member's `raft_id`.
+    pub raft_id: u64,
+    /// The ledger's genesis and chain id.
+    pub chain: Arc<Chain>,
+    /// The member's cosigning key.
+    pub cosign_key: SigningKey,
+    /// The disk of the database `raft/`: log, vote, sign guard.
+    pub raft_disk: Arc<dyn Disk>,
+    /// The versions of the database `ledger/`: the state, and its snapshots.
+    pub ledger: Arc<dyn DatabaseVersions>,
+    /// When snapshots are made.
+    pub snapshots: SnapshotRules,
+    /// The connections to the other members.
+    pub network: Arc<dyn Network>,
+    /// The wall clock.
+    pub clock: Arc<dyn Clock>,
+    /// Timeouts and intervals.
+    pub timing: Timing,
+    /// Whether to use threads.
+    pub io: Io,
+    /// Makes Raft's random choices, such as election timeouts, repeatable. `None`: they differ in
+    /// each run.
+    pub seed: Option<u64>,
+}
+
+/// Why a node did not start.
+#[derive(Debug, thiserror::Error)]
+pub enum StartError {
+    /// The ledger has no member with this `raft_id`. Check the configured `raft_id` and genesis
+    /// file.
+    #[error(
+        "the ledger has no member with raft_id {raft_id}; start a new member's node as joining"
+    )]
+    NotAMember {
+        /// The configured `raft_id`.
+        raft_id: u64,
+    },
+    /// The ledger has another cosigning key for this member. Check the key file.
+    #[error(
+        "the ledger lists another cosigning key for member {raft_id}; after a rotation start the node as joining until it has caught up"
+    )]
+    WrongKey {
+        /// The member's `raft_id`.
+        raft_id: u64,
+    },
+    /// The folder belongs to another node. Two nodes must never use the same one.
+    #[error("this raft folder belongs to member {found}, not {raft_id}")]
+    OtherNode {
+        /// The `raft_id` in the folder.
+        found: u64,
+        /// The configured `raft_id`.
+        raft_id: u64,
+    },
+    /// The genesis allows blocks that do not fit into a frame between members.
+    #[error("the genesis allows blocks of {bytes} bytes, more than the {most} that peers can send")]
+    BlocksTooLarge {
+        /// The block size that the genesis allows.
+        bytes: u32,
+        /// The block size that a frame can hold.
+        most: usize,
+    },
+    /// The Raft log could not be opened.
+    #[error("the Raft log: {0}")]
+    Log(#[from] LogError),
+    /// The state could not be opened.
+    #[error("the ledger's state: {0}")]
+    Store(#[from] StoreError),
+    /// The ledger's state could not be read.
+    #[error(transparent)]
+    State(#[from] StateError),
+    /// The state contradicts the sign guard or a certificate.
+    #[error(transparent)]
+    Cosign(#[from] CosignError),
+    /// A thread could not be started, or a record could not be read or written.
+    #[error("starting: {0}")]
+    Io(#[from] io::Error),
+    /// The timing settings cannot work, such as election timeouts shorter than heartbeats.
+    #[error("timing: {0}")]
+    Timing(#[from] openraft::ConfigError),
+    /// Raft did not start.
+    #[error("Raft: {0}")]
+    Raft(String),
+}
+
+/// Why the cluster was not formed.
+#[derive(Debug, thiserror::Error)]
+pub enum InitError {
+    /// The cluster was formed before, or this node already takes part in it. There is nothing to
+    /// do.
+    #[error("this node already has a Raft log: the cluster is formed")]
+    AlreadyFormed,
+    /// Too few of the other members answered what this node voted for and signed before. Start them
+    /// and try again. If this node has stopped, its log says why.
+    #[error(
+        "this node still asks the other members what it voted for and signed before: start them, then try again"
+    )]
+    Asking,
+    /// Raft rejected the request, or has stopped.
+    #[error("Raft: {0}")]
+    Raft(String),
+}
+
+/// Whether the ledger must already list this node with its key.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Standing {
+    Member,
+    Joining,
+}
+
+pub(crate) fn check_blocks(chain: &Chain) -> Result<(), StartError> {
+    let bytes = chain.limits().max_block_bytes;
+    if bytes as usize > MAX_BLOCK_BYTES {
+        let most = MAX_BLOCK_BYTES;
+        return Err(StartError::BlocksTooLarge { bytes, most });
+    }
+    Ok(())
+}
+
+/// Checks that the newest members in the state include this one, with its key.
+pub(crate) fn check_member(
+    store: &StateStore,
+    raft_id: u64,
+    key: &SigningKey,
+) -> Result<(), StartError> {
+    let set = members::newest(store)?.unwrap_or_default();
+    let mut members = set.members.iter();
+    let member = members
+        .find(|member| member.raft_id == raft_id)
+        .ok_or(StartError::NotAMember { raft_id })?;
+    if member.cosign_key[..] == key.verifying_key().as_bytes()[..] {
+        Ok(())
+    } else {
+        Err(StartError::WrongKey { raft_id })
+    }
+}
+
+/// Checks that the Raft folder belongs to this node. The first start writes the `raft_id` to it.
+pub(crate) fn check_identity(store: &LogStore, raft_id: u64) -> Result<(), StartError> {
+    match store.get_meta(Slot::Identity)? {
+        None => {
+            let identity = raft_id.to_be_bytes();
+            Ok(store.put_meta(Slot::Identity, &identity, Durability::Synced)?)
+        }
+        Some(found) => match found[..].try_into().map(u64::from_be_bytes) {
+            Ok(found) if found == raft_id => Ok(()),
+            Ok(found) => Err(StartError::OtherNode { found, raft_id }),
+            Err(_) => Err(StartError::Log(LogError::Damaged {
+                place: "the node's identity".to_owned(),
+                detail: "not 8 bytes",
+            })),
+        },
+    }
+}
+
+/// Runs work that may take long on another thread or, in the simulator, on the current one.
+pub(crate) async fn off_thread<T: Send + 'static>(
+    io: Io,
+    work: impl FnOnce() -> io::Result<T> + Send + 'static,
+) -> io::Result<T> {
+    match io {
+        Io::Simulated { .. } => work(),
+        Io::Threads => tokio::task::spawn_blocking(work)
+            .await
+            .map_err(io::Error::other)?,
+    }
+}

@@ -1,0 +1,313 @@
+//! Handles requests of other members, for each lane.
+//!
+//! - A vote request or an append must name its sender as the candidate or leader, and contain
+//!   plausible numbers (`message_checks`).
+//! - Leaders whose clocks or timestamps differ too much from this node's time are rejected, so that
+//!   they cannot commit.
+//! - Requests of nodes that are not members (any more) are rejected, so they can neither be elected
+//!   nor lead nor cosign.
+//! - Until this node knows what it voted for and signed before (`rollback`), it neither votes nor
+//!   acknowledges entries.
+//!
+//! The transport has authenticated the sender and checked that it may connect.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::Ordering;
+
+use bytes::Bytes;
+use cairn_ledger::apply::Proposal;
+use cairn_ledger::canonical;
+use cairn_ledger::hash::Hash;
+use cairn_proto::v1;
+use cairn_storage::FULL;
+use openraft::async_runtime::watch::WatchReceiver as _;
+use openraft::raft::{AppendEntriesRequest, TransferLeaderRequest, VoteRequest};
+use openraft::{EntryPayload, LogIdOptionExt as _};
+use prost::Message as _;
+use serde::Serialize;
+
+use crate::core::shared::Shared;
+use crate::cosign::gossip;
+use crate::leadership::{lost_leader, relay};
+use crate::network::Lane;
+use crate::ordering::sequencer::timestamp_of;
+use crate::peers::message_checks::configuration::{Path, strangers};
+use crate::peers::message_checks::{Claim as _, Sent, clocks, contradicts, speaks};
+use crate::raft::network::Kind;
+use crate::types::{LogId, Membership, Types, to_bytes};
+
+/// The most membership changes in one answer. Each has at most 15 kB, and an answer on this lane
+/// may have 256 KiB. A member that needs more asks again.
+const MAX_CHANGES: usize = 16;
+
+/// The answer to votes, appends and snapshots while this node still asks the others (`rollback`).
+const NOT_READY: &str =
+    "not ready: this node still asks the other members what it voted for and signed before";
+
+/// The answer of a node that has stopped taking part, for `reason`.
+fn stopped_for(reason: Option<&String>) -> String {
+    match reason.is_some_and(|reason| reason.contains(FULL)) {
+        true => format!("its node has stopped taking part: {FULL}"),
+        false => "its node has stopped taking part; its log says why".to_owned(),
+    }
+}
+
+pub(crate) async fn handle(
+    shared: &Shared,
+    from: u64,
+    lane: Lane,
+    request: Bytes,
+) -> Result<Bytes, String> {
+    if lane == Lane::Control
+        && let Some((Kind::RollbackCheck, _)) = Kind::split(&request)
+    {
+        // A member that left may still have to vote for the configuration without it.
+        return rollback_check(shared, from).await;
+    }
+    if !shared.cosigner.epochs().borrow().has(from) {
+        // It left and its node still runs, or it is a new member that this node does not know yet.
+        return Err(format!("{from} is no member, as far as this node knows"));
+    }
+    match lane {
+        Lane::Forward => shared.submitter.forwarded(from, &request).await,
+        Lane::Snapshot if !*shared.ready.borrow() => Err(NOT_READY.to_owned()),
+        Lane::Snapshot => shared.receiver.handle(from, request).await,
+        Lane::Control | Lane::Append => {
+            let (kind, body) = Kind::split(&request).ok_or("an unknown kind of request")?;
+            match kind {
+                Kind::Append | Kind::Vote | Kind::PreVote | Kind::TransferLeader
+                    if !*shared.ready.borrow() =>
+                {
+                    Err(NOT_READY.to_owned())
+                }
+                Kind::Append => append(shared, from, &body).await,
+                Kind::Vote | Kind::PreVote => vote(shared, from, kind, &body).await,
+                Kind::TransferLeader => transfer(shared, from, &body).await,
+                Kind::Cosignature => cosignature(shared, from, body),
+                Kind::Epochs => epochs(shared, &body),
+                Kind::RollbackCheck => rollback_check(shared, from).await,
+                Kind::TreeHead => tree_head(shared, &body),
+                Kind::Cosignatures => relay::answer(shared, &body),
+            }
+        }
+    }
+}
+
+async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, String> {
+    // Long payloads are not copied, so the message stays in memory as long as one of its blocks.
+    let Sent { sent_ms, request }: Sent<AppendEntriesRequest<Types>> =
+        shared.checks.read(from, body)?;
+    speaks(&request.vote, from, true)?;
+    let committed = shared.raft.metrics().borrow_watched().local_committed;
+    if let Some(id) = request.log_ids().find(|id| contradicts(**id, committed)) {
+        let why = format!("log entry {id}, but another one is committed at that index");
+        return Err(shared.checks.reject(from, why));
+    }
+    let (mut newest, mut voters) = (None, None);
+    let mut before = request.prev_log_id;
+    if let Some(id) = request.leader_commit
+        && shared.hashes.denies(before, id)
+    {
+        let why = format!("it says that {id} is committed, but its log has another entry there");
+        return Err(shared.checks.reject(from, why));
+    }
+    for entry in &request.entries {
+        let log_id = entry.log_id;
+        if log_id.index() != before.next_index() || Some(log_id) < before {
+            return Err(format!("entry {log_id} behind {before:?}"));
+        }
+        before = Some(log_id);
+        match &entry.payload {
+            EntryPayload::Blank => {}
+            EntryPayload::Normal(payload) => newest = newest.max(Some(stamp(shared, &payload.0)?)),
+            EntryPayload::Membership(next) => {
+                configuration(shared, from, entry.log_id, next, voters)?;
+                voters = Some(next.get_joint_config());
+            }
+        }
+    }
+    let (leader, now_ms) = ((from, request.vote.leader_id.term), shared.checks.now_ms());
+    let known = || (shared.cosigner).latest_stamp_ms(shared.clock.latest_ms());
+    let judged = (shared.fast_clock_leaders).judge(leader, (sent_ms, newest), now_ms, known);
+    shared.checks.observe_clock(from, judged)?;
+    shared.checks.observe_term(from, leader.1)?;
+    end_disputed_term(shared, leader).await;
+    answer(shared.raft.append_entries(request).await)
+}
+
+/// Starts a new term, because two members claim to lead in the current one. One of them lies, and
+/// Raft would follow the first one for the rest of the term.
+async fn end_disputed_term(shared: &Shared, (from, term): (u64, u64)) {
+    let follows = {
+        let metrics = shared.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        metrics
+            .current_leader
+            .filter(|_| metrics.current_term == term)
+    };
+    let Some(other) = follows.filter(|known| ![from, shared.checks.me].contains(known)) else {
+        return;
+    };
+    if shared.checks.may_end_dispute() {
+        tracing::warn!(
+            term,
+            one = other,
+            other = from,
+            "two members say that they lead"
+        );
+        // If Raft has ended, this is reported elsewhere.
+        let _ = shared.raft.trigger().elect(false).await;
+    }
+}
+
+/// The timestamp of a proposal. `Err`: no honest leader makes such a proposal. What a majority
+/// rejects here is never committed.
+fn stamp(shared: &Shared, proposal: &Bytes) -> Result<u64, String> {
+    // In canonical encoding, each field occurs once and in order, so the first field is the
+    // timestamp.
+    canonical::check::<v1::Proposal>(proposal).map_err(|error| error.to_string())?;
+    let most = shared.chain.limits().max_block_entries as usize;
+    let entries = Proposal::count_entries(proposal);
+    if entries > most {
+        return Err(format!(
+            "a proposal has {entries} entries, and a block may have {most}"
+        ));
+    }
+    Ok(timestamp_of(proposal))
+}
+
+/// Checks that a configuration may follow the previous one in the same request or, for the first
+/// one, one that this node has. Both the committed and the newest one of this node are allowed,
+/// because another leader may replace the newest one.
+fn configuration(
+    shared: &Shared,
+    from: u64,
+    at: LogId,
+    next: &Membership,
+    before: Option<&Vec<BTreeSet<u64>>>,
+) -> Result<(), String> {
+    let epochs = shared.cosigner.epochs().borrow().clone();
+    let path = Path::of(&epochs);
+    let newest = shared
+        .raft
+        .metrics()
+        .borrow_watched()
+        .membership_config
+        .clone();
+    let applied = shared.receiver.applier.position();
+    let is_here = applied.last_applied >= Some(at) || *newest.log_id() == Some(at);
+    let follows = |now: &Vec<BTreeSet<u64>>| path.steps(now, next.get_joint_config());
+    let here = [&*newest, &applied.membership].map(|stored| stored.membership().get_joint_config());
+    let comes_next = is_here || before.map_or_else(|| here.into_iter().any(follows), follows);
+    if comes_next && strangers(next, &epochs).is_empty() {
+        return Ok(());
+    }
+    shared.cosigner.request_epochs_from(from);
+    let why = format!("{next}, to which no change of members known to this node leads");
+    Err(shared.checks.reject(from, why))
+}
+
+async fn vote(shared: &Shared, from: u64, kind: Kind, body: &Bytes) -> Result<Bytes, String> {
+    let Sent {
+        sent_ms,
+        mut request,
+    }: Sent<VoteRequest<Types>> = shared.checks.read(from, body)?;
+    speaks(&request.vote, from, false)?;
+    let judged = clocks::judge(sent_ms, shared.checks.now_ms());
+    shared.checks.observe_clock(from, judged)?;
+    // With this flag, a vote ends a leadership that others still follow. It is accepted only from a
+    // member to which this node handed over leadership itself. Other nodes are informed by the
+    // leader.
+    request.leadership_transfer &= shared.hand_over.is_to(from, request.vote.leader_id.term);
+    let handed_over = shared.handed_over.load(Ordering::Relaxed);
+    if !request.leadership_transfer
+        && let Some(refusal) = lost_leader::refusal(&shared.raft, handed_over).await
+    {
+        return answer::<_, String>(Ok(refusal));
+    }
+    if kind == Kind::PreVote {
+        return answer(shared.raft.pre_vote(request).await);
+    }
+    shared
+        .checks
+        .observe_term(from, request.vote.leader_id.term)?;
+    answer(shared.raft.vote(request).await)
+}
+
+async fn transfer(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, String> {
+    let Sent { request, .. }: Sent<TransferLeaderRequest<Types>> =
+        shared.checks.read(from, body)?;
+    speaks(request.from_leader(), from, true)?;
+    let term = request.from_leader().leader_id.term;
+    shared.handed_over.store(term, Ordering::Relaxed);
+    answer(shared.raft.handle_transfer_leader(request).await)
+}
+
+fn cosignature(shared: &Shared, from: u64, body: Bytes) -> Result<Bytes, String> {
+    // Copied, because a stored notice would otherwise keep the whole message in memory.
+    let notice = v1::CosignatureNotice::decode(&body[..]).map_err(|error| error.to_string())?;
+    if Hash::from_slice(&notice.header_hash).is_none() {
+        return Err("a header hash has 32 bytes".to_owned());
+    }
+    match shared.cosigner.receive(from, &notice) {
+        // Members that answer count as taking part.
+        Ok(_) if shared.stopped.borrow().is_some() => {
+            Err(stopped_for(shared.stopped.borrow().as_ref()))
+        }
+        Ok(answer) => Ok(answer.encode_to_vec().into()),
+        Err(error) => {
+            gossip::stop(&shared.stopped, &error);
+            Err(stopped_for(None))
+        }
+    }
+}
+
+fn epochs(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
+    let request = v1::EpochsRequest::decode(body).map_err(|error| error.to_string())?;
+    let epochs = shared.cosigner.epochs().borrow().clone();
+    let changes = epochs.changes_after(request.known_epoch).iter();
+    let answer = v1::EpochsResponse {
+        epoch_changes: changes.take(MAX_CHANGES).cloned().collect(),
+    };
+    Ok(answer.encode_to_vec().into())
+}
+
+/// This member's signatures of the log at a certified header.
+fn tree_head(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
+    let request = v1::TreeHeadRequest::decode(body).map_err(|error| error.to_string())?;
+    let signed = shared.cosigner.sign_tree_head(request.height);
+    let signed = signed.map_err(|error| error.to_string())?;
+    let signed =
+        signed.ok_or_else(|| format!("no certificate of block {} here", request.height))?;
+    Ok(signed.encode_to_vec().into())
+}
+
+/// What this node knows of the cosignatures and terms of `from`.
+async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
+    let (had, epoch) = {
+        let epochs = shared.cosigner.epochs();
+        let epochs = epochs.borrow();
+        (epochs.had(from), epochs.newest().epoch)
+    };
+    if !had {
+        return Err(format!(
+            "{from} never was a member, as far as this node knows"
+        ));
+    }
+    if shared.stopped.borrow().is_some() {
+        return Err(stopped_for(shared.stopped.borrow().as_ref()));
+    }
+    let term = |state: &openraft::RaftState<Types>| state.vote_ref().leader_id.term;
+    let term = shared.raft.with_raft_state(term).await;
+    let answer = v1::RollbackCheckResponse {
+        cosigned: shared.cosigner.observed(from),
+        term: term.map_err(|error| error.to_string())?,
+        epoch,
+    };
+    Ok(answer.encode_to_vec().into())
+}
+
+fn answer<A: Serialize, E: std::fmt::Display>(result: Result<A, E>) -> Result<Bytes, String> {
+    let answer = result.map_err(|error| error.to_string())?;
+    to_bytes(&answer).map_err(|error| error.to_string())
+}

@@ -1,0 +1,648 @@
+//! [`Core`]: the handle to one member's consensus, with which it is started, used and stopped.
+//!
+//! [`Core::start`] continues from what the node's disks hold. Entries are submitted with
+//! [`Core::submit`] and [`Core::wait`]; [`Core::view`] and [`Core::certified`] return what is
+//! certified. A node that stopped taking part ([`CoreStatus::stopped`]) still answers reads. The
+//! parts that do the work are in other modules.
+
+pub(crate) mod config;
+mod inbound;
+pub(crate) mod lag;
+mod quorum_monitor;
+pub(crate) mod shared;
+pub(crate) mod status;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{BuildHasher as _, RandomState};
+use std::io;
+use std::sync::atomic::AtomicU64;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use async_trait::async_trait;
+use bytes::Bytes;
+use cairn_ledger::admission::Admitted;
+use cairn_ledger::apply::{self, EntryOutcome};
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::epochs::Epochs;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::state::StateError;
+use cairn_ledger::upgrade::RulesSchedule;
+use cairn_proto::v1;
+use cairn_storage::{EquivocationKey, LogStore, SignGuard, StateStore, StoreError, View};
+use openraft::async_runtime::watch::WatchReceiver as _;
+use openraft::errors::{InitializeError, RaftError};
+use openraft::{EmptyNode, ServerState};
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+use crate::apply::applier::{self, Applier};
+use crate::apply::installer::Installer;
+use crate::core::config::{
+    CoreConfig, InitError, Standing, StartError, check_blocks, check_identity, check_member,
+};
+use crate::core::inbound;
+use crate::core::lag::{self, Lag};
+use crate::core::quorum_monitor::QuorumMonitor;
+use crate::core::shared::Shared;
+use crate::core::status::{CoreStatus, PeerView};
+use crate::cosign::{CosignError, Cosigner, gossip, others, tree_heads};
+use crate::leadership::leadership_transfer::HandOver;
+use crate::leadership::relay::Relay;
+use crate::leadership::step_down::LeaderMonitor;
+use crate::leadership::{heartbeat, lost_leader};
+use crate::ledger_state::LedgerState;
+use crate::locked;
+use crate::network::{Clock as _, Inbound, Lane};
+use crate::ordering::sequencer::Sequencer;
+use crate::ordering::submit::Submitter;
+use crate::peers::links::Links;
+use crate::peers::members_clock::MembersClock;
+use crate::peers::message_checks::{FastClockLeaders, MessageChecks};
+use crate::peers::quorum::Quorum;
+use crate::pending::admitted::AdmittedCache;
+use crate::pending::queue::{Queue, SubmitRejected};
+use crate::pending::tracker::Tracker;
+use crate::raft::handle::{self, Leadership};
+use crate::raft::log::RaftLog;
+use crate::raft::membership::Follower;
+use crate::raft::network::RaftNetworks;
+use crate::raft::purge;
+use crate::raft::snapshot_transfer::receive::Receiver;
+use crate::raft::state_machine::StateMachine;
+use crate::recovery::backup;
+use crate::recovery::rollback::RollbackCheck;
+use crate::snapshot::Snapshots;
+use crate::types::Runtime;
+
+/// How long forming a cluster waits for the other members, which may still be starting.
+const FORM: Duration = Duration::from_secs(15);
+
+/// A running member. Clones refer to the same one.
+#[derive(Clone)]
+pub struct Core {
+    shared: Arc<Shared>,
+}
+
+impl Core {
+    /// Starts the member on its disks. It takes part as soon as enough other members have answered
+    /// what it voted for and signed before. If the cluster is not formed yet, it waits for
+    /// [`Core::initialize`] on this node or another.
+    pub async fn start(config: CoreConfig) -> Result<Core, StartError> {
+        Self::start_as(config, Standing::Member).await
+    }
+
+    /// Starts a node that will become a member, or whose key will change. The ledger need not list
+    /// it yet. It cosigns from the first epoch that does.
+    pub async fn join(config: CoreConfig) -> Result<Core, StartError> {
+        Self::start_as(config, Standing::Joining).await
+    }
+
+    async fn start_as(config: CoreConfig, standing: Standing) -> Result<Core, StartError> {
+        let CoreConfig {
+            raft_id: me,
+            chain,
+            cosign_key,
+            raft_disk,
+            ledger,
+            snapshots,
+            network,
+            clock,
+            timing,
+            io,
+            seed,
+        } = config;
+        check_blocks(&chain)?;
+        let log_store = Arc::new(LogStore::open(raft_disk)?);
+        check_identity(&log_store, me)?;
+        let guard = SignGuard::open(log_store.clone())?;
+        let store = StateStore::open(ledger.current().map_err(StoreError::from)?, &chain.id)?;
+        let store = Arc::new(store);
+        applier::ensure_genesis(&chain, &store)?;
+        let purged = applier::purged_up_to(&store, &log_store)?;
+        let snapshots = Arc::new(Snapshots::open(ledger, store.clone(), snapshots, purged)?);
+        if standing == Standing::Member {
+            check_member(&store, me, &cosign_key)?;
+        }
+
+        let clock = Arc::new(MembersClock::new(clock));
+        let admitted = Arc::new(AdmittedCache::default());
+        let tracker = Arc::new(Tracker::default());
+        let queue = Arc::new(Queue::default());
+        let ledger = Arc::new(LedgerState::of(store.clone()));
+        let cosigner = Arc::new(Cosigner::open(
+            me,
+            chain.clone(),
+            cosign_key,
+            clock.clone(),
+            guard,
+            ledger.clone(),
+        )?);
+        let applier = Arc::new(Applier::open(
+            chain.clone(),
+            ledger.clone(),
+            admitted.clone(),
+            tracker.clone(),
+            cosigner.clone(),
+            queue.clone(),
+            snapshots.clone(),
+        )?);
+        let installer = Arc::new(Installer {
+            snapshots: snapshots.clone(),
+            log: log_store.clone(),
+            ledger: ledger.clone(),
+            applier: applier.clone(),
+            cosigner: cosigner.clone(),
+            tracker: tracker.clone(),
+        });
+        let raft_config = Arc::new(timing.raft(&format!("cairn {}", chain.id))?);
+        let log = RaftLog::new(log_store, io)?;
+        let (hashes, sync_times) = (log.hashes(), log.sync_times());
+        let durable = log.durable();
+        let machine = StateMachine::new(applier.clone(), log.durable(), installer, io)?;
+        let checks = MessageChecks::new(me, chain.clone(), clock.clone());
+        let networks = RaftNetworks::new(
+            checks.clone(),
+            network.clone(),
+            snapshots.clone(),
+            hashes.clone(),
+            io,
+        );
+        let seed = seed.unwrap_or_else(|| RandomState::new().hash_one(me));
+        let raft = openraft::Raft::new(me, raft_config, networks, log, machine);
+        let raft = Runtime::scope(seed, raft)
+            .await
+            .map_err(|error| StartError::Raft(error.to_string()))?;
+
+        let (leadership, leadership_seen) = watch::channel(Leadership::default());
+        let (stopped, stopped_seen) = watch::channel(None);
+        let (ready, _) = watch::channel(false);
+        let (quorum, quorum_seen) = watch::channel(None);
+        let (lag, _) = watch::channel(Lag::Unknown);
+        let submitter = Arc::new(Submitter {
+            chain: chain.clone(),
+            store: store.clone(),
+            admitted,
+            tracker: tracker.clone(),
+            queue: queue.clone(),
+            cosigner: cosigner.clone(),
+            network: network.clone(),
+            clock: clock.clone(),
+            leadership: leadership_seen.clone(),
+            stopped: stopped_seen.clone(),
+            quorum: quorum_seen,
+            deadline: timing.forward,
+            io,
+        });
+        let links = Arc::new(Links::new(timing.longest_round_trip()));
+        let quorum_monitor = QuorumMonitor {
+            me,
+            raft: raft.clone(),
+            network: network.clone(),
+            links: links.clone(),
+            stopped: stopped_seen.clone(),
+            quorum: quorum.clone(),
+            heard: timing.election.1 * 4 / 3,
+        };
+        let hand_over = Arc::new(HandOver::new(me, raft.clone(), network.clone()));
+        let leader_monitor = LeaderMonitor {
+            me,
+            raft: raft.clone(),
+            network: network.clone(),
+            hand_over: hand_over.clone(),
+            cosigner: cosigner.clone(),
+            durable,
+            election: timing.election,
+        };
+        let relay = Relay {
+            me,
+            cosigner: cosigner.clone(),
+            network: network.clone(),
+            links: links.clone(),
+            hand_over: hand_over.clone(),
+            leadership: leadership_seen.clone(),
+            stopped: stopped.clone(),
+        };
+        let limits = chain.limits();
+        let sequencer = Sequencer {
+            raft: raft.clone(),
+            queue: queue.clone(),
+            cosigner: cosigner.clone(),
+            clock: clock.clone(),
+            hashes: hashes.clone(),
+            max_entries: limits.max_block_entries as usize,
+            max_bytes: limits.max_block_bytes as usize,
+        };
+        let mut tasks = vec![
+            tokio::spawn(handle::follow(
+                raft.clone(),
+                checks.clone(),
+                hashes.clone(),
+                leadership,
+                stopped.clone(),
+            )),
+            tokio::spawn(handle::shut_down_when(raft.clone(), stopped_seen)),
+            tokio::spawn(lost_leader::watch(
+                raft.clone(),
+                checks.clone(),
+                (network.clone(), links.clone()),
+                ready.subscribe(),
+                leadership_seen.clone(),
+            )),
+            tokio::spawn(leader_monitor.run(leadership_seen.clone())),
+            tokio::spawn(quorum_monitor.run()),
+            tokio::spawn(lag::follow(me, cosigner.clone(), lag.clone())),
+            tokio::spawn(relay.run()),
+            tokio::spawn(heartbeat::beat(
+                raft.clone(),
+                timing.heartbeat,
+                leadership_seen.clone(),
+            )),
+            tokio::spawn(sequencer.run(leadership_seen)),
+            tokio::spawn(submitter.clone().follow_leader()),
+            tokio::spawn(gossip::renew(
+                cosigner.clone(),
+                timing.renew,
+                stopped.clone(),
+            )),
+            tokio::spawn(purge::keep(
+                snapshots.clone(),
+                raft.clone(),
+                cosigner.certified(),
+                io,
+                stopped.clone(),
+            )),
+        ];
+        let receiver = Arc::new(Receiver {
+            chain: chain.clone(),
+            store: store.clone(),
+            versions: snapshots.versions().clone(),
+            applier,
+            cosigner: cosigner.clone(),
+            raft: raft.clone(),
+            checks: checks.clone(),
+            io,
+            transfers: Arc::default(),
+        });
+        let (reachable, _) = watch::channel(Arc::new(v1::MemberSet::default()));
+        let follower = Follower {
+            me,
+            raft: raft.clone(),
+            cosigner: cosigner.clone(),
+            network: network.clone(),
+            links: links.clone(),
+            stopped: stopped.clone(),
+            reachable: reachable.clone(),
+        };
+        tasks.extend(follower.spawn());
+        let rollback_check = RollbackCheck {
+            checks: checks.clone(),
+            raft: raft.clone(),
+            cosigner: cosigner.clone(),
+            network: network.clone(),
+            ready: ready.clone(),
+            stopped: stopped.clone(),
+        };
+        tasks.push(tokio::spawn(rollback_check.run()));
+        Ok(Core {
+            shared: Arc::new(Shared {
+                me,
+                ledger,
+                chain,
+                store,
+                network,
+                raft,
+                cosigner,
+                snapshots,
+                receiver,
+                submitter,
+                tracker,
+                queue,
+                stopped,
+                ready,
+                reachable,
+                checks,
+                clock,
+                hashes,
+                sync_times,
+                fast_clock_leaders: FastClockLeaders::default(),
+                hand_over,
+                links,
+                lag,
+                quorum,
+                handed_over: AtomicU64::new(0),
+                tasks: Mutex::new(tasks),
+            }),
+        })
+    }
+
+    /// Forms the cluster of the genesis members. An operator does this once, on one node.
+    pub async fn initialize(&self) -> Result<(), InitError> {
+        let mut ready = self.shared.ready.subscribe();
+        let asked = tokio::time::timeout(FORM, ready.wait_for(|ready| *ready)).await;
+        asked
+            .map_err(|_| InitError::Asking)?
+            .map_err(|_| InitError::Asking)?;
+        let members = self.shared.chain.members.members.iter();
+        let members: BTreeMap<u64, EmptyNode> = members
+            .map(|member| (member.raft_id, EmptyNode {}))
+            .collect();
+        match self.shared.raft.initialize(members).await {
+            Ok(()) => Ok(()),
+            Err(RaftError::APIError(InitializeError::NotAllowed(_))) => {
+                Err(InitError::AlreadyFormed)
+            }
+            Err(error) => Err(InitError::Raft(error.to_string())),
+        }
+    }
+
+    /// Adds admitted entries to the leader's queue, directly or by forwarding them. `Ok`: the entry
+    /// is queued, or already recorded. What the client waits for determines how soon the leader
+    /// requests a checkpoint.
+    pub async fn submit(
+        &self,
+        entries: Vec<Admitted>,
+        wait_for: v1::WaitFor,
+    ) -> Vec<Result<(), SubmitRejected>> {
+        let awaited = wait_for == v1::WaitFor::Certified;
+        self.shared.submitter.submit(entries, awaited).await
+    }
+
+    /// The status of an entry: unknown, pending, rejected, committed or certified.
+    pub fn entry_status(&self, id: &Hash) -> Result<v1::EntryStatus, StateError> {
+        let outcome = apply::entry_outcome(&*self.shared.store, id)?;
+        Ok(self.status_of(id, outcome))
+    }
+
+    fn status_of(&self, id: &Hash, outcome: Option<EntryOutcome>) -> v1::EntryStatus {
+        let shared = &self.shared;
+        let mut status = v1::EntryStatus {
+            entry_id: id.to_bytes(),
+            ..v1::EntryStatus::default()
+        };
+        let state = match outcome {
+            None if shared.tracker.is_pending(id) => v1::EntryState::Pending,
+            None => v1::EntryState::Unknown,
+            Some(outcome) => {
+                status.height = outcome.height;
+                if outcome.rejected != 0 {
+                    status.reason = outcome.rejected;
+                    v1::EntryState::Rejected
+                } else {
+                    status.leaf_index = outcome.leaf_index;
+                    let certified = shared.cosigner.certified_height();
+                    if certified.is_some_and(|certified| certified >= outcome.height) {
+                        v1::EntryState::Certified
+                    } else {
+                        v1::EntryState::Committed
+                    }
+                }
+            }
+        };
+        status.set_state(state);
+        status
+    }
+
+    /// Waits until the entry is committed (or certified) or rejected. At the deadline, returns the
+    /// current status. A rejection counts once it is committed, like an acceptance.
+    pub async fn wait(
+        &self,
+        id: &Hash,
+        wait_for: v1::WaitFor,
+        deadline: Instant,
+    ) -> Result<v1::EntryStatus, StateError> {
+        let (status, _) = self.wait_for_details(id, wait_for, deadline).await?;
+        Ok(status)
+    }
+
+    /// [`Core::wait`], and the details of a rejection if this node decided the entry meanwhile.
+    pub async fn wait_for_details(
+        &self,
+        id: &Hash,
+        wait_for: v1::WaitFor,
+        deadline: Instant,
+    ) -> Result<(v1::EntryStatus, Option<String>), StateError> {
+        let told = self.shared.tracker.outcome_of(id);
+        let status = self.entry_status(id)?;
+        let (status, details) = if status.height == 0 && !decided(&status) {
+            let told = tokio::time::timeout_at(deadline, told).await;
+            let told = told.ok().and_then(Result::ok).unwrap_or_default();
+            let status = match told.outcome {
+                Some(outcome) => self.status_of(id, Some(outcome)),
+                None => self.entry_status(id)?,
+            };
+            (status, told.details)
+        } else {
+            drop(told);
+            (status, None)
+        };
+        self.shared.tracker.gave_up(id);
+        if wait_for != v1::WaitFor::Certified || status.state() != v1::EntryState::Committed {
+            return Ok((status, details));
+        }
+        let mut certified = self.certified();
+        let covers = |newest: &Option<Arc<CertifiedCheckpoint>>| {
+            let height = newest.as_ref().map(|newest| newest.header().height);
+            height.is_some_and(|height| height >= status.height)
+        };
+        let _ = tokio::time::timeout_at(deadline, certified.wait_for(covers)).await;
+        Ok((self.entry_status(id)?, details))
+    }
+
+    /// The view from which reads are answered: the state right after the newest certified
+    /// checkpoint of which this node has a snapshot. `None`: nothing was certified since the start.
+    pub fn view(&self) -> Option<Arc<View>> {
+        self.shared.ledger.view()
+    }
+
+    /// The newest certificate. It is updated for a later checkpoint and for newer cosignatures.
+    pub fn certified(&self) -> watch::Receiver<Option<Arc<CertifiedCheckpoint>>> {
+        self.shared.cosigner.certified()
+    }
+
+    /// Signatures of the log at a certified `height`, from all members that answer, in formats that
+    /// other transparency log tools read. They are not verified yet.
+    pub async fn tree_head_signatures(
+        &self,
+        height: u64,
+    ) -> Result<Vec<v1::TreeHeadSignatures>, CosignError> {
+        tree_heads::ask(&self.shared, height).await
+    }
+
+    /// The epochs that this node knows, with their members and certified changes.
+    pub fn epochs(&self) -> watch::Receiver<Arc<Epochs>> {
+        self.shared.cosigner.epochs()
+    }
+
+    /// The members that this node may have to connect to: the newest ones, and those that left but
+    /// are still in Raft's configuration. Only requests of the former are accepted. Empty until the
+    /// node has checked the configuration once.
+    pub fn reachable(&self) -> watch::Receiver<Arc<v1::MemberSet>> {
+        self.shared.reachable.subscribe()
+    }
+
+    /// Raft's configuration: the sets of voters (two during a change), and all nodes.
+    pub fn raft_members(&self) -> (Vec<BTreeSet<u64>>, BTreeSet<u64>) {
+        let metrics = self.shared.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        let stored = &metrics.membership_config;
+        let nodes = stored.nodes().map(|(id, _)| *id).collect();
+        (stored.membership().get_joint_config().clone(), nodes)
+    }
+
+    /// The certified checkpoint at `height`.
+    pub fn checkpoint_at(&self, height: u64) -> Result<Option<v1::Checkpoint>, StateError> {
+        Ok(self.shared.store.checkpoint_at(height)?)
+    }
+
+    /// The first certified checkpoint at `height` or later.
+    pub fn first_checkpoint_of(&self, height: u64) -> Result<Option<v1::Checkpoint>, StateError> {
+        let found = self.shared.store.checkpoint_at_or_after(height)?;
+        Ok(found.map(|(_, checkpoint)| checkpoint))
+    }
+
+    /// Proofs of equivocation: members that cosigned two headers at one height.
+    pub fn equivocations(&self) -> Result<Vec<v1::Equivocation>, StateError> {
+        let kept = self.shared.store.list_equivocations()?;
+        Ok(kept.into_iter().map(|(_, proof)| proof).collect())
+    }
+
+    /// At most `limit` proofs of equivocation after that of `after`, ordered by member and height.
+    pub fn equivocations_after(
+        &self,
+        after: Option<EquivocationKey>,
+        limit: usize,
+    ) -> Result<Vec<(EquivocationKey, v1::Equivocation)>, StateError> {
+        Ok(self.shared.store.equivocations_after(after, limit)?)
+    }
+
+    /// Why this node stopped taking part. `None` while it takes part.
+    pub fn stopped(&self) -> watch::Receiver<Option<String>> {
+        self.shared.stopped.subscribe()
+    }
+
+    /// How many members answer. `None`: the cluster is not formed yet, or the node has just started.
+    pub fn quorum(&self) -> watch::Receiver<Option<Quorum>> {
+        self.shared.quorum.subscribe()
+    }
+
+    /// Whether this node lacks blocks that others have.
+    pub fn lag(&self) -> watch::Receiver<Lag> {
+        self.shared.lag.subscribe()
+    }
+
+    /// Calls `told` with the duration of each sync of the Raft log, on the thread that syncs. Only
+    /// the first call of this function has an effect.
+    pub fn tell_sync_times(&self, told: impl Fn(Duration) + Send + Sync + 'static) {
+        self.shared.sync_times.tell(told);
+    }
+
+    /// The time that this node uses, in milliseconds since 1970: its own clock, held near the time
+    /// that the clocks of a majority have reached.
+    pub fn now_ms(&self) -> u64 {
+        self.shared.clock.now_ms()
+    }
+
+    /// The node's current status.
+    pub fn status(&self) -> CoreStatus {
+        let shared = &self.shared;
+        let progress = shared.cosigner.progress();
+        let metrics = shared.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        let epochs = shared.cosigner.epochs().borrow().clone();
+        let clock_ahead_ms = shared.cosigner.clock_ahead_ms();
+        let peers = others(&epochs, shared.me).map(|raft_id| PeerView {
+            raft_id,
+            connected: shared.network.connected(raft_id),
+            cosigned_height: shared.cosigner.seen(raft_id),
+            clock_ahead_ms: clock_ahead_ms.get(&raft_id).map(|ms| ms.saturating_neg()),
+            round_trip: shared.links.round_trip(raft_id),
+            takes_no_part: shared.links.takes_no_part(raft_id),
+        });
+        let quorum = *shared.quorum.borrow();
+        let lost = quorum.is_some_and(|quorum| quorum.is_lost());
+        CoreStatus {
+            raft_id: shared.me,
+            raft_state: match metrics.state {
+                ServerState::Shutdown => "shutdown",
+                _ if !*shared.ready.borrow() => "asking",
+                ServerState::Leader => "leader",
+                ServerState::Follower => "follower",
+                ServerState::Candidate => "candidate",
+                ServerState::Learner => "learner",
+            },
+            term: metrics.current_term,
+            quorum,
+            lag: *shared.lag.borrow(),
+            // Raft remembers the last leader, but nobody leads without a majority.
+            leader: metrics.current_leader.filter(|_| !lost),
+            last_log_index: metrics.last_log_index,
+            applied_height: progress.tip,
+            certified_height: progress.certified,
+            uncertified_bytes: progress.tail_bytes,
+            uncertified_for: shared.cosigner.uncertified_for(),
+            queued_entries: shared.queue.len() as u64,
+            pending_entries: shared.tracker.pending() as u64,
+            oldest_pending: shared.tracker.oldest(),
+            peers: peers.collect(),
+            longest_round_trip: shared.links.longest(),
+            equivocations: shared.cosigner.conflicts(),
+            log_fork: shared.hashes.fork(),
+            rules: RulesSchedule::of(&*shared.store).unwrap_or_default(),
+            stopped: shared.stopped.borrow().clone(),
+        }
+    }
+
+    /// If this node leads, hands leadership to another member, and waits until that one leads or
+    /// `patience` has passed. A restart then causes no election timeout.
+    pub async fn transfer_leadership(&self, patience: Duration) {
+        self.shared.hand_over.to_best(patience).await;
+    }
+
+    /// The height of the newest certified snapshot that this node keeps for other members, and the
+    /// last index up to which its Raft log was purged.
+    pub fn kept(&self) -> (Option<u64>, Option<u64>) {
+        let purged = self.shared.raft.metrics().borrow_watched().purged;
+        let snapshot = self.shared.snapshots.newest_height();
+        (snapshot, purged.map(|purged| purged.index))
+    }
+
+    /// Makes a backup of the certified state, of the current one if possible. See [`backup`].
+    pub async fn set_aside(&self) -> io::Result<Option<v1::Checkpoint>> {
+        let shared = &self.shared;
+        backup::of_running(&shared.snapshots, &shared.store, shared.receiver.io).await
+    }
+
+    /// How many snapshots from other members were installed since the start.
+    pub fn installs(&self) -> u64 {
+        self.shared.snapshots.installs()
+    }
+
+    /// Stops taking part. The databases are closed when the last handle is dropped.
+    pub async fn shutdown(&self) {
+        // The tasks end first: they would report Raft's end as a failure.
+        let tasks = std::mem::take(&mut *locked(&self.shared.tasks));
+        for task in tasks {
+            task.abort();
+            // An error only says that the task was cancelled.
+            let _ = task.await;
+        }
+        if let Err(error) = self.shared.raft.shutdown().await {
+            tracing::warn!(%error, "Raft did not end by itself");
+        }
+    }
+}
+
+#[async_trait]
+impl Inbound for Core {
+    async fn handle(&self, from: u64, lane: Lane, request: Bytes) -> Result<Bytes, String> {
+        inbound::handle(&self.shared, from, lane, request).await
+    }
+}
+
+fn decided(status: &v1::EntryStatus) -> bool {
+    !matches!(
+        status.state(),
+        v1::EntryState::Unspecified | v1::EntryState::Unknown | v1::EntryState::Pending
+    )
+}

@@ -1,0 +1,100 @@
+//! Notices that too few members answer, so that nothing can be recorded.
+//!
+//! Each member is sent a cosignature at least once a second (`gossip`), and `links` notes who
+//! answers. A leader that this node hears has a majority, or gives up leadership within seconds
+//! (`unfit_leader`). So while a leader is heard, the quorum counts as reached, whoever answers this
+//! node. The result is for people and clients; Raft does not depend on it.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use openraft::async_runtime::Instant as _;
+use openraft::async_runtime::watch::WatchReceiver as _;
+use tokio::sync::watch;
+
+use crate::network::Network;
+use crate::peers::links::Links;
+use crate::peers::quorum::Quorum;
+use crate::raft::handle::RaftHandle;
+use crate::types::Types;
+
+/// The interval at which the members that answer are counted.
+const LOOK_EVERY: Duration = Duration::from_millis(500);
+
+/// Counts the members that answer.
+pub(crate) struct QuorumMonitor {
+    pub(crate) me: u64,
+    pub(crate) raft: RaftHandle,
+    pub(crate) network: Arc<dyn Network>,
+    pub(crate) links: Arc<Links>,
+    pub(crate) stopped: watch::Receiver<Option<String>>,
+    pub(crate) quorum: watch::Sender<Option<Quorum>>,
+    /// A leader counts as heard for this time. It is longer than the longest election timeout, so
+    /// that slow links, for which the timing settings allow, are no loss of the quorum.
+    pub(crate) heard: Duration,
+}
+
+impl QuorumMonitor {
+    /// Counts until the runtime ends. Logs once that the quorum is lost, and once that it is back.
+    pub(crate) async fn run(self) {
+        loop {
+            tokio::time::sleep(LOOK_EVERY).await;
+            let mut found = self.count();
+            if let Some(quorum) = &mut found
+                && quorum.is_lost()
+                && self.hears_leader().await
+            {
+                quorum.answering = quorum.needed;
+            }
+            let was_lost = self.quorum.borrow().is_some_and(|quorum| quorum.is_lost());
+            match found {
+                Some(quorum) if quorum.is_lost() && !was_lost => {
+                    tracing::warn!("{quorum}: start the members that are away");
+                }
+                Some(quorum) if !quorum.is_lost() && was_lost => {
+                    tracing::info!("enough members answer again");
+                }
+                _ => {}
+            }
+            self.quorum.send_if_modified(|known| {
+                let changed = *known != found;
+                *known = found;
+                changed
+            });
+        }
+    }
+
+    fn count(&self) -> Option<Quorum> {
+        let voters = {
+            let metrics = self.raft.metrics();
+            let metrics = metrics.borrow_watched();
+            let stored = metrics.membership_config.membership();
+            stored.get_joint_config().clone()
+        };
+        let takes_part = self.stopped.borrow().is_none();
+        Quorum::count(&voters, |id| match id == self.me {
+            true => takes_part,
+            false => !self.links.is_silent(id, self.network.connected(id)),
+        })
+    }
+
+    /// Whether this node leads a majority, or received a message from a leader lately.
+    async fn hears_leader(&self) -> bool {
+        let acknowledged = {
+            let metrics = self.raft.metrics();
+            let metrics = metrics.borrow_watched();
+            metrics.last_quorum_acked.as_ref().map(|at| at.elapsed())
+        };
+        if acknowledged.is_some_and(|ago| ago < self.heard) {
+            return true;
+        }
+        let (me, within) = (self.me, self.heard);
+        let heard = move |state: &openraft::RaftState<Types>| {
+            let vote = state.vote_ref();
+            let heard = state.vote_last_modified();
+            let follows = vote.committed && vote.leader_id.voted_for != me;
+            follows && heard.is_some_and(|heard| heard.elapsed() < within)
+        };
+        self.raft.with_raft_state(heard).await.unwrap_or(false)
+    }
+}

@@ -1,0 +1,63 @@
+//! The data that all parts of a running member share.
+
+use std::sync::atomic::AtomicU64;
+use std::sync::{Arc, Mutex};
+
+use cairn_ledger::chain::Chain;
+use cairn_proto::v1;
+use cairn_storage::StateStore;
+use tokio::sync::watch;
+use tokio::task::JoinHandle;
+
+use crate::core::lag::Lag;
+use crate::cosign::Cosigner;
+use crate::leadership::leadership_transfer::HandOver;
+use crate::ledger_state::LedgerState;
+use crate::network::Network;
+use crate::ordering::submit::Submitter;
+use crate::peers::links::Links;
+use crate::peers::members_clock::MembersClock;
+use crate::peers::message_checks::{FastClockLeaders, MessageChecks};
+use crate::peers::quorum::Quorum;
+use crate::pending::queue::Queue;
+use crate::pending::tracker::Tracker;
+use crate::raft::handle::RaftHandle;
+use crate::raft::log::SyncTimes;
+use crate::raft::log_hashes::LogHashes;
+use crate::raft::snapshot_transfer::receive::Receiver;
+use crate::snapshot::Snapshots;
+
+/// The parts of a running member, which use each other.
+pub(crate) struct Shared {
+    pub(crate) me: u64,
+    pub(crate) chain: Arc<Chain>,
+    pub(crate) ledger: Arc<LedgerState>,
+    pub(crate) store: Arc<StateStore>,
+    pub(crate) network: Arc<dyn Network>,
+    pub(crate) raft: RaftHandle,
+    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) snapshots: Arc<Snapshots>,
+    pub(crate) receiver: Arc<Receiver>,
+    pub(crate) submitter: Arc<Submitter>,
+    pub(crate) tracker: Arc<Tracker>,
+    pub(crate) queue: Arc<Queue>,
+    pub(crate) stopped: watch::Sender<Option<String>>,
+    /// Whether enough others have answered what this node voted for and signed before. Until then,
+    /// it does not take part.
+    pub(crate) ready: watch::Sender<bool>,
+    pub(crate) reachable: watch::Sender<Arc<v1::MemberSet>>,
+    pub(crate) checks: MessageChecks,
+    pub(crate) clock: Arc<MembersClock>,
+    pub(crate) hashes: Arc<LogHashes>,
+    pub(crate) sync_times: SyncTimes,
+    pub(crate) fast_clock_leaders: FastClockLeaders,
+    pub(crate) hand_over: Arc<HandOver>,
+    pub(crate) links: Arc<Links>,
+    /// Whether this node lacks blocks that others have.
+    pub(crate) lag: watch::Sender<Lag>,
+    /// How many members answer. `None`: the cluster is not formed yet.
+    pub(crate) quorum: watch::Sender<Option<Quorum>>,
+    /// The term of the last leader that announced that it hands over leadership, or 0.
+    pub(crate) handed_over: AtomicU64,
+    pub(crate) tasks: Mutex<Vec<JoinHandle<()>>>,
+}

@@ -1,0 +1,82 @@
+//! A node's status, for operators and metrics.
+
+use std::time::Duration;
+
+use cairn_ledger::upgrade::RulesSchedule;
+
+use crate::core::lag::Lag;
+use crate::peers::quorum::Quorum;
+
+/// One other member, as this node sees it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PeerView {
+    /// Its `raft_id`.
+    pub raft_id: u64,
+    /// Whether there is a connection to it.
+    pub connected: bool,
+    /// The height of the newest header that it cosigned, as far as this node knows.
+    pub cosigned_height: u64,
+    /// How far its clock is ahead of this node's clock, in milliseconds, if it has sent its time.
+    pub clock_ahead_ms: Option<i64>,
+    /// The round trip to it, if it ever answered.
+    pub round_trip: Option<Duration>,
+    /// Why it takes no part although there is a connection to it.
+    pub takes_no_part: Option<String>,
+}
+
+/// A node's status.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CoreStatus {
+    /// This member's `raft_id`.
+    pub raft_id: u64,
+    /// "leader", "follower", "candidate", "learner" or "shutdown". "asking": the node does not take
+    /// part yet, because too few others have answered what it voted for and signed before.
+    pub raft_state: &'static str,
+    /// Raft's term.
+    pub term: u64,
+    /// How many members answer. `None`: the cluster is not formed yet, or the node has just started.
+    pub quorum: Option<Quorum>,
+    /// Whether this node lacks blocks that others have.
+    pub lag: Lag,
+    /// The `raft_id` of the leader, if known. `None` as long as too few members answer.
+    pub leader: Option<u64>,
+    /// The last index in the Raft log.
+    pub last_log_index: Option<u64>,
+    /// The height of the newest block that was applied here.
+    pub applied_height: u64,
+    /// The height of the newest certified checkpoint.
+    pub certified_height: Option<u64>,
+    /// Bytes of the proposals above that checkpoint.
+    pub uncertified_bytes: u64,
+    /// How long the node has waited for the next certificate, if there are blocks without one.
+    pub uncertified_for: Option<Duration>,
+    /// Entries in this node's queue, if it leads.
+    pub queued_entries: u64,
+    /// Entries that were submitted to this node and have no outcome yet.
+    pub pending_entries: u64,
+    /// How long the oldest of these entries has waited.
+    pub oldest_pending: Option<Duration>,
+    /// The other members.
+    pub peers: Vec<PeerView>,
+    /// The longest round trip to another member that the timing settings allow.
+    pub longest_round_trip: Duration,
+    /// How many cosignatures contradicted this node's headers. More than 0 is an alarm.
+    pub equivocations: u64,
+    /// A description of the leader that sent members different logs, if one did. This is an alarm.
+    pub log_fork: Option<String>,
+    /// The ledger's current and coming rules.
+    pub rules: RulesSchedule,
+    /// Why this node stopped taking part, if it did.
+    pub stopped: Option<String>,
+}
+
+impl CoreStatus {
+    /// How far this node's clock is ahead of the others, in milliseconds: the median. `None`: no
+    /// other member has sent its time.
+    pub fn clock_ahead_ms(&self) -> Option<i64> {
+        let theirs = self.peers.iter().filter_map(|peer| peer.clock_ahead_ms);
+        let mut ahead: Vec<i64> = theirs.map(i64::saturating_neg).collect();
+        ahead.sort_unstable();
+        ahead.get(ahead.len() / 2).copied()
+    }
+}

@@ -1,0 +1,104 @@
+//! Sends cosignatures: each member sends its newest one to each other member, until that one
+//! answers.
+//!
+//! There is one task per peer, and one message at a time. A newer cosignature replaces an older
+//! one. The answer contains the peer's own cosignature of the same height, so one successful
+//! message makes up for lost ones. It also contains the time of the peer's clock, so messages are
+//! sent even if nothing is new. `links` records how long answers take.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use cairn_proto::v1;
+use prost::Message as _;
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+use crate::cosign::{CosignError, Cosigner};
+use crate::network::{Lane, Network, NetworkError};
+use crate::peers::links::Links;
+use crate::raft::network::Kind;
+
+/// A cosignature without an answer after this time is sent again.
+const DEADLINE: Duration = Duration::from_secs(1);
+/// The interval at which a peer receives the same cosignature again. It is shorter than the time
+/// after which followers replace a leader, so all others know of a changed clock before that.
+const AGAIN_AFTER: Duration = Duration::from_secs(1);
+/// The shortest and the longest pause between attempts. It doubles after each failure.
+const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(1));
+
+/// Sends every new cosignature to `peer`, until the runtime ends.
+pub(crate) async fn tell(
+    peer: u64,
+    cosigner: Arc<Cosigner>,
+    network: Arc<dyn Network>,
+    links: Arc<Links>,
+    failed: watch::Sender<Option<String>>,
+) {
+    let mut notices = cosigner.notice();
+    let mut pause = PAUSES.0;
+    let mut told = None;
+    loop {
+        let newest = notices.borrow_and_update().clone();
+        let Some(newest) = newest.filter(|newest| Some(newest) != told.as_ref()) else {
+            match tokio::time::timeout(AGAIN_AFTER, notices.changed()).await {
+                Ok(Ok(())) => {}
+                Ok(Err(_)) => return,
+                Err(_) => told = None,
+            }
+            continue;
+        };
+        let request = Kind::Cosignature.frame(&newest.encode_to_vec());
+        let asked = Instant::now();
+        let call = network.call(peer, Lane::Control, request);
+        match tokio::time::timeout(DEADLINE, call).await {
+            Ok(Ok(answer)) => {
+                links.answered(peer, asked.elapsed());
+                told = Some(newest);
+                pause = PAUSES.0;
+                let answer = v1::CosignatureAnswer::decode(&answer[..]).unwrap_or_default();
+                // Members with older versions do not send their time.
+                if answer.clock_ms != 0 {
+                    cosigner.compare_clocks(peer, answer.clock_ms, asked + asked.elapsed() / 2);
+                }
+                if let Some(theirs) = answer.mine
+                    && let Err(error) = cosigner.receive(peer, &theirs)
+                {
+                    stop(&failed, &error);
+                    return;
+                }
+            }
+            failed => {
+                let late = matches!(failed, Err(_) | Ok(Err(NetworkError::TimedOut { .. })));
+                let refusal = match failed {
+                    Ok(Err(NetworkError::Rejected { detail, .. })) => Some(detail),
+                    _ => None,
+                };
+                links.silent(peer, late.then(|| asked.elapsed()), refusal);
+                tokio::time::sleep(pause).await;
+                pause = (pause * 2).min(PAUSES.1);
+            }
+        }
+    }
+}
+
+/// Renews this member's newest cosignature while there is no newer one.
+pub(crate) async fn renew(
+    cosigner: Arc<Cosigner>,
+    every: Duration,
+    failed: watch::Sender<Option<String>>,
+) {
+    loop {
+        tokio::time::sleep(every).await;
+        if let Err(error) = cosigner.renew(every) {
+            stop(&failed, &error);
+            return;
+        }
+    }
+}
+
+/// Stops the node after a cosigning error.
+pub(crate) fn stop(failed: &watch::Sender<Option<String>>, error: &CosignError) {
+    tracing::error!(%error, "this node must not go on");
+    failed.send_replace(Some(error.to_string()));
+}

@@ -1,0 +1,194 @@
+//! Replaces a leader whose connection was closed, without waiting for an election timeout.
+//!
+//! A follower neither votes for another member nor starts an election until the longest election
+//! timeout after the last message of its leader has passed. This is the leader's lease, so that a
+//! short stall does not replace a leader. But the connections of a process that died are closed. If
+//! there is no connection to the leader for [`GONE_FOR`], this follower ends the lease and starts
+//! an election when it is its turn. It needs the votes of a majority, and members that heard from
+//! the leader within that time refuse. Votes and terms are up to Raft. No read relies on the lease,
+//! so safety does not depend on it.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use openraft::async_runtime::Instant as _;
+use openraft::raft::{TransferLeaderRequest, VoteResponse};
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+use crate::network::Network;
+use crate::peers::links::Links;
+use crate::peers::message_checks::MessageChecks;
+use crate::raft::handle::{Leadership, RaftHandle};
+use crate::recovery::rollback::NOBODY;
+use crate::types::Types;
+
+/// A closed connection is opened again at once if the leader still runs. This time is shorter than
+/// the shortest election timeout, so it delays no election.
+const GONE_FOR: Duration = Duration::from_millis(400);
+/// The interval at which the connection is checked.
+const LOOK_EVERY: Duration = Duration::from_millis(50);
+
+/// After this time, all others have noticed the lost leader, too. Before, they would refuse their
+/// votes.
+const ALL_KNOW: Duration = Duration::from_millis(100);
+/// The remaining members start elections one after the other, so that votes are not split. This is
+/// the time for one vote with its sync.
+const TURN: Duration = Duration::from_millis(100);
+
+/// Watches the connection to the leader until Raft ends. A node that is not `ready` neither votes
+/// nor starts elections.
+pub(crate) async fn watch(
+    raft: RaftHandle,
+    checks: MessageChecks,
+    (network, links): (Arc<dyn Network>, Arc<Links>),
+    ready: watch::Receiver<bool>,
+    mut leadership: watch::Receiver<Leadership>,
+) {
+    loop {
+        let now = leadership.borrow_and_update().clone();
+        let lost = async {
+            match now.leader {
+                Some(leader) if !now.leading => {
+                    gone(&*network, leader).await;
+                    leader
+                }
+                _ => std::future::pending().await,
+            }
+        };
+        let leader = tokio::select! {
+            changed = leadership.changed() => match changed {
+                Ok(()) => continue,
+                Err(_) => return,
+            },
+            leader = lost => leader,
+        };
+        let term = now.term;
+        tracing::info!(term, leader, "the leader's connection is gone");
+        checks.lost_leader(true);
+        let campaign = async {
+            let turn = expire(&raft, leader, term, checks.me).await?;
+            // Over slow links, both times must be at least a round trip.
+            let round_trip = links.usual_round_trip();
+            let wait = ALL_KNOW.max(round_trip) + TURN.max(round_trip) * turn;
+            tokio::time::sleep(wait).await;
+            // Meanwhile, the leader may be back, or another member may have started an election.
+            let still =
+                move |state: &State| state.vote_ref().leader_id.term == term && !hears(state);
+            if raft.with_raft_state(still).await.ok()? && *ready.borrow() {
+                raft.trigger().elect(true).await.ok()?;
+            }
+            // If the election fails, Raft's own timeout starts the next one.
+            std::future::pending::<Option<()>>().await
+        };
+        tokio::select! {
+            changed = leadership.changed() => if changed.is_err() { return },
+            () = back(&*network, leader) => {}
+            _ = campaign => return,
+        }
+        checks.lost_leader(false);
+    }
+}
+
+type State = openraft::RaftState<Types>;
+
+/// Whether this node received a message from a leader so recently that no follower has ended its
+/// lease.
+fn hears(state: &State) -> bool {
+    let heard = state.vote_last_modified();
+    state.vote_ref().committed && heard.is_some_and(|heard| heard.elapsed() < GONE_FOR)
+}
+
+/// A refusal for a candidate, if this node still follows a leader that did not hand over its term
+/// (`handed_over`). Raft refuses by itself during a lease, but a lease that was ended stays ended
+/// for the whole term, even if the leader is back.
+pub(crate) async fn refusal(raft: &RaftHandle, handed_over: u64) -> Option<VoteResponse<Types>> {
+    let refuse = move |state: &State| {
+        let leads = state.vote_ref().leader_id.term != handed_over && hears(state);
+        leads.then(|| VoteResponse::new(state.vote_ref(), None, false))
+    };
+    raft.with_raft_state(refuse).await.ok()?
+}
+
+/// Returns as soon as there is a connection to `peer`.
+async fn back(network: &dyn Network, peer: u64) {
+    while !network.connected(peer) {
+        tokio::time::sleep(LOOK_EVERY).await;
+    }
+}
+
+/// Returns once there was no connection to `peer` for [`GONE_FOR`].
+async fn gone(network: &dyn Network, peer: u64) {
+    let mut since = None;
+    loop {
+        if network.connected(peer) {
+            since = None;
+        } else if since.get_or_insert_with(Instant::now).elapsed() >= GONE_FOR {
+            return;
+        }
+        tokio::time::sleep(LOOK_EVERY).await;
+    }
+}
+
+/// Ends the lease of the `leader` of `term`. Returns how many other members may start an election
+/// before `me`. `None`: Raft has ended.
+async fn expire(raft: &RaftHandle, leader: u64, term: u64, me: u64) -> Option<u32> {
+    let read = move |state: &State| {
+        let voters = state.membership_state.effective().voter_ids();
+        let left: Vec<u64> = voters.filter(|voter| *voter != leader).collect();
+        let place = left.iter().filter(|voter| **voter < me).count() as u64;
+        // Another member is first in each term, because nobody may end terms too often.
+        let turn = (place + term) % left.len().max(1) as u64;
+        (*state.vote_ref(), turn)
+    };
+    let (vote, turn) = raft.with_raft_state(read).await.ok()?;
+    if vote.leader_id.term == term {
+        // openraft ends the lease when a leader announces that it hands over to another member.
+        let request = TransferLeaderRequest::new(vote, NOBODY, None);
+        let _ = raft.handle_transfer_leader(request).await.ok()?;
+    }
+    Some(u32::try_from(turn).unwrap_or_default())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicBool, Ordering};
+
+    use async_trait::async_trait;
+    use bytes::Bytes;
+
+    use super::*;
+    use crate::network::{Lane, NetworkError};
+
+    struct Line(AtomicBool);
+
+    #[async_trait]
+    impl Network for Line {
+        async fn call(&self, _: u64, _: Lane, _: Bytes) -> Result<Bytes, NetworkError> {
+            std::future::pending().await
+        }
+
+        fn connected(&self, _: u64) -> bool {
+            self.0.load(Ordering::Relaxed)
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_connection_that_comes_back_in_time_is_not_gone() {
+        let line = Arc::new(Line(AtomicBool::new(true)));
+        let watched = line.clone();
+        let began = Instant::now();
+        let watching = tokio::spawn(async move { gone(&*watched, 1).await });
+        for _ in 0..10 {
+            tokio::time::sleep(GONE_FOR).await;
+            line.0.store(false, Ordering::Relaxed);
+            tokio::time::sleep(GONE_FOR - LOOK_EVERY * 2).await;
+            assert!(!watching.is_finished(), "after {:?}", began.elapsed());
+            line.0.store(true, Ordering::Relaxed);
+        }
+        line.0.store(false, Ordering::Relaxed);
+        let lost = Instant::now();
+        watching.await.ok();
+        assert!(lost.elapsed() <= GONE_FOR + LOOK_EVERY * 2);
+    }
+}

@@ -1,0 +1,215 @@
+//! Passes cosignatures on between members that cannot reach each other.
+//!
+//! Members normally send their own cosignatures to each other (`gossip`). If a certificate does not
+//! come, a member asks all others which cosignatures of that header they have, and which members
+//! they reach. So a third member can pass on what two others cannot exchange. But only members that
+//! have a block can cosign it, and they get it from the leader. If the leader reaches too few
+//! members for a certificate, it therefore hands leadership to a member that reaches enough.
+//! Answers are limited by the number of members. Cosignatures are verified in `cosign`.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::policy;
+use cairn_proto::v1;
+use futures::stream::{FuturesUnordered, StreamExt as _};
+use prost::Message as _;
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+use crate::core::shared::Shared;
+use crate::cosign::{CosignError, Cosigner, Wanted, gossip, others};
+use crate::leadership::leadership_transfer::HandOver;
+use crate::network::{Lane, Network};
+use crate::peers::links::Links;
+use crate::raft::handle::Leadership;
+use crate::raft::network::Kind;
+
+/// How long to wait for a certificate before asking the others. Over the slowest link that the
+/// default settings allow, a certificate takes three round trips.
+const PATIENCE: Duration = Duration::from_millis(1_500);
+/// How long to wait for a certificate if a member does not answer this one.
+const SOON: Duration = Duration::from_millis(100);
+/// How often others are asked for renewed cosignatures.
+const RENEWAL: Duration = Duration::from_secs(3);
+/// The deadline for an answer.
+const DEADLINE: Duration = Duration::from_secs(1);
+/// How long a leader waits for a certificate before it hands leadership over for it.
+const HAND_OVER_AFTER: Duration = Duration::from_secs(1);
+const HAND_OVER_AGAIN_AFTER: Duration = Duration::from_secs(10);
+
+/// Asks other members for cosignatures that this one lacks.
+pub(crate) struct Relay {
+    pub(crate) me: u64,
+    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) network: Arc<dyn Network>,
+    pub(crate) links: Arc<Links>,
+    pub(crate) hand_over: Arc<HandOver>,
+    pub(crate) leadership: watch::Receiver<Leadership>,
+    pub(crate) stopped: watch::Sender<Option<String>>,
+}
+
+/// A member, and the members that it reaches.
+type Placed = (u64, BTreeSet<u64>);
+
+impl Relay {
+    /// Asks whenever a certificate does not come, until the runtime ends.
+    pub(crate) async fn run(self) {
+        let mut hand_over_again = Instant::now();
+        let mut pause = SOON;
+        loop {
+            tokio::time::sleep(pause).await;
+            let others: BTreeSet<u64> = {
+                let epochs = self.cosigner.epochs();
+                let epochs = epochs.borrow();
+                others(&epochs, self.me).collect()
+            };
+            let all_answer = others.is_subset(&self.links.reached());
+            pause = SOON;
+            let patience = if all_answer { PATIENCE } else { SOON };
+            let Some(wanted) = self.cosigner.wanted(patience) else {
+                continue;
+            };
+            if wanted.certified {
+                pause = RENEWAL;
+            }
+            let placed = match self.ask(&others, &wanted).await {
+                Ok(placed) => placed,
+                Err(error) => return gossip::stop(&self.stopped, &error),
+            };
+            let now = self.leadership.borrow().clone();
+            if now.leading
+                && Instant::now() >= hand_over_again
+                && let Some(better) = self.better_placed(&placed)
+            {
+                tracing::warn!(
+                    to = better,
+                    "too few cosigning members answer this leader for a certificate, and another member \
+                     reaches enough: handing leadership to it"
+                );
+                hand_over_again = Instant::now() + HAND_OVER_AGAIN_AFTER;
+                if !self.hand_over.give_up(now.term, Some(better)).await {
+                    return;
+                }
+            }
+        }
+    }
+
+    /// Asks `others` for cosignatures, and adds them. Returns which members each of them reaches.
+    async fn ask(
+        &self,
+        others: &BTreeSet<u64>,
+        wanted: &Wanted,
+    ) -> Result<Vec<Placed>, CosignError> {
+        let request = v1::CosignaturesRequest {
+            height: wanted.height,
+            header_hash: wanted.hash.to_bytes(),
+        };
+        let request = Kind::Cosignatures.frame(&request.encode_to_vec());
+        let connected = others.iter().filter(|id| self.network.connected(**id));
+        let mut asked: FuturesUnordered<_> = connected
+            .map(|member| {
+                let call = self.network.call(*member, Lane::Control, request.clone());
+                async move { (*member, tokio::time::timeout(DEADLINE, call).await) }
+            })
+            .collect();
+        let mut placed = Vec::new();
+        while let Some((member, answer)) = asked.next().await {
+            // Members with older versions reject this request.
+            let Ok(Ok(answer)) = answer else { continue };
+            let Ok(answer) = v1::CosignaturesResponse::decode(answer) else {
+                continue;
+            };
+            let cosignatures = answer.cosignatures;
+            self.cosigner.passed_on(member, wanted, cosignatures)?;
+            placed.push((member, answer.reached.into_iter().collect()));
+        }
+        Ok(placed)
+    }
+
+    /// The member that should lead instead of this leader, if it cannot get certificates.
+    fn better_placed(&self, others: &[Placed]) -> Option<u64> {
+        let waits = self.cosigner.uncertified_for();
+        if waits.is_none_or(|waits| waits < HAND_OVER_AFTER) {
+            return None;
+        }
+        let epochs = self.cosigner.epochs().borrow().clone();
+        better_placed(epochs.newest(), &(self.me, self.links.reached()), others)
+    }
+}
+
+/// The member of `others` that reaches the most members, if these satisfy the policy and those that
+/// `leader` reaches do not.
+fn better_placed(members: &v1::MemberSet, leader: &Placed, others: &[Placed]) -> Option<u64> {
+    let reached = |(id, reached): &Placed| -> Vec<&v1::Member> {
+        let is_reached =
+            |member: &&v1::Member| member.raft_id == *id || reached.contains(&member.raft_id);
+        members.members.iter().filter(is_reached).collect()
+    };
+    if policy::satisfies(members, &reached(leader)) {
+        return None;
+    }
+    others
+        .iter()
+        .filter(|other| policy::satisfies(members, &reached(other)))
+        .max_by_key(|other| (reached(other).len(), Reverse(other.0)))
+        .map(|(id, _)| *id)
+}
+
+/// The answer to a member that lacks cosignatures: those that this node has, and the members that
+/// it reaches.
+pub(crate) fn answer(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
+    let request = v1::CosignaturesRequest::decode(body).map_err(|error| error.to_string())?;
+    let hash = Hash::from_slice(&request.header_hash).ok_or("a header hash has 32 bytes")?;
+    let answer = v1::CosignaturesResponse {
+        cosignatures: shared.cosigner.cosignatures_of(request.height, &hash),
+        reached: shared.links.reached().into_iter().collect(),
+    };
+    Ok(answer.encode_to_vec().into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn members(count: u64, threshold: u32) -> v1::MemberSet {
+        let member = |raft_id| v1::Member {
+            raft_id,
+            role: 1,
+            ..v1::Member::default()
+        };
+        v1::MemberSet {
+            members: (1..=count).map(member).collect(),
+            policy: Some(v1::QuorumPolicy {
+                threshold,
+                min_roles: 1,
+                ..v1::QuorumPolicy::default()
+            }),
+            ..v1::MemberSet::default()
+        }
+    }
+
+    #[test]
+    fn leadership_goes_to_who_reaches_enough_and_only_if_the_leader_does_not() {
+        let three = members(3, 3);
+        let (one, two) = ((1, [2].into()), (2, [1, 3].into()));
+        assert_eq!(
+            better_placed(&three, &one, std::slice::from_ref(&two)),
+            Some(2)
+        );
+        assert_eq!(
+            better_placed(&three, &two, std::slice::from_ref(&one)),
+            None
+        );
+        // The third member is down, so nobody reaches more members.
+        assert_eq!(better_placed(&three, &one, &[(2, [1].into())]), None);
+        // Three of four are enough, and the leader reaches them.
+        let four = members(4, 3);
+        let all = (3, [1, 2, 4].into());
+        assert_eq!(better_placed(&four, &(1, [2, 3].into()), &[all]), None);
+    }
+}

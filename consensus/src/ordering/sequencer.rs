@@ -1,0 +1,309 @@
+//! The sequencer: makes proposals from the leader's queue.
+//!
+//! Each proposal becomes one Raft entry and one block. One proposal is in flight at a time, or a
+//! few long ones, so blocks automatically get larger under load. While many clients submit entries, the
+//! sequencer also waits for some more before it proposes. A proposal requests a checkpoint in these cases:
+//!
+//! - The last checkpoint is certified, and a client waits for a certificate or some time has
+//!   passed.
+//! - The last checkpoint has had no certificate for a second.
+//! - It is the first one of a leadership.
+//! - It is long, and the queue is empty after it.
+//! - It is empty. Empty proposals are made only to certify committed entries on an idle ledger.
+//!
+//! If too much is committed without a certificate, nothing is proposed, and new entries are
+//! rejected. Apply decides which blocks *must* be checkpoints.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use cairn_proto::v1;
+use futures::stream::{FuturesUnordered, StreamExt};
+use openraft::impls::ProgressResponder;
+use prost::Message as _;
+use tokio::time::Instant;
+
+use crate::cosign::Cosigner;
+use crate::network::Clock;
+use crate::pending::queue::{LONG_PROPOSAL, Queue, Queued};
+use crate::raft::handle::{Leadership, RaftHandle};
+use crate::raft::log_hashes::LogHashes;
+use crate::types::Payload;
+
+/// The most proposals in flight. With only one, the disk would be idle during apply. While one is
+/// in flight, only long ones are added: the fixed cost of a block is that of ten entries, so it is
+/// better to collect short ones.
+pub const MAX_IN_FLIGHT: usize = 3;
+/// With at least this many entries in a block, many clients submit entries at the same time.
+const MANY_ENTRIES: usize = 8;
+/// The shortest time between two proposals while many clients submit entries, unless the next one is long. On busy
+/// processors, the fixed costs of short blocks would otherwise keep the leader from reading more entries.
+const BETWEEN_PROPOSALS: Duration = Duration::from_millis(3);
+/// How long the queue must be empty before an empty checkpoint certifies the last blocks.
+const IDLE_BEFORE_CHECKPOINT: Duration = Duration::from_millis(20);
+/// The time between two checkpoints while no client waits for a certificate. To make, sign and
+/// verify a checkpoint costs more than the rest of a small block.
+const BETWEEN_CHECKPOINTS: Duration = Duration::from_millis(50);
+/// If a checkpoint has no certificate after this time, a later block requests another one, because
+/// members that restarted meanwhile sign only the newest.
+const ASK_AGAIN_AFTER: Duration = Duration::from_secs(1);
+/// The pause after a proposal that Raft rejected, for example because the leader's lease had
+/// expired.
+const PAUSE_AFTER_FAILURE: Duration = Duration::from_millis(50);
+/// The bytes of a proposal beside its entries: timestamp, flag, certificate.
+const PROPOSAL_OVERHEAD: usize = 4096;
+/// The result of a proposal, committed or not.
+struct Done {
+    entries: Vec<Queued>,
+    asked: bool,
+    committed: bool,
+}
+
+/// The task that makes proposals from the queue.
+pub(crate) struct Sequencer {
+    pub(crate) raft: RaftHandle,
+    pub(crate) queue: Arc<Queue>,
+    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) clock: Arc<dyn Clock>,
+    pub(crate) hashes: Arc<LogHashes>,
+    pub(crate) max_entries: usize,
+    pub(crate) max_bytes: usize,
+}
+
+/// What this leader has proposed in its current term.
+#[derive(Default)]
+struct LeaderTerm {
+    term: Option<u64>,
+    asked_at: Option<Instant>,
+    asks_in_flight: usize,
+    /// Whether a client waits for the certificate of an entry that no checkpoint covers yet.
+    awaited: bool,
+    last_proposal: Option<Instant>,
+    /// The number of entries in the last proposal that was committed.
+    last_committed: usize,
+    /// The height and time of the newest certificate in a proposal.
+    certificate: (u64, u64),
+}
+
+impl Sequencer {
+    /// Runs until the runtime ends.
+    pub(crate) async fn run(self, mut leadership: tokio::sync::watch::Receiver<Leadership>) {
+        let mut certified = self.cosigner.certified();
+        let mut in_flight = FuturesUnordered::new();
+        let mut leader_term = LeaderTerm::default();
+        let mut hold_until = Instant::now();
+        loop {
+            let now = leadership.borrow_and_update().clone();
+            let term = now.leading.then_some(now.term);
+            if term != leader_term.term {
+                self.queue.open_for(term);
+                leader_term = LeaderTerm {
+                    term,
+                    asks_in_flight: leader_term.asks_in_flight,
+                    ..LeaderTerm::default()
+                };
+            }
+            let hold = hold_until.saturating_duration_since(Instant::now());
+            let mut pause = (!hold.is_zero()).then_some(hold);
+            if pause.is_none() && in_flight.is_empty() {
+                pause = self.collecting(&leader_term);
+            }
+            let has_room = |in_flight: usize| match in_flight {
+                0 => true,
+                _ => in_flight < MAX_IN_FLIGHT && self.queue.bytes() >= LONG_PROPOSAL,
+            };
+            while pause.is_none() && leader_term.term.is_some() && has_room(in_flight.len()) {
+                let entries = if self.cosigner.progress().tail_too_long() {
+                    Vec::new()
+                } else {
+                    let room = self.max_bytes.saturating_sub(PROPOSAL_OVERHEAD);
+                    self.queue.take(self.max_entries, room)
+                };
+                if entries.is_empty() {
+                    match self.empty_checkpoint_due(&leader_term, in_flight.is_empty()) {
+                        Due::Never => break,
+                        Due::In(wait) => {
+                            pause = Some(wait);
+                            break;
+                        }
+                        Due::Now => {}
+                    }
+                }
+                match self.propose(&mut leader_term, entries).await {
+                    Some(done) => in_flight.push(done),
+                    None => return,
+                }
+            }
+            let pause = pause.unwrap_or(ASK_AGAIN_AFTER);
+            tokio::select! {
+                biased;
+                changed = leadership.changed() => if changed.is_err() { return },
+                Some(Done { entries, asked, committed }) = in_flight.next() => {
+                    leader_term.asks_in_flight -= usize::from(asked);
+                    if committed {
+                        leader_term.last_committed = entries.len();
+                        self.queue.done(&entries);
+                    } else {
+                        self.queue.put_back(entries);
+                        hold_until = Instant::now() + PAUSE_AFTER_FAILURE;
+                    }
+                }
+                changed = certified.changed() => if changed.is_err() { return },
+                () = self.queue.wake.notified() => {}
+                () = tokio::time::sleep(pause) => {}
+            }
+        }
+    }
+
+    /// How long to wait for more entries before the next proposal, if many clients submit entries.
+    fn collecting(&self, leader_term: &LeaderTerm) -> Option<Duration> {
+        if leader_term.last_committed < MANY_ENTRIES || self.queue.bytes() >= LONG_PROPOSAL {
+            return None;
+        }
+        BETWEEN_PROPOSALS.checked_sub(leader_term.last_proposal?.elapsed())
+    }
+
+    /// When to propose an empty checkpoint for blocks that no checkpoint covers.
+    fn empty_checkpoint_due(&self, leader_term: &LeaderTerm, nothing_in_flight: bool) -> Due {
+        let progress = self.cosigner.progress();
+        if !nothing_in_flight || !progress.uncovered() {
+            return Due::Never;
+        }
+        if progress.changing.is_some() && !progress.settled() {
+            // A membership change must be certified before the next checkpoint.
+            return Due::Never;
+        }
+        let since = |at: Option<Instant>| at.map_or(Duration::MAX, |at| at.elapsed());
+        let idle = match leader_term.awaited {
+            true => Duration::ZERO,
+            false => IDLE_BEFORE_CHECKPOINT.saturating_sub(since(leader_term.last_proposal)),
+        };
+        let again = if progress.settled() {
+            Duration::ZERO
+        } else {
+            ASK_AGAIN_AFTER.saturating_sub(since(leader_term.asked_at))
+        };
+        match idle.max(again) {
+            Duration::ZERO => Due::Now,
+            wait => Due::In(wait),
+        }
+    }
+
+    fn wants_checkpoint(&self, leader_term: &LeaderTerm, entries: &[Queued]) -> bool {
+        let first = leader_term.last_proposal.is_none();
+        let bytes: usize = entries.iter().map(|(_, entry)| entry.bytes).sum();
+        // This costs little compared with applying it, and saves a round for an empty block.
+        let ends_long = bytes >= LONG_PROPOSAL && self.queue.len() == 0;
+        let asked_before = |time| leader_term.asked_at.is_none_or(|at| at.elapsed() >= time);
+        let awaited = leader_term.awaited || entries.iter().any(|(_, entry)| entry.awaited);
+        let due =
+            self.cosigner.progress().settled() && (awaited || asked_before(BETWEEN_CHECKPOINTS));
+        first
+            || entries.is_empty()
+            || ends_long
+            || (leader_term.asks_in_flight == 0 && (due || asked_before(ASK_AGAIN_AFTER)))
+    }
+
+    /// Gives one proposal to Raft. `None`: Raft has stopped.
+    async fn propose(
+        &self,
+        leader_term: &mut LeaderTerm,
+        entries: Vec<Queued>,
+    ) -> Option<impl Future<Output = Done> + use<>> {
+        let asked = self.wants_checkpoint(leader_term, &entries);
+        let newest = self.cosigner.certified().borrow().clone();
+        let certificate = newest.and_then(|newest| {
+            let mark = (newest.header().height, newest.latest_as_of_ms());
+            // The certificate of a membership change is repeated until it is in the chain, because
+            // an earlier proposal with it may have been lost.
+            let awaited = self.cosigner.progress().changing == Some(mark.0);
+            (mark > leader_term.certificate || awaited).then(|| {
+                leader_term.certificate = mark;
+                newest.to_proto()
+            })
+        });
+        let proposal = v1::Proposal {
+            // If this is earlier than the time of the previous block, apply uses that one.
+            timestamp_ms: self.clock.now_ms(),
+            checkpoint: asked,
+            certificate,
+            entries: entries.iter().map(|(_, e)| e.signed.clone()).collect(),
+            built_on: self.hashes.newest().map(|(log_index, hash)| v1::BuiltOn {
+                log_index,
+                hash: hash.to_bytes(),
+            }),
+            restart: None,
+        };
+        let bytes = Bytes::from(proposal.encode_to_vec());
+        let (responder, answer) = ProgressResponder::complete_only();
+        // A proposal that was made in this term must not be appended in a later one.
+        let write = self.raft.write(Payload(bytes)).responder(responder);
+        let sent = write.with_leader(leader_term.term.unwrap_or(0)).await;
+        if let Err(error) = sent {
+            tracing::error!(%error, "Raft has stopped, so the sequencer stops");
+            return None;
+        }
+        let now = Instant::now();
+        leader_term.last_proposal = Some(now);
+        leader_term.awaited |= entries.iter().any(|(_, entry)| entry.awaited);
+        if asked {
+            leader_term.awaited = false;
+            leader_term.asked_at = Some(now);
+            leader_term.asks_in_flight += 1;
+        }
+        Some(async move {
+            let answer = answer.await;
+            match &answer {
+                Ok(Ok(_)) => {}
+                Ok(Err(error)) => tracing::debug!(%error, "a proposal was not committed here"),
+                Err(_) => tracing::info!("Raft stopped before a proposal was applied"),
+            }
+            Done {
+                entries,
+                asked,
+                committed: matches!(answer, Ok(Ok(_))),
+            }
+        })
+    }
+}
+
+enum Due {
+    Now,
+    In(Duration),
+    Never,
+}
+
+/// The timestamp of a proposal. It is the first field, so this does not decode the entries.
+pub(crate) fn timestamp_of(proposal: &[u8]) -> u64 {
+    const TIMESTAMP_TAG: u8 = 1 << 3;
+    match proposal.split_first() {
+        Some((&TIMESTAMP_TAG, mut rest)) => {
+            prost::encoding::decode_varint(&mut rest).unwrap_or(u64::MAX)
+        }
+        _ => 0,
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_proposals_time_is_read_without_its_entries() {
+        let mut proposal = v1::Proposal {
+            timestamp_ms: 1_700_000_000_123,
+            checkpoint: true,
+            ..v1::Proposal::default()
+        };
+        assert_eq!(timestamp_of(&proposal.encode_to_vec()), 1_700_000_000_123);
+        proposal.timestamp_ms = 0;
+        assert_eq!(timestamp_of(&proposal.encode_to_vec()), 0);
+        assert_eq!(
+            timestamp_of(&[8, 255, 255]),
+            u64::MAX,
+            "damaged is never early"
+        );
+    }
+}

@@ -1,0 +1,375 @@
+//! Passes admitted entries to the leader's queue: directly if this node leads, or in forwarded
+//! batches.
+//!
+//! Submitting an entry again that is queued or has an outcome succeeds. A rejection has a stable
+//! reason. If the leader changes, entries that are pending on this node are sent to the new one.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use cairn_ledger::admission::{self, Admitted};
+use cairn_ledger::apply;
+use cairn_ledger::chain::Chain;
+use cairn_proto::v1::{self, RejectReason};
+use prost::Message as _;
+use tokio::sync::watch;
+use tokio::task::JoinError;
+use tokio::time::Instant;
+
+use crate::core::config::Io;
+use crate::cosign::Cosigner;
+use crate::network::{Clock, Lane, Network};
+use crate::peers::log_throttle::ComplaintKind;
+use crate::peers::quorum::Quorum;
+use crate::pending::admitted::AdmittedCache;
+use crate::pending::queue::{Queue, SubmitRejected};
+use crate::pending::tracker::{PendingEntry, Tracker};
+use crate::raft::handle::Leadership;
+use cairn_storage::StateStore;
+
+/// The most entries in a forwarded batch. It is far shorter than a frame may be, so that a slow
+/// batch delays the next ones only a little.
+const MAX_FORWARD_ENTRIES: usize = 4096;
+const MAX_FORWARD_BYTES: usize = 4 << 20;
+
+/// Passes entries to the leader.
+pub(crate) struct Submitter {
+    pub(crate) chain: Arc<Chain>,
+    pub(crate) store: Arc<StateStore>,
+    pub(crate) admitted: Arc<AdmittedCache>,
+    pub(crate) tracker: Arc<Tracker>,
+    pub(crate) queue: Arc<Queue>,
+    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) network: Arc<dyn Network>,
+    pub(crate) clock: Arc<dyn Clock>,
+    pub(crate) leadership: watch::Receiver<Leadership>,
+    pub(crate) stopped: watch::Receiver<Option<String>>,
+    pub(crate) quorum: watch::Receiver<Option<Quorum>>,
+    pub(crate) deadline: Duration,
+    pub(crate) io: Io,
+}
+
+type Answer = Result<(), SubmitRejected>;
+
+/// The pause before entries that a new leader rejected are sent to it again.
+const HAND_ON_AGAIN: Duration = Duration::from_millis(100);
+
+impl Submitter {
+    /// Submits entries that this node admitted.
+    pub(crate) async fn submit(
+        self: &Arc<Self>,
+        entries: Vec<Admitted>,
+        awaited: bool,
+    ) -> Vec<Answer> {
+        let count = entries.len();
+        let lost = self.quorum.borrow().filter(Quorum::is_lost);
+        if self.stopped.borrow().is_some() {
+            return vec![Err(SubmitRejected::Stopped); count];
+        }
+        let mut answers = vec![Ok(()); count];
+        let mut places = Vec::new();
+        let mut pending_entry = Vec::new();
+        for (place, entry) in entries.into_iter().enumerate() {
+            // Done on this thread: it takes less time than verifying the signature, and than
+            // changing the thread.
+            let entry = match self.judge(entry, awaited) {
+                Ok(Some(entry)) => match lost {
+                    None => entry,
+                    // Nobody could record it before the client gives up.
+                    Some(quorum) => {
+                        answers[place..].fill(Err(SubmitRejected::NoQuorum(quorum)));
+                        break;
+                    }
+                },
+                Ok(None) => continue,
+                Err(rejected) => {
+                    answers[place..].fill(Err(rejected));
+                    break;
+                }
+            };
+            if !self.tracker.insert(&entry) {
+                // The following entries get the same answer, because they may depend on this one.
+                answers[place..].fill(Err(SubmitRejected::QueueFull));
+                break;
+            }
+            places.push(place);
+            pending_entry.push(entry);
+        }
+        let handed_on = self.hand_on_in_time(&pending_entry).await;
+        for ((place, entry), answer) in places.into_iter().zip(&pending_entry).zip(handed_on) {
+            if answer.is_err_and(|rejected| rejected != SubmitRejected::Unreachable) {
+                self.tracker.remove(&entry.id);
+            }
+            answers[place] = answer;
+        }
+        answers
+    }
+
+    /// Handles a batch that another member forwarded, because it takes this node for the leader.
+    pub(crate) async fn forwarded(
+        self: &Arc<Self>,
+        from: u64,
+        request: &[u8],
+    ) -> Result<Bytes, String> {
+        let request = v1::ForwardRequest::decode(request).map_err(|error| error.to_string())?;
+        let count = request.entries.len();
+        if !self.leadership.borrow().leading {
+            return Ok(respond(vec![Err(SubmitRejected::NoLeader); count]));
+        }
+        let term = self.leadership.borrow().term;
+        let this = self.clone();
+        let queue = move || this.admit_and_queue(from, request, term);
+        let answers = self.aside(queue).await;
+        Ok(respond(answers.map_err(|error| error.to_string())?))
+    }
+
+    /// Runs work on another thread, because verifying the signatures of a batch would delay Raft's
+    /// heartbeats.
+    async fn aside<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Result<T, JoinError> {
+        match self.io {
+            Io::Threads => tokio::task::spawn_blocking(work).await,
+            Io::Simulated { .. } => Ok(work()),
+        }
+    }
+
+    /// Queues the entries of a batch. They may have many authors: a rejected entry must not affect
+    /// other authors, but later ones of the same author may depend on it.
+    fn admit_and_queue(&self, from: u64, request: v1::ForwardRequest, term: u64) -> Vec<Answer> {
+        let progress = self.cosigner.progress();
+        let mut at_fault = HashMap::new();
+        let queue = |signed| {
+            let admitted = admission::admit(&self.chain, signed).map_err(|error| {
+                if let Some(times) = self
+                    .cosigner
+                    .complaints()
+                    .of(from, ComplaintKind::Forwarded)
+                {
+                    tracing::warn!(
+                        from,
+                        %error,
+                        times,
+                        "a member forwarded an entry that fails admission"
+                    );
+                }
+                SubmitRejected::Invalid
+            })?;
+            let author = admitted.envelope.author.clone();
+            if let Some(rejected) = at_fault.get(&author) {
+                return Err(*rejected);
+            }
+            match self.judge(admitted, request.awaited) {
+                Ok(Some(entry)) => self.queue.push(&entry, term, &progress),
+                Ok(None) => Ok(()),
+                Err(rejected) => {
+                    at_fault.insert(author, rejected);
+                    Err(rejected)
+                }
+            }
+        };
+        until_rejected(request.entries, queue)
+    }
+
+    /// Prepares an entry for the queue. Returns `None` if it has an outcome, and an error if a
+    /// block would leave it out, as far as this can be known in advance.
+    fn judge(
+        &self,
+        entry: Admitted,
+        awaited: bool,
+    ) -> Result<Option<Arc<PendingEntry>>, SubmitRejected> {
+        // A failed read is ignored here, because apply will fail for the same reason and report it.
+        if matches!(apply::entry_outcome(&*self.store, &entry.id), Ok(Some(_))) {
+            return Ok(None);
+        }
+        let reason = apply::drop_reason(&self.chain, &*self.store, &entry, self.clock.now_ms());
+        match reason.ok().flatten() {
+            None => Ok(Some(self.pending_entry(entry, awaited))),
+            Some(RejectReason::ApprovalMissing) => Err(SubmitRejected::ApprovalMissing),
+            Some(RejectReason::AllowanceSpent) => Err(SubmitRejected::AllowanceSpent),
+            Some(RejectReason::SignerUnknown) => Err(SubmitRejected::SignerUnknown),
+            Some(RejectReason::EditionTooEarly) => Err(SubmitRejected::EditionTooEarly),
+            Some(_) => Err(SubmitRejected::ApprovalUnexpected),
+        }
+    }
+
+    /// Sends pending entries to each new leader, until it has accepted them.
+    pub(crate) async fn follow_leader(self: Arc<Self>) {
+        let mut leadership = self.leadership.clone();
+        while leadership.changed().await.is_ok() {
+            if leadership.borrow_and_update().leader.is_none() {
+                continue;
+            }
+            let entries = self.tracker.all().len();
+            if entries > 0 {
+                tracing::info!(entries, "handing pending entries to the new leader");
+            }
+            loop {
+                let pending = self.tracker.all();
+                if pending.is_empty() {
+                    break;
+                }
+                let answers = self.hand_on(&pending).await;
+                let mut taken = true;
+                for (entry, answer) in pending.iter().zip(answers) {
+                    match answer {
+                        Ok(()) => {}
+                        // The client submits it again, and then gets the reason.
+                        Err(rejected) if rejected.is_of_the_entry() => {
+                            self.tracker.dropped(&entry.id, &entry.signed_hash);
+                        }
+                        Err(_) => taken = false,
+                    }
+                }
+                if taken {
+                    break;
+                }
+                // The new leader may not know yet that it leads, or its queue may be full.
+                tokio::select! {
+                    () = tokio::time::sleep(HAND_ON_AGAIN) => {}
+                    changed = leadership.wait_for(|now| now.leader.is_none()) => {
+                        if changed.is_err() { return }
+                        break;
+                    }
+                }
+            }
+        }
+    }
+
+    /// Waits for a leader, because there is none during an election. Entries are rejected only if
+    /// no leader accepted them in time.
+    async fn hand_on_in_time(&self, entries: &[Arc<PendingEntry>]) -> Vec<Answer> {
+        let until = Instant::now() + self.deadline;
+        let mut leadership = self.leadership.clone();
+        let mut answers = Vec::with_capacity(entries.len());
+        loop {
+            leadership.mark_unchanged();
+            answers.extend(self.hand_on(&entries[answers.len()..]).await);
+            let taken = answers.iter().take_while(|answer| answer.is_ok()).count();
+            let worth_waiting = matches!(
+                answers.get(taken),
+                Some(Err(SubmitRejected::NoLeader | SubmitRejected::Unreachable))
+            );
+            if !worth_waiting || Instant::now() >= until {
+                return answers;
+            }
+            // The member may not know yet that it leads.
+            let again = until.min(Instant::now() + HAND_ON_AGAIN);
+            if let Ok(Err(_)) = tokio::time::timeout_at(again, leadership.changed()).await {
+                return answers;
+            }
+            answers.truncate(taken);
+        }
+    }
+
+    async fn hand_on(&self, entries: &[Arc<PendingEntry>]) -> Vec<Answer> {
+        let leadership = self.leadership.borrow().clone();
+        if leadership.leading {
+            let progress = self.cosigner.progress();
+            let push = |entry| self.queue.push(entry, leadership.term, &progress);
+            return until_rejected(entries, push);
+        }
+        let Some(leader) = leadership.leader else {
+            return vec![Err(SubmitRejected::NoLeader); entries.len()];
+        };
+        let mut answers = Vec::with_capacity(entries.len());
+        let mut rest = entries;
+        while !rest.is_empty() {
+            let mut bytes = 0;
+            let fits = rest.iter().take(MAX_FORWARD_ENTRIES).take_while(|entry| {
+                bytes += entry.bytes;
+                bytes <= MAX_FORWARD_BYTES
+            });
+            let (batch, later) = rest.split_at(fits.count().max(1));
+            answers.extend(self.forward(leader, batch).await);
+            if let Some(Err(rejected)) = answers.last()
+                && !rejected.is_of_the_entry()
+            {
+                let rejected = *rejected;
+                answers.resize(entries.len(), Err(rejected));
+                break;
+            }
+            rest = later;
+        }
+        answers
+    }
+
+    async fn forward(&self, leader: u64, batch: &[Arc<PendingEntry>]) -> Vec<Answer> {
+        let request = v1::ForwardRequest {
+            entries: batch.iter().map(|entry| entry.signed.clone()).collect(),
+            awaited: batch.iter().any(|entry| entry.awaited),
+        };
+        let call = self
+            .network
+            .call(leader, Lane::Forward, request.encode_to_vec().into());
+        let unreachable = || vec![Err(SubmitRejected::Unreachable); batch.len()];
+        // A disconnected leader does not answer. There is no reason to wait for it once another one
+        // leads.
+        let mut leadership = self.leadership.clone();
+        let answered = tokio::select! {
+            biased;
+            answered = tokio::time::timeout(self.deadline, call) => answered,
+            _ = leadership.wait_for(|now| now.leader != Some(leader)) => return unreachable(),
+        };
+        let response = match answered {
+            Ok(Ok(response)) => response,
+            Ok(Err(error)) => {
+                tracing::debug!(leader, %error, "forwarding failed");
+                return unreachable();
+            }
+            Err(_) => return unreachable(),
+        };
+        match v1::ForwardResponse::decode(response) {
+            Ok(response) if response.rejected.len() == batch.len() => {
+                let reasons = response.rejected.iter();
+                reasons
+                    .map(|reason| SubmitRejected::from_reason(reason))
+                    .collect()
+            }
+            _ => unreachable(),
+        }
+    }
+
+    fn pending_entry(&self, admitted: Admitted, awaited: bool) -> Arc<PendingEntry> {
+        self.admitted.insert(admitted.signed_hash);
+        Arc::new(PendingEntry {
+            id: admitted.id,
+            signed_hash: admitted.signed_hash,
+            bytes: admitted.signed.encoded_len(),
+            signed: admitted.signed,
+            awaited,
+        })
+    }
+}
+
+/// Calls `queue` for the entries in order. After the first one without room, none is queued,
+/// because it may depend on that one; they get the same answer.
+fn until_rejected<T>(
+    entries: impl IntoIterator<Item = T>,
+    mut queue: impl FnMut(T) -> Answer,
+) -> Vec<Answer> {
+    let mut rejected = Ok(());
+    let one = |entry| {
+        rejected?;
+        let answer = queue(entry);
+        if answer.is_err_and(|why| !why.is_of_the_entry()) {
+            rejected = answer;
+        }
+        answer
+    };
+    entries.into_iter().map(one).collect()
+}
+
+fn respond(answers: Vec<Answer>) -> Bytes {
+    let reason = |answer: Answer| {
+        answer
+            .err()
+            .map_or("", |rejected| rejected.reason())
+            .to_owned()
+    };
+    let rejected = answers.into_iter().map(reason).collect();
+    v1::ForwardResponse { rejected }.encode_to_vec().into()
+}

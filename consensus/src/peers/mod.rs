@@ -1,0 +1,16 @@
+//! What this node knows about the other members, and how it checks what they send. Nothing here
+//! sends a message or uses a running Raft.
+//!
+//! - `request_kind`: the first byte of a request.
+//! - `message_checks`: rejects terms, indexes, times and configurations that no honest member sends.
+//! - `log_throttle`: limits the log lines that one member can cause.
+//! - `links`, `quorum`: who answers and how fast, and whether they are a majority.
+//! - `heights`: the heights that the others say they signed.
+//! - `members_clock`: this node's clock, bounded by those of a majority.
+
+pub(crate) mod heights;
+pub(crate) mod links;
+pub(crate) mod log_throttle;
+pub(crate) mod members_clock;
+pub(crate) mod message_checks;
+pub(crate) mod quorum;

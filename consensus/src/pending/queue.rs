@@ -1,0 +1,387 @@
+//! The leader's queue of entries for the sequencer, and the reasons for which an entry is not
+//! queued.
+//!
+//! The queue is limited in entries and bytes, accepts entries only during one leadership, and
+//! contains each entry once, even if it was submitted several times. `sequencer` makes proposals
+//! from it.
+
+use std::collections::{BTreeMap, HashSet};
+use std::sync::{Arc, Mutex};
+
+use cairn_ledger::hash::Hash;
+use tokio::sync::Notify;
+
+use crate::cosign::Progress;
+use crate::locked;
+use crate::peers::quorum::Quorum;
+use crate::pending::tracker::PendingEntry;
+
+/// The most entries in the queue: a few full blocks. An overloaded leader therefore rejects entries
+/// within a second, instead of keeping clients waiting for a minute.
+pub const MAX_QUEUED_ENTRIES: usize = 32_768;
+/// The most bytes in the queue.
+pub const MAX_QUEUED_BYTES: usize = 64 << 20;
+/// The most blocks without certificate, before new entries are rejected.
+pub const MAX_TAIL_BLOCKS: u64 = 10_000;
+/// The most bytes of proposals without certificate, before new entries are rejected.
+pub const MAX_TAIL_BYTES: u64 = 64 << 20;
+/// A proposal with at least this many bytes is long: its fixed costs are small compared with the rest.
+pub(crate) const LONG_PROPOSAL: usize = 64 << 10;
+/// The bytes that a proposal needs for each entry beside the entry itself: tag and length.
+pub(crate) const ENTRY_OVERHEAD: usize = 8;
+
+/// Why an entry was not queued. It may be submitted again later, to any node.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum SubmitRejected {
+    /// Too few members answer. Submit the entry again later.
+    #[error("{0}; submit the entry again when more members run")]
+    NoQuorum(Quorum),
+    /// No leader is known; an election takes about a second.
+    #[error("no leader is known; try again in a second")]
+    NoLeader,
+    /// The leader, or this node, has too many entries waiting. Try again later.
+    #[error("the queue is full; try again later")]
+    QueueFull,
+    /// Too many blocks are committed but not certified, because cosigning members are missing.
+    #[error("too much is committed but uncertified; cosigning members are missing")]
+    TailTooLong,
+    /// The leader did not answer. Whether it queued the entry is unknown; submitting it again is
+    /// safe.
+    #[error("the leader did not answer; submitting again is safe")]
+    Unreachable,
+    /// The leader's admission rejected the entry.
+    #[error("the leader's admission rejected the entry")]
+    Invalid,
+    /// An approval that the rules require is missing. A block would leave the entry out.
+    #[error("not all have approved whose approval the rules ask for; add it and submit again")]
+    ApprovalMissing,
+    /// A key that signed belongs to no registered author. A block would leave the entry out.
+    #[error(
+        "a key that signed is no author's, or was replaced or revoked; sign with the key in use, or have the members register its office: cairn entry new author-register"
+    )]
+    SignerUnknown,
+    /// Somebody approved whose approval the rules do not require. A block would leave the entry
+    /// out.
+    #[error("somebody approved whose approval the rules do not ask for; leave it out")]
+    ApprovalUnexpected,
+    /// The author has used up its hourly quota. Blocks leave out its entries until the next full
+    /// hour.
+    #[error(
+        "this author had as much recorded, or rejected, as anybody may in an hour; mend what was rejected, and submit again after the next full hour"
+    )]
+    AllowanceSpent,
+    /// The ledger's edition of the rules does not know the entry's kind, or one of its fields.
+    #[error(
+        "the ledger's rules do not know this entry yet; leave out what is new in it, or have the members change to a later edition: cairn rules propose"
+    )]
+    EditionTooEarly,
+    /// This node has stopped taking part. Use another one.
+    #[error("this node has stopped; use another")]
+    Stopped,
+}
+
+impl SubmitRejected {
+    /// What a leader answers to a member that forwards entries.
+    const ALL: [SubmitRejected; 11] = [
+        SubmitRejected::NoLeader,
+        SubmitRejected::QueueFull,
+        SubmitRejected::TailTooLong,
+        SubmitRejected::Unreachable,
+        SubmitRejected::Invalid,
+        SubmitRejected::ApprovalMissing,
+        SubmitRejected::ApprovalUnexpected,
+        SubmitRejected::SignerUnknown,
+        SubmitRejected::AllowanceSpent,
+        SubmitRejected::EditionTooEarly,
+        SubmitRejected::Stopped,
+    ];
+
+    /// The reason as a stable identifier, for `google.rpc.ErrorInfo.reason` and between members.
+    pub fn reason(&self) -> &'static str {
+        match self {
+            SubmitRejected::NoQuorum(_) => "NO_QUORUM",
+            SubmitRejected::NoLeader => "NO_LEADER",
+            SubmitRejected::QueueFull => "QUEUE_FULL",
+            SubmitRejected::TailTooLong => "UNCERTIFIED_TAIL_TOO_LONG",
+            SubmitRejected::Unreachable => "LEADER_UNREACHABLE",
+            SubmitRejected::Invalid => "ENTRY_INVALID",
+            SubmitRejected::ApprovalMissing => "APPROVAL_MISSING",
+            SubmitRejected::ApprovalUnexpected => "APPROVAL_UNEXPECTED",
+            SubmitRejected::SignerUnknown => "SIGNER_UNKNOWN",
+            SubmitRejected::AllowanceSpent => "ALLOWANCE_SPENT",
+            SubmitRejected::EditionTooEarly => "EDITION_TOO_EARLY",
+            SubmitRejected::Stopped => "NODE_STOPPED",
+        }
+    }
+
+    /// Whether the reason is the entry or its author, and not the state of the nodes.
+    pub fn is_of_the_entry(&self) -> bool {
+        matches!(
+            self,
+            SubmitRejected::Invalid
+                | SubmitRejected::ApprovalMissing
+                | SubmitRejected::ApprovalUnexpected
+                | SubmitRejected::SignerUnknown
+                | SubmitRejected::AllowanceSpent
+                | SubmitRejected::EditionTooEarly
+        )
+    }
+
+    pub(crate) fn from_reason(reason: &str) -> Result<(), SubmitRejected> {
+        if reason.is_empty() {
+            return Ok(());
+        }
+        let known = Self::ALL.into_iter().find(|r| r.reason() == reason);
+        // The reason is unknown, because the leader has a later version. In any case, the entry is
+        // not queued.
+        Err(known.unwrap_or(SubmitRejected::Unreachable))
+    }
+}
+
+#[derive(Debug, Default)]
+struct Waiting {
+    /// The term of the leadership that the queue accepts entries for.
+    term: Option<u64>,
+    /// Entries by their number in the queue. Those of a failed proposal return to their old place.
+    entries: BTreeMap<u64, Arc<PendingEntry>>,
+    next: u64,
+    bytes: usize,
+    /// The ids of all entries that are queued or in flight, to detect duplicates.
+    known: HashSet<Hash>,
+}
+
+/// An entry and its number in the queue.
+pub(crate) type Queued = (u64, Arc<PendingEntry>);
+
+/// The queue for the sequencer. It is closed while this node does not lead.
+#[derive(Debug, Default)]
+pub(crate) struct Queue {
+    waiting: Mutex<Waiting>,
+    pub(crate) wake: Notify,
+}
+
+impl Queue {
+    /// Adds `entry` for the leadership of `term`.
+    pub(crate) fn push(
+        &self,
+        entry: &Arc<PendingEntry>,
+        term: u64,
+        progress: &Progress,
+    ) -> Result<(), SubmitRejected> {
+        let waiting = &mut *locked(&self.waiting);
+        if waiting.term != Some(term) {
+            return Err(SubmitRejected::NoLeader);
+        }
+        if waiting.known.contains(&entry.id) {
+            return Ok(());
+        }
+        if progress.tail_too_long() {
+            return Err(SubmitRejected::TailTooLong);
+        }
+        if waiting.entries.len() >= MAX_QUEUED_ENTRIES
+            || waiting.bytes + entry.bytes > MAX_QUEUED_BYTES
+        {
+            return Err(SubmitRejected::QueueFull);
+        }
+        waiting.known.insert(entry.id);
+        let bytes_before = waiting.bytes;
+        waiting.bytes += entry.bytes;
+        waiting.entries.insert(waiting.next, entry.clone());
+        waiting.next += 1;
+        // The sequencer knows that the queue is not empty. It has to know when it contains a long proposal.
+        let is_first = waiting.entries.len() == 1;
+        if is_first || (bytes_before < LONG_PROPOSAL && waiting.bytes >= LONG_PROPOSAL) {
+            self.wake.notify_one();
+        }
+        Ok(())
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        locked(&self.waiting).entries.len()
+    }
+
+    /// The bytes of all entries in the queue.
+    pub(crate) fn bytes(&self) -> usize {
+        locked(&self.waiting).bytes
+    }
+
+    /// Wakes the sequencer after a change that it should consider.
+    pub(crate) fn wake(&self) {
+        self.wake.notify_one();
+    }
+
+    /// Opens the queue for the leadership of `term`, or closes it. This empties the queue; the
+    /// nodes to which entries were submitted send them to the next leader.
+    pub(crate) fn open_for(&self, term: Option<u64>) {
+        let waiting = &mut *locked(&self.waiting);
+        *waiting = Waiting {
+            term,
+            next: waiting.next,
+            ..Waiting::default()
+        };
+    }
+
+    pub(crate) fn take(&self, max_entries: usize, max_bytes: usize) -> Vec<Queued> {
+        let waiting = &mut *locked(&self.waiting);
+        let mut taken = Vec::new();
+        let mut bytes = 0;
+        while let Some(next) = waiting.entries.first_entry() {
+            bytes += next.get().bytes + ENTRY_OVERHEAD;
+            if taken.len() >= max_entries || (!taken.is_empty() && bytes > max_bytes) {
+                break;
+            }
+            waiting.bytes -= next.get().bytes;
+            taken.push(next.remove_entry());
+        }
+        taken
+    }
+
+    pub(crate) fn done(&self, entries: &[Queued]) {
+        let waiting = &mut *locked(&self.waiting);
+        for (_, entry) in entries {
+            waiting.known.remove(&entry.id);
+        }
+    }
+
+    /// Returns the entries of a proposal to their places, because Raft rejected it or does not know
+    /// whether it will be committed. If it is committed after all, apply ignores the second copies.
+    pub(crate) fn put_back(&self, entries: Vec<Queued>) {
+        let waiting = &mut *locked(&self.waiting);
+        if waiting.term.is_none() {
+            return;
+        }
+        for (place, entry) in entries {
+            let bytes = entry.bytes;
+            waiting.known.insert(entry.id);
+            if waiting.entries.insert(place, entry).is_none() {
+                waiting.bytes += bytes;
+            }
+        }
+    }
+}
+
+impl Progress {
+    pub(crate) fn tail_too_long(&self) -> bool {
+        let certified = self.certified.unwrap_or(0);
+        self.tip.saturating_sub(certified) >= MAX_TAIL_BLOCKS || self.tail_bytes >= MAX_TAIL_BYTES
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use cairn_proto::v1;
+
+    use super::*;
+
+    fn entry(number: u8, bytes: usize) -> Arc<PendingEntry> {
+        Arc::new(PendingEntry {
+            id: Hash([number; 32]),
+            signed_hash: Hash([number; 32]),
+            signed: v1::SignedEntry::default(),
+            bytes,
+            awaited: false,
+        })
+    }
+
+    const TERM: u64 = 3;
+    const FRESH: Progress = Progress {
+        tip: 0,
+        newest_checkpoint: None,
+        changing: None,
+        certified: None,
+        tail_bytes: 0,
+    };
+
+    #[test]
+    fn the_same_entry_twice_is_queued_once_until_it_is_done() {
+        let queue = Queue::default();
+        assert_eq!(
+            queue.push(&entry(1, 1), TERM, &FRESH),
+            Err(SubmitRejected::NoLeader)
+        );
+        queue.open_for(Some(TERM));
+        queue.push(&entry(1, 1), TERM, &FRESH).unwrap();
+        queue.push(&entry(1, 1), TERM, &FRESH).unwrap();
+        assert_eq!(queue.take(9, 99).len(), 1);
+        queue.push(&entry(1, 1), TERM, &FRESH).unwrap();
+        assert_eq!(queue.len(), 0, "it is in flight");
+        queue.done(&[(0, entry(1, 1))]);
+        queue.push(&entry(1, 1), TERM, &FRESH).unwrap();
+        assert_eq!(queue.len(), 1);
+    }
+
+    #[test]
+    fn a_proposal_is_bounded_in_entries_and_bytes_but_never_empty() {
+        let queue = Queue::default();
+        queue.open_for(Some(TERM));
+        for number in 1..=5 {
+            queue.push(&entry(number, 100), TERM, &FRESH).unwrap();
+        }
+        assert_eq!(queue.take(2, 1000).len(), 2);
+        assert_eq!(queue.take(9, 250).len(), 2);
+        assert_eq!(queue.take(9, 1).len(), 1);
+    }
+
+    #[test]
+    fn what_was_not_committed_goes_back_to_its_place_once() {
+        let queue = Queue::default();
+        queue.open_for(Some(TERM));
+        for number in 1..=7 {
+            queue.push(&entry(number, 1), TERM, &FRESH).unwrap();
+        }
+        let in_flight: Vec<_> = (0..3).map(|_| queue.take(2, 99)).collect();
+        for taken in in_flight.iter().chain([&in_flight[0]]) {
+            queue.put_back(taken.clone());
+        }
+        let ids = |taken: Vec<Queued>| -> Vec<u8> {
+            taken.iter().map(|(_, entry)| entry.id.0[0]).collect()
+        };
+        assert_eq!(ids(queue.take(9, 99)), [1, 2, 3, 4, 5, 6, 7]);
+        assert_eq!(locked(&queue.waiting).bytes, 0);
+    }
+
+    #[test]
+    fn the_queue_is_open_for_one_leadership_only() {
+        let queue = Queue::default();
+        queue.open_for(Some(TERM));
+        let late = queue.push(&entry(1, 1), TERM - 1, &FRESH);
+        assert_eq!(late, Err(SubmitRejected::NoLeader));
+        queue.push(&entry(1, 1), TERM, &FRESH).unwrap();
+        queue.open_for(Some(TERM + 1));
+        assert_eq!(queue.len(), 0, "handed in again by who handed it in");
+        queue.open_for(None);
+        let closed = queue.push(&entry(1, 1), TERM + 1, &FRESH);
+        assert_eq!(closed, Err(SubmitRejected::NoLeader));
+    }
+
+    #[test]
+    fn a_long_uncertified_tail_is_rejected_with_its_reason() {
+        let queue = Queue::default();
+        queue.open_for(Some(TERM));
+        let long = Progress {
+            tip: MAX_TAIL_BLOCKS,
+            ..FRESH
+        };
+        let heavy = Progress {
+            tail_bytes: MAX_TAIL_BYTES,
+            ..FRESH
+        };
+        for progress in [long, heavy] {
+            let rejected = queue.push(&entry(1, 1), TERM, &progress);
+            assert_eq!(rejected, Err(SubmitRejected::TailTooLong));
+        }
+    }
+
+    #[test]
+    fn a_reason_travels_and_an_unknown_one_is_still_a_rejection() {
+        for rejected in SubmitRejected::ALL {
+            assert_eq!(
+                SubmitRejected::from_reason(rejected.reason()),
+                Err(rejected)
+            );
+        }
+        assert_eq!(SubmitRejected::from_reason(""), Ok(()));
+        assert!(SubmitRejected::from_reason("LATER_VERSION").is_err());
+    }
+}

@@ -1,0 +1,91 @@
+//! The interface to Raft for the rest of the crate: a handle, the current leader, and whether Raft
+//! still runs.
+
+use std::sync::Arc;
+
+use openraft::ServerState;
+use openraft::async_runtime::watch::WatchReceiver as _;
+use tokio::sync::watch;
+
+use crate::peers::message_checks::MessageChecks;
+use crate::raft::log_hashes::LogHashes;
+use crate::raft::state_machine::StateMachine;
+use crate::types::Types;
+
+/// openraft's handle.
+pub(crate) type RaftHandle = openraft::Raft<Types, StateMachine>;
+
+/// The current leader, as far as this node knows.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Leadership {
+    /// Whether this node leads.
+    pub(crate) leading: bool,
+    pub(crate) term: u64,
+    pub(crate) leader: Option<u64>,
+}
+
+/// Follows Raft's metrics until it ends. Reports the current leader, and why Raft stopped.
+pub(crate) async fn follow(
+    raft: RaftHandle,
+    checks: MessageChecks,
+    hashes: Arc<LogHashes>,
+    leadership: watch::Sender<Leadership>,
+    stopped: watch::Sender<Option<String>>,
+) {
+    let mut metrics = raft.metrics();
+    loop {
+        let (now, running) = {
+            let metrics = metrics.borrow_watched();
+            let leading =
+                metrics.state == ServerState::Leader && metrics.current_leader == Some(checks.me);
+            let now = Leadership {
+                leading: leading && metrics.running_state.is_ok(),
+                term: metrics.current_term,
+                leader: metrics.current_leader,
+            };
+            (now, metrics.running_state.clone())
+        };
+        checks.reached(now.term, now.leader.is_some());
+        if let Some(leader) = now.leader {
+            hashes.leads(now.term, leader);
+        }
+        leadership.send_if_modified(|known| {
+            let changed = *known != now;
+            if changed {
+                tracing::info!(term = now.term, leader = now.leader, "leadership");
+                known.clone_from(&now);
+            }
+            changed
+        });
+        if let Err(fatal) = running {
+            tracing::error!(%fatal, "Raft has stopped; this node serves reads until it is restarted");
+            first_reason(&stopped, fatal.to_string());
+            return;
+        }
+        if metrics.changed().await.is_err() {
+            first_reason(&stopped, "Raft was shut down".to_owned());
+            return;
+        }
+    }
+}
+
+/// Notes why this node stopped, unless there is a reason already: Raft also ends because another
+/// part of the node stopped it.
+fn first_reason(stopped: &watch::Sender<Option<String>>, reason: String) {
+    stopped.send_if_modified(|known| {
+        let first = known.is_none();
+        if first {
+            *known = Some(reason);
+        }
+        first
+    });
+}
+
+/// Shuts Raft down as soon as another part of the node reports that it must stop.
+pub(crate) async fn shut_down_when(raft: RaftHandle, mut stopped: watch::Receiver<Option<String>>) {
+    if stopped.wait_for(Option::is_some).await.is_ok()
+        && let Err(error) = raft.shutdown().await
+    {
+        tracing::warn!(%error, "Raft did not end by itself");
+    }
+}

@@ -1,0 +1,413 @@
+//! The Raft log for openraft, on top of [`LogStore`], with the only place that syncs it.
+//!
+//! Entries are readable as soon as they are appended, and count once a sync has covered them. One
+//! thread syncs for all callbacks that wait. A vote is synced before it is answered. After a failed
+//! sync, all later operations fail too, and Raft stops. Reads are limited in bytes. The content of
+//! entries is not interpreted, except by [`LogHashes`].
+
+use std::fmt::Debug;
+use std::io;
+use std::ops::{Bound, RangeBounds};
+use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::sync::{Arc, Mutex, OnceLock};
+use std::time::{Duration, Instant};
+
+use cairn_storage::seal::Unsealed;
+use cairn_storage::{Durability, LogError, LogStore, Slot};
+use futures::Stream;
+use openraft::storage::{IOFlushed, RaftLogReader, RaftLogStorage};
+use openraft::{LogState, OptionalSend};
+use tokio::sync::watch;
+
+use crate::core::config::Io;
+use crate::locked;
+use crate::raft::entry_cache::Recent;
+use crate::raft::log_hashes::LogHashes;
+use crate::types::{Entry, LogId, MAX_APPEND_BYTES, Types, Vote, from_bytes, to_bytes, to_record};
+
+/// The most callbacks that wait for the sync thread. openraft has far fewer at a time.
+const MAX_WAITING_SYNCS: usize = 8192;
+
+/// The bytes of the newest entries that stay in memory: as many full blocks as may be in flight.
+const RECENT_BYTES: usize = 12 << 20;
+
+type Told = Box<dyn Fn(Duration) + Send + Sync>;
+
+/// The function that receives the duration of each sync, if one is set.
+#[derive(Clone, Default)]
+pub(crate) struct SyncTimes(Arc<OnceLock<Told>>);
+
+impl SyncTimes {
+    /// Sets the function that receives the durations. Only the first call has an effect.
+    pub(crate) fn tell(&self, told: impl Fn(Duration) + Send + Sync + 'static) {
+        let _ = self.0.set(Box::new(told));
+    }
+
+    fn took(&self, time: Duration) {
+        if let Some(told) = self.0.get() {
+            told(time);
+        }
+    }
+}
+
+/// The Raft log, for openraft. Clones share it.
+#[derive(Clone)]
+pub struct RaftLog {
+    store: Arc<LogStore>,
+    recent: Arc<Mutex<Recent>>,
+    hashes: Arc<LogHashes>,
+    syncs: Syncs,
+    durable: watch::Sender<Durable>,
+    sync_times: SyncTimes,
+}
+
+/// How far the log is synced. Apply waits for it, because a node could not recover from a state
+/// that is ahead of its log after a crash.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Durable {
+    /// The first index that is not synced.
+    pub(crate) next: u64,
+    /// The number of truncations so far. A sync that began before one does not cover entries
+    /// appended after it.
+    truncations: u64,
+}
+
+impl Durable {
+    /// Everything counts as synced, for tests.
+    #[cfg(test)]
+    pub(crate) const ALL: Durable = Durable {
+        next: u64::MAX,
+        truncations: 0,
+    };
+}
+
+/// Syncs the log once, and notes which entries this covers.
+fn sync(store: &LogStore, durable: &watch::Sender<Durable>) -> Result<(), LogError> {
+    let before = *durable.borrow();
+    let next = store.last_index().map_or(0, |last| last + 1);
+    store.sync()?;
+    durable.send_if_modified(|now| {
+        let more = now.truncations == before.truncations && now.next < next;
+        if more {
+            now.next = next;
+        }
+        more
+    });
+    Ok(())
+}
+
+/// How syncs are run.
+#[derive(Clone)]
+enum Syncs {
+    Thread(SyncSender<IOFlushed<Types>>),
+    /// Each append starts a task, which takes as long as a sync of the simulated disk.
+    Task(Duration),
+}
+
+impl RaftLog {
+    /// Opens the log on `store`. With `Io::Threads`, this starts the sync thread, which ends when
+    /// the last clone is dropped.
+    pub fn new(store: Arc<LogStore>, io: Io) -> io::Result<Self> {
+        let durable = watch::Sender::new(Durable {
+            next: 0,
+            truncations: 0,
+        });
+        // Entries that a killed process wrote may not be synced yet, but will be applied now.
+        sync(&store, &durable).map_err(io::Error::other)?;
+        let recent = Recent::new(match io {
+            Io::Threads => RECENT_BYTES,
+            Io::Simulated { recent, .. } => recent,
+        });
+        let sync_times = SyncTimes::default();
+        let syncs = match io {
+            Io::Threads => {
+                let (sender, receiver) = sync_channel(MAX_WAITING_SYNCS);
+                let (synced, durable) = (store.clone(), durable.clone());
+                let times = sync_times.clone();
+                std::thread::Builder::new()
+                    .name("raft-sync".to_owned())
+                    .spawn(move || sync_all(&synced, &durable, &receiver, &times))?;
+                Syncs::Thread(sender)
+            }
+            Io::Simulated { sync, .. } => Syncs::Task(sync),
+        };
+        let log = Self {
+            store,
+            recent: Arc::new(Mutex::new(recent)),
+            hashes: Arc::default(),
+            syncs,
+            durable,
+            sync_times,
+        };
+        log.remember()?;
+        Ok(log)
+    }
+
+    /// Reads the newest proposal in the log, so that the next one can name it.
+    fn remember(&self) -> io::Result<()> {
+        let mut next = self.store.last_index();
+        while let Some(index) = next {
+            let Some(entry) = self.entries(index..=index, 0)?.pop() else {
+                return Ok(());
+            };
+            self.hashes.appended(&entry);
+            if self.hashes.newest().is_some() {
+                return Ok(());
+            }
+            next = index.checked_sub(1);
+        }
+        Ok(())
+    }
+
+    /// The hashes of the newest proposals in this log.
+    pub(crate) fn hashes(&self) -> Arc<LogHashes> {
+        self.hashes.clone()
+    }
+
+    /// Where a function for the durations of syncs can be set.
+    pub(crate) fn sync_times(&self) -> SyncTimes {
+        self.sync_times.clone()
+    }
+
+    /// How far the log is synced.
+    pub(crate) fn durable(&self) -> watch::Receiver<Durable> {
+        self.durable.subscribe()
+    }
+
+    fn entries(&self, range: impl RangeBounds<u64>, budget: usize) -> io::Result<Vec<Entry>> {
+        let (start, end) = ends(&range);
+        if start >= end {
+            return Ok(Vec::new());
+        }
+        if let Some(entries) = locked(&self.recent).get(&(start..end), budget) {
+            return Ok(entries);
+        }
+        let records = self
+            .store
+            .read(start..end, budget)
+            .map_err(io::Error::other)?;
+        records.iter().map(|(_, bytes)| from_bytes(bytes)).collect()
+    }
+}
+
+/// The first index of a range, and the one after its last.
+fn ends(range: &impl RangeBounds<u64>) -> (u64, u64) {
+    let start = match range.start_bound() {
+        Bound::Included(start) => *start,
+        Bound::Excluded(before) => before.saturating_add(1),
+        Bound::Unbounded => 0,
+    };
+    let end = match range.end_bound() {
+        Bound::Included(last) => last.saturating_add(1),
+        Bound::Excluded(end) => *end,
+        Bound::Unbounded => u64::MAX,
+    };
+    (start, end)
+}
+
+/// Calls every waiting callback after one sync.
+fn sync_all(
+    store: &LogStore,
+    durable: &watch::Sender<Durable>,
+    waiting: &Receiver<IOFlushed<Types>>,
+    times: &SyncTimes,
+) {
+    while let Ok(first) = waiting.recv() {
+        let mut callbacks = vec![first];
+        callbacks.extend(waiting.try_iter());
+        let began = Instant::now();
+        let synced = sync(store, durable);
+        times.took(began.elapsed());
+        match synced {
+            Ok(()) => callbacks.into_iter().for_each(|c| c.io_completed(Ok(()))),
+            Err(error) => {
+                tracing::error!(%error, "the Raft log could not be synced; this node stops");
+                for callback in callbacks {
+                    callback.io_completed(Err(io::Error::other(error.to_string())));
+                }
+            }
+        }
+    }
+}
+
+impl RaftLogReader<Types> for RaftLog {
+    async fn try_get_log_entries<RB: RangeBounds<u64> + Clone + Debug + OptionalSend>(
+        &mut self,
+        range: RB,
+    ) -> io::Result<Vec<Entry>> {
+        self.entries(range, usize::MAX)
+    }
+
+    async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<Entry>> {
+        self.entries(start..end, MAX_APPEND_BYTES)
+    }
+
+    async fn entries_stream<RB>(
+        &mut self,
+        range: RB,
+    ) -> impl Stream<Item = io::Result<Entry>> + OptionalSend
+    where
+        RB: RangeBounds<u64> + Clone + Debug + OptionalSend,
+    {
+        let (start, end) = ends(&range);
+        Portions {
+            log: self.clone(),
+            next: start,
+            end,
+            portion: Vec::new().into_iter(),
+        }
+        .stream()
+    }
+
+    async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
+        let bytes = self.store.get_meta(Slot::Vote).map_err(io::Error::other)?;
+        bytes.map(|bytes| from_bytes(&bytes)).transpose()
+    }
+}
+
+/// Reads entries for apply, limited in bytes per read.
+struct Portions {
+    log: RaftLog,
+    next: u64,
+    end: u64,
+    portion: std::vec::IntoIter<Entry>,
+}
+
+impl Portions {
+    fn stream(self) -> impl Stream<Item = io::Result<Entry>> + Send {
+        let items = futures::stream::unfold(Some(self), |portions| async move {
+            let mut portions = portions?;
+            match portions.entry() {
+                Ok(None) => None,
+                Ok(Some(entry)) => Some((Ok(entry), Some(portions))),
+                Err(error) => Some((Err(error), None)),
+            }
+        });
+        Box::pin(items)
+    }
+
+    fn entry(&mut self) -> io::Result<Option<Entry>> {
+        if let Some(entry) = self.portion.next() {
+            return Ok(Some(entry));
+        }
+        if self.next >= self.end {
+            return Ok(None);
+        }
+        let read = self.log.entries(self.next..self.end, MAX_APPEND_BYTES)?;
+        match read.last() {
+            // No entry was read: the rest of the range is not stored yet.
+            None => self.next = self.end,
+            Some(last) => self.next = last.log_id.index + 1,
+        }
+        self.portion = read.into_iter();
+        Ok(self.portion.next())
+    }
+}
+
+impl RaftLogStorage<Types> for RaftLog {
+    type LogReader = Self;
+
+    async fn get_log_state(&mut self) -> io::Result<LogState<Types>> {
+        let purged = self.store.purged().map_err(io::Error::other)?;
+        let last_purged_log_id: Option<LogId> =
+            purged.map(|(_, record)| from_bytes(&record)).transpose()?;
+        let last = match self.store.last_index() {
+            None => None,
+            Some(last) => self.entries(last..=last, usize::MAX)?.pop(),
+        };
+        Ok(LogState {
+            last_purged_log_id,
+            last_log_id: last.map(|entry| entry.log_id).or(last_purged_log_id),
+        })
+    }
+
+    async fn get_log_reader(&mut self) -> Self {
+        self.clone()
+    }
+
+    async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
+        let bytes = to_bytes(vote)?;
+        self.store
+            .put_meta(Slot::Vote, &bytes, Durability::Synced)
+            .map_err(io::Error::other)
+    }
+
+    async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
+        // Not synced by itself, but with the next sync of the log. After a crash, an older value is
+        // valid too. It must not be much older: if no member knows after a power failure that a change of members
+        // was committed, they reject the configuration that follows from it, and nothing is committed any more.
+        let bytes = to_bytes(&committed)?;
+        self.store
+            .put_meta(Slot::Committed, &bytes, Durability::Buffered)
+            .map_err(io::Error::other)
+    }
+
+    async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
+        match self
+            .store
+            .get_meta(Slot::Committed)
+            .map_err(io::Error::other)?
+        {
+            None => Ok(None),
+            Some(bytes) => from_bytes(&bytes),
+        }
+    }
+
+    async fn append<I>(&mut self, entries: I, callback: IOFlushed<Types>) -> io::Result<()>
+    where
+        I: IntoIterator<Item = Entry> + OptionalSend,
+        I::IntoIter: OptionalSend,
+    {
+        let entries: Vec<Entry> = entries.into_iter().collect();
+        entries.iter().for_each(|entry| self.hashes.appended(entry));
+        let records: Vec<(u64, Unsealed)> = entries
+            .iter()
+            .map(|entry| Ok((entry.log_id.index, to_record(entry)?)))
+            .collect::<io::Result<_>>()?;
+        self.store.append(records).map_err(io::Error::other)?;
+        let mut recent = locked(&self.recent);
+        entries.into_iter().for_each(|entry| recent.push(entry));
+        drop(recent);
+        match &self.syncs {
+            Syncs::Thread(waiting) => waiting
+                .send(callback)
+                .map_err(|_| io::Error::other("the sync thread has ended")),
+            Syncs::Task(time) => {
+                let (store, durable, time) = (self.store.clone(), self.durable.clone(), *time);
+                tokio::spawn(async move {
+                    tokio::time::sleep(time).await;
+                    callback.io_completed(sync(&store, &durable).map_err(io::Error::other));
+                });
+                Ok(())
+            }
+        }
+    }
+
+    async fn truncate_after(&mut self, last_log_id: Option<LogId>) -> io::Result<()> {
+        let first_gone = last_log_id.map_or(0, |last| last.index + 1);
+        locked(&self.recent).keep_below(first_gone);
+        self.hashes.keep_below(first_gone);
+        self.store
+            .truncate_from(first_gone)
+            .map_err(io::Error::other)?;
+        // This comes after the truncation. Otherwise, a sync that began before it would count
+        // removed entries as synced.
+        self.durable.send_modify(|now| {
+            now.truncations += 1;
+            now.next = now.next.min(first_gone);
+        });
+        Ok(())
+    }
+
+    async fn purge(&mut self, log_id: LogId) -> io::Result<()> {
+        let record = to_bytes(&log_id)?;
+        locked(&self.recent).keep_above(log_id.index);
+        if self.store.last_index() < Some(log_id.index) {
+            // The log was replaced by the state of another node.
+            self.hashes.keep_below(0);
+        }
+        self.store
+            .purge_to(log_id.index, &record)
+            .map_err(io::Error::other)
+    }
+}

@@ -1,0 +1,24 @@
+//! The adapter to openraft: the storage, state machine and network that it needs, and the tasks
+//! that drive it.
+//!
+//! - `handle`: the running Raft, and the current leader.
+//! - `timing`: timeouts, and openraft's configuration.
+//! - `log`, with `entry_cache` and `log_hashes`: the Raft log, its syncs, and detection of forks.
+//! - `state_machine`: passes committed entries to `apply`, on other threads.
+//! - `network`: sends votes and appends.
+//! - `snapshot_transfer`: sends and receives snapshots.
+//! - `purge`: keeps the log short.
+//! - `membership`: makes Raft's voters follow the certified members.
+
+mod entry_cache;
+pub(crate) mod handle;
+pub(crate) mod log;
+pub(crate) mod log_hashes;
+pub(crate) mod membership;
+pub(crate) mod network;
+pub(crate) mod purge;
+pub(crate) mod snapshot_transfer;
+pub(crate) mod state_machine;
+#[cfg(test)]
+mod tests;
+pub(crate) mod timing;

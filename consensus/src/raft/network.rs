@@ -1,0 +1,385 @@
+//! Sends Raft's messages over a [`Network`].
+//!
+//! Appends are pipelined in order on their own lane, with limits on their number and bytes, and a
+//! deadline for progress. Heartbeats, votes, pre-votes and leadership transfers use the control
+//! lane, where appends cannot delay them. Snapshots have their own lane (`send`).
+
+use std::collections::VecDeque;
+use std::future::Future;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::{BufMut, Bytes, BytesMut};
+use futures::Stream;
+use futures::future::Either;
+use futures::stream::{FuturesOrdered, StreamExt};
+use openraft::base::{BoxFuture, BoxStream};
+use openraft::errors::{
+    NetworkError as RaftNetworkError, RPCError, ReplicationClosed, StreamingError, Timeout,
+    Unreachable,
+};
+use openraft::network::RPCOption;
+use openraft::raft::{
+    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult, VoteRequest,
+    VoteResponse,
+};
+use openraft::raft::{TransferLeaderRequest, TransferLeaderResponse};
+use openraft::{EmptyNode, OptionalSend, RPCTypes, RaftNetworkFactory, RaftNetworkV2};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::core::config::Io;
+use crate::network::{Lane, Network, NetworkError};
+use crate::peers::message_checks::{Claim, MessageChecks, Sent};
+use crate::raft::log_hashes::LogHashes;
+use crate::raft::snapshot_transfer::send;
+use crate::snapshot::{SnapshotData, Snapshots};
+use crate::types::{Entry, LogId, Types, Vote, to_bytes};
+
+/// The most appends to one peer that wait for their answers: enough to use a link fully during a
+/// disk sync, and few enough to need little memory for a peer that falls behind.
+pub const MAX_APPENDS_IN_FLIGHT: usize = 8;
+
+/// An append stream is restarted if its oldest request has no answer after this time.
+pub const PROGRESS_DEADLINE: Duration = Duration::from_secs(5);
+
+/// The kind of a request, in the first byte on the control and append lanes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[repr(u8)]
+pub(crate) enum Kind {
+    Vote = 1,
+    PreVote = 2,
+    Append = 3,
+    TransferLeader = 4,
+    Cosignature = 5,
+    Epochs = 6,
+    RollbackCheck = 7,
+    TreeHead = 8,
+    Cosignatures = 9,
+}
+
+impl Kind {
+    pub(crate) fn split(request: &Bytes) -> Option<(Kind, Bytes)> {
+        let kind = match request.first()? {
+            1 => Kind::Vote,
+            2 => Kind::PreVote,
+            3 => Kind::Append,
+            4 => Kind::TransferLeader,
+            5 => Kind::Cosignature,
+            6 => Kind::Epochs,
+            7 => Kind::RollbackCheck,
+            8 => Kind::TreeHead,
+            9 => Kind::Cosignatures,
+            _ => return None,
+        };
+        Some((kind, request.slice(1..)))
+    }
+
+    pub(crate) fn frame(self, body: &[u8]) -> Bytes {
+        let mut frame = BytesMut::with_capacity(1 + body.len());
+        frame.put_u8(self as u8);
+        frame.put_slice(body);
+        frame.freeze()
+    }
+}
+
+/// Creates a client for each peer.
+pub struct RaftNetworks {
+    checks: MessageChecks,
+    network: Arc<dyn Network>,
+    snapshots: Arc<Snapshots>,
+    log: Arc<LogHashes>,
+    io: Io,
+}
+
+impl RaftNetworks {
+    /// Creates the clients of the node that `checks` belongs to.
+    pub(crate) fn new(
+        checks: MessageChecks,
+        network: Arc<dyn Network>,
+        snapshots: Arc<Snapshots>,
+        log: Arc<LogHashes>,
+        io: Io,
+    ) -> Self {
+        Self {
+            checks,
+            network,
+            snapshots,
+            log,
+            io,
+        }
+    }
+
+    fn peer(&self, target: u64, appends: Lane) -> Peer {
+        Peer {
+            checks: self.checks.clone(),
+            target,
+            network: self.network.clone(),
+            snapshots: self.snapshots.clone(),
+            log: self.log.clone(),
+            io: self.io,
+            appends,
+        }
+    }
+}
+
+impl RaftNetworkFactory<Types> for RaftNetworks {
+    type Network = Peer;
+
+    async fn new_client(&mut self, target: u64, _node: &EmptyNode) -> Peer {
+        self.peer(target, Lane::Append)
+    }
+
+    async fn new_heartbeat_client(&mut self, target: u64, _node: &EmptyNode) -> Peer {
+        self.peer(target, Lane::Control)
+    }
+}
+
+/// Raft's client for one peer.
+#[derive(Clone)]
+pub struct Peer {
+    checks: MessageChecks,
+    target: u64,
+    network: Arc<dyn Network>,
+    snapshots: Arc<Snapshots>,
+    log: Arc<LogHashes>,
+    io: Io,
+    /// The lane for appends. One stream must use one lane, because requests on different lanes may
+    /// arrive in another order.
+    appends: Lane,
+}
+
+type Failure = RPCError<Types>;
+type Answer = Result<AppendEntriesResponse<Types>, Failure>;
+
+impl Peer {
+    pub(crate) fn target(&self) -> u64 {
+        self.target
+    }
+
+    pub(crate) fn network(&self) -> &Arc<dyn Network> {
+        &self.network
+    }
+
+    pub(crate) fn snapshots(&self) -> &Arc<Snapshots> {
+        &self.snapshots
+    }
+
+    pub(crate) fn io(&self) -> Io {
+        self.io
+    }
+
+    async fn call<Q: Claim + Serialize, A: Claim + DeserializeOwned>(
+        &self,
+        lane: Lane,
+        kind: Kind,
+        action: RPCTypes,
+        request: &Q,
+        deadline: Duration,
+    ) -> Result<A, Failure> {
+        // The same bytes as from `Kind::frame`, but with one copy less, because blocks are long.
+        let sent_ms = self.checks.now_ms();
+        let frame = to_bytes(&(kind as u8, Sent { sent_ms, request }));
+        let frame = frame.map_err(|error| RaftNetworkError::new(&error))?;
+        let call = self.network.call(self.target, lane, frame);
+        let timed_out = || Timeout {
+            action,
+            id: self.checks.me,
+            target: self.target,
+            timeout: deadline,
+        };
+        match tokio::time::timeout(deadline, call).await {
+            Err(_) => Err(timed_out().into()),
+            Ok(Err(NetworkError::TimedOut { .. })) => Err(timed_out().into()),
+            Ok(Err(error)) => Err(Unreachable::new(&error).into()),
+            Ok(Ok(answer)) => {
+                let asked = request.vote().map(|vote| vote.leader_id.term);
+                let answer = self.checks.answer(self.target, asked, &answer);
+                // Treated as a missing answer, so that Raft pauses. It repeats a rejected request
+                // at once, which a malicious member could exploit.
+                answer.map_err(|rejected| Unreachable::from_string(rejected).into())
+            }
+        }
+    }
+
+    fn append(
+        &self,
+        mut request: AppendEntriesRequest<Types>,
+        deadline: Duration,
+    ) -> impl Future<Output = Answer> + Send + use<> {
+        // Until a leader has committed an entry of its own term, openraft repeats the commit index
+        // of the previous leader, which may be false.
+        request.leader_commit = request.leader_commit.filter(|id| self.log.may_have(*id));
+        let peer = self.clone();
+        async move {
+            let (lane, kind) = (peer.appends, Kind::Append);
+            peer.call(lane, kind, RPCTypes::AppendEntries, &request, deadline)
+                .await
+        }
+    }
+}
+
+impl RaftNetworkV2<Types> for Peer {
+    type SnapshotData = SnapshotData;
+
+    async fn append_entries(
+        &mut self,
+        request: AppendEntriesRequest<Types>,
+        option: RPCOption,
+    ) -> Answer {
+        self.append(request, option.hard_ttl()).await
+    }
+
+    fn stream_append<'s, S>(
+        &'s mut self,
+        input: S,
+        _option: RPCOption,
+    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<StreamAppendResult<Types>, Failure>>, Failure>>
+    where
+        S: Stream<Item = AppendEntriesRequest<Types>> + OptionalSend + Unpin + 'static,
+    {
+        let pipeline = Pipeline {
+            peer: self,
+            input: Some(input),
+            waiting: FuturesOrdered::new(),
+            ranges: VecDeque::new(),
+        };
+        let answers = futures::stream::unfold(Some(pipeline), |pipeline| async move {
+            let mut pipeline = pipeline?;
+            let (answer, go_on) = pipeline.next().await?;
+            Some((answer, go_on.then_some(pipeline)))
+        });
+        let answers: BoxStream<'s, _> = Box::pin(answers);
+        Box::pin(async move { Ok(answers) })
+    }
+
+    async fn vote(
+        &mut self,
+        request: VoteRequest<Types>,
+        option: RPCOption,
+    ) -> Result<VoteResponse<Types>, Failure> {
+        self.call(
+            Lane::Control,
+            Kind::Vote,
+            RPCTypes::Vote,
+            &request,
+            option.hard_ttl(),
+        )
+        .await
+    }
+
+    async fn pre_vote(
+        &mut self,
+        request: VoteRequest<Types>,
+        option: RPCOption,
+    ) -> Result<VoteResponse<Types>, Failure> {
+        self.call(
+            Lane::Control,
+            Kind::PreVote,
+            RPCTypes::Vote,
+            &request,
+            option.hard_ttl(),
+        )
+        .await
+    }
+
+    async fn full_snapshot(
+        &mut self,
+        vote: Vote,
+        snapshot: openraft::type_config::alias::SnapshotOf<Types, SnapshotData>,
+        cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
+        _option: RPCOption,
+    ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
+        send::send(self, vote, snapshot, cancel).await
+    }
+
+    async fn transfer_leader(
+        &mut self,
+        request: TransferLeaderRequest<Types>,
+        option: RPCOption,
+    ) -> Result<TransferLeaderResponse<Types>, Failure> {
+        self.call(
+            Lane::Control,
+            Kind::TransferLeader,
+            RPCTypes::TransferLeader,
+            &request,
+            option.hard_ttl(),
+        )
+        .await
+    }
+}
+
+/// The log ids around one append: that of the entry before it, and that of its last entry.
+type Range = (Option<LogId>, Option<LogId>);
+
+/// The requests in flight to one peer, with their answers in the same order.
+struct Pipeline<'s, S> {
+    peer: &'s Peer,
+    /// `None` after its end.
+    input: Option<S>,
+    waiting: FuturesOrdered<Pin<Box<dyn Future<Output = Answer> + Send>>>,
+    ranges: VecDeque<Range>,
+}
+
+impl<S: Stream<Item = AppendEntriesRequest<Types>> + Unpin> Pipeline<'_, S> {
+    /// The next answer, and whether more may follow. `None` when everything is sent and answered.
+    async fn next(&mut self) -> Option<(Result<StreamAppendResult<Types>, Failure>, bool)> {
+        loop {
+            let room = self.waiting.len() < MAX_APPENDS_IN_FLIGHT;
+            let request = match &mut self.input {
+                Some(input) if room => {
+                    if self.waiting.is_empty() {
+                        input.next().await
+                    } else {
+                        let answer = self.waiting.next();
+                        match futures::future::select(input.next(), answer).await {
+                            Either::Left((request, _)) => request,
+                            Either::Right((answer, _)) => return self.answered(answer?),
+                        }
+                    }
+                }
+                _ => {
+                    let answer = self.waiting.next().await?;
+                    return self.answered(answer);
+                }
+            };
+            match request {
+                Some(request) => self.send(request),
+                None => self.input = None,
+            }
+        }
+    }
+
+    fn send(&mut self, request: AppendEntriesRequest<Types>) {
+        let last = request.entries.last().map(|entry: &Entry| entry.log_id);
+        let last = last.or(request.prev_log_id);
+        self.ranges.push_back((request.prev_log_id, last));
+        // The deadline runs from sending. Answers come in order, so the deadline of the oldest
+        // request is that of the stream.
+        let call = self.peer.append(request, PROGRESS_DEADLINE);
+        self.waiting.push_back(Box::pin(call));
+    }
+
+    fn answered(
+        &mut self,
+        answer: Answer,
+    ) -> Option<(Result<StreamAppendResult<Types>, Failure>, bool)> {
+        let (prev, last) = self.ranges.pop_front()?;
+        let answer = match answer {
+            Ok(answer) => answer,
+            Err(error) => return Some((Err(error), false)),
+        };
+        let whole = match &answer {
+            AppendEntriesResponse::PartialSuccess(upto) => *upto == last,
+            AppendEntriesResponse::Success => true,
+            AppendEntriesResponse::Conflict | AppendEntriesResponse::HigherVote(_) => false,
+        };
+        if matches!(answer, AppendEntriesResponse::Conflict) && prev.is_none() {
+            // There is nothing before the first entry that could conflict, so the peer is faulty.
+            let error = RaftNetworkError::from_string("a conflict before the first entry");
+            return Some((Err(error.into()), false));
+        }
+        Some((Ok(answer.into_stream_result(prev, last)), whole))
+    }
+}

@@ -1,0 +1,426 @@
+//! Receives a snapshot from the leader.
+//!
+//! Only the leader that this node follows may send one. There is one transfer at a time, into its
+//! own database version, with no more bytes than were announced and than fit on the disk. Frames
+//! come in order, and are acknowledged once they are on disk. [`installer::check`] verifies all of
+//! the snapshot against its certificate before it is used, and Raft continues from the log index in
+//! the certified header.
+//!
+//! An interrupted transfer of the same snapshot continues where it stopped. The offer of another
+//! snapshot replaces it, and a stalled one is abandoned. Its disk space is freed at once.
+
+use std::io;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use bytes::Bytes;
+use cairn_ledger::apply::Place;
+use cairn_ledger::chain::Chain;
+use cairn_ledger::checkpoint::{CertifiedCheckpoint, CertifyError};
+use cairn_proto::v1;
+use cairn_storage::{CopyFile, DatabaseVersions, DiskError, StateStore};
+use openraft::storage::Snapshot;
+use prost::Message as _;
+use tokio::task::JoinHandle;
+use tokio::time::Instant;
+
+use crate::apply::applier::Applier;
+use crate::apply::installer;
+use crate::core::config::{Io, off_thread};
+use crate::cosign::Cosigner;
+use crate::peers::message_checks::configuration::{Path, strangers};
+use crate::peers::message_checks::{MessageChecks, contradicts};
+use crate::raft::handle::RaftHandle;
+use crate::raft::snapshot_transfer::send::{Answer, Request};
+use crate::snapshot::{Checked, RaftSnapshot, SnapshotData};
+use crate::types::{SnapshotMeta, StoredMembership, Types, Vote, place_of, to_bytes};
+
+/// The most files in a snapshot. At 64 MiB each, this allows some terabytes.
+const MAX_FILES: usize = 65_536;
+/// How long a request waits for the verification. It is less than the lane's deadline.
+const PATIENCE: Duration = Duration::from_secs(5);
+/// A snapshot may take the free disk space divided by this. The node needs the rest for its growing
+/// Raft log, and for compactions, in which the database writes files anew.
+const SPACE_PART: u64 = 2;
+/// A transfer without any request for this time is abandoned. This is a few times the lane's
+/// deadline.
+pub const STALLED_AFTER: Duration = Duration::from_secs(60);
+
+/// Receives snapshots.
+pub(crate) struct Receiver {
+    pub(crate) chain: Arc<Chain>,
+    pub(crate) store: Arc<StateStore>,
+    pub(crate) versions: Arc<dyn DatabaseVersions>,
+    pub(crate) applier: Arc<Applier>,
+    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) raft: RaftHandle,
+    pub(crate) checks: MessageChecks,
+    pub(crate) io: Io,
+    /// The lock is granted in the order of requests, so that frames stay in order.
+    pub(crate) transfers: Arc<tokio::sync::Mutex<Transfers>>,
+}
+
+/// The current transfer, if there is one.
+#[derive(Default)]
+pub(crate) struct Transfers {
+    last: u64,
+    now: Option<Incoming>,
+}
+
+struct Incoming {
+    transfer: u64,
+    from: u64,
+    heard: Instant,
+    meta: SnapshotMeta,
+    certificate: v1::Checkpoint,
+    files: Vec<CopyFile>,
+    /// The position of the next byte.
+    file: usize,
+    offset: u64,
+    checking: Option<JoinHandle<io::Result<()>>>,
+}
+
+impl Incoming {
+    /// Skips files that are complete.
+    fn settle(&mut self) {
+        while self
+            .files
+            .get(self.file)
+            .is_some_and(|file| file.bytes == self.offset)
+        {
+            self.file += 1;
+            self.offset = 0;
+        }
+    }
+
+    fn go(&self) -> Answer {
+        Answer::Go {
+            transfer: self.transfer,
+            file: u32::try_from(self.file).unwrap_or(u32::MAX),
+            offset: self.offset,
+        }
+    }
+}
+
+impl Receiver {
+    /// Handles one request of the snapshot lane.
+    pub(crate) async fn handle(
+        self: &Arc<Self>,
+        from: u64,
+        request: Bytes,
+    ) -> Result<Bytes, String> {
+        // Nothing may wait before this, because the order in which the lock is requested keeps
+        // frames in order.
+        let mut transfers = self.transfers.clone().lock_owned().await;
+        let receiver = self.clone();
+        // A separate task with the lock: the connection may break at any time, but what has begun,
+        // such as an install, must end before the next request is handled.
+        let work = tokio::spawn(async move {
+            let request = receiver.checks.read(from, &request)?;
+            receiver.answer(&mut transfers, from, request).await
+        });
+        to_bytes(&work.await.map_err(text)??).map_err(text)
+    }
+
+    async fn answer(
+        self: &Arc<Self>,
+        transfers: &mut Transfers,
+        from: u64,
+        request: Request,
+    ) -> Result<Answer, String> {
+        let vote = self.raft.with_raft_state(|state| *state.vote_ref());
+        let vote = vote.await.map_err(text)?;
+        if !vote.committed || vote.leader_id.voted_for != from {
+            return Err(format!("{from} does not lead, as far as this node knows"));
+        }
+        match request {
+            Request::Offer {
+                meta,
+                certificate,
+                files,
+            } => {
+                self.offered(transfers, from, meta, &certificate, files)
+                    .await
+            }
+            Request::Chunk {
+                transfer,
+                file,
+                offset,
+                bytes,
+            } => {
+                let now = current(transfers, from, transfer)?;
+                let answer = self.chunk(now, file, offset, bytes.0).await;
+                if answer.is_err() {
+                    self.give_up(transfers).await;
+                }
+                answer
+            }
+            Request::Finish { transfer } => {
+                current(transfers, from, transfer)?;
+                let answer = self.finish(transfers, vote).await;
+                if transfers.now.is_none() {
+                    // This has no effect on a snapshot that became the state.
+                    self.give_up(transfers).await;
+                }
+                answer
+            }
+        }
+    }
+
+    async fn give_up(&self, transfers: &mut Transfers) {
+        transfers.now = None;
+        let given_up = self.on_disk(|versions| {
+            versions.give_up();
+            Ok(())
+        });
+        if let Err(error) = given_up.await {
+            tracing::warn!(error, "an incomplete snapshot could not be removed");
+        }
+    }
+
+    /// Runs disk operations on the database versions, on another thread, because they may take
+    /// long.
+    async fn on_disk<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&dyn DatabaseVersions) -> Result<T, DiskError> + Send + 'static,
+    ) -> Result<T, String> {
+        let versions = self.versions.clone();
+        let work = move || work(&*versions).map_err(io::Error::other);
+        off_thread(self.io, work).await.map_err(text)
+    }
+
+    async fn offered(
+        self: &Arc<Self>,
+        transfers: &mut Transfers,
+        from: u64,
+        meta: SnapshotMeta,
+        certificate: &[u8],
+        files: Vec<(String, u64)>,
+    ) -> Result<Answer, String> {
+        let certificate = v1::Checkpoint::decode(certificate).map_err(text)?;
+        let certified = self.certify(from, &certificate)?;
+        let place = Place::of(certified.header());
+        if meta.last_log_id.map(|last| place_of(&last)) != Some(place) {
+            return Err(
+                "the snapshot's place in the log differs from that of its certified block"
+                    .to_owned(),
+            );
+        }
+        let here = self.applier.position();
+        if here
+            .last_applied
+            .is_some_and(|last| last.index >= place.index)
+        {
+            return Ok(Answer::Done);
+        }
+        self.check_voters(from, &here.membership, &meta)?;
+        let files: Vec<CopyFile> = files
+            .into_iter()
+            .map(|(name, bytes)| CopyFile { name, bytes })
+            .collect();
+        if files.len() > MAX_FILES || !files.iter().all(CopyFile::is_plain) {
+            return Err(
+                "a snapshot with too many files, or with file names that no database has"
+                    .to_owned(),
+            );
+        }
+        if let Some(now) = &mut transfers.now
+            && now.from == from
+            && now.meta == meta
+            && now.files == files
+            && now.certificate.header == certificate.header
+        {
+            now.heard = Instant::now();
+            return Ok(now.go());
+        }
+        self.give_up(transfers).await;
+        let bytes = files
+            .iter()
+            .try_fold(0u64, |sum, file| sum.checked_add(file.bytes));
+        let room = self.on_disk(|versions| versions.free()).await? / SPACE_PART;
+        let Some(bytes) = bytes.filter(|bytes| *bytes <= room) else {
+            return Err(format!(
+                "there is no space for the snapshot: {room} bytes of the disk may be used for one"
+            ));
+        };
+        let height = certified.header().height;
+        tracing::info!(from, height, bytes, "receiving a snapshot of the state");
+        let names = files.clone();
+        let begun = self.on_disk(move |versions| versions.receive(&names));
+        begun.await?;
+        transfers.last += 1;
+        let mut incoming = Incoming {
+            transfer: transfers.last,
+            from,
+            heard: Instant::now(),
+            meta,
+            certificate,
+            files,
+            file: 0,
+            offset: 0,
+            checking: None,
+        };
+        incoming.settle();
+        tokio::spawn(watch(Arc::downgrade(self), transfers.last));
+        Ok(transfers.now.insert(incoming).go())
+    }
+
+    /// Verifies a certificate with the members that this node knows. If the epoch is unknown, this
+    /// node asks `from` for the certified changes, and `from` offers the snapshot again.
+    fn certify(
+        &self,
+        from: u64,
+        certificate: &v1::Checkpoint,
+    ) -> Result<CertifiedCheckpoint, String> {
+        let certified = self.cosigner.epochs().borrow().certify(certificate);
+        if let Err(CertifyError::UnknownEpoch { .. }) = certified {
+            self.cosigner.request_epochs_from(from);
+        }
+        certified.map_err(text)
+    }
+
+    /// Checks the Raft configuration in a snapshot like one in the log.
+    fn check_voters(
+        &self,
+        from: u64,
+        here: &StoredMembership,
+        meta: &SnapshotMeta,
+    ) -> Result<(), String> {
+        let epochs = self.cosigner.epochs().borrow().clone();
+        let next = meta.last_membership.membership();
+        let (here, voters) = (
+            here.membership().get_joint_config(),
+            next.get_joint_config(),
+        );
+        if strangers(next, &epochs).is_empty() && Path::of(&epochs).reaches(here, voters) {
+            return Ok(());
+        }
+        self.cosigner.request_epochs_from(from);
+        let why = format!(
+            "a snapshot with {next}, to which no change of members known to this node leads"
+        );
+        Err(self.checks.reject(from, why))
+    }
+
+    async fn chunk(
+        &self,
+        now: &mut Incoming,
+        file: u32,
+        offset: u64,
+        bytes: Bytes,
+    ) -> Result<Answer, String> {
+        let target = now.files.get(now.file);
+        let (Some(target), true) = (target, file as usize == now.file && offset == now.offset)
+        else {
+            return Err(format!("byte {offset} of file {file} is not the next one"));
+        };
+        let end = offset + bytes.len() as u64;
+        now.heard = Instant::now();
+        if bytes.is_empty() || end > target.bytes {
+            return Err(format!("a chunk that does not fit into file {file}"));
+        }
+        let name = target.name.clone();
+        self.on_disk(move |versions| versions.write_file(&name, offset, &bytes))
+            .await?;
+        now.offset = end;
+        now.settle();
+        Ok(now.go())
+    }
+
+    async fn finish(&self, transfers: &mut Transfers, vote: Vote) -> Result<Answer, String> {
+        let Some(mut now) = transfers.now.take() else {
+            return Err("there is no such transfer".to_owned());
+        };
+        if now.file < now.files.len() {
+            return Err("the snapshot is incomplete".to_owned());
+        }
+        let mut checking = match now.checking.take() {
+            Some(checking) => checking,
+            None => self.check(&now)?,
+        };
+        match tokio::time::timeout(PATIENCE, &mut checking).await {
+            Err(_) => {
+                now.heard = Instant::now();
+                now.checking = Some(checking);
+                transfers.now = Some(now);
+                return Ok(Answer::Checking);
+            }
+            Ok(ended) => ended.map_err(text)?.map_err(|error| {
+                tracing::error!(from = now.from, %error, "a snapshot of the state was not believed");
+                error.to_string()
+            })?,
+        }
+        let checked = Checked {
+            certificate: now.certificate,
+        };
+        let committed = |state: &openraft::RaftState<Types>| state.local_committed().copied();
+        let committed = self.raft.with_raft_state(committed).await.map_err(text)?;
+        let place = now.meta.last_log_id;
+        if place.is_some_and(|place| contradicts(place, committed)) {
+            // Raft would panic.
+            let why = "a snapshot that contradicts committed entries of this node";
+            return Err(self.checks.reject(now.from, why.to_owned()));
+        }
+        let snapshot: RaftSnapshot = Snapshot {
+            meta: now.meta,
+            snapshot: SnapshotData::Checked(checked),
+        };
+        let answer = self.raft.install_full_snapshot(vote, snapshot).await;
+        match answer.map_err(text)?.vote == vote {
+            true => Ok(Answer::Done),
+            false => Err("another member leads now".to_owned()),
+        }
+    }
+
+    fn check(&self, now: &Incoming) -> Result<JoinHandle<io::Result<()>>, String> {
+        let certified = self.certify(now.from, &now.certificate)?;
+        let (versions, chain) = (self.versions.clone(), self.chain.clone());
+        let (store, meta) = (self.store.clone(), now.meta.clone());
+        let work = move || {
+            let disk = versions.received().map_err(io::Error::other)?;
+            installer::check(&chain, &disk, &certified, &meta, &store)
+        };
+        Ok(match self.io {
+            Io::Threads => tokio::task::spawn_blocking(work),
+            Io::Simulated { .. } => {
+                let done = work();
+                tokio::spawn(async move { done })
+            }
+        })
+    }
+}
+
+/// Abandons the transfer if no request comes for [`STALLED_AFTER`].
+async fn watch(receiver: Weak<Receiver>, transfer: u64) {
+    let mut until = Instant::now() + STALLED_AFTER;
+    loop {
+        tokio::time::sleep_until(until).await;
+        let Some(receiver) = receiver.upgrade() else {
+            return;
+        };
+        let transfers = &mut *receiver.transfers.lock().await;
+        let now = transfers.now.as_ref();
+        let Some(now) = now.filter(|now| now.transfer == transfer) else {
+            return;
+        };
+        until = now.heard + STALLED_AFTER;
+        if until <= Instant::now() {
+            tracing::warn!(
+                from = now.from,
+                "a snapshot of the state stalled and is given up"
+            );
+            receiver.give_up(transfers).await;
+            return;
+        }
+    }
+}
+
+fn current(transfers: &mut Transfers, from: u64, transfer: u64) -> Result<&mut Incoming, String> {
+    let now = transfers.now.as_mut();
+    now.filter(|now| now.from == from && now.transfer == transfer)
+        .ok_or_else(|| format!("there is no transfer {transfer} from {from}"))
+}
+
+fn text(error: impl ToString) -> String {
+    error.to_string()
+}

@@ -1,0 +1,93 @@
+//! Checks all data of a stopped node.
+//!
+//! It verifies the checksum of every record in the Raft log; every block, entry, leaf, tile and
+//! page of the state against the headers; and every certificate against its block. It also checks
+//! that the two databases fit together: the state has the blocks that the node signed, and the log
+//! has the entries that the state lacks. Nothing is repaired here.
+
+use std::io;
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use cairn_ledger::chain::Chain;
+use cairn_ledger::foreign::{self, Checked};
+use cairn_ledger::{apply, checkpoint};
+use cairn_storage::{Disk, Guarded, LogStore, SignGuard, StateStore};
+
+use crate::apply::installer::{check_certificates, rejected};
+use crate::recovery::replay::{each_entry, position_of};
+use crate::secret;
+
+/// What an undamaged Raft log contains.
+#[derive(Debug, Clone)]
+pub struct RaftFound {
+    /// The index of the first and of the last record.
+    pub records: Option<RangeInclusive<u64>>,
+    /// The last header that the node signed.
+    pub guard: Option<Guarded>,
+    /// The index up to which the log was purged, because the state contains those entries.
+    purged: Option<u64>,
+}
+
+/// What an undamaged state contains.
+pub struct LedgerFound {
+    /// What was verified.
+    pub checked: Checked,
+    /// The height of the last block.
+    pub height: u64,
+    /// The height of the newest certified block.
+    pub certified: Option<u64>,
+}
+
+/// Checks the whole Raft log.
+pub fn raft(disk: Arc<dyn Disk>) -> io::Result<RaftFound> {
+    let log = Arc::new(LogStore::open(disk).map_err(io::Error::other)?);
+    let guard = SignGuard::open(log.clone()).map_err(io::Error::other)?;
+    let purged = log.purged().map_err(io::Error::other)?;
+    let records = log.first_index().zip(log.last_index());
+    let found = RaftFound {
+        records: records.map(|(first, last)| first..=last),
+        guard: guard.held(),
+        purged: purged.map(|(index, _)| index),
+    };
+    each_entry(&log, 0, |_| Ok(true))?;
+    Ok(found)
+}
+
+/// Checks the whole state, and that it fits to the node's Raft log.
+pub fn ledger(chain: &Chain, raft: &RaftFound, state: &StateStore) -> io::Result<LedgerFound> {
+    let checked = foreign::check_own(chain, state, &secret()).map_err(rejected)?;
+    check_certificates(&checked.epochs, state)?;
+    fits(raft, state)?;
+    let tip = apply::tip(state).map_err(rejected)?;
+    let certified = state.latest_checkpoint().map_err(rejected)?;
+    Ok(LedgerFound {
+        checked,
+        height: tip.map_or(0, |tip| tip.header.height),
+        certified: certified.map(|(height, _)| height),
+    })
+}
+
+/// Checks that a node with this Raft log can continue from `state`: the log has the entries that
+/// the state lacks, and the state does not contradict the last header that the node signed.
+pub fn fits(raft: &RaftFound, state: &StateStore) -> io::Result<()> {
+    let position = position_of(state)?;
+    let applied = position.last_applied.map_or(0, |last| last.index);
+    if let Some(purged) = raft.purged.filter(|purged| applied < *purged) {
+        return Err(rejected(format!(
+            "the state ends with entry {applied} of the Raft log, which begins behind entry {purged}"
+        )));
+    }
+    let Some(signed) = raft.guard else {
+        return Ok(());
+    };
+    let ours = apply::header_at(state, signed.height).map_err(rejected)?;
+    let ours = ours.map(|header| checkpoint::header_hash(&header));
+    if ours.is_some_and(|ours| ours != signed.hash) {
+        return Err(rejected(format!(
+            "this node signed another block {} than the one in the state",
+            signed.height
+        )));
+    }
+    Ok(())
+}

@@ -1,0 +1,199 @@
+//! Detects at every start that a node's disks were rolled back, before the node votes or signs.
+//!
+//! A node cannot notice by itself that its disks are an old copy or were wiped. So before it votes,
+//! acknowledges an append, starts an election or cosigns, it asks the other members for the newest
+//! header that they saw it cosign, and for the newest term that they know. If one of them shows a
+//! cosignature that is later than the sign guard, the node stops for good. Otherwise it votes in no
+//! term that they know, because it may have voted there before. Nodes that are still asking answer,
+//! too, so that all can start at the same time.
+//!
+//! With n members, this one included, ceil(n/2) of the others must answer. This overlaps with every
+//! majority that this node was part of, because majority - 1 + ceil(n/2) > n - 1. One case is not
+//! detected: a vote or cosignature that reached only members that are down now. Answers are checked
+//! in `cosign`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use cairn_proto::v1;
+use futures::stream::{FuturesUnordered, StreamExt};
+use openraft::async_runtime::watch::WatchReceiver as _;
+use openraft::raft::VoteRequest;
+use openraft::type_config::alias::CommittedLeaderIdOf;
+use prost::Message as _;
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+use crate::cosign::{CosignError, Cosigner, RollbackVerdict, gossip, others};
+use crate::network::{Lane, Network};
+use crate::peers::message_checks::MessageChecks;
+use crate::raft::handle::RaftHandle;
+use crate::raft::network::Kind;
+use crate::types::{LogId, Types, Vote, place_of};
+
+/// The deadline for an answer, after which the member is asked again.
+const DEADLINE: Duration = Duration::from_secs(1);
+/// The pause before a member is asked again.
+const PAUSE: Duration = Duration::from_millis(100);
+/// After this time, the log says that this node waits, and for which members.
+const PATIENCE: Duration = Duration::from_secs(10);
+/// No member has this `raft_id`. A vote for it uses up this node's vote in a term.
+pub(crate) const NOBODY: u64 = 0;
+
+/// Asks the other members what this node voted for and signed.
+pub(crate) struct RollbackCheck {
+    pub(crate) checks: MessageChecks,
+    pub(crate) raft: RaftHandle,
+    pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) network: Arc<dyn Network>,
+    pub(crate) ready: watch::Sender<bool>,
+    pub(crate) stopped: watch::Sender<Option<String>>,
+}
+
+/// How many of `others` must answer.
+fn needed(others: usize) -> usize {
+    match others {
+        0 => 0,
+        others => (others + 1).div_ceil(2),
+    }
+}
+
+impl RollbackCheck {
+    /// Asks the others, and then lets the node take part, or stops it.
+    pub(crate) async fn run(self) {
+        let begun = Instant::now();
+        let term = match self.ask().await {
+            Ok(term) => term,
+            Err(error) => return gossip::stop(&self.stopped, &error),
+        };
+        // After a restart with new members, the Raft log continues, but no member knows its earlier
+        // terms.
+        let last = self.raft.metrics().borrow_watched().last_applied;
+        let term = term.max(last.map_or(0, |last| place_of(&last).term));
+        if !vote_for_nobody(&self.raft, term).await {
+            return;
+        }
+        if let Err(error) = self.cosigner.begin() {
+            return gossip::stop(&self.stopped, &error);
+        }
+        let took = begun.elapsed();
+        tracing::info!(term, ?took, "this node takes part");
+        self.ready.send_replace(true);
+        self.raft.runtime_config().elect(true);
+    }
+
+    /// Waits until enough others have answered. Returns the highest term that they know.
+    async fn ask(&self) -> Result<u64, CosignError> {
+        let mut epochs = self.cosigner.epochs();
+        let mut terms = BTreeMap::new();
+        let (begun, mut told) = (Instant::now(), false);
+        loop {
+            let others: BTreeSet<u64> = {
+                let known = epochs.borrow_and_update();
+                others(&known, self.checks.me).collect()
+            };
+            let silent = others.iter().filter(|id| !terms.contains_key(*id));
+            let mut asked: FuturesUnordered<_> =
+                silent.map(|id| self.answer_of(*id, None)).collect();
+            loop {
+                let silent: Vec<u64> = others
+                    .iter()
+                    .copied()
+                    .filter(|id| !terms.contains_key(id))
+                    .collect();
+                let needed = needed(others.len());
+                if others.len() - silent.len() >= needed {
+                    return Ok(terms.values().copied().max().unwrap_or(0));
+                }
+                tokio::select! {
+                    biased;
+                    Some((member, answer)) = asked.next() => {
+                        if self.cosigner.rollback_verdict(member, &answer)? == RollbackVerdict::Known {
+                            terms.insert(member, answer.term);
+                        } else {
+                            // The pause keeps a member that repeats such an answer from keeping
+                            // this node busy.
+                            asked.push(self.answer_of(member, Some(PAUSE)));
+                        }
+                    }
+                    // The members have changed, so the new ones must be asked.
+                    changed = epochs.changed() => match changed {
+                        Ok(()) => break,
+                        Err(_) => std::future::pending().await,
+                    },
+                    () = tokio::time::sleep_until(begun + PATIENCE), if !told => {
+                        told = true;
+                        tracing::warn!(
+                            ?silent,
+                            needed,
+                            "too few members answer what this node promised before; it takes no part yet"
+                        );
+                    }
+                }
+            }
+        }
+    }
+
+    async fn answer_of(
+        &self,
+        member: u64,
+        after: Option<Duration>,
+    ) -> (u64, v1::RollbackCheckResponse) {
+        if let Some(pause) = after {
+            tokio::time::sleep(pause).await;
+        }
+        let request = Kind::RollbackCheck.frame(&v1::RollbackCheckRequest {}.encode_to_vec());
+        loop {
+            let call = self.network.call(member, Lane::Control, request.clone());
+            if let Ok(Ok(answer)) = tokio::time::timeout(DEADLINE, call).await
+                && let Ok(answer) = v1::RollbackCheckResponse::decode(answer)
+                && self.checks.bounds().term(answer.term).is_ok()
+            {
+                return (member, answer);
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+    }
+}
+
+/// Makes this node vote for nobody in `term`, so that it neither votes nor starts an election in
+/// this term or an earlier one. If it leads in an earlier one, it stops leading. Returns false if
+/// Raft has ended.
+///
+/// Raft records this vote like any other. The node still follows a leader of the term.
+pub(crate) async fn vote_for_nobody(raft: &RaftHandle, term: u64) -> bool {
+    loop {
+        let own = |state: &openraft::RaftState<Types>| state.vote_ref().leader_id.term;
+        match raft.with_raft_state(own).await {
+            Ok(own) if own >= term => return true,
+            Ok(_) => {}
+            Err(_) => return false,
+        }
+        // With the highest log id and the flag for a leadership transfer, Raft always accepts this
+        // request.
+        let log_id = LogId::new(CommittedLeaderIdOf::<Types>::new(u64::MAX), u64::MAX);
+        let mut request = VoteRequest::new(Vote::new(term, NOBODY), Some(log_id));
+        request.leadership_transfer = true;
+        if raft.vote(request).await.is_err() {
+            return false;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn whoever_is_asked_overlaps_with_every_majority_that_this_node_was_part_of() {
+        assert_eq!(needed(0), 0, "alone, there is nobody to ask");
+        for others in 1..20 {
+            let members = others + 1;
+            let majority = members / 2 + 1;
+            assert!(2 * majority > members, "{members}");
+            assert!(majority - 1 + needed(others) > others, "{members}");
+            assert!(needed(others) <= others, "{members}");
+        }
+    }
+}
