@@ -5,34 +5,43 @@
 //! value. After a failed write or sync, a disk accepts only reads until a new process opens it. The
 //! meaning of the bytes belongs to `ledger`, openraft's types, async code and the network to
 //! `consensus`.
+//!
+//! # Modules
+//!
+//! From the bottom up:
+//!
+//! - **Interfaces.** `disk`: ordered keys, atomic batches, snapshots and syncs.
+//!   `database_versions`: replacing a whole database atomically, and snapshots on disk.
+//!   `seal`: checksums of records.
+//! - **Implementations** of both interfaces. `rocks`: RocksDB, and what it loses in a power
+//!   failure. `sim`: in memory, with injected faults.
+//! - **The database `raft/`.** `log_store`: the Raft log and the vote. `guard`: the sign guard,
+//!   which permits one cosigned header per height.
+//! - **The database `ledger/`.** `state_store`: blocks, entries and certificates are stored here.
+//!   `evidence`: proofs of equivocation. `view`: a certified state, from which reads are answered.
+//!
+//! Key files (`keys/`) and file operations that differ between systems (`platform/`) are crates of
+//! their own, so that clients do not link RocksDB.
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
 pub mod database_versions;
 pub mod disk;
 pub mod evidence;
-mod files;
 pub mod guard;
-mod latch;
-mod log_gaps;
 pub mod log_store;
-mod open;
 pub mod rocks;
 pub mod seal;
 pub mod sim;
-mod sim_database_versions;
 pub mod state_store;
-mod tail_marker;
 pub mod view;
 
-pub use database_versions::{CopyFile, DatabaseVersions, RocksDatabaseVersions};
+pub use database_versions::{CopyFile, DatabaseVersions};
 pub use disk::{Batch, Disk, DiskError, DiskRead, Durability, FULL, Limit};
 pub use evidence::EquivocationKey;
 pub use guard::{GuardRejected, Guarded, SignGuard};
 pub use log_store::{LogError, LogStore, Slot};
-pub use open::wait_until_closed;
-pub use rocks::{Memory, Purpose, RocksDisk};
-pub use sim::SimDisk;
-pub use sim_database_versions::SimDatabaseVersions;
+pub use rocks::{Memory, Purpose, RocksDatabaseVersions, RocksDisk, wait_until_closed};
+pub use sim::{SimDatabaseVersions, SimDisk};
 pub use state_store::{StateSnapshot, StateStore, StoreError};
 pub use view::View;

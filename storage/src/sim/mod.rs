@@ -6,6 +6,7 @@
 //! batches from the middle of the unsynced ones ([`SimDisk::tear`]), but never half a batch: the
 //! checksums of a real write-ahead log prevent that, too.
 
+mod database_versions;
 mod power;
 
 use std::collections::BTreeMap;
@@ -15,6 +16,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
 
+pub use self::database_versions::SimDatabaseVersions;
 use crate::disk::{Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
 
 /// A value as written by the batch with this number.

@@ -1,7 +1,5 @@
 //! Versions on RocksDB: a state that comes from elsewhere beside the one in use.
 
-#![allow(clippy::unwrap_used)]
-
 use cairn_storage::{
     Batch, DatabaseVersions as _, DiskError, Durability, Memory, RocksDatabaseVersions,
 };

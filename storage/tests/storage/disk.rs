@@ -1,8 +1,6 @@
 //! Tests of the disk interface on RocksDB and on the simulated disk, and of what only one of them
 //! can show: damaged files on RocksDB, injected faults on the simulated disk.
 
-#![allow(clippy::unwrap_used)]
-
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};

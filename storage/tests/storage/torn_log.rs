@@ -1,8 +1,6 @@
 //! Tests of Raft log files on RocksDB after a power loss and after damage: a missing unsynced page
 //! loses no synced write, and a flipped bit in synced data is never taken for a missing page.
 
-#![allow(clippy::unwrap_used)]
-
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -1,8 +1,6 @@
 //! Tests of the Raft log on both disks: acknowledged records survive every crash, damage and losses
 //! are detected, and the sign guard permits one header per height.
 
-#![allow(clippy::unwrap_used)]
-
 use std::collections::{BTreeMap, HashMap};
 use std::fs;
 use std::sync::Arc;

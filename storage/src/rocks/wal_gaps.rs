@@ -16,7 +16,7 @@ use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
 use crate::disk::DiskError;
-use crate::files::io_error;
+use crate::rocks::files::io_error;
 
 pub(crate) const BLOCK: usize = 32 << 10;
 pub(crate) const HEADER: usize = 7;

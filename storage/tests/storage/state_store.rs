@@ -1,8 +1,6 @@
 //! Tests of the ledger's state on both disks: atomic blocks, the ledger id of folders, certificates
 //! by height, and atomic replacement of versions.
 
-#![allow(clippy::unwrap_used)]
-
 use std::fs;
 use std::path::Path;
 use std::sync::Arc;

@@ -10,7 +10,7 @@
 //! every read verifies. Both databases use RocksDB's *point in time* recovery: everything after the
 //! first damage is dropped, and the rest is the state after some earlier write. After a power loss
 //! this is right: the system writes pages back in any order, so the unsynced end of the log may
-//! lack a page in its middle. RocksDB would skip some of these gaps; `log_gaps` makes it stop
+//! lack a page in its middle. RocksDB would skip some of these gaps; `wal_gaps` makes it stop
 //! there. The databases differ in what they may lose:
 //! - [`Purpose::RaftLog`] holds promises (votes, acknowledged entries, the sign guard), so it must not lose
 //!   what was synced. `log_store` compares what is left with the tail marker, which says how far the log was
@@ -20,6 +20,17 @@
 //!
 //! **Memory.** One block cache for both databases, and one more for a state that comes from elsewhere;
 //! memtables bounded for each; together below 500 MiB, so that a node stays below 1 GiB.
+//!
+//! Modules: `database_versions` (replacing a whole database), `tail_marker` and `wal_gaps` (lost
+//! writes), `latch` (no writes after a failed one), `files` (durable small files), `open` (closing
+//! before the process exits).
+
+mod database_versions;
+mod files;
+mod latch;
+mod open;
+mod tail_marker;
+mod wal_gaps;
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
@@ -30,12 +41,14 @@ use rocksdb::{
     DBRecoveryMode, DataBlockIndexType, Env, Options, ReadOptions, WriteBatch, WriteOptions,
 };
 
+pub use self::database_versions::RocksDatabaseVersions;
+pub use self::open::wait_until_closed;
 use crate::disk::{self, Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
-use crate::files::make_folder;
-use crate::latch::Latch;
-use crate::log_gaps;
-use crate::open::OpenDb;
-use crate::tail_marker::TailMarker;
+use crate::rocks::files::make_folder;
+use crate::rocks::latch::Latch;
+use crate::rocks::open::OpenDb;
+use crate::rocks::tail_marker::TailMarker;
+use crate::rocks::wal_gaps;
 
 /// Uncompressed blocks of both databases: map pages and tiles near the roots stay in it.
 const BLOCK_CACHE_BYTES: usize = 256 << 20;
@@ -208,7 +221,7 @@ impl RocksDisk {
             Purpose::RaftLog => Some(Mutex::new(TailMarker::open(path, latch.clone())?)),
             Purpose::Ledger => None,
         };
-        log_gaps::expose(path)?;
+        wal_gaps::expose(path)?;
         let mut options = options(purpose, memory);
         // Flushes and compactions run at low CPU priority. If they fall far behind, writes wait for
         // them.

@@ -1,0 +1,431 @@
+//! [`DatabaseVersions`] on RocksDB: a folder for each version, and hard links for snapshots.
+
+use std::fs::{self, File};
+use std::io;
+use std::os::unix::fs::FileExt;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+
+use bytes::Bytes;
+
+use crate::database_versions::{ASIDE, CopyFile, DatabaseVersions, Of};
+use crate::disk::{Disk, DiskError};
+use crate::rocks::files::{io_error, make_folder, remove_folder, sync_folder, write_durably};
+use crate::rocks::open::OpenDb;
+use crate::rocks::{Memory, Purpose, RocksDisk};
+
+fn not_begun() -> DiskError {
+    DiskError::Unsupported {
+        what: "generation that was begun",
+    }
+}
+
+fn not_plain(file: &str) -> DiskError {
+    DiskError::Corrupt {
+        place: "a snapshot from elsewhere".into(),
+        detail: format!("it names the file {file:?}"),
+    }
+}
+
+/// The file that names the version in use.
+const POINTER: &str = "current";
+/// Suffix of a snapshot's note, after the height.
+const NOTE: &str = ".note";
+/// The folder of the snapshots: `<height>/`, and `<height>.note` beside it.
+const KEPT: &str = "kept";
+
+/// Versions as folders `<n>` with RocksDB databases.
+#[derive(Debug)]
+pub struct RocksDatabaseVersions {
+    folder: PathBuf,
+    memory: Memory,
+    open: Mutex<Open>,
+}
+
+#[derive(Debug)]
+struct Open {
+    /// The highest version number so far. Numbers are not used again, because a dropped
+    /// version may still be in use.
+    last: u64,
+    current: (u64, Arc<RocksDisk>),
+    begun: Option<(u64, Begun)>,
+    /// Versions that are removed when nobody uses them any more.
+    dropped: Vec<(u64, Weak<OpenDb>)>,
+}
+
+/// A version beside the current one.
+#[derive(Debug)]
+enum Begun {
+    /// An opened database and its memory.
+    Disk(Arc<RocksDisk>, Memory),
+    /// Files that are still being received.
+    Files(Vec<String>),
+}
+
+impl RocksDatabaseVersions {
+    /// Opens the current version in `folder`, and removes all others.
+    pub fn open(folder: &Path, memory: &Memory) -> Result<Self, DiskError> {
+        make_folder(folder)?;
+        let number = match read_pointer(folder)? {
+            Some(number) => number,
+            None => {
+                write_pointer(folder, 0)?;
+                0
+            }
+        };
+        // Opening locks the database, so files of a running node are never removed.
+        let current = open_version(folder, number, memory)?;
+        sweep(folder, number)?;
+        sweep_kept(&folder.join(KEPT))?;
+        Ok(Self {
+            folder: folder.to_path_buf(),
+            memory: memory.clone(),
+            open: Mutex::new(Open {
+                last: number,
+                current: (number, Arc::new(current)),
+                begun: None,
+                dropped: Vec::new(),
+            }),
+        })
+    }
+
+    /// Creates `folder` for a state that arrives as files, and returns the folder to put them in.
+    /// [`Self::open`] then uses them as the current version.
+    pub fn begin_with_files(folder: &Path) -> Result<PathBuf, DiskError> {
+        remove_folder(folder)?;
+        let first = folder.join("0");
+        make_folder(&first)?;
+        write_pointer(folder, 0)?;
+        Ok(first)
+    }
+
+    fn opened(&self) -> MutexGuard<'_, Open> {
+        self.open.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The folder of the next version. It replaces one that was begun.
+    fn next_folder(&self, open: &mut Open) -> (u64, PathBuf) {
+        self.drop_begun(open);
+        open.last += 1;
+        (open.last, self.folder.join(open.last.to_string()))
+    }
+
+    fn drop_begun(&self, open: &mut Open) {
+        if let Some((number, begun)) = open.begun.take() {
+            let users = match begun {
+                Begun::Disk(disk, _) => disk.users(),
+                Begun::Files(_) => Weak::new(),
+            };
+            open.dropped.push((number, users));
+        }
+        open.dropped.retain(|(number, users)| {
+            let folder = self.folder.join(number.to_string());
+            if users.strong_count() > 0 {
+                return true;
+            }
+            let removed = remove_folder(&folder);
+            if let Err(error) = &removed {
+                tracing::warn!(%error, "a state that nobody uses could not be removed yet");
+            }
+            removed.is_err()
+        });
+    }
+
+    fn copy(&self, height: u64) -> PathBuf {
+        self.folder.join(KEPT).join(height.to_string())
+    }
+
+    fn note_of(&self, height: u64) -> PathBuf {
+        self.folder.join(KEPT).join(format!("{height}{NOTE}"))
+    }
+}
+
+impl DatabaseVersions for RocksDatabaseVersions {
+    fn current(&self) -> Result<Arc<dyn Disk>, DiskError> {
+        Ok(Arc::clone(&self.opened().current.1) as Arc<dyn Disk>)
+    }
+
+    fn begin(&self) -> Result<Arc<dyn Disk>, DiskError> {
+        let mut open = self.opened();
+        let (number, _) = self.next_folder(&mut open);
+        let disk = Arc::new(open_version(&self.folder, number, &self.memory)?);
+        let memory = self.memory.clone();
+        open.begun = Some((number, Begun::Disk(Arc::clone(&disk), memory)));
+        Ok(disk)
+    }
+
+    fn adopt(&self) -> Result<Arc<dyn Disk>, DiskError> {
+        let mut open = self.opened();
+        let Some((number, Begun::Disk(disk, memory))) = &open.begun else {
+            return Err(not_begun());
+        };
+        let (number, disk, memory) = (*number, Arc::clone(disk), memory.clone());
+        open.begun = None;
+        disk.sync()?;
+        // The folder's own entry has to be durable before the pointer names it.
+        sync_folder(&self.folder)?;
+        write_pointer(&self.folder, number)?;
+        let (before, old) = std::mem::replace(&mut open.current, (number, Arc::clone(&disk)));
+        open.dropped.push((before, old.users()));
+        self.memory.give_way_to(&memory);
+        Ok(disk)
+    }
+
+    fn give_up(&self) {
+        self.drop_begun(&mut self.opened());
+    }
+
+    fn free(&self) -> Result<u64, DiskError> {
+        let stat = rustix::fs::statvfs(&self.folder);
+        let stat = stat.map_err(|error| {
+            io_error("asking how much space is left", &self.folder)(error.into())
+        })?;
+        Ok(stat.f_bavail.saturating_mul(stat.f_frsize))
+    }
+
+    fn keep(&self, height: u64) -> Result<(), DiskError> {
+        self.forget(height)?;
+        let kept = self.folder.join(KEPT);
+        make_folder(&kept)?;
+        let current = Arc::clone(&self.opened().current.1);
+        current.checkpoint(&self.copy(height))?;
+        sync_folder(&kept)
+    }
+
+    fn note(&self, height: u64, note: &[u8]) -> Result<(), DiskError> {
+        write_durably(&self.note_of(height), note)
+    }
+
+    fn kept(&self) -> Result<Vec<(u64, Bytes)>, DiskError> {
+        let mut kept = Vec::new();
+        for height in versions(&self.folder.join(KEPT))? {
+            let path = self.note_of(height);
+            match fs::read(&path) {
+                Ok(note) => kept.push((height, note.into())),
+                Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+                Err(error) => return Err(io_error("reading a snapshot's note", &path)(error)),
+            }
+        }
+        kept.sort_unstable();
+        Ok(kept)
+    }
+
+    fn forget(&self, height: u64) -> Result<(), DiskError> {
+        // The note goes first: an incomplete snapshot must not have one.
+        let note = self.note_of(height);
+        match fs::remove_file(&note) {
+            Ok(()) => sync_folder(&self.folder.join(KEPT))?,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+            Err(error) => return Err(io_error("removing a snapshot's note", &note)(error)),
+        }
+        remove_folder(&self.copy(height))
+    }
+
+    fn files(&self, height: u64) -> Result<Vec<CopyFile>, DiskError> {
+        let folder = self.copy(height);
+        let failed = io_error("listing a snapshot", &folder);
+        let mut files = Vec::new();
+        for entry in fs::read_dir(&folder).map_err(&failed)? {
+            let entry = entry.map_err(&failed)?;
+            files.push(CopyFile {
+                name: entry.file_name().to_string_lossy().into_owned(),
+                bytes: entry.metadata().map_err(&failed)?.len(),
+            });
+        }
+        files.sort_unstable_by(|a, b| a.name.cmp(&b.name));
+        Ok(files)
+    }
+
+    fn read_file(
+        &self,
+        height: u64,
+        name: &str,
+        offset: u64,
+        most: usize,
+    ) -> Result<Bytes, DiskError> {
+        let path = self.copy(height).join(name);
+        let failed = io_error("reading a snapshot", &path);
+        let file = File::open(&path).map_err(&failed)?;
+        let len = file.metadata().map_err(&failed)?.len();
+        let left = usize::try_from(len.saturating_sub(offset)).unwrap_or(usize::MAX);
+        let mut bytes = vec![0; left.min(most)];
+        file.read_exact_at(&mut bytes, offset).map_err(&failed)?;
+        Ok(bytes.into())
+    }
+
+    fn set_aside(&self, of: Of) -> Result<(), DiskError> {
+        let aside = self.folder.join(ASIDE);
+        remove_folder(&aside)?;
+        let height = match of {
+            Of::Current => {
+                let current = Arc::clone(&self.opened().current.1);
+                return current.checkpoint(&aside);
+            }
+            Of::Begun => {
+                return match &self.opened().begun {
+                    Some((_, Begun::Disk(disk, _))) => disk.checkpoint(&aside),
+                    _ => Err(not_begun()),
+                };
+            }
+            Of::Kept(height) => height,
+        };
+        fs::create_dir(&aside).map_err(io_error("making a folder for a backup", &aside))?;
+        for file in self.files(height)? {
+            let (from, to) = (self.copy(height).join(&file.name), aside.join(&file.name));
+            fs::hard_link(&from, &to).map_err(io_error("linking a snapshot", &to))?;
+        }
+        Ok(())
+    }
+
+    fn begin_from(&self, height: u64) -> Result<Arc<dyn Disk>, DiskError> {
+        let files = self.files(height)?;
+        self.receive(&files)?;
+        let number = self.opened().begun.as_ref().map(|(number, _)| *number);
+        let folder = self.folder.join(number.ok_or_else(not_begun)?.to_string());
+        for file in &files {
+            let (from, to) = (self.copy(height).join(&file.name), folder.join(&file.name));
+            fs::copy(&from, &to).map_err(io_error("copying a snapshot", &to))?;
+        }
+        self.received()
+    }
+
+    fn receive(&self, files: &[CopyFile]) -> Result<(), DiskError> {
+        if let Some(file) = files.iter().find(|file| !file.is_plain()) {
+            return Err(not_plain(&file.name));
+        }
+        let mut open = self.opened();
+        let (number, folder) = self.next_folder(&mut open);
+        make_folder(&folder)?;
+        for file in files {
+            let path = folder.join(&file.name);
+            File::create(&path).map_err(io_error("making a file", &path))?;
+        }
+        let names = files.iter().map(|file| file.name.clone()).collect();
+        open.begun = Some((number, Begun::Files(names)));
+        Ok(())
+    }
+
+    fn write_file(&self, name: &str, offset: u64, bytes: &[u8]) -> Result<(), DiskError> {
+        let path = match &self.opened().begun {
+            Some((number, Begun::Files(names))) if names.iter().any(|known| known == name) => {
+                self.folder.join(number.to_string()).join(name)
+            }
+            _ => return Err(not_begun()),
+        };
+        let failed = io_error("writing a received file", &path);
+        let file = File::options().write(true).open(&path).map_err(&failed)?;
+        file.write_all_at(bytes, offset).map_err(&failed)
+    }
+
+    fn received(&self) -> Result<Arc<dyn Disk>, DiskError> {
+        let mut open = self.opened();
+        let Some((number, Begun::Files(names))) = open.begun.take() else {
+            return Err(not_begun());
+        };
+        let folder = self.folder.join(number.to_string());
+        for name in &names {
+            let path = folder.join(name);
+            File::open(&path)
+                .and_then(|file| file.sync_all())
+                .map_err(io_error("syncing a received file", &path))?;
+        }
+        sync_folder(&folder)?;
+        let memory = Memory::apart();
+        let disk = Arc::new(open_version(&self.folder, number, &memory)?);
+        open.begun = Some((number, Begun::Disk(Arc::clone(&disk), memory)));
+        Ok(disk)
+    }
+}
+
+fn open_version(folder: &Path, number: u64, memory: &Memory) -> Result<RocksDisk, DiskError> {
+    RocksDisk::open(&folder.join(number.to_string()), Purpose::Ledger, memory)
+}
+
+fn read_pointer(folder: &Path) -> Result<Option<u64>, DiskError> {
+    let path = folder.join(POINTER);
+    let text = match fs::read_to_string(&path) {
+        Ok(text) => text,
+        Err(error) if error.kind() == io::ErrorKind::NotFound => {
+            return without_pointer(folder);
+        }
+        Err(error) => return Err(io_error("reading the pointer", &path)(error)),
+    };
+    match text.trim_end().parse() {
+        Ok(number) if folder.join(text.trim_end()).is_dir() || number == 0 => Ok(Some(number)),
+        _ => Err(DiskError::Corrupt {
+            place: path.display().to_string(),
+            detail: format!("it names no generation: {text:?}"),
+        }),
+    }
+}
+
+/// Without a pointer, a folder is new, or the pointer was deleted.
+fn without_pointer(folder: &Path) -> Result<Option<u64>, DiskError> {
+    if versions(folder)?.is_empty() {
+        return Ok(None);
+    }
+    Err(DiskError::Corrupt {
+        place: folder.join(POINTER).display().to_string(),
+        detail: "it is missing, and there are generations".into(),
+    })
+}
+
+fn write_pointer(folder: &Path, number: u64) -> Result<(), DiskError> {
+    write_durably(&folder.join(POINTER), format!("{number}\n").as_bytes())
+}
+
+fn versions(folder: &Path) -> Result<Vec<u64>, DiskError> {
+    let failed = io_error("listing generations", folder);
+    let mut numbers = Vec::new();
+    let entries = match fs::read_dir(folder) {
+        Ok(entries) => entries,
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(numbers),
+        Err(error) => return Err(failed(error)),
+    };
+    for entry in entries {
+        let name = entry.map_err(&failed)?.file_name();
+        if let Some(number) = name.to_str().and_then(|name| name.parse().ok()) {
+            numbers.push(number);
+        }
+    }
+    Ok(numbers)
+}
+
+fn sweep(folder: &Path, current: u64) -> Result<(), DiskError> {
+    for number in versions(folder)? {
+        if number != current {
+            let path = folder.join(number.to_string());
+            fs::remove_dir_all(&path).map_err(io_error("removing a generation", &path))?;
+        }
+    }
+    Ok(())
+}
+
+/// Removes snapshots without a note, notes without a snapshot, and unfinished files.
+fn sweep_kept(kept: &Path) -> Result<(), DiskError> {
+    let failed = io_error("listing snapshots", kept);
+    let entries = match fs::read_dir(kept) {
+        Ok(entries) => entries,
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
+        Err(error) => return Err(failed(error)),
+    };
+    for entry in entries {
+        let path = entry.map_err(&failed)?.path();
+        let name = path
+            .file_name()
+            .and_then(|name| name.to_str())
+            .unwrap_or("");
+        let snapshot = name.strip_suffix(NOTE).unwrap_or(name);
+        let numbered = snapshot.parse::<u64>().is_ok();
+        let note = kept.join(format!("{snapshot}{NOTE}"));
+        if numbered && note.is_file() && kept.join(snapshot).is_dir() {
+            continue;
+        }
+        if path.is_dir() {
+            remove_folder(&path)?;
+        } else {
+            fs::remove_file(&path).map_err(io_error("removing a file", &path))?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,9 @@
+//! Tests of the storage layers, on RocksDB and on the simulated disk.
+
+#![allow(clippy::unwrap_used)]
+
+mod database_versions;
+mod disk;
+mod log_store;
+mod state_store;
+mod torn_log;
