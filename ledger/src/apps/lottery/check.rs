@@ -10,10 +10,10 @@ use prost::Message;
 
 use super::identity::{IdentityError, IdentityRule};
 use super::places::{list_end, reached, response_deadline};
-use super::recompute::{self, Missing};
 use super::roster::{self, Row};
 use super::rounds;
 use super::{BRIEF_NAMESPACE, NAMESPACE, PLACE_NAMESPACE, REMOVED_NAMESPACE, place_key, row_key};
+use super::{Missing, recompute};
 use crate::crypto::hash::Hash;
 use crate::data::log;
 use crate::data::log::TreeHash;

@@ -33,6 +33,7 @@ pub mod holder;
 pub mod identity;
 pub mod index;
 pub mod journey;
+mod notice;
 pub mod places;
 pub mod prove;
 pub mod publication;
@@ -56,6 +57,7 @@ use cairn_proto::v1;
 
 pub use crate::apps::spelling::resident_id;
 use crate::crypto::hash::Hash;
+use crate::data::state::StateError;
 pub use crate::runtime::roster_tags::RosterTagCache;
 
 /// The map's namespace of lottery states.
@@ -77,6 +79,20 @@ pub const UNIT_NAMESPACE: &str = "unit";
 /// The map's namespace of the list of lotteries whose close waits for a certificate, under the
 /// empty key.
 pub const CONTRIBUTING_NAMESPACE: &str = "lotteries contributing";
+
+/// A required part that the lottery's state lacks.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Missing(&'static str);
+
+/// A missing part in a stored state means that the state is corrupt.
+impl From<Missing> for StateError {
+    fn from(missing: Missing) -> Self {
+        StateError::Corrupt {
+            place: "the state of a lottery".to_owned(),
+            detail: format!("no {}", missing.0),
+        }
+    }
+}
 
 /// The key of a voided attempt: lottery id (32) ‖ attempt (4, big-endian).
 pub fn attempt_key(lottery_id: &Hash, attempt: u32) -> Vec<u8> {

@@ -8,6 +8,7 @@
 use bytes::Bytes;
 use cairn_proto::v1::{self, SeedProfile};
 
+use super::Missing;
 use super::beacon::{self, BeaconError};
 use super::close::awaited;
 use super::draw::Ranking;
@@ -19,7 +20,6 @@ use crate::crypto::bls::BlsError;
 use crate::crypto::hash::Hash;
 use crate::data::chain::Chain;
 use crate::data::log::TreeHash;
-use crate::data::state::StateError;
 
 /// A difference between the published draw and the recomputed one.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -71,25 +71,11 @@ pub enum RecomputeError {
     },
 }
 
-/// A missing part in a stored state means that the state is corrupt.
-impl From<Missing> for StateError {
-    fn from(missing: Missing) -> Self {
-        StateError::Corrupt {
-            place: "the state of a lottery".to_owned(),
-            detail: format!("no {}", missing.0),
-        }
-    }
-}
-
 impl From<Missing> for RecomputeError {
     fn from(missing: Missing) -> Self {
         RecomputeError::Incomplete(missing.0)
     }
 }
-
-/// A required part that the lottery's state lacks.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Missing(pub(super) &'static str);
 
 /// The lottery's beacon. Its parameters are in the genesis; the rules only name it.
 pub(super) fn beacon_of<'a>(

@@ -5,14 +5,17 @@
 
 use cairn_proto::v1::{self, LotteryStage};
 
+use super::Missing;
 use super::close;
 use super::places::objections_until;
 use super::publication::{public_ranks, published_ranks};
-use super::recompute::{Missing, RecomputeError, seed_beacon};
+use super::recompute::{RecomputeError, seed_beacon};
 use super::rounds;
 use super::rules::UNDER_WAY;
 use crate::data::chain::Chain;
 use crate::data::checkpoint::CertifiedCheckpoint;
+
+pub use super::notice::{is_correctable, notice_until};
 
 /// What a lottery waits for.
 #[derive(Debug, Clone, PartialEq)]
@@ -128,14 +131,6 @@ impl Moment {
     }
 }
 
-/// Until when the frozen roster is public before the seed can begin; `None` if it is not frozen, or the
-/// rules have no notice period.
-pub fn notice_until(lottery: &v1::LotteryState) -> Option<u64> {
-    let notice_ms = lottery.rules.as_ref()?.notice_ms;
-    let has_notice = notice_ms > 0 && lottery.frozen_at_ms > 0;
-    has_notice.then(|| lottery.frozen_at_ms.saturating_add(notice_ms))
-}
-
 /// When the seed of this attempt begins, or began: contributions count from then on. `None` while that is
 /// not determined.
 pub fn seed_begins(lottery: &v1::LotteryState) -> Option<u64> {
@@ -143,22 +138,6 @@ pub fn seed_begins(lottery: &v1::LotteryState) -> Option<u64> {
     let window_ms = lottery.rules.as_ref()?.contribution_window_ms;
     let close_ms = lottery.contributions_close_ms;
     (close_ms > 0).then(|| close_ms.saturating_sub(window_ms))
-}
-
-/// Whether the roster can be corrected at `now_ms`: the rules have a notice period, and the seed has not
-/// begun.
-pub fn is_correctable(lottery: &v1::LotteryState, now_ms: u64) -> bool {
-    let rules = lottery.rules.as_ref();
-    let has_notice = rules.is_some_and(|rules| rules.notice_ms > 0);
-    has_notice
-        && match lottery.stage() {
-            LotteryStage::Open | LotteryStage::Frozen => true,
-            // Without digits, the time alone begins the seed.
-            LotteryStage::Contributing => {
-                notice_until(lottery).is_some_and(|until_ms| now_ms < until_ms)
-            }
-            _ => false,
-        }
 }
 
 /// What `lottery` waits for. Fails for states that the rules never write.

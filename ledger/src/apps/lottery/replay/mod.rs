@@ -23,11 +23,11 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, LotteryStage, PlaceStatus, RulingDecision, SeedProfile};
 
 use super::close::ROUND_PATIENCE_MS;
+use super::notice::notice_until;
 use super::places::{redeemable_until, response_deadline};
 use super::recorded::{Act, Recorded};
 use super::roster::Columns;
 use super::rules::{KINDS, note_certificate};
-use super::schedule::notice_until;
 use super::{
     ATTEMPT_NAMESPACE, NAMESPACE, OBJECTION_NAMESPACE, PLACE_NAMESPACE, RosterTagCache,
     attempt_key, beacon, index, place_key, recompute,

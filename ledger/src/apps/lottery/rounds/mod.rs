@@ -11,9 +11,9 @@ use std::mem;
 
 use cairn_proto::v1;
 
+use super::Missing;
 use super::draw::{self, Ranking};
 use super::index::Entrants;
-use super::recompute::Missing;
 use crate::crypto::hash::Hash;
 
 /// A tier after the draw, or the order of choice.

@@ -18,8 +18,7 @@ mod void;
 use bytes::Bytes;
 use cairn_proto::v1::{self, LotteryStage, RejectReason, Role};
 
-use super::recompute::Missing;
-use super::{BRIEF_NAMESPACE, CONTRIBUTING_NAMESPACE, NAMESPACE, in_brief};
+use super::{BRIEF_NAMESPACE, CONTRIBUTING_NAMESPACE, Missing, NAMESPACE, in_brief};
 use crate::apps::evidence;
 use crate::crypto::hash::Hash;
 use crate::data::state::StateError;

@@ -71,7 +71,7 @@ pub(super) fn object(
     ctx.work(allowance::PLACE * given.serials.len() as u64)?;
     for serial in &given.serials {
         let mut place = places::place(ctx, &id, lottery.attempt, *serial)?;
-        if contest(&mut place, ctx.timestamp_ms, ctx.leaf_index) {
+        if places::contest(&mut place, ctx.timestamp_ms, ctx.leaf_index) {
             places::put(ctx, &id, lottery.attempt, *serial, &place);
         }
     }
@@ -146,20 +146,6 @@ pub(super) fn rule(
     lottery.objections_open -= 1;
     save(ctx, &id, &lottery);
     Ok(())
-}
-
-/// Notes on a row's prize that an objection is open since `since_ms`, so that the winner sees it. Returns
-/// whether the prize can still be lost.
-pub(super) fn contest(place: &mut v1::PlaceState, since_ms: u64, leaf_index: u64) -> bool {
-    if !is_contestable(place.status()) {
-        return false;
-    }
-    if place.objections_open == 0 {
-        place.contested_since_ms = since_ms;
-    }
-    place.objections_open += 1;
-    place.leaf_index = leaf_index;
-    true
 }
 
 /// Applies a ruling to a prize: strikes the row, or counts one open objection less.

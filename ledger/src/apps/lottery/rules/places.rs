@@ -11,7 +11,9 @@ use super::{
     RuleError, attempt, explain, field, left, lottery_of, no_approvals, no_tier, not_tainted,
     require, rules_of, save, stage_is_one_of,
 };
-use crate::apps::lottery::places::{WaitingListWalk, is_free, list_end, reached, redeemable_until};
+use crate::apps::lottery::places::{
+    WaitingListWalk, is_contestable, is_free, list_end, reached, redeemable_until,
+};
 use crate::apps::lottery::rows::RowName;
 use crate::apps::lottery::{PLACE_NAMESPACE, index, place_key, rounds};
 use crate::crypto::hash::Hash;
@@ -57,6 +59,20 @@ pub(super) fn moved(ctx: &Ctx<'_, '_>, status: PlaceStatus) -> v1::PlaceState {
         leaf_index: ctx.leaf_index,
         ..Default::default()
     }
+}
+
+/// Notes on a row's prize that an objection is open since `since_ms`, so that the winner sees it. Returns
+/// whether the prize can still be lost.
+pub(super) fn contest(place: &mut v1::PlaceState, since_ms: u64, leaf_index: u64) -> bool {
+    if !is_contestable(place.status()) {
+        return false;
+    }
+    if place.objections_open == 0 {
+        place.contested_since_ms = since_ms;
+    }
+    place.objections_open += 1;
+    place.leaf_index = leaf_index;
+    true
 }
 
 /// The rank of `serial`, if it is in `tier`.

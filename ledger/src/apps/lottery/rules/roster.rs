@@ -13,10 +13,10 @@ use super::{
     lottery_of, no_approvals, not_tainted, office, require, rules_of, save, second_institution,
     seeding, stage,
 };
+use crate::apps::lottery::notice::is_correctable;
 use crate::apps::lottery::roster::{Columns, drawn_root};
 use crate::apps::lottery::rows::{takes_part, taking_part};
 use crate::apps::lottery::rules::open::MAX_TICKETS;
-use crate::apps::lottery::schedule::is_correctable;
 use crate::apps::lottery::{REMOVED_NAMESPACE, index, rounds, row_key};
 use crate::crypto::hash::Hash;
 use crate::data::log::{self, TreeId};

@@ -14,8 +14,8 @@ use super::{
     no_approvals, not_tainted, office, require, results, rules_of, save, save_contributing, stage,
 };
 use crate::apps::lottery::close::{self, Shown};
+use crate::apps::lottery::notice::notice_until;
 use crate::apps::lottery::rows::{takes_part, taking_part};
-use crate::apps::lottery::schedule::notice_until;
 use crate::apps::lottery::{beacon, recompute, seed};
 use crate::crypto::hash::Hash;
 use crate::data::state::StateError;

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 use cairn_proto::v1::{self, LotteryStage, PlaceStatus, RejectReason, RulingDecision};
 
-use super::{RuleError, explain, objections, places};
+use super::{RuleError, explain, places};
 use crate::apps::lottery::{OBJECTION_NAMESPACE, STANDING_NAMESPACE};
 use crate::crypto::hash::Hash;
 use crate::data::state::StateError;
@@ -126,7 +126,7 @@ pub(super) fn take_over(
             if upheld {
                 *place = places::moved(ctx, PlaceStatus::Struck);
             } else {
-                objections::contest(place, objection.since_ms, ctx.leaf_index);
+                places::contest(place, objection.since_ms, ctx.leaf_index);
             }
         }
     }

@@ -9,8 +9,7 @@ use cairn_proto::v1::{self, OrderMode, RejectReason};
 use prost::Message;
 
 use super::check_ins::decode;
-use super::orders::order_of;
-use super::{RuleError, require};
+use super::{RuleError, order_of, require};
 use crate::apps::health_codes::code::{
     NAMESPACE, ORDER_NAMESPACE, Rejected, change_leaf, history, rejected_root,
 };

@@ -128,3 +128,11 @@ fn hash_field(name: &str, given: &[u8]) -> Decided {
 fn hash_or_none(bytes: &[u8]) -> bool {
     matches!(bytes.len(), 0 | 32)
 }
+
+/// The order itself. Its state always contains it.
+fn order_of(state: &v1::OrderState) -> Result<&v1::StatusOrder, StateError> {
+    state.order.as_ref().ok_or_else(|| StateError::Corrupt {
+        place: format!("the order at leaf {}", state.leaf_index),
+        detail: "no order".to_owned(),
+    })
+}

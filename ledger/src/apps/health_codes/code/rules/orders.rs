@@ -14,11 +14,10 @@ use cairn_proto::v1::{self, ActKind, CodeStatus, OrderMode, RejectReason, Role};
 
 use super::{
     RuleError, codes_of, effects, explain, field, hash_field, hash_or_none, in_force, mandate,
-    no_approvals, require, text_field,
+    no_approvals, order_of, require, text_field,
 };
 use crate::apps::health_codes::code::{DAY_MS, ORDER_NAMESPACE, acts};
 use crate::crypto::hash::Hash;
-use crate::data::state::StateError;
 use crate::encoding::canonical;
 use crate::runtime::allowance;
 use crate::runtime::ctx::{Awaited, Ctx};
@@ -242,14 +241,6 @@ pub(super) fn chunk(
     ctx.state.extend(effects.replaced);
     ctx.map_put_many(effects.changed);
     Ok(())
-}
-
-/// The order itself. Its state always contains it.
-pub(super) fn order_of(state: &v1::OrderState) -> Result<&v1::StatusOrder, StateError> {
-    state.order.as_ref().ok_or_else(|| StateError::Corrupt {
-        place: format!("the order at leaf {}", state.leaf_index),
-        detail: "no order".to_owned(),
-    })
 }
 
 /// Checks that the mandate is still valid and that the order's status has not lapsed before it
