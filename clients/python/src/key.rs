@@ -8,7 +8,7 @@ use ed25519_dalek::SigningKey;
 use pyo3::prelude::*;
 use zeroize::Zeroizing;
 
-use crate::running::{exception, of_file};
+use crate::runtime::{exception, of_file};
 
 /// An author's key. The secret stays in here.
 #[pyclass(frozen, module = "cairn._cairn")]
@@ -40,7 +40,7 @@ impl Key {
             Err(ReadError::Io(error)) => Err(of_file(&error, &path)),
             Err(ReadError::Unfit(unfit)) => {
                 Err(failed(match unfit.cure(&path.display().to_string()) {
-                    Some(cure) => format!("{unfit}; run: {cure}"),
+                    Some(command) => format!("{unfit}; run: {command}"),
                     None => unfit.to_string(),
                 }))
             }

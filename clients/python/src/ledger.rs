@@ -21,7 +21,7 @@ use serde_json::Value;
 
 use crate::key::Key;
 use crate::offline::{decoded, id};
-use crate::running::{raised, usage, wait};
+use crate::runtime::{raised, usage, wait};
 
 /// A connection to the nodes of one ledger.
 #[pyclass(frozen, module = "cairn._cairn")]
@@ -50,9 +50,9 @@ impl Session {
     }
 }
 
-fn shown(status: &v1::EntryStatus) -> String {
-    let shown = write::message(v1::EntryStatus::schema(), &status.encode_to_vec());
-    shown.unwrap_or_default().to_string()
+fn status_json(status: &v1::EntryStatus) -> String {
+    let json = write::message(v1::EntryStatus::schema(), &status.encode_to_vec());
+    json.unwrap_or_default().to_string()
 }
 
 /// The kind and the body of an entry, from the kind's name and the fields as JSON.
@@ -66,7 +66,7 @@ fn body(py: Python<'_>, kind: &str, fields: &str) -> PyResult<(&'static Kind, By
     Ok((kind, body.into()))
 }
 
-fn told(proof: proofs::Proof) -> (Vec<u8>, String) {
+fn proof_pair(proof: proofs::Proof) -> (Vec<u8>, String) {
     let file = verify::write_file(&proof.file);
     (file.to_vec(), proof.facts.to_string())
 }
@@ -138,7 +138,7 @@ impl Session {
             let single = single::sign(&self.session, draft, &author.0, &approvers, 0).await?;
             single::record(&self.session, &single).await
         });
-        Ok(shown(&done?))
+        Ok(status_json(&done?))
     }
 
     /// Signs an entry, which is another one each time. Others have time to approve it.
@@ -167,13 +167,13 @@ impl Session {
     fn submit(&self, py: Python<'_>, entry: &[u8]) -> PyResult<String> {
         let entry = decoded(py, entry)?;
         let done = self.wait(py, self.session.submit(&entry, v1::WaitFor::Certified))?;
-        Ok(shown(&done))
+        Ok(status_json(&done))
     }
 
     /// The state of an entry as a node says it, by its id or its bytes.
     fn status(&self, py: Python<'_>, entry: &str) -> PyResult<String> {
         let id = id(py, "the entry's id", entry)?;
-        Ok(shown(&self.wait(py, self.session.entry_status(&id))?))
+        Ok(status_json(&self.wait(py, self.session.entry_status(&id))?))
     }
 
     /// The id of a signed entry.
@@ -185,10 +185,11 @@ impl Session {
     /// The verified proof of an entry, by its id or leaf index: its file, and what it proves as JSON.
     fn prove_entry(&self, py: Python<'_>, entry: &str) -> PyResult<(Vec<u8>, String)> {
         let key: EntryKey = entry.parse().map_err(|why: String| usage(py, &why))?;
-        self.wait(py, proofs::entry(&self.session, key)).map(told)
+        self.wait(py, proofs::entry(&self.session, key))
+            .map(proof_pair)
     }
 
-    /// The same of a value in the map, or of its absence.
+    /// The verified proof of a value in the map, or of its absence.
     fn prove_value(
         &self,
         py: Python<'_>,
@@ -196,10 +197,10 @@ impl Session {
         key: &[u8],
     ) -> PyResult<(Vec<u8>, String)> {
         let work = proofs::map(&self.session, namespace, key);
-        self.wait(py, work).map(told)
+        self.wait(py, work).map(proof_pair)
     }
 
-    /// The same of an applicant's result.
+    /// The verified proof of an applicant's result.
     fn prove_applicant(
         &self,
         py: Python<'_>,
@@ -208,7 +209,7 @@ impl Session {
     ) -> PyResult<(Vec<u8>, String)> {
         let lottery = id(py, "the lottery's id", lottery)?;
         let work = proofs::applicant(&self.session, &lottery, serial);
-        self.wait(py, work).map(told)
+        self.wait(py, work).map(proof_pair)
     }
 
     /// The number of entries under the newest certificate.
@@ -229,8 +230,8 @@ impl Session {
             py,
             entries::page(&self.session, start_leaf, size, with_bodies),
         )?;
-        let shown = page.entries.iter().zip(&page.verified);
-        let shown = shown.map(|(entry, verified)| proof::listed(entry, verified).to_string());
-        Ok((shown.collect(), page.next_leaf))
+        let json = page.entries.iter().zip(&page.verified);
+        let json = json.map(|(entry, verified)| proof::listed(entry, verified).to_string());
+        Ok((json.collect(), page.next_leaf))
     }
 }

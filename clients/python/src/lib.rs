@@ -6,7 +6,7 @@
 mod key;
 mod ledger;
 mod offline;
-mod running;
+mod runtime;
 
 use pyo3::prelude::*;
 

@@ -14,7 +14,7 @@ use cairn_proto::v1;
 use pyo3::prelude::*;
 
 use crate::key::Key;
-use crate::running::{exception, of_file, raised, usage};
+use crate::runtime::{exception, of_file, raised, usage};
 
 /// An id of 64 hex digits; `what` names it.
 pub fn id(py: Python<'_>, what: &str, text: &str) -> PyResult<Hash> {
@@ -56,7 +56,7 @@ pub fn hash_bytes(document: &[u8]) -> String {
     hash::plain(document).to_string()
 }
 
-/// The same for a file of any size.
+/// BLAKE3 of a file of any size.
 #[pyfunction]
 pub fn hash_file(py: Python<'_>, path: PathBuf) -> PyResult<String> {
     let hashed = py.detach(|| {

@@ -74,7 +74,7 @@ pub async fn named(session: &Session, name: &str, role: Role) -> Result<Signer, 
     }
     if !authors
         .iter()
-        .any(|signer| is_alike(&signer.author.name, name))
+        .any(|signer| is_similar(&signer.author.name, name))
     {
         for id in registered(session).await? {
             authors.extend(current(session, &id, role).await?);
@@ -98,7 +98,7 @@ async fn registered(session: &Session) -> Result<BTreeSet<Bytes>, Failure> {
     Ok(subjects.filter(|subject| !subject.is_empty()).collect())
 }
 
-fn is_alike(one: &str, other: &str) -> bool {
+fn is_similar(one: &str, other: &str) -> bool {
     spelling::name(one) == spelling::name(other)
 }
 
@@ -109,7 +109,7 @@ fn choose(authors: Vec<Signer>, name: &str) -> Result<Signer, Failure> {
         .collect();
     let mut found: Vec<Signer> = authors
         .into_iter()
-        .filter(|signer| is_alike(&signer.author.name, name))
+        .filter(|signer| is_similar(&signer.author.name, name))
         .collect();
     match (found.pop(), found.is_empty()) {
         (Some(signer), true) => Ok(signer),
@@ -123,18 +123,18 @@ fn choose(authors: Vec<Signer>, name: &str) -> Result<Signer, Failure> {
                 "several authors are called \"{name}\"; use the id of one of them: {ids}"
             )))
         }
-        (None, _) => Err(Failure::NotFound(match near(&names, name)[..] {
+        (None, _) => Err(Failure::NotFound(match suggestions(&names, name)[..] {
             [] => format!("no author of this role is called \"{name}\", or similar"),
-            ref near => format!(
+            ref suggestions => format!(
                 "no author of this role is called \"{name}\"; there is: {}",
-                near.join(", ")
+                suggestions.join(", ")
             ),
         })),
     }
 }
 
 /// The names that are most similar to `name`.
-fn near<'a>(names: &'a [String], name: &str) -> Vec<&'a str> {
+fn suggestions<'a>(names: &'a [String], name: &str) -> Vec<&'a str> {
     let wanted = spelling::name(name);
     let similarity = |other: &str| {
         let other = spelling::name(other);
@@ -143,11 +143,13 @@ fn near<'a>(names: &'a [String], name: &str) -> Vec<&'a str> {
             false => strsim::normalized_damerau_levenshtein(&other, &wanted),
         }
     };
-    let near = names.iter().map(|name| (similarity(name), name.as_str()));
-    let mut near: Vec<(f64, &str)> = near.filter(|(similarity, _)| *similarity >= NEAR).collect();
-    near.sort_by(|a, b| b.0.total_cmp(&a.0));
-    near.truncate(MAX_SUGGESTED);
-    near.into_iter().map(|(_, name)| name).collect()
+    let suggestions = names.iter().map(|name| (similarity(name), name.as_str()));
+    let mut suggestions: Vec<(f64, &str)> = suggestions
+        .filter(|(similarity, _)| *similarity >= NEAR)
+        .collect();
+    suggestions.sort_by(|a, b| b.0.total_cmp(&a.0));
+    suggestions.truncate(MAX_SUGGESTED);
+    suggestions.into_iter().map(|(_, name)| name).collect()
 }
 
 #[cfg(test)]
@@ -167,8 +169,8 @@ mod tests {
             );
         }
         // An id that was not copied completely, or not alone.
-        for wrong in [&id[1..], &format!("{id}\u{200b}"), " "] {
-            assert!(key(wrong).is_err(), "{wrong}");
+        for invalid in [&id[1..], &format!("{id}\u{200b}"), " "] {
+            assert!(key(invalid).is_err(), "{invalid}");
         }
     }
 

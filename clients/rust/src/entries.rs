@@ -32,7 +32,7 @@ pub async fn page(
     size: u32,
     with_bodies: bool,
 ) -> Result<Page, Failure> {
-    let mut patience = Patience::new(session.timeout());
+    let mut backoff = Patience::new(session.timeout());
     loop {
         let work = || page_once(session, start_leaf, size, with_bodies);
         let page = session.with_each_node(work).await?;
@@ -43,7 +43,7 @@ pub async fn page(
         if !page.entries.is_empty() || is_end().await? {
             return Ok(page);
         }
-        if !patience.pause().await {
+        if !backoff.pause().await {
             let node = session.node();
             let message = format!("{node} does not send leaf {start_leaf}, which is recorded");
             return Err(Failure::Unknown(message));
@@ -84,7 +84,7 @@ async fn verified(
     start_leaf: u64,
     entries: &[v1::Entry],
 ) -> Result<Vec<VerifiedEntry>, Failure> {
-    let wrong = |leaf: u64, why: &dyn std::fmt::Display| {
+    let invalid_entry = |leaf: u64, why: &dyn std::fmt::Display| {
         let node = session.node();
         Failure::InvalidProof(format!("{node} did not prove leaf {leaf}: {why}"))
     };
@@ -96,7 +96,7 @@ async fn verified(
     }
     for (leaf, entry) in (start_leaf..).zip(entries) {
         if entry.leaf_index != leaf {
-            return Err(wrong(leaf, &"it sent another entry"));
+            return Err(invalid_entry(leaf, &"it sent another entry"));
         }
     }
     let request = v1::BatchGetInclusionProofsRequest {
@@ -115,7 +115,7 @@ async fn verified(
     let checkpoint = answer.checkpoint.unwrap_or_default();
     let checkpoint = session.certify(&checkpoint).await?;
     let verified = verify::page(&checkpoint, entries, &answer.proofs);
-    verified.map_err(|(leaf, error)| wrong(leaf, &error))
+    verified.map_err(|(leaf, error)| invalid_entry(leaf, &error))
 }
 
 /// Fetches the entry at a leaf.

@@ -1,4 +1,4 @@
-//! Faults of connections that do not pass by themselves: a certificate that one side does not accept,
+//! Faults of connections that no retry fixes: a certificate that one side does not accept,
 //! and TLS on one side only.
 
 use std::error::Error;
@@ -16,8 +16,8 @@ pub(crate) struct Fault {
     pub message: String,
 }
 
-/// The lasting fault behind an error of the connection to `node`, if there is one.
-pub(crate) fn lasting(node: &str, status: &Status) -> Option<Fault> {
+/// The permanent fault behind an error of the connection to `node`, if there is one.
+pub(crate) fn permanent_fault(node: &str, status: &Status) -> Option<Fault> {
     let (cause, message) = find(status.source()?)?;
     let address = node.rsplit("://").next().unwrap_or(node);
     let message = match cause {
@@ -35,7 +35,7 @@ pub(crate) fn lasting(node: &str, status: &Status) -> Option<Fault> {
 fn find(error: &(dyn Error + 'static)) -> Option<(Cause, String)> {
     if let Some(tls) = error.downcast_ref::<rustls::Error>() {
         return match tls {
-            rustls::Error::InvalidCertificate(why) => Some(untrusted(why)),
+            rustls::Error::InvalidCertificate(why) => Some(server_certificate_fault(why)),
             // What came back is no TLS.
             rustls::Error::InvalidMessage(_) => Some((Cause::NoTls, String::new())),
             _ => None,
@@ -68,7 +68,7 @@ fn rejected(error: &str) -> Option<(Cause, String)> {
     unknown.then(|| (Cause::BadCertificate, message.to_owned()))
 }
 
-fn untrusted(why: &CertificateError) -> (Cause, String) {
+fn server_certificate_fault(why: &CertificateError) -> (Cause, String) {
     let invalid = format!("its TLS certificate is not valid: {why}");
     match why {
         CertificateError::UnknownIssuer => {
@@ -109,9 +109,9 @@ mod tests {
     }
 
     #[test]
-    fn only_what_remains_is_a_lasting_fault() {
+    fn only_what_no_retry_fixes_is_a_permanent_fault() {
         let untrusted = rustls::Error::InvalidCertificate(CertificateError::UnknownIssuer);
-        let cause = |node, status: &Status| lasting(node, status).map(|fault| fault.cause);
+        let cause = |node, status: &Status| permanent_fault(node, status).map(|fault| fault.cause);
         let found = cause("https://a:1", &status(untrusted));
         assert_eq!(found, Some(Cause::Untrusted));
         // No other CA helps where the certificate itself does not fit.
@@ -123,7 +123,7 @@ mod tests {
             assert_eq!(found, Some(Cause::BadCertificate));
         }
         let renewed = rustls::Error::InvalidCertificate(CertificateError::BadSignature);
-        let fault = lasting("https://a:1", &status(renewed)).unwrap();
+        let fault = permanent_fault("https://a:1", &status(renewed)).unwrap();
         assert_eq!(fault.cause, Cause::Untrusted);
         assert!(fault.message.contains("replaced"), "{}", fault.message);
         for (alert, expected) in [

@@ -7,7 +7,7 @@
 use std::fmt::Write as _;
 
 use bytes::Bytes;
-use cairn_json::words::{all as words, word};
+use cairn_json::words::{all as enum_values, word};
 use cairn_ledger::canonical;
 use cairn_ledger::kinds::Kind as EntryRow;
 use cairn_proto::schema::{Field, Kind, Schema};
@@ -57,11 +57,11 @@ fn blank_fields(text: &mut String, schema: &Schema, path: &str, mark: &str) {
         text.push('\n');
         comment(text, field.doc);
         let value = match (&field.kind, field.repeated) {
-            (Kind::Enum(of), true) => format!("[]  # {}", words(of)),
+            (Kind::Enum(of), true) => format!("[]  # {}", enum_values(of)),
             (_, true) => "[]".to_owned(),
             (Kind::Bytes | Kind::String, _) => "\"\"".to_owned(),
             (Kind::Bool, _) => "false".to_owned(),
-            (Kind::Enum(of), _) => format!("\"\"  # {}", words(of)),
+            (Kind::Enum(of), _) => format!("\"\"  # {}", enum_values(of)),
             _ => "0".to_owned(),
         };
         let _ = writeln!(text, "{mark}{} = {value}", field.name);
@@ -154,7 +154,7 @@ fn filled_fields(text: &mut String, schema: &Schema, mut bytes: &[u8], path: &st
             .iter()
             .find(|f| u64::from(f.tag) == key >> 3)?;
         if key & 7 == VARINT {
-            let (value, remark) = told(field, decode_varint(&mut bytes).ok()?);
+            let (value, remark) = format_number(field, decode_varint(&mut bytes).ok()?);
             plain.push((field, vec![value], remark));
             continue;
         }
@@ -174,7 +174,7 @@ fn filled_fields(text: &mut String, schema: &Schema, mut bytes: &[u8], path: &st
             _ => {
                 let (mut packed, mut values) = (content, Vec::new());
                 while !packed.is_empty() {
-                    values.push(told(field, decode_varint(&mut packed).ok()?).0);
+                    values.push(format_number(field, decode_varint(&mut packed).ok()?).0);
                 }
                 values
             }
@@ -207,7 +207,7 @@ fn brackets(field: &Field) -> (&'static str, &'static str) {
 }
 
 /// Formats a number, with a comment that explains it where needed.
-fn told(field: &Field, number: u64) -> (String, String) {
+fn format_number(field: &Field, number: u64) -> (String, String) {
     match field.kind {
         Kind::Bool => ("true".to_owned(), String::new()),
         Kind::Enum(of) => {

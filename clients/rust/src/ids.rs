@@ -16,7 +16,7 @@ impl std::str::FromStr for EntryKey {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let text = typed(text)?;
+        let text = clean_id(text)?;
         // A leaf index never has 64 digits.
         if text.len() == 64 {
             return parse_hash(text).map(EntryKey::Id);
@@ -38,14 +38,14 @@ impl std::fmt::Display for EntryKey {
 
 /// Parses 64 hex digits to 32 bytes. Blanks around them do not count.
 pub fn parse_hash(text: &str) -> Result<Hash, String> {
-    let bytes = hex::decode(typed(text)?).ok();
+    let bytes = hex::decode(clean_id(text)?).ok();
     let hash = bytes.and_then(|bytes| Hash::from_slice(&bytes));
     hash.ok_or_else(|| "must be 64 hex digits".to_owned())
 }
 
 /// An id as a person typed or copied it, without blanks around it. Fails if it contains an invisible
 /// character, which nobody would find.
-fn typed(id: &str) -> Result<&str, String> {
+fn clean_id(id: &str) -> Result<&str, String> {
     let id = id.trim();
     match id.chars().find(|character| is_hidden(*character)) {
         None => Ok(id),

@@ -61,7 +61,7 @@ pub async fn submit(
 
 /// The entries that were accepted in one pass.
 #[derive(Debug, Default)]
-struct Taken {
+struct Accepted {
     entries: u64,
     units: u64,
 }
@@ -72,7 +72,7 @@ async fn push(
     sequence: &mut impl Sequence,
     done: u64,
     progress: &dyn Progress,
-) -> (Taken, Result<(), Failure>) {
+) -> (Accepted, Result<(), Failure>) {
     let (units, total) = (Mutex::new(Vec::new()), sequence.total());
     let (mut last, mut unsigned) = (None, None);
     let entries = std::iter::from_fn(|| {
@@ -85,7 +85,7 @@ async fn push(
         last = Some(entry.clone());
         Some(entry)
     });
-    let mut taken = Taken::default();
+    let mut taken = Accepted::default();
     let mut note = |index: usize, _: &v1::EntryStatus| {
         taken.entries += 1;
         taken.units += lock(&units).get(index).copied().unwrap_or(0);
@@ -109,23 +109,23 @@ async fn certified(
     session: &Session,
     sequence: &mut impl Sequence,
     expected: u64,
-    patience: Duration,
+    timeout: Duration,
 ) -> Result<u64, Failure> {
-    let mut patience = Patience::new(patience);
+    let mut backoff = Patience::new(timeout);
     loop {
-        let read = tokio::time::timeout_at(patience.deadline, sequence.resume(session)).await;
+        let read = tokio::time::timeout_at(backoff.deadline, sequence.resume(session)).await;
         match read {
             Ok(done) if done.as_ref().is_ok_and(|done| *done < expected) => {}
             Ok(done) => return done,
-            Err(_) => return Err(late(expected)),
+            Err(_) => return Err(not_certified_in_time(expected)),
         }
-        if !patience.pause().await {
-            return Err(late(expected));
+        if !backoff.pause().await {
+            return Err(not_certified_in_time(expected));
         }
     }
 }
 
-fn late(expected: u64) -> Failure {
+fn not_certified_in_time(expected: u64) -> Failure {
     Failure::NotFound(format!(
         "{expected} are committed, but were not all certified before the timeout; run the same \
          command again to continue"

@@ -8,6 +8,7 @@
 //! This crate knows no files with lists or keys, no kinds of institutions, and no command line.
 
 pub mod age;
+mod attempts;
 pub mod author_search;
 pub mod authors;
 pub mod cause;
@@ -30,7 +31,6 @@ pub mod single;
 pub mod submit;
 pub mod system;
 pub mod text;
-mod tries;
 
 pub use cairn_json as json;
 pub use cairn_json::{duration, peer_id};

@@ -15,34 +15,34 @@ use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity
 use tonic::{Code, Status, Streaming};
 use tonic_types::StatusExt as _;
 
+use crate::attempts::{AttemptLog, error_message};
 use crate::cause::Cause;
 use crate::failure::Failure;
 use crate::settings::{Settings, Tls};
 use crate::system;
-use crate::tries::{Tries, sentence};
 
 /// Timeout for a connection; after it, the next node is tried.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 /// Timeout for an answer if there are several nodes; after it, the next one is tried.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 /// Idle timeout of a stream. Longer than the 10 s that a node waits for an entry.
-const SILENCE: Duration = Duration::from_secs(15);
+const STREAM_IDLE_TIMEOUT: Duration = Duration::from_secs(15);
 /// HTTP/2 flow-control window, in bytes.
 const WINDOW: u32 = 8 << 20;
 /// The first pause before a retry.
 const FIRST_PAUSE: Duration = Duration::from_millis(50);
 /// The longest pause between retries.
-const LAST_PAUSE: Duration = Duration::from_secs(1);
+const MAX_PAUSE: Duration = Duration::from_secs(1);
 /// People who have waited so long for a call are told what it waits for.
-const WORTH_TELLING: Duration = Duration::from_secs(5);
+const NOTIFY_AFTER: Duration = Duration::from_secs(5);
 
 /// Shows people what a call waits for.
-static SHOW: OnceLock<fn(&str)> = OnceLock::new();
+static ON_WAITING: OnceLock<fn(&str)> = OnceLock::new();
 
 /// From now on, `show` gets a sentence if a call has to be tried again for seconds, once for each session.
 /// Only the first call of this function has an effect.
 pub fn show_waiting(show: fn(&str)) {
-    let _ = SHOW.set(show);
+    let _ = ON_WAITING.set(show);
 }
 
 /// The nodes that can be asked, and the one in use.
@@ -51,8 +51,8 @@ pub struct Nodes {
     all: Vec<(String, Channel)>,
     asked: AtomicUsize,
     timeout: Duration,
-    /// Whether people were told that a call takes long.
-    told: AtomicBool,
+    /// Whether people were notified that a call takes long.
+    notified: AtomicBool,
 }
 
 impl Nodes {
@@ -69,7 +69,7 @@ impl Nodes {
             let endpoint = Endpoint::from_shared(url.clone()).map_err(|_| no_address(named))?;
             let endpoint = match url.starts_with("https://") {
                 true => over_tls(endpoint, named, authority.clone(), identity.clone())?,
-                false if authority.is_some() => return Err(in_the_clear(named)),
+                false if authority.is_some() => return Err(tls_required(named)),
                 false => endpoint,
             };
             let channel = endpoint
@@ -89,7 +89,7 @@ impl Nodes {
             all,
             asked: AtomicUsize::new(0),
             timeout: settings.timeout,
-            told: AtomicBool::new(false),
+            notified: AtomicBool::new(false),
         })
     }
 
@@ -128,29 +128,29 @@ impl Nodes {
     where
         F: Future<Output = Result<T, Status>>,
     {
-        let mut patience = Patience::new(self.timeout);
+        let mut backoff = Patience::new(self.timeout);
         loop {
             let (url, channel) = self.asked();
-            let answer = timeout(self.answer_timeout(&patience), call(channel.clone()));
+            let answer = timeout(self.answer_timeout(&backoff), call(channel.clone()));
             let status = match answer.await {
                 Ok(Ok(answer)) => return Ok(answer),
-                Ok(Err(status)) if !passes(&status) => {
+                Ok(Err(status)) if !is_retryable(&status) => {
                     return Err(Failure::from(status).during(what));
                 }
                 Ok(Err(status)) => status,
                 Err(_) => Status::deadline_exceeded("no answer in time"),
             };
-            self.pass_over(what, url, &status, &mut patience).await?;
+            self.pass_over(what, url, &status, &mut backoff).await?;
         }
     }
 
-    fn answer_timeout(&self, patience: &Patience) -> Duration {
+    fn answer_timeout(&self, backoff: &Patience) -> Duration {
         match self.all.len() {
-            1 => patience.left(),
+            1 => backoff.left(),
             // Each of them gets a turn.
             nodes => {
                 let share = self.timeout / u32::try_from(nodes).unwrap_or(u32::MAX);
-                patience.left().min(ANSWER_TIMEOUT).min(share)
+                backoff.left().min(ANSWER_TIMEOUT).min(share)
             }
         }
     }
@@ -162,36 +162,41 @@ impl Nodes {
         what: &str,
         node: &str,
         status: &Status,
-        patience: &mut Patience,
+        backoff: &mut Patience,
     ) -> Result<(), Failure> {
-        patience.tries.note(node, status);
-        let waited = patience.failed.get_or_insert_with(Instant::now).elapsed();
-        let tries = &patience.tries;
-        if let Some(cause) = tries.lasting(self.all.len()) {
-            return Err(Failure::Failed(format!("{what}: {tries}")).because(cause));
+        backoff.attempts.note(node, status);
+        let waited = backoff.failed.get_or_insert_with(Instant::now).elapsed();
+        let attempts = &backoff.attempts;
+        if let Some(cause) = attempts.permanent_cause(self.all.len()) {
+            return Err(Failure::Failed(format!("{what}: {attempts}")).because(cause));
         }
-        if let Some(show) = SHOW.get()
-            && let Some(text) = waiting(what, waited, patience.left(), tries)
-            && !self.told.swap(true, Ordering::Relaxed)
+        if let Some(show) = ON_WAITING.get()
+            && let Some(text) = waiting_message(what, waited, backoff.left(), attempts)
+            && !self.notified.swap(true, Ordering::Relaxed)
         {
             show(&text);
         }
         self.asked.fetch_add(1, Ordering::Relaxed);
-        if patience.pause().await {
+        if backoff.pause().await {
             return Ok(());
         }
-        let (tries, seconds) = (&patience.tries, self.timeout.as_secs_f32());
+        let (attempts, seconds) = (&backoff.attempts, self.timeout.as_secs_f32());
         Err(Failure::Unknown(format!(
-            "{what}: no result within {seconds} s; {tries}"
+            "{what}: no result within {seconds} s; {attempts}"
         )))
     }
 }
 
 /// What to tell people who have `waited` for a call that is tried for as long as `left`. `None`: nothing yet.
-fn waiting(what: &str, waited: Duration, left: Duration, tries: &Tries) -> Option<String> {
+fn waiting_message(
+    what: &str,
+    waited: Duration,
+    left: Duration,
+    attempts: &AttemptLog,
+) -> Option<String> {
     let left = left.as_secs();
-    let text = || format!("{what}: no result yet, still trying for {left} s; {tries}");
-    (waited >= WORTH_TELLING).then(text)
+    let text = || format!("{what}: no result yet, still trying for {left} s; {attempts}");
+    (waited >= NOTIFY_AFTER).then(text)
 }
 
 /// Reads the CA certificate. Without this check, a file without one would trust nobody.
@@ -244,13 +249,13 @@ fn over_tls(
         None => tls.with_native_roots(),
     };
     endpoint.tls_config(tls).map_err(|error| {
-        let error = sentence(&Status::from_error(error.into()));
+        let error = error_message(&Status::from_error(error.into()));
         Failure::Failed(format!("{named}: TLS cannot be set up: {error}"))
             .because(Cause::NoAuthority)
     })
 }
 
-fn in_the_clear(named: &str) -> Failure {
+fn tls_required(named: &str) -> Failure {
     let address = named.rsplit("://").next().unwrap_or(named);
     Failure::Usage(format!(
         "a CA certificate is for TLS, but the address {named} is without TLS; write \
@@ -298,7 +303,7 @@ pub struct Patience {
     /// When the first attempt had failed.
     failed: Option<Instant>,
     pause: Duration,
-    tries: Tries,
+    attempts: AttemptLog,
 }
 
 impl Patience {
@@ -308,7 +313,7 @@ impl Patience {
             deadline: Instant::now() + timeout,
             failed: None,
             pause: FIRST_PAUSE,
-            tries: Tries::default(),
+            attempts: AttemptLog::default(),
         }
     }
 
@@ -320,7 +325,7 @@ impl Patience {
         }
         let [part] = system::random();
         sleep(self.pause / 2 + self.pause * u32::from(part) / 512).await;
-        self.pause = (self.pause * 2).min(LAST_PAUSE);
+        self.pause = (self.pause * 2).min(MAX_PAUSE);
         true
     }
 
@@ -332,12 +337,12 @@ impl Patience {
 
 /// Reads the next message of a server stream, with the idle timeout.
 pub async fn next_message<T>(stream: &mut Streaming<T>) -> Result<Option<T>, Status> {
-    let message = timeout(SILENCE, stream.message()).await;
+    let message = timeout(STREAM_IDLE_TIMEOUT, stream.message()).await;
     message.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")))
 }
 
 /// Whether a retry, at this node or another one, may succeed.
-pub fn passes(status: &Status) -> bool {
+pub fn is_retryable(status: &Status) -> bool {
     match status.code() {
         Code::Unavailable | Code::Cancelled | Code::Aborted | Code::DeadlineExceeded => true,
         Code::ResourceExhausted => status.get_details_retry_info().is_some(),
@@ -345,6 +350,12 @@ pub fn passes(status: &Status) -> bool {
         Code::Unknown | Code::Internal => std::error::Error::source(status).is_some(),
         _ => false,
     }
+}
+
+/// Whether a retry, at this node or another one, may succeed.
+#[deprecated(note = "use `is_retryable`")]
+pub fn passes(status: &Status) -> bool {
+    is_retryable(status)
 }
 
 #[cfg(test)]
@@ -382,21 +393,24 @@ mod tests {
 
     #[test]
     fn a_long_wait_is_explained() {
-        let mut tries = Tries::default();
-        tries.note("http://a:1", &Status::unavailable("too few members"));
+        let mut attempts = AttemptLog::default();
+        attempts.note("http://a:1", &Status::unavailable("too few members"));
         let left = Duration::from_secs(55);
-        assert_eq!(waiting("asking", Duration::ZERO, left, &tries), None);
         assert_eq!(
-            waiting("asking", WORTH_TELLING, left, &tries).unwrap(),
+            waiting_message("asking", Duration::ZERO, left, &attempts),
+            None
+        );
+        assert_eq!(
+            waiting_message("asking", NOTIFY_AFTER, left, &attempts).unwrap(),
             "asking: no result yet, still trying for 55 s; http://a:1: too few members"
         );
     }
 
     #[test]
     fn only_what_may_pass_is_tried_again() {
-        assert!(passes(&Status::unavailable("down")));
-        assert!(!passes(&Status::invalid_argument("bad")));
-        assert!(!passes(&Status::resource_exhausted("too large")));
-        assert!(!passes(&Status::internal("broken")));
+        assert!(is_retryable(&Status::unavailable("down")));
+        assert!(!is_retryable(&Status::invalid_argument("bad")));
+        assert!(!is_retryable(&Status::resource_exhausted("too large")));
+        assert!(!is_retryable(&Status::internal("broken")));
     }
 }

@@ -82,8 +82,8 @@ async fn applicant_once(
     serial: u64,
 ) -> Result<Proof, Failure> {
     let found = match of_applicant(session, lottery_id, serial).await {
-        Err(Failure::NotFound(said)) => {
-            return Err(absent(session, lottery_id, serial, &said).await?);
+        Err(Failure::NotFound(node_message)) => {
+            return Err(absent(session, lottery_id, serial, &node_message).await?);
         }
         found => found?,
     };
@@ -130,7 +130,7 @@ async fn absent(
     session: &Session,
     lottery_id: &Hash,
     serial: u64,
-    said: &str,
+    node_message: &str,
 ) -> Result<Failure, Failure> {
     let key = lottery_id.as_bytes();
     let found = session.proven_message::<v1::LotteryState>(lottery::NAMESPACE, key);
@@ -138,8 +138,9 @@ async fn absent(
     let node = session.node();
     let is_absent = found.as_ref().is_none_or(|lottery| lottery.rows <= serial);
     if is_absent && age::is_old(checkpoint.latest_as_of_ms(), system::now_ms()) {
-        let message =
-            format!("{node} has only an old certificate, and may be behind. It said: {said}");
+        let message = format!(
+            "{node} has only an old certificate, and may be behind. It said: {node_message}"
+        );
         return Ok(Failure::Unknown(message));
     }
     Ok(match found {
@@ -150,7 +151,7 @@ async fn absent(
         )),
         Some(_) => Failure::Unknown(format!(
             "{node} has no proof for serial {serial} of lottery {lottery_id}, although the lottery has \
-             this row. It said: {said}"
+             this row. It said: {node_message}"
         )),
     })
 }

@@ -40,14 +40,16 @@ use crate::settings::Settings;
 use crate::system;
 
 pub use crate::ids::{EntryKey, parse_hash};
-pub use crate::nodes::{Patience, passes};
+#[allow(deprecated)]
+pub use crate::nodes::passes;
+pub use crate::nodes::{Patience, is_retryable};
 
 /// Maximum size of a page: 256 leaves of 65,535 bytes, each with its length.
 const MAX_PAGE: usize = 17 << 20;
 /// Pause after the nodes were asked for a newer certificate in vain.
 const ASK_AGAIN_MS: u64 = 10_000;
 /// Timeout for each other node that is asked for a newer certificate.
-const ASIDE: Duration = Duration::from_secs(3);
+const OTHER_NODE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The nodes to ask, and what is known about the chain.
 #[derive(Debug)]
@@ -59,8 +61,8 @@ pub struct Session {
     nodes: Nodes,
     /// The latest time in a verified certificate, in milliseconds since 1970.
     ledger_ms: AtomicU64,
-    /// When the nodes were last asked for a newer certificate in vain, by this machine's clock.
-    vain_ms: AtomicU64,
+    /// When asking the nodes for a newer certificate last failed, by this machine's clock.
+    refresh_failed_ms: AtomicU64,
 }
 
 /// Reads the genesis file `path`.
@@ -94,7 +96,7 @@ pub async fn connect(settings: &Settings) -> Result<Session, Failure> {
         chain,
         nodes,
         ledger_ms: AtomicU64::new(0),
-        vain_ms: AtomicU64::new(0),
+        refresh_failed_ms: AtomicU64::new(0),
     })
 }
 
@@ -181,10 +183,10 @@ impl Session {
         &self,
         what: &str,
         status: &Status,
-        patience: &mut Patience,
+        backoff: &mut Patience,
     ) -> Result<(), Failure> {
         self.nodes
-            .pass_over(what, self.node(), status, patience)
+            .pass_over(what, self.node(), status, backoff)
             .await
     }
 
@@ -204,14 +206,14 @@ impl Session {
         &self,
         checkpoint: &v1::Checkpoint,
     ) -> Result<CertifiedCheckpoint, Failure> {
-        self.learn_before(&checkpoint.header, &[]).await?;
+        self.fetch_epochs_for(&checkpoint.header, &[]).await?;
         let certified = self.pinned().certify(checkpoint);
         let certified = certified.map_err(|e| uncertified(e).during(self.node()))?;
-        self.saw(&certified);
+        self.record_checkpoint(&certified);
         Ok(certified)
     }
 
-    fn saw(&self, checkpoint: &CertifiedCheckpoint) {
+    fn record_checkpoint(&self, checkpoint: &CertifiedCheckpoint) {
         let time = checkpoint.latest_as_of_ms();
         self.ledger_ms.fetch_max(time, Ordering::Relaxed);
     }
@@ -221,7 +223,7 @@ impl Session {
     pub async fn ledger_time_ms(&self) -> u64 {
         if self.ledger_ms.load(Ordering::Relaxed) == 0 {
             // Whoever needs the certificate itself asks again, and learns what is wrong.
-            let _ = timeout(ASIDE, self.checkpoint()).await;
+            let _ = timeout(OTHER_NODE_TIMEOUT, self.checkpoint()).await;
         }
         self.ledger_ms.load(Ordering::Relaxed)
     }
@@ -229,7 +231,7 @@ impl Session {
     /// Verifies a proof of equivocation from a node.
     pub async fn equivocation(&self, evidence: &v1::Equivocation) -> Result<Proven, Failure> {
         for header in [&evidence.header_a, &evidence.header_b] {
-            self.learn_before(header, &[]).await?;
+            self.fetch_epochs_for(header, &[]).await?;
         }
         let proven = equivocation::verify(&self.chain.id, self.pinned().epochs(), evidence);
         proven.map_err(|e| Failure::InvalidProof(e.to_string()).during(self.node()))
@@ -247,7 +249,7 @@ impl Session {
         checkpoint: Option<&v1::Checkpoint>,
     ) -> Result<(), Failure> {
         if let Some(checkpoint) = checkpoint {
-            self.learn_before(&checkpoint.header, changes).await?;
+            self.fetch_epochs_for(&checkpoint.header, changes).await?;
         }
         self.pinned().complete(changes, checkpoint);
         Ok(())
@@ -255,7 +257,11 @@ impl Session {
 
     /// Fetches membership changes until a certificate of `header` can be verified, or the node knows
     /// no more. `with` are the changes that came with the header.
-    async fn learn_before(&self, header: &[u8], with: &[v1::EpochChange]) -> Result<(), Failure> {
+    async fn fetch_epochs_for(
+        &self,
+        header: &[u8],
+        with: &[v1::EpochChange],
+    ) -> Result<(), Failure> {
         loop {
             let Some(question) = self.pinned().ask_before(header, with) else {
                 return Ok(());
@@ -265,7 +271,7 @@ impl Session {
             });
             let answer = answer.await?.into_inner();
             let learned = self.pinned().learn(&answer);
-            if !learned.map_err(|e| unfollowed(&e).during(self.node()))? {
+            if !learned.map_err(|e| invalid_epoch_change(&e).during(self.node()))? {
                 return Ok(());
             }
         }
@@ -341,7 +347,7 @@ impl Session {
             let message = format!("{node} proved another key than the one requested");
             return Err(Failure::InvalidProof(message));
         }
-        self.saw(&value.checkpoint);
+        self.record_checkpoint(&value.checkpoint);
         Ok((receipt, value))
     }
 
@@ -353,7 +359,7 @@ impl Session {
         request: &v1::GetMapProofRequest,
     ) -> (v1::MapReceipt, VerifiedValue) {
         let now = system::now_ms();
-        if now.abs_diff(self.vain_ms.load(Ordering::Relaxed)) < ASK_AGAIN_MS {
+        if now.abs_diff(self.refresh_failed_ms.load(Ordering::Relaxed)) < ASK_AGAIN_MS {
             return found;
         }
         let mut newest = found;
@@ -366,7 +372,7 @@ impl Session {
                 self.proven_value(answer.into_inner(), request).await
             };
             // A node that does not answer, or proves nothing, has no newer certificate.
-            let Ok(Ok(answer)) = timeout(ASIDE, asked).await else {
+            let Ok(Ok(answer)) = timeout(OTHER_NODE_TIMEOUT, asked).await else {
                 continue;
             };
             let time = |value: &VerifiedValue| value.checkpoint.latest_as_of_ms();
@@ -379,7 +385,7 @@ impl Session {
         }
         self.nodes.switch_to(node);
         if is_old(&newest.1) {
-            self.vain_ms.store(now, Ordering::Relaxed);
+            self.refresh_failed_ms.store(now, Ordering::Relaxed);
         }
         newest
     }
@@ -400,7 +406,7 @@ impl Session {
         self.complete(&mut receipt.epoch_changes, receipt.checkpoint.as_ref())
             .await?;
         let entry = verify::receipt(&self.chain, &receipt, None).map_err(rejected)?;
-        self.saw(&entry.checkpoint);
+        self.record_checkpoint(&entry.checkpoint);
         let asked = match key {
             EntryKey::Id(id) => entry.id == id,
             EntryKey::Leaf(leaf) => entry.leaf_index == leaf,
@@ -450,7 +456,7 @@ pub fn uncertified(error: CertifyError) -> Failure {
 }
 
 /// The failure for a membership change that does not verify.
-fn unfollowed(error: &EpochError) -> Failure {
+fn invalid_epoch_change(error: &EpochError) -> Failure {
     if error.is_quorum_not_met() {
         Failure::QuorumNotMet(error.to_string())
     } else {
@@ -462,7 +468,7 @@ fn unfollowed(error: &EpochError) -> Failure {
 pub fn rejected(error: VerifyError) -> Failure {
     match error {
         VerifyError::Certificate(error) => uncertified(error),
-        VerifyError::Members(error) => unfollowed(&error),
+        VerifyError::Members(error) => invalid_epoch_change(&error),
         error => Failure::InvalidProof(error.to_string()),
     }
 }

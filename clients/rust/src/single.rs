@@ -47,16 +47,16 @@ pub async fn sign(
         };
         entry::compose_by(&session.chain.id, draft, author, approvers)
     };
-    let found = not_over(session, since, |attempt| compose(earlier, attempt)).await?;
+    let found = first_live_attempt(session, since, |attempt| compose(earlier, attempt)).await?;
     match found.known {
         true => Ok(found),
-        false => not_over(session, since, |attempt| compose(newest_end, attempt)).await,
+        false => first_live_attempt(session, since, |attempt| compose(newest_end, attempt)).await,
     }
 }
 
 /// The first of these entries that was neither rejected nor recorded below the leaf `since`: what they
 /// say can only be said again by another entry.
-async fn not_over(
+async fn first_live_attempt(
     session: &Session,
     since: u64,
     entry: impl Fn(u32) -> Result<v1::SignedEntry, NotSigned>,
@@ -65,12 +65,12 @@ async fn not_over(
     loop {
         let entry = entry(attempt)?;
         let status = session.entry_status(&entry_id(&entry)).await?;
-        let is_over = match status.state() {
+        let is_dead = match status.state() {
             EntryState::Rejected => true,
             EntryState::Committed | EntryState::Certified => status.leaf_index < since,
             _ => false,
         };
-        if !is_over {
+        if !is_dead {
             let known = is_known(status.state());
             return Ok(Single { entry, known });
         }

@@ -25,11 +25,11 @@ use tonic::{Request, Status};
 use crate::cause::Cause;
 use crate::failure::Failure;
 use crate::nodes::next_message;
-use crate::session::{Patience, Session, ledger_client, passes};
+use crate::session::{Patience, Session, is_retryable, ledger_client};
 use crate::system;
 
 /// Maximum time for which one call waits at the node.
-const CALL: Duration = Duration::from_secs(10);
+const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum number of submitted entries without an answer: enough to fill blocks, with limited
 /// memory use.
 const IN_FLIGHT: usize = 32;
@@ -122,7 +122,7 @@ pub fn accepted(status: &v1::EntryStatus) -> Result<(), Failure> {
     })
 }
 
-fn not_yet(status: &v1::EntryStatus) -> Failure {
+fn still_pending(status: &v1::EntryStatus) -> Failure {
     let id = Hash::from_slice(&status.entry_id).unwrap_or_default();
     let state = state_label(status.state());
     let message = format!(
@@ -184,25 +184,25 @@ impl Session {
         entry: &v1::SignedEntry,
         wait: WaitFor,
     ) -> Result<v1::EntryStatus, Failure> {
-        let mut patience = Patience::new(self.timeout());
+        let mut backoff = Patience::new(self.timeout());
         loop {
-            let status = self.hand_in(entry, wait, &mut patience).await?;
-            let status = self.follow(status, wait, &mut patience).await?;
+            let status = self.send_entry(entry, wait, &mut backoff).await?;
+            let status = self.poll_status(status, wait, &mut backoff).await?;
             if status.state() == EntryState::Rejected || reached(&status, wait) {
                 return Ok(status);
             }
             // Not in a block: it may have been lost with a leader, so submit it again.
-            if !patience.pause().await {
-                return Err(not_yet(&status));
+            if !backoff.pause().await {
+                return Err(still_pending(&status));
             }
         }
     }
 
-    async fn hand_in(
+    async fn send_entry(
         &self,
         entry: &v1::SignedEntry,
         wait: WaitFor,
-        patience: &mut Patience,
+        backoff: &mut Patience,
     ) -> Result<v1::EntryStatus, Failure> {
         let what = format!("submitting entry {}", entry_id(entry));
         loop {
@@ -210,16 +210,16 @@ impl Session {
                 entry: canonical::encode(entry),
                 wait_for: wait.into(),
             });
-            request.set_timeout(patience.left().min(CALL));
+            request.set_timeout(backoff.left().min(CALL_TIMEOUT));
             let answer = ledger_client(self.channel()).submit_entry(request).await;
             match answer {
                 Ok(answer) => {
                     let status = answer.into_inner().status.unwrap_or_default();
-                    self.about(entry, &status)?;
+                    self.check_status_of(entry, &status)?;
                     return Ok(status);
                 }
-                Err(status) if passes(&status) => {
-                    self.pass_over(&what, &status, patience).await?;
+                Err(status) if is_retryable(&status) => {
+                    self.pass_over(&what, &status, backoff).await?;
                 }
                 Err(status) => return Err(Failure::from(status).during(&what)),
             }
@@ -227,7 +227,11 @@ impl Session {
     }
 
     /// Checks that the node answered about the submitted entry.
-    fn about(&self, entry: &v1::SignedEntry, status: &v1::EntryStatus) -> Result<(), Failure> {
+    fn check_status_of(
+        &self,
+        entry: &v1::SignedEntry,
+        status: &v1::EntryStatus,
+    ) -> Result<(), Failure> {
         let id = entry_id(entry);
         if status.entry_id == id.as_bytes().as_slice() {
             return Ok(());
@@ -239,15 +243,15 @@ impl Session {
 
     /// Polls a committed entry until it reaches the state `wait`, or the timeout. If it is not in a
     /// block yet, the caller decides.
-    async fn follow(
+    async fn poll_status(
         &self,
         mut status: v1::EntryStatus,
         wait: WaitFor,
-        patience: &mut Patience,
+        backoff: &mut Patience,
     ) -> Result<v1::EntryStatus, Failure> {
         while status.state() == EntryState::Committed && !reached(&status, wait) {
-            if !patience.pause().await {
-                return Err(not_yet(&status));
+            if !backoff.pause().await {
+                return Err(still_pending(&status));
             }
             let id = Hash::from_slice(&status.entry_id).unwrap_or_default();
             status = self.entry_status(&id).await?;
@@ -283,18 +287,18 @@ impl Session {
         I: IntoIterator<Item = v1::SignedEntry>,
     {
         let mut queue = Queue::new(entries.into_iter());
-        let mut patience = Patience::new(self.timeout());
+        let mut backoff = Patience::new(self.timeout());
         loop {
             let before = queue.answered.len();
             match self.stream_once(&mut queue, wait, progress).await {
                 Ok(()) => return Ok(queue.answered),
-                Err(Broken::Final(failure)) => return Err(failure),
-                Err(Broken::Passing(status)) => {
+                Err(StreamError::Permanent(failure)) => return Err(failure),
+                Err(StreamError::Retryable(status)) => {
                     if queue.answered.len() > before {
-                        patience = Patience::new(self.timeout());
+                        backoff = Patience::new(self.timeout());
                     }
                     let what = "submitting entries";
-                    self.pass_over(what, &status, &mut patience).await?;
+                    self.pass_over(what, &status, &mut backoff).await?;
                 }
             }
         }
@@ -306,7 +310,7 @@ impl Session {
         queue: &mut Queue<I>,
         wait: WaitFor,
         progress: &mut (dyn FnMut(usize, &v1::EntryStatus) + Send),
-    ) -> Result<(), Broken>
+    ) -> Result<(), StreamError>
     where
         I: Iterator<Item = v1::SignedEntry>,
     {
@@ -336,13 +340,13 @@ impl Session {
         queue: &Queue<I>,
         status: v1::EntryStatus,
         wait: WaitFor,
-    ) -> Result<v1::EntryStatus, Broken> {
+    ) -> Result<v1::EntryStatus, StreamError> {
         let Some(front) = queue.waiting.front() else {
             return Ok(status);
         };
         let number = queue.answered.len() + 1;
         let finish = async {
-            self.about(front, &status)?;
+            self.check_status_of(front, &status)?;
             accepted(&status)?;
             if reached(&status, wait) {
                 return Ok(status);
@@ -350,25 +354,25 @@ impl Session {
             self.submit(front, wait).await
         };
         finish.await.map_err(|failure: Failure| {
-            Broken::Final(failure.during(&format!("entry number {number}")))
+            StreamError::Permanent(failure.during(&format!("entry number {number}")))
         })
     }
 }
 
 /// Why a stream ended.
-enum Broken {
+enum StreamError {
     /// A failure that a retry does not help.
-    Final(Failure),
+    Permanent(Failure),
     /// A failure after which another node may accept the entries.
-    Passing(Status),
+    Retryable(Status),
 }
 
-impl From<Status> for Broken {
-    fn from(status: Status) -> Broken {
-        if passes(&status) {
-            Broken::Passing(status)
+impl From<Status> for StreamError {
+    fn from(status: Status) -> StreamError {
+        if is_retryable(&status) {
+            StreamError::Retryable(status)
         } else {
-            Broken::Final(Failure::from(status).during("submitting entries"))
+            StreamError::Permanent(Failure::from(status).during("submitting entries"))
         }
     }
 }
@@ -381,7 +385,7 @@ struct Queue<I> {
     answered: Vec<v1::EntryStatus>,
 }
 
-type Out = mpsc::Sender<v1::SubmitEntriesRequest>;
+type RequestSender = mpsc::Sender<v1::SubmitEntriesRequest>;
 
 impl<I: Iterator<Item = v1::SignedEntry>> Queue<I> {
     fn new(entries: I) -> Self {
@@ -393,14 +397,14 @@ impl<I: Iterator<Item = v1::SignedEntry>> Queue<I> {
     }
 
     /// Submits the entries again that an earlier stream left unanswered.
-    fn again(&self, out: Option<&Out>, wait: WaitFor) {
+    fn again(&self, out: Option<&RequestSender>, wait: WaitFor) {
         for entry in &self.waiting {
             send(out, entry, wait);
         }
     }
 
     /// Submits new entries up to the limit. Drops `out` after the last one, which ends the stream.
-    fn fill(&mut self, out: &mut Option<Out>, wait: WaitFor) {
+    fn fill(&mut self, out: &mut Option<RequestSender>, wait: WaitFor) {
         while out.is_some() && self.waiting.len() < IN_FLIGHT {
             match self.entries.next() {
                 Some(entry) => {
@@ -415,7 +419,7 @@ impl<I: Iterator<Item = v1::SignedEntry>> Queue<I> {
 
 /// Queues an entry on the stream. The channel has room for all waiting entries, so this fails only
 /// if the stream has ended; reading the answers then reports the cause.
-fn send(out: Option<&Out>, entry: &v1::SignedEntry, wait: WaitFor) {
+fn send(out: Option<&RequestSender>, entry: &v1::SignedEntry, wait: WaitFor) {
     if let Some(out) = out {
         let _ = out.try_send(v1::SubmitEntriesRequest {
             entry: canonical::encode(entry),
@@ -447,8 +451,9 @@ mod tests {
     #[test]
     fn a_rejection_fails_with_its_reason() {
         let failure = accepted(&status(EntryState::Rejected));
-        let told = failure.map_err(|f| (f.refused_for() == Some("EVIDENCE_EXISTS"), f.to_string()));
-        assert!(told.is_err_and(|(value, text)| value && text.contains("EVIDENCE_EXISTS")));
+        let outcome =
+            failure.map_err(|f| (f.refused_for() == Some("EVIDENCE_EXISTS"), f.to_string()));
+        assert!(outcome.is_err_and(|(value, text)| value && text.contains("EVIDENCE_EXISTS")));
         assert!(accepted(&status(EntryState::Pending)).is_ok());
     }
 

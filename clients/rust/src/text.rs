@@ -115,9 +115,9 @@ mod tests {
         ] {
             assert_eq!(list(typed, number), Ok(vec![3, 1, 4]), "{typed}");
         }
-        for (typed, wrong) in [("3,,4", "\"\" is"), ("3 x", "\"x\" is"), ("", "\"\" is")] {
+        for (typed, expected) in [("3,,4", "\"\" is"), ("3 x", "\"x\" is"), ("", "\"\" is")] {
             assert!(
-                list(typed, number).is_err_and(|why| why.starts_with(wrong)),
+                list(typed, number).is_err_and(|why| why.starts_with(expected)),
                 "{typed}"
             );
         }

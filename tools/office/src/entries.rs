@@ -97,7 +97,7 @@ async fn submitted_before(
     let Some(before) = out.exists().then(|| drafts::read(out).ok()).flatten() else {
         return Ok(None);
     };
-    let says = |entry: &v1::SignedEntry| {
+    let content = |entry: &v1::SignedEntry| {
         let v1::Envelope {
             chain_id,
             kind,
@@ -108,7 +108,7 @@ async fn submitted_before(
         } = drafts::envelope(entry)?;
         Ok::<_, Failure>((chain_id, kind, author, visibility, body_hash))
     };
-    if says(&before)? != says(entry)? {
+    if content(&before)? != content(entry)? {
         return Ok(None);
     }
     let status = session.entry_status(&entry_id(&before)).await?;

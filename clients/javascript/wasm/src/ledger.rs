@@ -131,7 +131,7 @@ impl Known {
         let nonce = nonce.map_err(|_| JsError::new("16 random bytes are needed"))?;
         let now_ms = wanted.draft.not_after_ms - wanted.lifetime_ms;
         let lifetime_ms = self.0.chain().limits().max_entry_lifetime_ms / 2;
-        Ok(self.composed(wanted, nonce, now_ms + lifetime_ms))
+        Ok(self.compose_entry(wanted, nonce, now_ms + lifetime_ms))
     }
 
     /// Signs the entry so that it is the same one when this is done again within minutes. `step` is 0 for the one of
@@ -140,12 +140,12 @@ impl Known {
     pub fn sign_again(&self, wanted: &Wanted, step: usize, attempt: u32) -> String {
         let nonce = again::nonce(&wanted.draft, &wanted.author, attempt);
         let ends = again::ends(wanted.draft.not_after_ms, wanted.lifetime_ms);
-        self.composed(wanted, nonce, ends[step.min(1)])
+        self.compose_entry(wanted, nonce, ends[step.min(1)])
     }
 }
 
 impl Known {
-    fn composed(&self, wanted: &Wanted, nonce: [u8; 16], not_after_ms: u64) -> String {
+    fn compose_entry(&self, wanted: &Wanted, nonce: [u8; 16], not_after_ms: u64) -> String {
         let changed = Draft {
             nonce,
             not_after_ms,

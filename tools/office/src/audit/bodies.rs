@@ -40,11 +40,11 @@ impl Bodies {
                 continue;
             }
             let id = hash::plain(&entry.envelope);
-            match self.kept(&id, &envelope)? {
+            match self.saved(&id, &envelope)? {
                 Some(body) => entry.body = body,
                 None => {
                     let missing = Missing::of(session, &id, &envelope).await?;
-                    return Err(cannot_go_on(&id, missing));
+                    return Err(missing_body(&id, missing));
                 }
             }
         }
@@ -52,7 +52,7 @@ impl Bodies {
     }
 
     /// Reads an entry's body from the folder, if it is there.
-    fn kept(&self, id: &hash::Hash, envelope: &v1::Envelope) -> Result<Option<Bytes>, Failure> {
+    fn saved(&self, id: &hash::Hash, envelope: &v1::Envelope) -> Result<Option<Bytes>, Failure> {
         let Some(folder) = &self.folder else {
             return Ok(None);
         };
@@ -71,7 +71,7 @@ impl Bodies {
     }
 }
 
-fn cannot_go_on(id: &hash::Hash, missing: Missing) -> Failure {
+fn missing_body(id: &hash::Hash, missing: Missing) -> Failure {
     let what = format!("cannot be replayed without the body of entry {id}");
     let failure = Failure::from(missing).during(&what);
     match missing {
@@ -95,24 +95,24 @@ mod tests {
             ..Default::default()
         };
         let bodies = Bodies::new(Some(folder.path().to_owned()));
-        assert_eq!(bodies.kept(&id, &envelope).unwrap(), None);
-        assert_eq!(Bodies::new(None).kept(&id, &envelope).unwrap(), None);
+        assert_eq!(bodies.saved(&id, &envelope).unwrap(), None);
+        assert_eq!(Bodies::new(None).saved(&id, &envelope).unwrap(), None);
         let path = folder.path().join(id.to_string());
         std::fs::write(&path, b"a body").unwrap();
-        let kept = bodies.kept(&id, &envelope).unwrap().unwrap();
-        assert_eq!(kept, Bytes::from_static(b"a body"));
+        let saved = bodies.saved(&id, &envelope).unwrap().unwrap();
+        assert_eq!(saved, Bytes::from_static(b"a body"));
         std::fs::write(&path, b"another").unwrap();
-        let rejected = bodies.kept(&id, &envelope).unwrap_err();
+        let rejected = bodies.saved(&id, &envelope).unwrap_err();
         assert!(rejected.to_string().contains("is not the signed body"));
     }
 
     #[test]
     fn an_erased_body_is_told_from_one_that_is_withheld() {
         let id = hash::plain(b"an envelope");
-        let erased = cannot_go_on(&id, Missing::Erased(77));
+        let erased = missing_body(&id, Missing::Erased(77));
         assert!(erased.to_string().contains("erased by leaf 77"));
         assert_eq!(erased.cause(), Some(&Cause::Erased));
-        let withheld = cannot_go_on(&id, Missing::Withheld);
+        let withheld = missing_body(&id, Missing::Withheld);
         assert_eq!(withheld.cause(), Some(&Cause::Withheld));
     }
 }

@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use cairn_client::failure::Failure;
 use cairn_client::nodes::next_message;
 use cairn_client::progress::Progress;
-use cairn_client::session::{Patience, Session, ledger_client, passes, uncertified};
+use cairn_client::session::{Patience, Session, is_retryable, ledger_client, uncertified};
 use cairn_client::system;
 use cairn_ledger::apply::{self, Applied, Caches, Place};
 use cairn_ledger::chain::Chain;
@@ -77,7 +77,7 @@ async fn replay_all(
     last: u64,
     progress: &dyn Progress,
 ) -> Result<(), Failure> {
-    let mut patience = Patience::new(session.timeout());
+    let mut backoff = Patience::new(session.timeout());
     while replay.next <= last {
         // In the request, 0 means the newest block, which is also correct for a chain with only the
         // genesis.
@@ -95,7 +95,7 @@ async fn replay_all(
             match next_message(&mut blocks).await {
                 Ok(Some(message)) => replay.take(session, bodies, message).await?,
                 Ok(None) => break Status::unavailable("the node ended the stream"),
-                Err(status) if passes(&status) => break status,
+                Err(status) if is_retryable(&status) => break status,
                 Err(status) => return Err(status.into()),
             }
             progress.at(replay.next, last + 1);
@@ -104,10 +104,10 @@ async fn replay_all(
             }
         };
         if replay.next > before {
-            patience = Patience::new(session.timeout());
+            backoff = Patience::new(session.timeout());
         }
         session
-            .pass_over("asking for blocks", &ended, &mut patience)
+            .pass_over("asking for blocks", &ended, &mut backoff)
             .await?;
     }
     Ok(())
@@ -244,7 +244,7 @@ impl<'a> Replay<'a> {
         let ours = ours.map_err(|error| Failure::Failed(error.to_string()))?;
         let ours = ours.map(|bytes| checkpoint::header_hash(&bytes));
         if ours != Some(certified.header_hash()) {
-            return Err(certified_otherwise(&certified, ours));
+            return Err(certificate_mismatch(&certified, ours));
         }
         self.certified.insert(height);
         Ok(())
@@ -261,12 +261,12 @@ impl<'a> Replay<'a> {
                 "the headers {a} and {b} are both certified at this height"
             ))
         } else {
-            certified_otherwise(&self.target, Some(*computed))
+            certificate_mismatch(&self.target, Some(*computed))
         })
     }
 }
 
-fn certified_otherwise(certified: &CertifiedCheckpoint, ours: Option<Hash>) -> Failure {
+fn certificate_mismatch(certified: &CertifiedCheckpoint, ours: Option<Hash>) -> Failure {
     let (hash, height) = (certified.header_hash(), certified.header().height);
     let ours = ours.map_or("none".to_owned(), |hash| hash.to_string());
     Failure::InvalidProof(format!(
@@ -295,14 +295,14 @@ fn compare(computed: &Applied, block: &v1::Block) -> Result<(), Failure> {
         return Ok(());
     }
     let theirs = decode_header(block)?;
-    let fields = differing(&computed.header, &theirs).join(", ");
+    let fields = differing_fields(&computed.header, &theirs).join(", ");
     Err(Failure::InvalidProof(format!(
         "the headers differ in: {fields}"
     )))
 }
 
 /// The names of the header fields that differ.
-fn differing(ours: &v1::Header, theirs: &v1::Header) -> Vec<&'static str> {
+fn differing_fields(ours: &v1::Header, theirs: &v1::Header) -> Vec<&'static str> {
     let fields = [
         ("chain_id", ours.chain_id != theirs.chain_id),
         ("epoch", ours.epoch != theirs.epoch),
@@ -323,8 +323,8 @@ fn differing(ours: &v1::Header, theirs: &v1::Header) -> Vec<&'static str> {
         ),
         ("checkpoint", ours.checkpoint != theirs.checkpoint),
     ];
-    let differing = fields.into_iter().filter(|(_, differs)| *differs);
-    differing.map(|(name, _)| name).collect()
+    let differing_fields = fields.into_iter().filter(|(_, differs)| *differs);
+    differing_fields.map(|(name, _)| name).collect()
 }
 
 #[cfg(test)]
@@ -334,12 +334,12 @@ mod tests {
     #[test]
     fn a_difference_is_named() {
         let ours = v1::Header::default();
-        assert!(differing(&ours, &ours).is_empty());
+        assert!(differing_fields(&ours, &ours).is_empty());
         let theirs = v1::Header {
             term: 3,
             map_root: vec![1].into(),
             ..v1::Header::default()
         };
-        assert_eq!(differing(&ours, &theirs), ["term", "map_root"]);
+        assert_eq!(differing_fields(&ours, &theirs), ["term", "map_root"]);
     }
 }

@@ -81,11 +81,11 @@ fn of_counters(counters: &Counters, days: u64, unusual: Unusual) -> Vec<Spike> {
         median: median(reason),
     });
     let Unusual { times, least } = unusual;
-    let stands_out = |spike: &Spike| {
+    let is_outlier = |spike: &Spike| {
         let changed = spike.counter.changed;
         changed >= least && changed >= times * spike.median.max(1)
     };
-    all.filter(stands_out).collect()
+    all.filter(is_outlier).collect()
 }
 
 #[cfg(test)]

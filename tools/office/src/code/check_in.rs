@@ -71,7 +71,7 @@ pub async fn check_in(
     let days = Days::of_rule(&rule);
     let times = match what.observed_at {
         Some(moment) => vec![days.resolve(moment)],
-        None => just_now(session, &rule, &days, &before).await?,
+        None => check_in_times(session, &rule, &days, &before).await?,
     };
     let codes: Vec<[u8; 32]> = before.iter().map(|(code, _)| *code).collect();
     let (observed_at_ms, entries) = find_or_sign(session, station, what, &codes, &times).await?;
@@ -183,7 +183,7 @@ async fn find_or_sign(
 
 /// The [`recent_times`], but not before the region's day, nor before a code got the status for which
 /// the check-in counts.
-async fn just_now(
+async fn check_in_times(
     session: &Session,
     rule: &v1::RegionRule,
     days: &Days,

@@ -49,7 +49,7 @@ pub struct List {
 impl List {
     /// Reads a file. Invalid lines and duplicates fail, with their line numbers.
     pub fn read(path: &Path) -> Result<List, Failure> {
-        sound(path, |problems| List::read_noting(path, problems))
+        read_strictly(path, |problems| List::read_noting(path, problems))
     }
 
     /// Reads the valid codes of a file, and adds the other lines to `problems`.
@@ -85,10 +85,10 @@ pub struct NewCode {
 /// Reads the codes that an earlier run wrote, with their salts, in the file's order.
 pub fn read_new(path: &Path) -> Result<Vec<NewCode>, Failure> {
     let codes = List::read(path)?.codes;
-    let table = Table::read(path, None).map_err(|error| wrong(path, error))?;
+    let table = Table::read(path, None).map_err(|error| file_error(path, error))?;
     let salts = match table.has(SALT) {
         false => vec![None; codes.len()],
-        true => sound(path, |problems| {
+        true => read_strictly(path, |problems| {
             unique(path, SALT, problems, |field| hex_32(SALT, field))
         })?
         .into_iter()
@@ -103,7 +103,7 @@ pub fn read_new(path: &Path) -> Result<Vec<NewCode>, Failure> {
 /// Reads the holders' document numbers in normalised spelling, in the file's order. They are in the
 /// column with this name.
 pub fn read_id_cards(path: &Path, column: &str) -> Result<Vec<String>, Failure> {
-    let numbers = sound(path, |problems| {
+    let numbers = read_strictly(path, |problems| {
         unique(path, column, problems, holders::document)
     })?;
     Ok(numbers.into_iter().map(|(_, number)| number).collect())
@@ -112,7 +112,7 @@ pub fn read_id_cards(path: &Path, column: &str) -> Result<Vec<String>, Failure> 
 /// Writes a new file of codes that only its owner can read, and syncs it to disk.
 pub fn create(path: &Path, codes: &[NewCode]) -> Result<(), Failure> {
     if path.exists() {
-        return Err(wrong(path, "the file exists already"));
+        return Err(file_error(path, "the file exists already"));
     }
     let salted = codes.iter().any(|code| code.salt.is_some());
     let written = private_file::write(path, |lines| {
@@ -128,15 +128,15 @@ pub fn create(path: &Path, codes: &[NewCode]) -> Result<(), Failure> {
         }
         Ok(())
     });
-    written.map_err(|error| wrong(path, error))
+    written.map_err(|error| file_error(path, error))
 }
 
-fn wrong(path: &Path, what: impl Display) -> Failure {
+fn file_error(path: &Path, what: impl Display) -> Failure {
     Failure::Failed(format!("{}: {what}", path.display()))
 }
 
 /// Returns the result of `read` if no line was invalid.
-fn sound<T>(
+fn read_strictly<T>(
     path: &Path,
     read: impl FnOnce(&mut Problems) -> Result<T, Failure>,
 ) -> Result<T, Failure> {
@@ -171,9 +171,9 @@ fn unique<T: Ord + Clone>(
     let found = Table::read(path, None)
         .map(|table| table.headed(&[column]))
         .and_then(|table| parse(&table, column, problems, value))
-        .map_err(|error| wrong(path, error))?;
+        .map_err(|error| file_error(path, error))?;
     if found.is_empty() && problems.count() == before {
-        return Err(wrong(
+        return Err(file_error(
             path,
             format_args!("there is no {column} in this file"),
         ));

@@ -16,7 +16,7 @@ use crate::files::problems::Problems;
 const PAGE: usize = 1_000;
 /// Number of parallel calls. A node creates proofs on several cores, while this side verifies
 /// earlier ones.
-const LANES: usize = 4;
+const PARALLEL_CALLS: usize = 4;
 
 /// The proven states of `codes`, in their order, as of block `height` or a later one. None for a code
 /// that was not issued. Waits for a node that is behind.
@@ -26,13 +26,14 @@ pub async fn proven(
     height: u64,
 ) -> Result<Vec<Option<v1::CodeState>>, Failure> {
     let pages: Vec<&[[u8; 32]]> = codes.chunks(PAGE).collect();
-    let mut lanes = pages.chunks(pages.len().div_ceil(LANES).max(1));
-    let mut lane = || in_turn(session, lanes.next().unwrap_or_default(), height);
-    let lanes: [_; LANES] = tokio::try_join!(lane(), lane(), lane(), lane())?.into();
-    Ok(lanes.into_iter().flatten().collect())
+    let mut shares = pages.chunks(pages.len().div_ceil(PARALLEL_CALLS).max(1));
+    let mut next_share = || fetch_pages(session, shares.next().unwrap_or_default(), height);
+    let shares: [_; PARALLEL_CALLS] =
+        tokio::try_join!(next_share(), next_share(), next_share(), next_share())?.into();
+    Ok(shares.into_iter().flatten().collect())
 }
 
-async fn in_turn(
+async fn fetch_pages(
     session: &Session,
     pages: &[&[[u8; 32]]],
     height: u64,
@@ -49,13 +50,13 @@ async fn since(
     codes: &[[u8; 32]],
     height: u64,
 ) -> Result<Vec<Option<v1::CodeState>>, Failure> {
-    let mut patience = Patience::new(session.timeout());
+    let mut backoff = Patience::new(session.timeout());
     loop {
         let (found, states) = proven_page(session, codes).await?;
         if found >= height {
             return Ok(states);
         }
-        if !patience.pause().await {
+        if !backoff.pause().await {
             return Err(Failure::Unknown(format!(
                 "{} proves the codes only as of block {found}, and the result is in block {height}: \
                  it is recorded, but its effect is unknown here; ask for the codes again later, or \

@@ -11,7 +11,7 @@ const MAX_LEN: usize = 100;
 /// The normalised number in a field of a list of holders, or what is wrong with it. The message does
 /// not contain the number.
 pub fn document(field: &str) -> Result<String, String> {
-    if let Some(what) = spreadsheet::spoiled(field) {
+    if let Some(what) = spreadsheet::corruption(field) {
         return Err(what.to_string());
     }
     if plain(field).is_empty() || field.len() > MAX_LEN {

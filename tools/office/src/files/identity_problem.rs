@@ -7,7 +7,7 @@ use cairn_ledger::spelling::resident_id::ResidentIdError;
 use crate::text::language::Both;
 
 /// The error in both languages: what is wrong, and behind a semicolon what to do, if that is not obvious.
-pub(crate) fn told(error: &IdentityError) -> Both {
+pub(crate) fn describe(error: &IdentityError) -> Both {
     let zh = match error {
         IdentityError::Empty => "没有填写身份信息；请补上".to_owned(),
         IdentityError::ResidentId(error) => resident_id(error),

@@ -72,7 +72,7 @@ impl Problems {
         shown.map(|(line, what)| (*line, what.en.clone())).collect()
     }
 
-    /// The same in both languages.
+    /// The first invalid lines, in ascending order, in both languages.
     pub fn told(&self) -> &[(u64, Both)] {
         &self.shown
     }

@@ -22,7 +22,7 @@ pub fn looks_rounded(number: &str) -> bool {
 
 /// Describes what a spreadsheet program did to a value that it misinterpreted. None if the value is
 /// intact.
-pub fn spoiled(value: &str) -> Option<Text> {
+pub fn corruption(value: &str) -> Option<Text> {
     let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     let is_rounded = |(number, exponent): (&str, &str)| {
         digits(exponent.trim_start_matches('+')) && digits(&number.replacen('.', "", 1))
@@ -96,10 +96,10 @@ mod tests {
             ("王?", "characters were lost"),
             ("#N/A", "error message"),
         ] {
-            assert!(spoiled(value).unwrap().en.contains(what), "{value}");
+            assert!(corruption(value).unwrap().en.contains(what), "{value}");
         }
         for value in ["", "110", "12E45", "E12", "O'Hara", "1.2", "a=b"] {
-            assert_eq!(spoiled(value), None, "{value}");
+            assert_eq!(corruption(value), None, "{value}");
         }
     }
 }

@@ -217,9 +217,9 @@ impl Table {
             first.push(row.clone());
         }
         let values = |at: usize| first.iter().filter_map(move |row| row.get(at));
-        let tells = |at: &usize| values(*at).any(|value| !value.is_ascii());
+        let has_non_ascii = |at: &usize| values(*at).any(|value| !value.is_ascii());
         let mut columns = [place].into_iter().chain(0..self.width());
-        let shown = columns.find(tells).unwrap_or(place);
+        let shown = columns.find(has_non_ascii).unwrap_or(place);
         let values = values(shown).map(|value| format!("\"{value}\""));
         let values: Vec<String> = values.collect();
         Err(TableError::Guessed {
@@ -271,12 +271,12 @@ fn places(header: &[String], wanted: &str) -> Vec<usize> {
     if !in_any_case.is_empty() {
         return in_any_case;
     }
-    let wanted = letters(&wanted);
-    all(&|name| !wanted.is_empty() && letters(name) == wanted)
+    let wanted = fold_name(&wanted);
+    all(&|name| !wanted.is_empty() && fold_name(name) == wanted)
 }
 
 /// The name in lower case, without what separates its words.
-fn letters(name: &str) -> String {
+fn fold_name(name: &str) -> String {
     let words = name.split([' ', '-', '_']);
     words.collect::<String>().to_lowercase()
 }

@@ -198,12 +198,12 @@ mod tests {
         let text = read(&book(&[LIST])).unwrap();
         let lines: Vec<&str> = text.lines().collect();
         assert_eq!(lines[..4], ["", "", "\"id\",", "\"a \"\"b\"\", c\",7"]);
-        let spoiled = lines[4]
+        let corruption = lines[4]
             .split(',')
             .next()
-            .and_then(crate::files::spreadsheet::spoiled);
+            .and_then(crate::files::spreadsheet::corruption);
         assert_eq!(
-            spoiled,
+            corruption,
             Some(crate::files::spreadsheet::ROUNDED),
             "{}",
             lines[4]

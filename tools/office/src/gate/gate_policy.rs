@@ -234,7 +234,7 @@ until = 2027-01-31T08:00:00+08:00
 
     #[test]
     fn a_wrong_key_or_value_is_named_with_its_line() {
-        for (from, to, told) in [
+        for (from, to, expected) in [
             (
                 "max_age_s = 600\n",
                 "max_age = 600\n",
@@ -269,7 +269,7 @@ until = 2027-01-31T08:00:00+08:00
         ] {
             assert!(WHOLE.contains(from), "{from}");
             let error = parse(&WHOLE.replacen(from, to, 1)).unwrap_err().to_string();
-            assert!(error.contains(told), "{told}: {error}");
+            assert!(error.contains(expected), "{expected}: {error}");
             assert!(error.contains("line "), "{error}");
         }
     }

@@ -27,7 +27,7 @@ pub struct JournalFile {
 }
 
 /// A failure with the file's name and the problem.
-fn wrong(path: &Path, what: impl std::fmt::Display) -> Failure {
+fn file_error(path: &Path, what: impl std::fmt::Display) -> Failure {
     Failure::Failed(format!("{}: {what}", path.display()))
 }
 
@@ -47,8 +47,8 @@ fn clock_warning(journal: &Journal, now_ms: u64) -> Option<String> {
 }
 
 /// The failure for a record that may not be on disk.
-fn unwritten(path: &Path, error: &io::Error) -> Failure {
-    wrong(
+fn write_error(path: &Path, error: &io::Error) -> Failure {
+    file_error(
         path,
         format_args!(
             "{error}; the record was not saved; free some disk space, and record it again"
@@ -67,11 +67,11 @@ impl JournalFile {
         let mut options = cairn_platform::private_file();
         let file = options.read(true).open(path);
         let file = file.map_err(|error| match error.kind() {
-            io::ErrorKind::AlreadyExists => wrong(
+            io::ErrorKind::AlreadyExists => file_error(
                 path,
                 "the file exists already; continue with it, or choose another file",
             ),
-            _ => wrong(path, error),
+            _ => file_error(path, error),
         })?;
         let (journal, frame) = Journal::open(station, chain_id, region, system::now_ms());
         let mut created = JournalFile {
@@ -81,7 +81,7 @@ impl JournalFile {
         };
         created.lock()?;
         created.append(&frame)?;
-        sync_folder(path).map_err(|error| wrong(path, error))?;
+        sync_folder(path).map_err(|error| file_error(path, error))?;
         Ok(created)
     }
 
@@ -90,17 +90,18 @@ impl JournalFile {
     pub fn open(path: &Path, progress: &dyn Progress) -> Result<JournalFile, Failure> {
         let file = OpenOptions::new().read(true).write(true).open(path);
         let file = file.map_err(|error| match error.kind() {
-            io::ErrorKind::NotFound => wrong(
+            io::ErrorKind::NotFound => file_error(
                 path,
                 "there is no such journal; create one with: cairn intake begin",
             ),
-            _ => wrong(path, error),
+            _ => file_error(path, error),
         })?;
         let (journal, bytes, whole) = {
             let mut bytes = Vec::new();
             let read = (&file).read_to_end(&mut bytes);
-            read.map_err(|error| wrong(path, error))?;
-            let (journal, whole) = Journal::read(&bytes).map_err(|error| wrong(path, error))?;
+            read.map_err(|error| file_error(path, error))?;
+            let (journal, whole) =
+                Journal::read(&bytes).map_err(|error| file_error(path, error))?;
             (journal, bytes.len(), whole)
         };
         let mut opened = JournalFile {
@@ -113,7 +114,7 @@ impl JournalFile {
             let cut = opened.file.set_len(whole as u64);
             let cut = cut.and_then(|()| opened.file.seek(SeekFrom::End(0)));
             let synced = cut.and_then(|_| opened.file.sync_all());
-            synced.map_err(|error| wrong(path, error))?;
+            synced.map_err(|error| file_error(path, error))?;
             progress.note(&format!(
                 "{}: the last record is incomplete ({} bytes). It was not acknowledged, and is \
                  removed; record it again if it is missing",
@@ -134,14 +135,14 @@ impl JournalFile {
 
     /// Reads a journal without changing it.
     pub fn read(path: &Path) -> Result<Journal, Failure> {
-        let bytes = fs::read(path).map_err(|error| wrong(path, error))?;
-        let (journal, _) = Journal::read(&bytes).map_err(|error| wrong(path, error))?;
+        let bytes = fs::read(path).map_err(|error| file_error(path, error))?;
+        let (journal, _) = Journal::read(&bytes).map_err(|error| file_error(path, error))?;
         Ok(journal)
     }
 
     fn lock(&self) -> Result<(), Failure> {
         let locked = self.file.try_lock();
-        locked.map_err(|_| wrong(&self.path, "another process has this journal open"))
+        locked.map_err(|_| file_error(&self.path, "another process has this journal open"))
     }
 
     /// Appends records, and returns when all of them are synced to disk.
@@ -151,9 +152,9 @@ impl JournalFile {
         records: impl IntoIterator<Item = Said>,
     ) -> Result<(), Failure> {
         let mut frames = Vec::new();
-        for said in records {
-            let frame = self.journal.add(station, system::now_ms(), said);
-            frames.extend(frame.map_err(|error| wrong(&self.path, error))?);
+        for record in records {
+            let frame = self.journal.add(station, system::now_ms(), record);
+            frames.extend(frame.map_err(|error| file_error(&self.path, error))?);
         }
         self.append(&frames)
     }
@@ -161,7 +162,7 @@ impl JournalFile {
     fn append(&mut self, frames: &[u8]) -> Result<(), Failure> {
         let written = self.file.write_all(frames);
         let synced = written.and_then(|()| self.file.sync_data());
-        synced.map_err(|error| unwritten(&self.path, &error))
+        synced.map_err(|error| write_error(&self.path, &error))
     }
 }
 
@@ -212,8 +213,8 @@ mod tests {
         let (mut journal, _) = Journal::open(&station, &Hash([3; 32]), String::new(), now_ms);
         assert_eq!(clock_warning(&journal, 0), None);
         journal.add(&station, now_ms, fact()).unwrap();
-        for sound in [now_ms - CLOCK_TOLERANCE_MS, now_ms, now_ms + 1] {
-            assert_eq!(clock_warning(&journal, sound), None);
+        for plausible_ms in [now_ms - CLOCK_TOLERANCE_MS, now_ms, now_ms + 1] {
+            assert_eq!(clock_warning(&journal, plausible_ms), None);
         }
         let warning = clock_warning(&journal, now_ms - 7_200_000).unwrap();
         assert!(

@@ -42,7 +42,7 @@ pub fn register(
         ..Default::default()
     };
     let body = canonical::encode(&issue);
-    keep(file, station, EntryKind::CodeIssue, body, code)
+    append_fact(file, station, EntryKind::CodeIssue, body, code)
 }
 
 /// Records a test or check-in of a holder who is present.
@@ -53,10 +53,10 @@ pub fn test(file: &mut JournalFile, station: &SigningKey, code: Hash) -> Result<
         observed_at_ms: system::now_ms(),
     };
     let body = canonical::encode(&check_in);
-    keep(file, station, EntryKind::CheckIn, body, code)
+    append_fact(file, station, EntryKind::CheckIn, body, code)
 }
 
-fn keep(
+fn append_fact(
     file: &mut JournalFile,
     station: &SigningKey,
     kind: EntryKind,

@@ -23,7 +23,7 @@ use crate::code::states;
 
 /// Number of records that are submitted together. They share one write to the journal, and fit into
 /// a block.
-const AT_ONCE: usize = 64;
+const BATCH_SIZE: usize = 64;
 
 /// The keys that sign a journal's entries.
 #[derive(Debug)]
@@ -102,7 +102,7 @@ pub async fn sync(
     let ours: Vec<(Fact, &SigningKey)> = signed.collect();
     let left = (waiting.count() - ours.len()) as u64;
     let mut settled = Vec::new();
-    for part in ours.chunks(AT_ONCE) {
+    for part in ours.chunks(BATCH_SIZE) {
         // A code must be issued before its holder's test is submitted.
         settled.extend(settle(session, file, part, &signers.station).await?);
         progress.at(settled.len() as u64, ours.len() as u64);
@@ -130,7 +130,7 @@ async fn settle(
         let before = fact
             .handed_in
             .clone()
-            .filter(|entry| !is_over(entry, now_ms));
+            .filter(|entry| !is_expired(entry, now_ms));
         // An expired entry may have been recorded before it expired.
         let before = match (before, &fact.handed_in) {
             (None, Some(old)) if is_known(session, old).await? => Some(old.clone()),
@@ -175,7 +175,7 @@ async fn settle(
 }
 
 /// Whether an entry has expired by ledger time, so that it can no longer be recorded.
-fn is_over(entry: &v1::SignedEntry, ledger_ms: u64) -> bool {
+fn is_expired(entry: &v1::SignedEntry, ledger_ms: u64) -> bool {
     let envelope: Option<v1::Envelope> = canonical::decode(&entry.envelope).ok();
     envelope.is_none_or(|envelope| envelope.not_after_ms < ledger_ms)
 }

@@ -24,20 +24,20 @@ use crate::keys::token::Token;
 pub use cairn_keys::{KeyFile, Purpose, Secret, TokenKey};
 
 /// Asks for the passphrase of the key in a file.
-type Ask = Box<dyn Fn(&Path) -> Result<Zeroizing<String>, Failure> + Send + Sync>;
+type Prompt = Box<dyn Fn(&Path) -> Result<Zeroizing<String>, Failure> + Send + Sync>;
 
-static ASK: OnceLock<Ask> = OnceLock::new();
+static PROMPT: OnceLock<Prompt> = OnceLock::new();
 
 /// Sets how this program asks for passphrases. Only the first call counts.
 pub fn ask_with(ask: impl Fn(&Path) -> Result<Zeroizing<String>, Failure> + Send + Sync + 'static) {
-    let _ = ASK.set(Box::new(ask));
+    let _ = PROMPT.set(Box::new(ask));
 }
 
 /// Creates a key in a new file.
 pub fn create(purpose: Purpose, path: &Path) -> Result<Secret, Failure> {
     let secret = generate(purpose)?;
     let written = cairn_keys::create(path, purpose, &secret);
-    written.map_err(|error| unwritten(path, &error))?;
+    written.map_err(|error| write_error(path, &error))?;
     Ok(secret)
 }
 
@@ -50,11 +50,11 @@ pub fn create_locked(purpose: Purpose, path: &Path, passphrase: &str) -> Result<
     let locked = Locked::new(purpose, &secret, &public, passphrase, system::random());
     let locked = locked.ok_or_else(|| failed(path, "was not written: memory is short"))?;
     let written = cairn_keys::create_locked(path, &locked);
-    written.map_err(|error| unwritten(path, &error))?;
+    written.map_err(|error| write_error(path, &error))?;
     Ok(secret)
 }
 
-fn unwritten(path: &Path, error: &io::Error) -> Failure {
+fn write_error(path: &Path, error: &io::Error) -> Failure {
     match error.kind() {
         io::ErrorKind::AlreadyExists => failed(
             path,
@@ -124,13 +124,13 @@ pub fn read(path: &Path) -> Result<(Purpose, Secret), Failure> {
 
 /// Asks for the passphrase or PIN of a key.
 fn ask(path: &Path) -> Result<Zeroizing<String>, Failure> {
-    let ask = ASK.get();
+    let ask = PROMPT.get();
     ask.ok_or_else(|| failed(path, cairn_keys::Unfit::Locked))?(path)
 }
 
 /// Writes a key file for a key in a token.
 pub fn create_token(path: &Path, key: &TokenKey) -> Result<(), Failure> {
-    cairn_keys::create_token(path, key).map_err(|error| unwritten(path, &error))
+    cairn_keys::create_token(path, key).map_err(|error| write_error(path, &error))
 }
 
 /// Opens a key with its passphrase.
@@ -144,7 +144,7 @@ pub fn open(path: &Path) -> Result<KeyFile, Failure> {
     cairn_keys::open(path).map_err(|error| match error {
         ReadError::Io(error) => failed(path, format!("cannot be read: {error}")),
         ReadError::Unfit(unfit) => match unfit.cure(&path.display().to_string()) {
-            Some(cure) => failed(path, format!("{unfit}; run: {cure}")),
+            Some(command) => failed(path, format!("{unfit}; run: {command}")),
             None => failed(path, unfit),
         },
     })
@@ -175,10 +175,10 @@ mod tests {
             assert!(again.contains("never overwritten"), "{again}");
         }
         seed(&folder.path().join("seed")).unwrap();
-        let wrong = signing_key(&folder.path().join("tag"))
+        let error = signing_key(&folder.path().join("tag"))
             .unwrap_err()
             .to_string();
-        assert!(wrong.contains("is a tag key"), "{wrong}");
+        assert!(error.contains("is a tag key"), "{error}");
     }
 
     #[test]

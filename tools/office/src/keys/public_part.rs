@@ -26,7 +26,7 @@ pub struct PublicPart {
 impl PublicPart {
     /// Computes the public part of the key in `file`, which only messages name.
     pub fn of(purpose: Purpose, secret: Secret, file: &Path) -> Result<PublicPart, Failure> {
-        let unsound = |error: &dyn Display| {
+        let invalid = |error: &dyn Display| {
             let file = file.display();
             Failure::Failed(format!("{file} contains no valid {purpose} key: {error}"))
         };
@@ -37,11 +37,11 @@ impl PublicPart {
             }
             Purpose::Network => {
                 part.public_key = Some(ed25519(&secret));
-                let pair = Keypair::ed25519_from_bytes(*secret).map_err(|e| unsound(&e))?;
+                let pair = Keypair::ed25519_from_bytes(*secret).map_err(|e| invalid(&e))?;
                 part.peer_id = Some(pair.public().to_peer_id().to_base58());
             }
             Purpose::Seed => {
-                let secret = SeedSecret::from_bytes(&secret[..]).map_err(|e| unsound(&e))?;
+                let secret = SeedSecret::from_bytes(&secret[..]).map_err(|e| invalid(&e))?;
                 part.public_key = Some(hex::encode(secret.public_key()));
                 part.proof_of_possession = Some(hex::encode(bls::prove_possession(&secret)));
             }

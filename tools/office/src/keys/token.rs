@@ -38,9 +38,11 @@ pub fn keys(module: &Path) -> Result<Vec<Found>, Failure> {
     let mut found = Vec::new();
     for slot in context
         .get_slots_with_token()
-        .map_err(|error| told(&error))?
+        .map_err(|error| token_error(&error))?
     {
-        let about = context.get_token_info(slot).map_err(|error| told(&error))?;
+        let about = context
+            .get_token_info(slot)
+            .map_err(|error| token_error(&error))?;
         let Ok(session) = context.open_ro_session(slot) else {
             continue;
         };
@@ -79,7 +81,7 @@ impl Token {
         let opened = Token::open_in(&context(&key.module)?, key, pin);
         opened.inspect_err(|failure| {
             if failure.cause() == Some(&Cause::NoToken) {
-                forget(&key.module);
+                close_module(&key.module);
             }
         })
     }
@@ -87,7 +89,7 @@ impl Token {
     fn open_in(context: &Pkcs11, key: &TokenKey, pin: &str) -> Result<Token, Failure> {
         for slot in context
             .get_slots_with_token()
-            .map_err(|error| told(&error))?
+            .map_err(|error| token_error(&error))?
         {
             let Ok(session) = context.open_ro_session(slot) else {
                 continue;
@@ -131,7 +133,7 @@ impl Signer for Token {
 }
 
 /// Closes a module. Some of them notice only at the next start that a token was plugged in again.
-fn forget(module: &Path) {
+fn close_module(module: &Path) {
     let mut open = MODULES.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(context) = open.remove(module) {
         let _ = context.finalize();
@@ -164,11 +166,11 @@ fn public_keys(session: &Session) -> Result<Vec<(ObjectHandle, [u8; 32])>, Failu
     ];
     let found = session
         .find_objects(&wanted)
-        .map_err(|error| told(&error))?;
+        .map_err(|error| token_error(&error))?;
     let mut keys = Vec::new();
     for handle in found {
         let point = session.get_attributes(handle, &[AttributeType::EcPoint]);
-        for point in point.map_err(|error| told(&error))? {
+        for point in point.map_err(|error| token_error(&error))? {
             if let Attribute::EcPoint(point) = point {
                 keys.extend(plain_point(&point).map(|public| (handle, public)));
             }
@@ -190,10 +192,10 @@ fn private_key(session: &Session, public: ObjectHandle) -> Result<ObjectHandle, 
         Attribute::Class(ObjectClass::PRIVATE_KEY),
         Attribute::KeyType(KeyType::EC_EDWARDS),
     ];
-    wanted.extend(id.map_err(|error| told(&error))?);
+    wanted.extend(id.map_err(|error| token_error(&error))?);
     let found = session
         .find_objects(&wanted)
-        .map_err(|error| told(&error))?;
+        .map_err(|error| token_error(&error))?;
     found
         .first()
         .copied()
@@ -201,7 +203,9 @@ fn private_key(session: &Session, public: ObjectHandle) -> Result<ObjectHandle, 
 }
 
 fn log_in(context: &Pkcs11, slot: Slot, session: &Session, pin: &str) -> Result<(), Failure> {
-    let about = context.get_token_info(slot).map_err(|error| told(&error))?;
+    let about = context
+        .get_token_info(slot)
+        .map_err(|error| token_error(&error))?;
     // The PIN is typed on the device.
     let has_keypad = about.protected_authentication_path();
     let pin = AuthPin::from(pin.to_owned());
@@ -210,13 +214,13 @@ fn log_in(context: &Pkcs11, slot: Slot, session: &Session, pin: &str) -> Result<
         Err(error) => {
             let about = context.get_token_info(slot);
             let is_last = about.is_ok_and(|about| about.user_pin_final_try());
-            Err(refused(&error, is_last))
+            Err(login_error(&error, is_last))
         }
     }
 }
 
 /// Why the token does not accept the PIN. `is_last`: one more wrong PIN locks it.
-fn refused(error: &Error, is_last: bool) -> Failure {
+fn login_error(error: &Error, is_last: bool) -> Failure {
     let (message, cause) = match error {
         Error::Pkcs11(RvError::PinLocked, _) => (
             "the token is locked after too many wrong PINs: unlock it with the software of its manufacturer, and \
@@ -225,20 +229,20 @@ fn refused(error: &Error, is_last: bool) -> Failure {
             Cause::PinLocked,
         ),
         Error::Pkcs11(RvError::PinIncorrect | RvError::PinLenRange | RvError::PinInvalid, _) => {
-            let care = if is_last {
+            let warning = if is_last {
                 "; another wrong PIN locks the token"
             } else {
                 ""
             };
-            (format!("the PIN is wrong{care}"), Cause::WrongPin)
+            (format!("the PIN is wrong{warning}"), Cause::WrongPin)
         }
-        _ => return told(error),
+        _ => return token_error(error),
     };
     Failure::Failed(message).because(cause)
 }
 
 /// Any other error of a token.
-fn told(error: &Error) -> Failure {
+fn token_error(error: &Error) -> Failure {
     let message = format!("the token does not answer ({error}): check that it is plugged in");
     Failure::Failed(message).because(Cause::NoToken)
 }
@@ -253,7 +257,7 @@ mod tests {
     #[test]
     fn a_refused_pin_says_what_to_do() {
         let error = |of| Error::Pkcs11(of, Function::Login);
-        for (of, is_last, cause, said) in [
+        for (of, is_last, cause, expected) in [
             (RvError::PinIncorrect, false, Cause::WrongPin, "is wrong"),
             (
                 RvError::PinIncorrect,
@@ -264,9 +268,9 @@ mod tests {
             (RvError::PinLocked, false, Cause::PinLocked, "PUK"),
             (RvError::DeviceRemoved, false, Cause::NoToken, "plugged in"),
         ] {
-            let failure = refused(&error(of), is_last);
+            let failure = login_error(&error(of), is_last);
             assert_eq!(failure.cause(), Some(&cause));
-            assert!(failure.to_string().contains(said), "{failure}");
+            assert!(failure.to_string().contains(expected), "{failure}");
         }
     }
 

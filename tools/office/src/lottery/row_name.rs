@@ -77,15 +77,18 @@ mod tests {
 
     #[test]
     fn who_names_a_missing_row_reads_which_there_are() {
-        let told = |first_number, rows, row| no_such_row(&lottery(first_number, rows), row);
+        let message = |first_number, rows, row| no_such_row(&lottery(first_number, rows), row);
         let number = RowName::Number(0);
         assert_eq!(
-            told(1, 31, number),
+            message(1, 31, number),
             "it has 31 rows, with the numbers 1 to 31"
         );
-        assert_eq!(told(0, 1, number), "it has 1 row, with the numbers 0 to 0");
-        assert_eq!(told(1, 0, number), "it has 0 rows, numbered from 0");
+        assert_eq!(
+            message(0, 1, number),
+            "it has 1 row, with the numbers 0 to 0"
+        );
+        assert_eq!(message(1, 0, number), "it has 0 rows, numbered from 0");
         let serial = RowName::Serial(40);
-        assert_eq!(told(0, 31, serial), "it has 31 rows, numbered from 0");
+        assert_eq!(message(0, 31, serial), "it has 31 rows, numbered from 0");
     }
 }

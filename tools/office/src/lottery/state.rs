@@ -96,7 +96,7 @@ impl Proven {
         id: &Hash,
         stage: LotteryStage,
     ) -> Result<Proven, Failure> {
-        let mut patience = Patience::new(CATCH_UP);
+        let mut backoff = Patience::new(CATCH_UP);
         loop {
             let found = Proven::read(session, id).await;
             let behind = match &found {
@@ -106,7 +106,7 @@ impl Proven {
             if !behind {
                 return found;
             }
-            if !patience.pause().await {
+            if !backoff.pause().await {
                 let lottery = found?;
                 lottery.expect_stage(stage)?;
                 return Ok(lottery);
@@ -269,7 +269,7 @@ impl Proven {
 
 /// Whether this attempt is in `stage` or further, or came that far before it was voided.
 pub fn has_reached(state: &v1::LotteryState, stage: LotteryStage) -> bool {
-    furthest(state) as i32 >= stage as i32
+    last_stage(state) as i32 >= stage as i32
 }
 
 /// Whether `attempt` has reached `stage`, or has ended.
@@ -279,7 +279,7 @@ pub fn has_passed(state: &v1::LotteryState, attempt: u32, stage: LotteryStage) -
 
 /// The stage, or for a voided attempt the last one before the void, which follows from the
 /// remaining state.
-fn furthest(state: &v1::LotteryState) -> LotteryStage {
+fn last_stage(state: &v1::LotteryState) -> LotteryStage {
     match state.stage() {
         LotteryStage::Voided if state.completed_at_ms > 0 => LotteryStage::Complete,
         LotteryStage::Voided if !state.seed.is_empty() => LotteryStage::Drawing,

@@ -121,10 +121,10 @@ mod tests {
             private: true,
             ..quicknet
         };
-        let told = Beacon::of(&private, 0).in_a_sentence();
+        let sentence = Beacon::of(&private, 0).in_a_sentence();
         assert!(
-            told.starts_with("private beacon ours: whoever holds its key"),
-            "{told}"
+            sentence.starts_with("private beacon ours: whoever holds its key"),
+            "{sentence}"
         );
     }
 }

@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError, mpsc};
 use std::thread;
 
 /// Minimum number of rows that justifies a thread.
-const FEW: usize = 16;
+const MIN_ROWS_PER_THREAD: usize = 16;
 /// Portions per core. More than one, so that a core that is busy with other work gets fewer.
 const SHARES: usize = 8;
 
@@ -15,7 +15,7 @@ fn cores() -> usize {
 }
 
 fn share(count: usize) -> usize {
-    count.div_ceil(cores() * SHARES).max(FEW)
+    count.div_ceil(cores() * SHARES).max(MIN_ROWS_PER_THREAD)
 }
 
 /// Calls `of` with each portion of `rows` rows of `all` and its start index. Returns the results in
@@ -110,7 +110,7 @@ mod tests {
 
     #[test]
     fn what_comes_back_is_whole_and_in_order() {
-        for count in [0, 1, FEW, FEW + 1, 1_000] {
+        for count in [0, 1, MIN_ROWS_PER_THREAD, MIN_ROWS_PER_THREAD + 1, 1_000] {
             let expected: Vec<usize> = (0..count).map(|at| at * 3).collect();
             assert_eq!(map(count, |at| at * 3), expected);
             assert_eq!(fill(count, |at| at * 3), expected);
@@ -120,8 +120,8 @@ mod tests {
     #[test]
     fn what_is_handed_out_comes_back_in_order_however_little_it_is() {
         for count in [0, 1, 1_000] {
-            let feed = |hand_out: &mut dyn FnMut(usize)| {
-                (0..count).for_each(hand_out);
+            let feed = |emit: &mut dyn FnMut(usize)| {
+                (0..count).for_each(emit);
                 "fed"
             };
             let expected: Vec<usize> = (0..count).map(|at| at * 3).collect();

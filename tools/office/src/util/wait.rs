@@ -33,12 +33,12 @@ pub(crate) async fn certified<T, F>(
 where
     F: Future<Output = Result<Option<T>, Failure>>,
 {
-    let mut patience = Patience::new(session.timeout());
+    let mut backoff = Patience::new(session.timeout());
     loop {
         if let Some(found) = read().await? {
             return Ok(found);
         }
-        if !patience.pause().await {
+        if !backoff.pause().await {
             return Err(Failure::NotFound(format!(
                 "{what} is recorded, but was not certified before the timeout"
             )));

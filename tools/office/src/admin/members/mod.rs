@@ -74,11 +74,11 @@ pub fn proposed(
 /// Describes a change for each member that it concerns.
 pub fn differences(old: &v1::MemberSet, next: &v1::MemberSet) -> Vec<Both> {
     let stays = |id| next.members.iter().find(|member| member.raft_id == id);
-    let mut told = Vec::new();
+    let mut changes = Vec::new();
     for member in &old.members {
         let (id, name) = (member.raft_id, &member.institution);
         let Some(new) = stays(id) else {
-            told.push(Both::of(
+            changes.push(Both::of(
                 format!("{name}（{id}）退出"),
                 format!("{id}  {name} leaves"),
             ));
@@ -104,21 +104,21 @@ pub fn differences(old: &v1::MemberSet, next: &v1::MemberSet) -> Vec<Both> {
         let changed = fields.iter().filter(|(_, is_other)| *is_other);
         let (zh, en): (Vec<&str>, Vec<&str>) = changed.map(|(names, _)| *names).unzip();
         if !en.is_empty() {
-            told.push(Both::of(
+            changes.push(Both::of(
                 format!("{name}（{id}）更换{}", zh.join("、")),
                 format!("{id}  {name} gets another {}", en.join(", ")),
             ));
         }
     }
     let new = next.members.iter().filter(|member| member.raft_id == 0);
-    told.extend(new.map(|member| {
+    changes.extend(new.map(|member| {
         let name = &member.institution;
         Both::of(format!("{name}加入"), format!("new  {name} comes in"))
     }));
     if old.policy != next.policy {
-        told.push(Both::of("签名规则改变", "the policy becomes another"));
+        changes.push(Both::of("签名规则改变", "the policy becomes another"));
     }
-    told
+    changes
 }
 
 #[cfg(test)]
@@ -197,16 +197,16 @@ mod tests {
             raft_id: 0,
             ..member(7)
         });
-        let told: Vec<String> = differences(&old, &next)
+        let changes: Vec<String> = differences(&old, &next)
             .into_iter()
-            .map(|told| told.en)
+            .map(|change| change.en)
             .collect();
         let expected = [
             "2  institution 2 gets another cosigning key",
             "4  institution 4 leaves",
             "new  institution 7 comes in",
         ];
-        assert_eq!(told, expected);
+        assert_eq!(changes, expected);
         assert!(differences(&next, &next).len() == 1, "the new one");
     }
 }

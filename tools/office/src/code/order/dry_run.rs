@@ -9,7 +9,7 @@ use cairn_client::system;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_proto::v1;
 
-use super::{Order, Signers, present};
+use super::{Order, Signers, current_changes};
 use crate::files::problems::Problems;
 
 /// The expected result of an order.
@@ -31,7 +31,7 @@ pub async fn dry_run(
     problems: &mut Problems,
 ) -> Result<Expected, Failure> {
     let checkpoint = session.checkpoint().await?;
-    let changes = present(&what.states(session, problems).await?);
+    let changes = current_changes(&what.states(session, problems).await?);
     let order = what.compose(&changes, system::now_ms());
     let entry = what.signed(session, signers, &order)?;
     Ok(Expected {

@@ -9,7 +9,7 @@
 mod chunks;
 pub mod dry_run;
 mod outcome;
-mod receipt;
+mod resume_file;
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -34,7 +34,7 @@ use super::codes_file::List;
 use super::{STEP_MS, lock, recent_times, states};
 use crate::files::problems::Problems;
 use chunks::Chunks;
-use receipt::{Asked, Given};
+use resume_file::{OrderRequest, SignedOrder};
 
 pub use outcome::{Outcome, Rejection};
 
@@ -105,7 +105,7 @@ type Code = ([u8; 32], v1::CodeState);
 type Change = ([u8; 32], u64);
 
 /// The changes of an order for codes in these states.
-fn present(codes: &[Code]) -> Vec<Change> {
+fn current_changes(codes: &[Code]) -> Vec<Change> {
     let changes = codes.iter().map(|(code, state)| (*code, state.sequence));
     changes.collect()
 }
@@ -138,27 +138,27 @@ pub async fn order(
         signers,
         what,
     };
-    let (given, handed_in) = job.begin().await?;
+    let (signed_order, submitted_at) = job.begin().await?;
     let mut chunks = Chunks::new(
         session,
-        given.id(),
+        signed_order.id(),
         what.visibility,
         &signers.authority,
-        &given.changes,
+        &signed_order.changes,
     );
     let submitted = in_order::submit(session, &mut chunks, progress).await;
-    let submitted = submitted.map_err(|failure| job.interrupted(failure, &given))?;
-    let certified_after = handed_in.map(|since| since.elapsed());
-    let outcome = Outcome::of(session, &given, &chunks.proven, chunks.height).await?;
+    let submitted = submitted.map_err(|failure| job.interrupted(failure, &signed_order))?;
+    let certified_after = submitted_at.map(|since| since.elapsed());
+    let outcome = Outcome::of(session, &signed_order, &chunks.proven, chunks.height).await?;
     if let Some(path) = &what.receipt {
         let _lock = lock(path)?;
-        given.write(path, Some(&outcome))?;
+        signed_order.write(path, Some(&outcome))?;
     }
     Ok(Ordered {
-        id: given.id(),
-        codes: given.changes.len() as u64,
+        id: signed_order.id(),
+        codes: signed_order.changes.len() as u64,
         outcome,
-        entries: submitted + u64::from(handed_in.is_some()),
+        entries: submitted + u64::from(submitted_at.is_some()),
         certified_after,
     })
 }
@@ -174,80 +174,82 @@ struct Job<'a> {
 impl Job<'_> {
     /// The accepted order: from the resume file, or a new one, which is written to disk before it is
     /// submitted. Also returns the time of submission, if this run submitted it.
-    async fn begin(self) -> Result<(Given, Option<Instant>), Failure> {
+    async fn begin(self) -> Result<(SignedOrder, Option<Instant>), Failure> {
         let Some(path) = &self.what.receipt else {
-            let (given, known) = self.find_or_sign().await?;
+            let (signed_order, known) = self.find_or_sign().await?;
             let since = Instant::now();
-            self.record(&given).await?;
-            return Ok((given, (!known).then_some(since)));
+            self.record(&signed_order).await?;
+            return Ok((signed_order, (!known).then_some(since)));
         };
         // Two programs with one file cannot give two orders.
         let lock = lock(path)?;
-        if let Some(mut given) = Given::read(path)? {
-            self.same(&given, path)?;
-            let (found, checkpoint) = states::order(self.session, &given.id()).await?;
+        if let Some(mut signed_order) = SignedOrder::read(path)? {
+            self.check_same_order(&signed_order, path)?;
+            let (found, checkpoint) = states::order(self.session, &signed_order.id()).await?;
             if found.is_some() {
-                return Ok((given, None));
+                return Ok((signed_order, None));
             }
             // An order that expired without being recorded can never be recorded.
-            if given.envelope()?.not_after_ms >= checkpoint.header().timestamp_ms {
-                if self.approve(&mut given).await? {
-                    given.write(path, None)?;
+            if signed_order.envelope()?.not_after_ms >= checkpoint.header().timestamp_ms {
+                if self.approve(&mut signed_order).await? {
+                    signed_order.write(path, None)?;
                 }
                 drop(lock);
                 let since = Instant::now();
-                self.record(&given).await?;
-                return Ok((given, Some(since)));
+                self.record(&signed_order).await?;
+                return Ok((signed_order, Some(since)));
             }
         }
-        let mut given = self.sign().await?;
-        given.write(path, None)?;
-        self.approve(&mut given).await?;
+        let mut signed_order = self.sign().await?;
+        signed_order.write(path, None)?;
+        self.approve(&mut signed_order).await?;
         drop(lock);
         let since = Instant::now();
-        self.record(&given).await?;
-        Ok((given, Some(since)))
+        self.record(&signed_order).await?;
+        Ok((signed_order, Some(since)))
     }
 
     /// Adds the approval: with the approver's key, or from the signed draft. If the draft is not
     /// signed yet, the step ends here. Returns whether anything changed.
-    async fn approve(self, given: &mut Given) -> Result<bool, Failure> {
+    async fn approve(self, signed_order: &mut SignedOrder) -> Result<bool, Failure> {
         let Approval::Draft(path) = &self.signers.approval else {
-            return given.approved_by(self.signers.approval.key(), self.session);
+            return signed_order.approved_by(self.signers.approval.key(), self.session);
         };
         let file = path.display();
         if path.exists() {
             let signed = drafts::read(path)?;
-            if signed.envelope != given.entry.envelope {
+            if signed.envelope != signed_order.entry.envelope {
                 return Err(Failure::Failed(format!(
                     "{file} is the draft of another order; choose a new file for the draft"
                 )));
             }
-            given.entry = signed;
+            signed_order.entry = signed;
         }
-        let awaited = self.session.check(&given.entry).await?;
+        let awaited = self.session.check(&signed_order.entry).await?;
         if awaited.is_empty() {
             return Ok(true);
         }
-        drafts::write(path, &given.entry)?;
+        drafts::write(path, &signed_order.entry)?;
         let awaited = awaited.join("; ");
         let message = format!("the order needs the approval of {awaited}; the draft is {file}");
         Err(Failure::QuorumNotMet(message).because(cause::Cause::Awaited(path.clone())))
     }
 
     /// Fails if the resume file belongs to another order.
-    fn same(self, given: &Given, path: &Path) -> Result<(), Failure> {
-        let order = self.what.compose(&given.changes, given.signed_at_ms);
+    fn check_same_order(self, signed_order: &SignedOrder, path: &Path) -> Result<(), Failure> {
+        let order = self
+            .what
+            .compose(&signed_order.changes, signed_order.signed_at_ms);
         let codes = self.what.codes.codes.iter();
         let codes: Vec<[u8; 32]> = codes.map(|listed| listed.code).collect();
-        let asked = Asked {
+        let asked = OrderRequest {
             chain_id: &self.session.chain.id,
             codes: &codes,
             order: &order,
             author: self.signers.authority.public_key(),
             visibility: self.what.visibility,
         };
-        given.same_as(&asked, path)
+        signed_order.same_as(&asked, path)
     }
 
     /// The codes with their present states.
@@ -262,69 +264,76 @@ impl Job<'_> {
 
     /// Signs a new order, or finds the equal one that was submitted a short time ago. Returns
     /// whether it was submitted.
-    async fn find_or_sign(self) -> Result<(Given, bool), Failure> {
+    async fn find_or_sign(self) -> Result<(SignedOrder, bool), Failure> {
         let codes = self.codes().await?;
-        let (present, earlier) = (present(&codes), before_newest_order(&codes));
+        let (current_changes, earlier) = (current_changes(&codes), before_newest_order(&codes));
         let [earlier_ms, newest_ms] = recent_times(STEP_MS);
         for (changes, signed_at_ms) in [
             (&earlier, newest_ms),
             (&earlier, earlier_ms),
-            (&present, earlier_ms),
+            (&current_changes, earlier_ms),
         ] {
-            let (given, known) = self.single(changes, signed_at_ms).await?;
+            let (signed_order, known) = self.single(changes, signed_at_ms).await?;
             if known {
-                return Ok((given, true));
+                return Ok((signed_order, true));
             }
         }
-        self.single(&present, newest_ms).await
+        self.single(&current_changes, newest_ms).await
     }
 
     /// The order that was signed at this time, and whether it was submitted.
-    async fn single(self, changes: &[Change], signed_at_ms: u64) -> Result<(Given, bool), Failure> {
+    async fn single(
+        self,
+        changes: &[Change],
+        signed_at_ms: u64,
+    ) -> Result<(SignedOrder, bool), Failure> {
         let chain = &self.session.chain;
         let body = canonical::encode(&self.what.compose(changes, signed_at_ms));
         let draft = draft(chain, EntryKind::StatusOrder, self.what.visibility, body);
         let approvers: Vec<&dyn Signer> = self.signers.approval.key().into_iter().collect();
         let authority = &self.signers.authority;
         let single = single::sign(self.session, draft, authority, &approvers, 0).await?;
-        let given = Given {
+        let signed_order = SignedOrder {
             chain_id: chain.id,
             signed_at_ms,
             entry: single.entry,
             changes: changes.to_vec(),
         };
-        Ok((given, single.known))
+        Ok((signed_order, single.known))
     }
 
     /// Signs a new order, with the present sequence numbers of its codes.
-    async fn sign(self) -> Result<Given, Failure> {
-        let changes = present(&self.codes().await?);
+    async fn sign(self) -> Result<SignedOrder, Failure> {
+        let changes = current_changes(&self.codes().await?);
         let signed_at_ms = system::now_ms();
         let order = self.what.compose(&changes, signed_at_ms);
-        let given = Given {
+        let signed_order = SignedOrder {
             chain_id: self.session.chain.id,
             signed_at_ms,
             entry: self.what.signed(self.session, self.signers, &order)?,
             changes,
         };
-        clock::check(self.session, given.envelope()?.not_after_ms).await?;
-        Ok(given)
+        clock::check(self.session, signed_order.envelope()?.not_after_ms).await?;
+        Ok(signed_order)
     }
 
     /// Submits the order. Deletes the resume file if the rules reject the order, because there is
     /// nothing to continue.
-    async fn record(self, given: &Given) -> Result<(), Failure> {
-        let decided = self.session.decide(&given.entry, WaitFor::Certified).await;
-        let status = decided.map_err(|failure| self.interrupted(failure, given))?;
+    async fn record(self, signed_order: &SignedOrder) -> Result<(), Failure> {
+        let decided = self
+            .session
+            .decide(&signed_order.entry, WaitFor::Certified)
+            .await;
+        let status = decided.map_err(|failure| self.interrupted(failure, signed_order))?;
         if let (EntryState::Rejected, Some(path)) = (status.state(), &self.what.receipt) {
-            Given::discard(path)?;
+            SignedOrder::discard(path)?;
         }
         accepted(&status)
     }
 
     /// Explains how to continue an order that was interrupted.
-    fn interrupted(self, failure: Failure, given: &Given) -> Failure {
-        let id = given.id();
+    fn interrupted(self, failure: Failure, signed_order: &SignedOrder) -> Failure {
+        let id = signed_order.id();
         let next = match &self.what.receipt {
             Some(path) => format!(
                 "run the same command again to continue it; if others changed its codes in the \

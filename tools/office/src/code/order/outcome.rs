@@ -11,7 +11,7 @@ use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 
 use super::Change;
-use super::receipt::Given;
+use super::resume_file::SignedOrder;
 use crate::code::states;
 
 /// The result of a complete order.
@@ -53,11 +53,11 @@ impl Outcome {
     /// Reads the result of a complete order, which has this state as of block `height`.
     pub(super) async fn of(
         session: &Session,
-        given: &Given,
+        signed_order: &SignedOrder,
         state: &v1::OrderState,
         height: u64,
     ) -> Result<Outcome, Failure> {
-        let id = given.id();
+        let id = signed_order.id();
         let effect = state.effect.as_ref().ok_or_else(|| {
             Failure::InvalidProof(format!("the order {id} is complete and not in effect"))
         })?;
@@ -68,7 +68,7 @@ impl Outcome {
             changed: effect.changed,
             rejected: effect.rejected,
             rejected_root: hex::encode(&effect.rejected_root),
-            rejections: rejections(session, given, state, height).await?,
+            rejections: rejections(session, signed_order, state, height).await?,
         })
     }
 }
@@ -76,29 +76,29 @@ impl Outcome {
 /// The rejected codes, if the present map still gives the recorded root.
 async fn rejections(
     session: &Session,
-    given: &Given,
+    signed_order: &SignedOrder,
     state: &v1::OrderState,
     height: u64,
 ) -> Result<Option<Vec<Rejection>>, Failure> {
     let Some(effect) = state.effect.as_ref().filter(|effect| effect.rejected > 0) else {
         return Ok(Some(Vec::new()));
     };
-    let codes: Vec<[u8; 32]> = given.changes.iter().map(|(code, _)| *code).collect();
+    let codes: Vec<[u8; 32]> = signed_order.changes.iter().map(|(code, _)| *code).collect();
     let states = states::proven(session, &codes, height).await?;
     let region = state.order.as_ref().map_or("", |order| &order.region);
-    let rejected = not_taken(&given.changes, &states, region, &given.id());
-    let told = rejected_root(&rejected).0[..] == effect.rejected_root;
+    let rejected = rejected_changes(&signed_order.changes, &states, region, &signed_order.id());
+    let root_matches = rejected_root(&rejected).0[..] == effect.rejected_root;
     let rejection = |rejected: Rejected| Rejection {
         code: hex::encode(rejected.code),
         expected: rejected.expected,
         found: rejected.found,
         reason: reject_reason(rejected.reason).to_owned(),
     };
-    Ok(told.then(|| rejected.into_iter().map(rejection).collect()))
+    Ok(root_matches.then(|| rejected.into_iter().map(rejection).collect()))
 }
 
 /// The changes whose codes do not show this order, with the reason.
-fn not_taken(
+fn rejected_changes(
     changes: &[Change],
     states: &[Option<v1::CodeState>],
     region: &str,
@@ -107,9 +107,9 @@ fn not_taken(
     let shows = |state: &v1::CodeState| state.order_id == order_id.0[..];
     let pairs = changes.iter().zip(states);
     let others = pairs.filter(|(_, state)| !state.as_ref().is_some_and(shows));
-    let judged = others
+    let rejected = others
         .map(|((code, expected), state)| changeable(region, code, *expected, state.clone()).err());
-    judged.flatten().collect()
+    rejected.flatten().collect()
 }
 
 #[cfg(test)]
@@ -136,8 +136,8 @@ mod tests {
             state("suzhou", 5, Hash([8; 32])),
         ];
         let changes: Vec<Change> = (0..4).map(|n| ([n; 32], 1)).collect();
-        let rejected = not_taken(&changes, &states, "suzhou", &order_id);
-        let told: Vec<_> = rejected
+        let rejected = rejected_changes(&changes, &states, "suzhou", &order_id);
+        let found: Vec<_> = rejected
             .iter()
             .map(|rejected| (rejected.code[0], rejected.found, rejected.reason))
             .collect();
@@ -146,6 +146,6 @@ mod tests {
             (2, Some(1), RejectReason::CodeOtherRegion),
             (3, Some(5), RejectReason::CodeStaleSequence),
         ];
-        assert_eq!(told, expected);
+        assert_eq!(found, expected);
     }
 }

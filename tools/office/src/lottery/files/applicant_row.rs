@@ -36,15 +36,15 @@ pub(super) struct Row<'a> {
 }
 
 /// Why a row is invalid.
-pub(super) struct Wrong {
+pub(super) struct RowError {
     pub what: Both,
     /// Whether the tier is a number that names none.
     pub is_number: bool,
 }
 
-impl From<Both> for Wrong {
-    fn from(what: Both) -> Wrong {
-        Wrong {
+impl From<Both> for RowError {
+    fn from(what: Both) -> RowError {
+        RowError {
             what,
             is_number: false,
         }
@@ -64,20 +64,20 @@ impl Columns {
         })
     }
 
-    pub fn row<'a>(&self, record: &'a StringRecord, rules: &RowRules) -> Result<Row<'a>, Wrong> {
+    pub fn row<'a>(&self, record: &'a StringRecord, rules: &RowRules) -> Result<Row<'a>, RowError> {
         // Spreadsheet programs add empty fields at the end.
         let extra = record.iter().skip(self.count);
         if record.len() < self.count || extra.into_iter().any(|field| !field.trim().is_empty()) {
             return Err(wrong_width(record.len(), self.count).into());
         }
         let written = &record[self.identity];
-        if let Some(what) = spreadsheet::spoiled(written) {
+        if let Some(what) = spreadsheet::corruption(written) {
             return Err(Both::from(what).into());
         }
         let identity = rules.identity.spell(written);
         let identity = identity.map_err(|error| match spreadsheet::looks_rounded(written) {
             true => Both::from(spreadsheet::ROUNDED),
-            false => identity_problem::told(&error),
+            false => identity_problem::describe(&error),
         })?;
         let tier = self.tier.map(|at| self.tier_of(&record[at], &rules.tiers));
         let (tier, position) = match tier.transpose()? {
@@ -95,7 +95,7 @@ impl Columns {
         })
     }
 
-    fn tier_of(&self, field: &str, tiers: &[String]) -> Result<Tier, Wrong> {
+    fn tier_of(&self, field: &str, tiers: &[String]) -> Result<Tier, RowError> {
         let field = field.trim();
         let name = self.tier_values.get(field).map_or(field, String::as_str);
         let found = |fits: &dyn Fn(&str) -> bool| {
@@ -119,12 +119,12 @@ enum Tier {
     Numbered(u32),
 }
 
-fn no_tier(field: &str, tiers: &[String]) -> Wrong {
+fn no_tier(field: &str, tiers: &[String]) -> RowError {
     let known = tiers.join(", ");
     let zh = format!("没有“{field}”这一组别；规则中有：{}", tiers.join("、"));
     let en = format!("no tier \"{field}\"; the rules have: {known}");
     match is_number(field) && !field.is_empty() {
-        true => Wrong {
+        true => RowError {
             what: Both::of(
                 format!("{zh}。请说明这个数字的含义"),
                 format!("{en}; say what the number means"),
@@ -152,13 +152,13 @@ fn holder_key_of(field: &str) -> Result<Option<[u8; 32]>, Both> {
     if field.is_empty() {
         return Ok(None);
     }
-    let wrong = |en: &str| Both::of("持有人公钥不对；请申请人重新提供", en);
+    let invalid = |en: &str| Both::of("持有人公钥不对；请申请人重新提供", en);
     let mut key = [0; 32];
     let read = hex::decode_to_slice(field, &mut key);
-    read.map_err(|_| wrong("the holder key is not 64 hex digits"))?;
+    read.map_err(|_| invalid("the holder key is not 64 hex digits"))?;
     match ed25519::public_key(&key) {
         Some(_) => Ok(Some(key)),
-        None => Err(wrong("the holder key is not a valid Ed25519 public key")),
+        None => Err(invalid("the holder key is not a valid Ed25519 public key")),
     }
 }
 

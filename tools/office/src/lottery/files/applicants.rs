@@ -66,7 +66,7 @@ impl Applicants {
         // Any key is sufficient to find duplicates.
         let key = TagKey::new(&system::random(), &lottery.id);
         let mut problems = Problems::up_to(most);
-        let cohort = self.read_noting(&self.table()?, lottery, &key, &mut problems, &())?;
+        let cohort = self.read_with_problems(&self.table()?, lottery, &key, &mut problems, &())?;
         Ok((cohort, problems))
     }
 
@@ -80,7 +80,7 @@ impl Applicants {
     ) -> Result<Cohort, Failure> {
         let mut problems = Problems::default();
         let cohort =
-            self.read_noting(table, lottery, registrar_tag_key, &mut problems, progress)?;
+            self.read_with_problems(table, lottery, registrar_tag_key, &mut problems, progress)?;
         if !problems.is_empty() {
             return Err(problems.into_failure(&self.csv));
         }
@@ -117,7 +117,7 @@ impl Applicants {
     }
 
     /// Reads the table, and adds invalid rows to `problems`. Does not check the number of rows.
-    fn read_noting(
+    fn read_with_problems(
         &self,
         table: &Table,
         lottery: &Proven,
@@ -132,7 +132,7 @@ impl Applicants {
         };
         let columns = &self.columns;
         let cohort = Cohort::read(table, columns, &row_rules, registrar_tag_key, problems);
-        let cohort = cohort.map_err(|error| self.unread(&error))?;
+        let cohort = cohort.map_err(|error| self.read_error(&error))?;
         let settled = settled(&lottery.state, cohort.len());
         let confirmed = &self.confirmed_lines;
         cohort.note_doubts(row_rules.identity, settled, confirmed, problems);
@@ -146,12 +146,12 @@ impl Applicants {
     /// The file, with its header.
     pub(crate) fn table(&self) -> Result<Table, Failure> {
         let table = Table::read(&self.csv, self.encoding);
-        let table = table.map_err(|error| self.unread(&error))?;
+        let table = table.map_err(|error| self.read_error(&error))?;
         Ok(table.headed(&self.columns.wanted()))
     }
 
     /// The failure for a file that cannot be read.
-    pub(crate) fn unread(&self, error: &TableError) -> Failure {
+    pub(crate) fn read_error(&self, error: &TableError) -> Failure {
         let failure = self.failed(error);
         match error {
             TableError::Guessed { .. } => failure.because(Cause::Guessed(Encoding::Gb18030.name())),

@@ -21,7 +21,7 @@ use csv::StringRecord;
 
 use crate::files::encoding::Encoding;
 use crate::files::problems::Problems;
-use crate::files::spreadsheet::spoiled;
+use crate::files::spreadsheet::corruption;
 use crate::files::table::{Table, TableError};
 
 /// Names of the column with the winners' numbers.
@@ -31,7 +31,7 @@ const UNITS: [&str; 5] = ["unit", "房号", "房源", "房源编号", "房屋编
 /// Names of the column with results.
 const RESULTS: [&str; 4] = ["result", "结果", "选房结果", "选择结果"];
 /// What that column can say. An empty field beside a unit means that it was chosen.
-const WORDS: [(&str, ChoiceResult); 13] = [
+const RESULT_NAMES: [(&str, ChoiceResult); 13] = [
     ("chosen", Chosen),
     ("已选", Chosen),
     ("已选房", Chosen),
@@ -137,7 +137,7 @@ pub fn read(
 ) -> Result<Vec<Choice>, Failure> {
     let mut problems = Problems::default();
     let table = Table::read(path, encoding);
-    let choices = table.and_then(|table| read_noting(table, offer, &mut problems));
+    let choices = table.and_then(|table| read_with_problems(table, offer, &mut problems));
     let choices = choices.map_err(|error| unreadable(path, &error))?;
     match problems.is_empty() {
         true => Ok(choices),
@@ -155,7 +155,7 @@ fn unreadable(path: &Path, error: &TableError) -> Failure {
 }
 
 /// Reads the valid lines, and adds the others to `problems`.
-fn read_noting(
+fn read_with_problems(
     table: Table,
     offer: Option<&Offer>,
     problems: &mut Problems,
@@ -171,8 +171,8 @@ fn read_noting(
     let mut row = StringRecord::new();
     while let Some(line) = rows.next_row(&mut row)? {
         let field = |at: usize| row.get(at).unwrap_or_default().trim();
-        let said = result.map_or("", field);
-        let read = choice(field(number), field(unit), said);
+        let result_text = result.map_or("", field);
+        let read = choice(field(number), field(unit), result_text);
         let offered = match (&read, offer) {
             (Ok(Some(choice)), Some(offer)) => offer.check(choice),
             _ => Ok(()),
@@ -208,11 +208,11 @@ fn name_in(table: &Table, names: &[&'static str]) -> &'static str {
 }
 
 /// What a line says. None if the winner's turn is still to come.
-fn choice(number: &str, unit: &str, said: &str) -> Result<Option<Choice>, String> {
-    if unit.is_empty() && said.is_empty() {
+fn choice(number: &str, unit: &str, result_text: &str) -> Result<Option<Choice>, String> {
+    if unit.is_empty() && result_text.is_empty() {
         return Ok(None);
     }
-    if let Some(what) = [number, unit].into_iter().find_map(spoiled) {
+    if let Some(what) = [number, unit].into_iter().find_map(corruption) {
         return Err(what.to_string());
     }
     if is_date(unit) {
@@ -223,20 +223,22 @@ fn choice(number: &str, unit: &str, said: &str) -> Result<Option<Choice>, String
     }
     let typed = plain(number).parse::<u64>();
     let typed = typed.map_err(|_| format!("\"{number}\" is not the number of an applicant"))?;
-    let word = plain(said).to_lowercase();
-    let known = WORDS.iter().find(|(known, _)| *known == word);
+    let word = plain(result_text).to_lowercase();
+    let known = RESULT_NAMES.iter().find(|(known, _)| *known == word);
     let result = match known {
         Some((_, result)) => *result,
         None if word.is_empty() => Chosen,
         None => {
             return Err(format!(
-                "the result \"{said}\" is not known; write chosen, absent or renounced"
+                "the result \"{result_text}\" is not known; write chosen, absent or renounced"
             ));
         }
     };
     match (result == Chosen, unit.is_empty()) {
         (true, true) => Err("the unit that was chosen is missing".to_owned()),
-        (false, false) => Err(format!("\"{said}\" and a unit contradict each other")),
+        (false, false) => Err(format!(
+            "\"{result_text}\" and a unit contradict each other"
+        )),
         _ => Ok(Some(Choice::new(RowName::Number(typed), result, unit))),
     }
 }
@@ -302,10 +304,10 @@ mod tests {
             };
             assert_eq!(check(Chosen, "３\u{2013}1202A"), Ok(()));
             assert_eq!(check(Absent, ""), Ok(()));
-            let told = check(Chosen, "3-12O1").unwrap_err();
-            assert!(told.ends_with("flats.csv; there is: 3-1201"), "{told}");
-            let told = check(Chosen, "99-typo").unwrap_err();
-            assert!(told.ends_with("flats.csv"), "{told}");
+            let error = check(Chosen, "3-12O1").unwrap_err();
+            assert!(error.ends_with("flats.csv; there is: 3-1201"), "{error}");
+            let error = check(Chosen, "99-typo").unwrap_err();
+            assert!(error.ends_with("flats.csv"), "{error}");
         }
     }
 
@@ -313,7 +315,7 @@ mod tests {
     fn all_invalid_lines_are_reported() {
         let text = "number,unit,result\n18,,chosen\n44,3-1,absent\nx,3-2,\n7,3-3,maybe\n8,Mar-01,\n\
                     9,3月12日,\n10,3-4,\n";
-        let told = from(text).unwrap_err();
+        let error = from(text).unwrap_err();
         for expected in [
             "6 bad lines",
             "line 2: the unit that was chosen is missing",
@@ -323,9 +325,9 @@ mod tests {
             "line 6: a spreadsheet program has made the date \"Mar-01\"",
             "line 7: a spreadsheet program has made the date",
         ] {
-            assert!(told.contains(expected), "{told}");
+            assert!(error.contains(expected), "{error}");
         }
-        let told = from("编号,姓名\n18,甲一\n").unwrap_err();
-        assert!(told.contains("no column \"unit\""), "{told}");
+        let error = from("编号,姓名\n18,甲一\n").unwrap_err();
+        assert!(error.contains("no column \"unit\""), "{error}");
     }
 }

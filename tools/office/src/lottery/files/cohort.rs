@@ -23,7 +23,7 @@ use crate::text::language::{Both, Text};
 use crate::util::cores;
 
 /// Number of rows whose inner tags are computed together, while further rows are read.
-const PORTION: usize = 1 << 12;
+const BATCH_SIZE: usize = 1 << 12;
 
 /// The relevant columns of the file. Others are ignored.
 #[derive(Debug, Clone, Default)]
@@ -133,8 +133,8 @@ impl Cohort {
             all.map(|identity| registrar_tag_key.inner_tag(identity.as_bytes()))
                 .collect()
         };
-        let read = |hand_out: &mut dyn FnMut(Identities)| -> Result<(), TableError> {
-            let mut handed_out = 0;
+        let read = |emit: &mut dyn FnMut(Identities)| -> Result<(), TableError> {
+            let mut emitted = 0;
             while let Some(line) = rows.next_row(&mut record)? {
                 let is_total = totals::is_total(&record, columns.identity);
                 match columns.row(&record, rules) {
@@ -149,17 +149,17 @@ impl Cohort {
                         cohort.lines.push(line);
                     }
                     Err(_) if is_total => problems.tell(line, || TOTAL.into()),
-                    Err(wrong) => {
-                        problems.tell(line, || wrong.what);
-                        has_numbers |= wrong.is_number;
+                    Err(error) => {
+                        problems.tell(line, || error.what);
+                        has_numbers |= error.is_number;
                     }
                 }
-                if cohort.len() - handed_out >= PORTION {
-                    hand_out(cohort.identities.from(handed_out));
-                    handed_out = cohort.len();
+                if cohort.len() - emitted >= BATCH_SIZE {
+                    emit(cohort.identities.from(emitted));
+                    emitted = cohort.len();
                 }
             }
-            hand_out(cohort.identities.from(handed_out));
+            emit(cohort.identities.from(emitted));
             Ok(())
         };
         let (read, tags) = cores::behind(tags, read);
@@ -246,7 +246,7 @@ impl Cohort {
     /// A hash of each identity, read as a name: equal if only marks, blanks or case differ.
     fn names(&self) -> Vec<[u8; 32]> {
         let mut hashes = vec![[0; 32]; self.len()];
-        cores::portions(&mut hashes, PORTION, |first, hashes| {
+        cores::portions(&mut hashes, BATCH_SIZE, |first, hashes| {
             for (serial, hash) in (first..).zip(hashes) {
                 *hash = *blake3::hash(name::name(self.identity(serial)).as_bytes()).as_bytes();
             }
@@ -385,13 +385,13 @@ impl Cohort {
 pub fn repeats(tags: &[[u8; 32]]) -> Vec<(usize, usize)> {
     // Tags are uniformly distributed: those that begin with the same two bits are a quarter of all,
     // which one core sorts.
-    const ALIKE: u32 = 2;
-    let mut parts = [(); 1 << ALIKE];
+    const PREFIX_BITS: u32 = 2;
+    let mut parts = [(); 1 << PREFIX_BITS];
     let front = |tag: &[u8; 32]| u64::from_be_bytes(std::array::from_fn(|at| tag[at]));
     let repeats_in = |part: usize, _: &mut [()]| {
         let fronts = tags.iter().map(front).zip(0..);
         let mut order: Vec<(u64, usize)> = fronts
-            .filter(|(front, _)| front >> (u64::BITS - ALIKE) == part as u64)
+            .filter(|(front, _)| front >> (u64::BITS - PREFIX_BITS) == part as u64)
             .collect();
         order.sort_unstable();
         let mut found = Vec::new();
@@ -627,8 +627,8 @@ pub(crate) mod tests {
             assert!(problems[0].1.contains("say what the number means"), "{csv}");
         }
         let flags = names(&[("1", "homeless"), ("0", "others")]);
-        let told = read(words, "id,tier\na,1\nb,0\nc,0\n", &flags);
-        assert_eq!(told, (vec![1, 0, 2], vec![]));
+        let found = read(words, "id,tier\na,1\nb,0\nc,0\n", &flags);
+        assert_eq!(found, (vec![1, 0, 2], vec![]));
     }
 
     #[test]

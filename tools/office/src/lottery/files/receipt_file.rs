@@ -63,13 +63,13 @@ impl ReceiptFile {
     /// Reads an applicant's receipt.
     pub fn read(path: &Path) -> Result<ReceiptFile, Failure> {
         let name = path.display();
-        let wrong = |what: String| Failure::Failed(format!("{name}: {what}"));
-        let file = File::open(path).map_err(|error| wrong(error.to_string()))?;
+        let file_error = |what: String| Failure::Failed(format!("{name}: {what}"));
+        let file = File::open(path).map_err(|error| file_error(error.to_string()))?;
         let mut text = Vec::new();
         let read = file.take(MAX_BYTES).read_to_end(&mut text);
-        read.map_err(|error| wrong(error.to_string()))?;
+        read.map_err(|error| file_error(error.to_string()))?;
         ReceiptFile::parse(&text).map_err(|what| {
-            wrong(format!(
+            file_error(format!(
                 "this is not an applicant's receipt ({what}); use the file from cairn lottery \
                  receipt"
             ))
@@ -206,7 +206,7 @@ mod tests {
         let path = folder.path().join("receipt.json");
         file("a").write(&path).unwrap();
         let good = std::fs::read_to_string(&path).unwrap();
-        for (text, said) in [
+        for (text, expected) in [
             (String::new(), "EOF"),
             (good.replace(FORMAT, "other"), "its format is other"),
             (
@@ -227,7 +227,7 @@ mod tests {
             std::fs::write(&path, text).unwrap();
             let error = ReceiptFile::read(&path).unwrap_err().to_string();
             assert!(
-                error.contains(said) && error.contains("use the file"),
+                error.contains(expected) && error.contains("use the file"),
                 "{error}"
             );
         }

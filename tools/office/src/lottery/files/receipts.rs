@@ -185,7 +185,7 @@ pub fn without_secrets(lottery_id: &Hash, from: &Path, to: &Path) -> Result<u64,
     let mut lines = Lines::open(from, lottery_id)?;
     let mut copied = 0;
     // An invalid line cannot be returned as an I/O error, so it is stored here.
-    let mut wrong = None;
+    let mut first_error = None;
     let written = private_file::write(to, |file| {
         let mut out = Writer::new(file, &lines.about, false)?;
         loop {
@@ -197,14 +197,14 @@ pub fn without_secrets(lottery_id: &Hash, from: &Path, to: &Path) -> Result<u64,
                 Ok(None) => return out.finish(),
                 Err(error) => {
                     let what = std::io::Error::other(error.to_string());
-                    wrong = Some(error);
+                    first_error = Some(error);
                     return Err(what);
                 }
             }
             copied += 1;
         }
     });
-    match wrong {
+    match first_error {
         Some(error) => Err(error),
         None => written.map(|()| copied).map_err(|cause| io(to, cause)),
     }
@@ -343,10 +343,10 @@ impl Lines<File> {
         let header = lines.reader.byte_headers().cloned();
         let header = header.map_err(|error| lines.malformed(1, error))?;
         let Some(about) = about(&header) else {
-            let wrong = "the header must be: serial in LOTTERY,identity,salt,holder_key";
+            let message = "the header must be: serial in LOTTERY,identity,salt,holder_key";
             return Err(match was_receipts(&header) {
                 true => lines.changed(1),
-                false => lines.malformed(1, wrong),
+                false => lines.malformed(1, message),
             });
         };
         if about.lottery_id != *lottery_id {

@@ -58,7 +58,7 @@ pub enum RulesError {
         "objection_window_ms: 0, and with order_of_choice there must be a period for objections, because \
          nobody loses a flat without being heard; for three days, write 259200000"
     )]
-    Unheard,
+    NoObjectionPeriod,
     /// All nodes would reject these rules.
     #[error(transparent)]
     OutOfRange(#[from] rules::RulesError),
@@ -86,7 +86,7 @@ pub fn parse(
     };
     // The general check only names the numbers that are allowed.
     if rules.order_of_choice && rules.objection_window_ms == 0 {
-        return Err(RulesError::Unheard);
+        return Err(RulesError::NoObjectionPeriod);
     }
     rules::check_rules(&rules)?;
     Ok(rules)
@@ -365,14 +365,14 @@ mod tests {
     fn a_contact_is_text_that_people_can_read() {
         assert_eq!(parse(&rules()).unwrap().contact, "");
         let with = |contact: &str| parse(&format!("contact = \"{contact}\"\n{}", rules()));
-        let told = "公证处 010-1234 5678";
-        assert_eq!(with(told).unwrap().contact, told);
+        let address = "公证处 010-1234 5678";
+        assert_eq!(with(address).unwrap().contact, address);
         let long = "x".repeat(401);
-        for (wrong, why) in [
+        for (invalid, why) in [
             ("a\\u202eb", "contact: no control"),
             (&long[..], "bytes of contact: 401"),
         ] {
-            let error = with(wrong).unwrap_err().to_string();
+            let error = with(invalid).unwrap_err().to_string();
             assert!(error.starts_with(why), "{error}");
         }
     }
@@ -435,10 +435,10 @@ mod tests {
         ] {
             let rules = format!("{key} = {value}\n{}", rules());
             let error = parse_in(edition, &rules).unwrap_err().to_string();
-            let told = format!(
+            let expected = format!(
                 "{key}: needs edition {needed} of the rules, and the ledger uses edition {edition}; "
             );
-            assert!(error.starts_with(&told), "{error}");
+            assert!(error.starts_with(&expected), "{error}");
             if key != "representatives" {
                 parse_in(needed, &rules).unwrap();
             }

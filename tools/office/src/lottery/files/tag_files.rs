@@ -194,7 +194,7 @@ impl<'a> Reader<'a> {
         let mut tags = Tags::default();
         for serial in 0..rows {
             if !self.next_line()? {
-                return Err(self.wrong(format_args!(
+                return Err(self.malformed(format_args!(
                     "the file ends here, but its first line announces {rows} rows; it is \
                      incomplete: ask for it again"
                 )));
@@ -202,7 +202,7 @@ impl<'a> Reader<'a> {
             self.row(serial, format, &mut tags)?;
         }
         if self.next_line()? {
-            return Err(self.wrong(format_args!(
+            return Err(self.malformed(format_args!(
                 "there are more than the {rows} rows that the first line announces"
             )));
         }
@@ -213,33 +213,33 @@ impl<'a> Reader<'a> {
         self.next_line()?;
         let fields: Vec<&str> = self.text.split(',').collect();
         let [is, chain, lottery, rows] = fields[..] else {
-            return Err(self.wrong(format_args!("this is not a file in the format {format}")));
+            return Err(self.malformed(format_args!("this is not a file in the format {format}")));
         };
         if is != format {
             let step = if format == INNER { "inner" } else { "outer" };
-            return Err(self.wrong(format_args!(
+            return Err(self.malformed(format_args!(
                 "this is a file of {is}, but one of {format} is needed; create it with: cairn \
                  lottery tag {step}"
             )));
         }
         if chain != of.chain_id.to_string() {
-            return Err(self.wrong(format_args!("the file is of another ledger: {chain}")));
+            return Err(self.malformed(format_args!("the file is of another ledger: {chain}")));
         }
         if lottery != of.lottery_id.to_string() {
-            return Err(self.wrong(format_args!(
+            return Err(self.malformed(format_args!(
                 "the file is for another lottery, {lottery}; use the one for {}",
                 of.lottery_id
             )));
         }
         rows.parse()
-            .map_err(|_| self.wrong("the number of rows is not a number"))
+            .map_err(|_| self.malformed("the number of rows is not a number"))
     }
 
     fn row(&self, serial: usize, format: &str, tags: &mut Tags) -> Result<(), TagFileError> {
         let mut fields = self.text.split(',');
         let found = fields.next().unwrap_or_default();
         if found != serial.to_string() {
-            return Err(self.wrong(format_args!(
+            return Err(self.malformed(format_args!(
                 "expected serial {serial} here, but found \"{found}\": lines are missing, repeated \
                  or in another order"
             )));
@@ -250,7 +250,7 @@ impl<'a> Reader<'a> {
         }
         match fields.next() {
             None => Ok(()),
-            Some(_) => Err(self.wrong("there are too many fields")),
+            Some(_) => Err(self.malformed("there are too many fields")),
         }
     }
 
@@ -258,7 +258,7 @@ impl<'a> Reader<'a> {
         let mut tag = [0; 32];
         match field.map(|digits| hex::decode_to_slice(digits, &mut tag)) {
             Some(Ok(())) => Ok(tag),
-            _ => Err(self.wrong("a tag is not 64 hex digits")),
+            _ => Err(self.malformed("a tag is not 64 hex digits")),
         }
     }
 
@@ -274,7 +274,7 @@ impl<'a> Reader<'a> {
         Ok(read > 0)
     }
 
-    fn wrong(&self, what: impl Display) -> TagFileError {
+    fn malformed(&self, what: impl Display) -> TagFileError {
         at(self.path, self.line, what)
     }
 }
@@ -359,7 +359,7 @@ mod tests {
             let lines = order.iter().map(|at| format!("{}\n", lines[*at]));
             lines.collect::<String>()
         };
-        for (text, line, said) in [
+        for (text, line, expected) in [
             (String::new(), 1, "not a file in the format"),
             (good.replace("inner-", ""), 1, "a file of cairn-tags-v1"),
             (good.replace("c1", "c3"), 1, "another ledger"),
@@ -381,7 +381,10 @@ mod tests {
             else {
                 panic!("{error}");
             };
-            assert!(at == line && what.contains(said), "{error}: {said}, {line}");
+            assert!(
+                at == line && what.contains(expected),
+                "{error}: {expected}, {line}"
+            );
         }
         fs::write(&path, good.replace('\n', "\r\n")).unwrap();
         assert_eq!(read_inner(&path, &OF).unwrap(), people(3));

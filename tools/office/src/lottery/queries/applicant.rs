@@ -24,18 +24,20 @@ pub async fn fetch(
     serial: u64,
 ) -> Result<v1::ApplicantProof, Failure> {
     match proofs::of_applicant(session, lottery_id, serial).await {
-        Err(Failure::NotFound(said)) => Err(absent(session, lottery_id, serial, &said).await),
+        Err(Failure::NotFound(node_message)) => {
+            Err(absent(session, lottery_id, serial, &node_message).await)
+        }
         proof => proof,
     }
 }
 
 /// Whether the row that a node does not find is proven to be absent. Otherwise the answer is unknown:
 /// the node may be behind or wrong.
-async fn absent(session: &Session, lottery_id: &Hash, serial: u64, said: &str) -> Failure {
+async fn absent(session: &Session, lottery_id: &Hash, serial: u64, node_message: &str) -> Failure {
     let unknown = |row: RowName, why: &str| {
         let node = session.node();
         Failure::Unknown(format!(
-            "{node} has no proof for {row} of lottery {lottery_id}, {why}. It said: {said}"
+            "{node} has no proof for {row} of lottery {lottery_id}, {why}. It said: {node_message}"
         ))
     };
     let asked = RowName::Serial(serial);

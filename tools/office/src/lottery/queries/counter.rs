@@ -171,7 +171,7 @@ impl Counter {
             Some(Prize::OffLedger) => Err(Rejection::NoWindow),
             None | Some(Prize::Uncertified) => Err(Rejection::NotAWinner {
                 row,
-                why: why_not(&checked.verdict),
+                why: no_prize_reason(&checked.verdict),
             }),
         }
     }
@@ -224,7 +224,7 @@ impl Counter {
     }
 }
 
-fn why_not(verdict: &Verdict) -> String {
+fn no_prize_reason(verdict: &Verdict) -> String {
     match verdict {
         Verdict::Waiting { place, .. } => {
             format!("it is number {} on the waiting list", count(*place))
@@ -406,10 +406,10 @@ mod tests {
             ..winner()
         };
         removed.lottery.rules.as_mut().unwrap().first_number = 1;
-        let told = counter.check(&code, &removed, NOW).unwrap_err().to_string();
+        let message = counter.check(&code, &removed, NOW).unwrap_err().to_string();
         assert!(
-            told.starts_with("number 18 has no prize: a correction"),
-            "{told}"
+            message.starts_with("number 18 has no prize: a correction"),
+            "{message}"
         );
 
         let mut test = winner();
@@ -424,7 +424,7 @@ mod tests {
         let (here, code) = (counter(), code(&counter(), 2));
         let mut checked = winner();
         checked.place.set_status(PlaceStatus::Redeemed);
-        for (shop, since_ms, said) in [
+        for (shop, since_ms, expected) in [
             ([5; 32], NOW, "by the shop 0505"),
             ([4; 32], NOW - 1, "before this code was made"),
             ([4; 32], NOW + 10, "hand them over now"),
@@ -433,11 +433,11 @@ mod tests {
             checked.place.since_ms = since_ms;
             let rejection = here.check(&code, &checked, NOW).unwrap_err();
             assert_eq!(rejection.reason(), "REDEMPTION_TWICE");
-            let told = rejection.to_string();
-            assert!(told.contains(said), "{told}");
+            let message = rejection.to_string();
+            assert!(message.contains(expected), "{message}");
             assert_eq!(
-                told.contains("hand them over now"),
-                said.starts_with("hand")
+                message.contains("hand them over now"),
+                expected.starts_with("hand")
             );
         }
     }

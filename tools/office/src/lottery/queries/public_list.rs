@@ -70,7 +70,7 @@ pub async fn write(
     }
     let rule = lottery.identity_rule()?;
     let table = list.table()?;
-    let columns = shown(&table, omitted).map_err(|error| list.unread(&error))?;
+    let columns = public_columns(&table, omitted).map_err(|error| list.read_error(&error))?;
     // Also those of people whom corrections removed, to say who is left out. Somebody who was registered
     // again has the last one.
     let rows: HashMap<u64, u64> = (0..state.rows).map(|serial| (serial, serial)).collect();
@@ -79,7 +79,7 @@ pub async fn write(
     expect_same(session, &lottery, list, &table, &people, progress).await?;
     let identity = &list.columns.identity;
     let joined = own_list::join(&table, identity, rule, people);
-    let mut joined = joined.map_err(|error| list.unread(&error))?;
+    let mut joined = joined.map_err(|error| list.read_error(&error))?;
     joined.missing.retain(|serial| takes_part(state, *serial));
     if !joined.missing.is_empty() {
         return Err(incomplete(state, joined.missing, list));
@@ -184,7 +184,7 @@ fn left_out(lottery: &v1::LotteryState, mut removed: Vec<u64>, lines: &[u64]) ->
 }
 
 /// The columns that are not omitted. A column without a name cannot be omitted, so it is not shown.
-fn shown(table: &Table, omitted: &[String]) -> Result<Vec<usize>, TableError> {
+fn public_columns(table: &Table, omitted: &[String]) -> Result<Vec<usize>, TableError> {
     let omitted = omitted.iter().map(|name| table.column(name));
     let omitted: Vec<usize> = omitted.collect::<Result<_, _>>()?;
     let named = table.header().iter().enumerate();
@@ -289,13 +289,13 @@ mod tests {
         let joined = own_list::join(&table, "id", IdentityRule::Text, people).unwrap();
         assert!(joined.missing.is_empty());
         assert_eq!(joined.others, [4]);
-        let columns = shown(&table, &["ID".to_owned()]).unwrap();
+        let columns = public_columns(&table, &["ID".to_owned()]).unwrap();
         write_lines(&out, &corrected(), &table, &columns, joined.lines).unwrap();
         let expected = "\u{feff}number,name,added_by_correction\n3,Dan,\n4,'=Cy,1\n5,Ann,3\n";
         assert_eq!(fs::read_to_string(&out).unwrap(), expected);
 
         // A column that is misspelled would otherwise be published.
-        let error = shown(&table, &["identity".to_owned()]).unwrap_err();
+        let error = public_columns(&table, &["identity".to_owned()]).unwrap_err();
         assert!(error.to_string().contains("no column \"identity\""));
     }
 
@@ -341,19 +341,20 @@ mod tests {
 
     #[test]
     fn who_is_left_out_is_named_by_number_or_by_line() {
-        let told = |removed: &[u64], lines: &[u64]| left_out(&corrected(), removed.to_vec(), lines);
-        assert_eq!(told(&[], &[]), "");
-        assert_eq!(told(&[1], &[]), "number 2 (removed by a correction)");
+        let describe =
+            |removed: &[u64], lines: &[u64]| left_out(&corrected(), removed.to_vec(), lines);
+        assert_eq!(describe(&[], &[]), "");
+        assert_eq!(describe(&[1], &[]), "number 2 (removed by a correction)");
         let both = "numbers 1, 2 (removed by a correction); lines 4, 9 (not on the roster)";
-        assert_eq!(told(&[1, 0], &[4, 9]), both);
+        assert_eq!(describe(&[1, 0], &[4, 9]), both);
     }
 
     #[test]
     fn a_list_that_lacks_somebody_is_rejected_with_the_numbers() {
         let list = Applicants::new("a.csv", "id");
         let error = incomplete(&corrected(), vec![4, 2], &list).to_string();
-        let told =
+        let expected =
             "a.csv has no line for 2 rows of the roster, and nothing was written: numbers 3, 5;";
-        assert!(error.starts_with(told), "{error}");
+        assert!(error.starts_with(expected), "{error}");
     }
 }

@@ -7,7 +7,7 @@ use std::pin::pin;
 use std::time::Duration;
 
 use cairn_client::failure::Failure;
-use cairn_client::session::{Patience, Session, ledger_client, passes};
+use cairn_client::session::{Patience, Session, is_retryable, ledger_client};
 use cairn_client::system;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::schedule::Wait;
@@ -19,9 +19,9 @@ use crate::lottery::state::Proven;
 /// Interval between calls of [`Watcher::tick`].
 const TICK: Duration = Duration::from_secs(1);
 /// Minimum time between two reads of the state, because a busy ledger has many checkpoints.
-const LOOK: Duration = Duration::from_millis(250);
+const MIN_READ_INTERVAL: Duration = Duration::from_millis(250);
 /// Without an announcement for this time, the state is read anyway.
-const SILENCE: Duration = Duration::from_secs(30);
+const MAX_READ_INTERVAL: Duration = Duration::from_secs(30);
 /// What this does, for error messages.
 const WHAT: &str = "following checkpoints";
 
@@ -42,7 +42,7 @@ pub async fn watch(
     watcher: &mut dyn Watcher,
 ) -> Result<(), Failure> {
     let mut newest = 0;
-    let mut patience = Patience::new(session.timeout());
+    let mut backoff = Patience::new(session.timeout());
     loop {
         let answer = session.retry(WHAT, async |channel| {
             let request = v1::WatchCheckpointsRequest {};
@@ -65,14 +65,14 @@ pub async fn watch(
             }
             match ticking(next(&mut stream), watcher).await {
                 Ok(()) => heard = true,
-                Err(status) if passes(&status) => break status,
+                Err(status) if is_retryable(&status) => break status,
                 Err(status) => return Err(status.into()),
             }
         };
         if heard {
-            patience = Patience::new(session.timeout());
+            backoff = Patience::new(session.timeout());
         }
-        session.pass_over(WHAT, &ended, &mut patience).await?;
+        session.pass_over(WHAT, &ended, &mut backoff).await?;
     }
 }
 
@@ -80,11 +80,11 @@ pub async fn watch(
 async fn next(stream: &mut Streaming<v1::WatchCheckpointsResponse>) -> Result<(), Status> {
     let ended = || Status::unavailable("the node ended the stream");
     // An idle ledger has no new checkpoints, but the state is still read.
-    let Ok(announced) = tokio::time::timeout(SILENCE, stream.message()).await else {
+    let Ok(announced) = tokio::time::timeout(MAX_READ_INTERVAL, stream.message()).await else {
         return Ok(());
     };
     announced?.ok_or_else(ended)?;
-    tokio::time::sleep(LOOK).await;
+    tokio::time::sleep(MIN_READ_INTERVAL).await;
     // One read covers all checkpoints that were announced in the meantime.
     while let Ok(more) = tokio::time::timeout(Duration::ZERO, stream.message()).await {
         more?.ok_or_else(ended)?;

@@ -79,7 +79,7 @@ pub async fn winners(
     let tiers = &lottery.rules()?.tiers;
     let tiers: Vec<&str> = tiers.iter().map(|tier| tier.name.as_str()).collect();
     let found = join(&table, &list.columns.identity, rule, people, &tiers);
-    let (rows, missing) = found.map_err(|error| list.unread(&error))?;
+    let (rows, missing) = found.map_err(|error| list.read_error(&error))?;
     let written = write(out, table.header(), &rows);
     written.map_err(|error| Failure::Failed(format!("{}: {error}", out.display())))?;
     Ok(Listed {

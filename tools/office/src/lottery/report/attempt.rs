@@ -89,14 +89,18 @@ fn seed(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     if let Some((entry, roll)) = attempt.dice {
         facts.extend(digits(subject, state, entry, roll));
     }
-    for (at, words) in subject.contributions(attempt) {
-        facts.push((words, Cell::Time(at)));
+    for (at, label) in subject.contributions(attempt) {
+        facts.push((label, Cell::Time(at)));
     }
     if let Some(chain) = subject.beacon {
         facts.extend(round(chain, attempt));
     }
     facts.push(match state.seed.is_empty() {
-        true => fact("种子", "Seed", Cell::Words(Both::of("尚无", "not known"))),
+        true => fact(
+            "种子",
+            "Seed",
+            Cell::Bilingual(Both::of("尚无", "not known")),
+        ),
         false => fact("种子", "Seed", hash(&state.seed)),
     });
     page.facts(&facts);
@@ -110,7 +114,7 @@ fn digits(
 ) -> [(Both, Cell); 3] {
     let recording = hash(&roll.evidence_hash);
     if !roll.callers.is_empty() {
-        let called = Cell::Words(called(subject, lottery));
+        let called = Cell::Bilingual(called(subject, lottery));
         return [
             fact("申请人所报数字", "Digits that applicants called", called),
             fact("报数录像的哈希", "Hash of the recording", recording),
@@ -147,7 +151,7 @@ fn round(chain: &v1::BeaconChain, attempt: &Attempt<'_>) -> Vec<(Both, Cell)> {
         fact(
             "截止经会签证明",
             "The close is certified",
-            Cell::Words(certified),
+            Cell::Bilingual(certified),
         ),
         fact(
             "事先确定的信标轮次",
@@ -182,7 +186,7 @@ fn round(chain: &v1::BeaconChain, attempt: &Attempt<'_>) -> Vec<(Both, Cell)> {
         None => facts.push(fact(
             "信标记录",
             "The round",
-            Cell::Words(Both::of("未记录", "not recorded")),
+            Cell::Bilingual(Both::of("未记录", "not recorded")),
         )),
     }
     facts
@@ -214,7 +218,7 @@ fn contributions(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) 
                 } else {
                     Both::of("未提交", "did not contribute")
                 };
-                vec![name, Cell::Words(why), none(), none()]
+                vec![name, Cell::Bilingual(why), none(), none()]
             }
         }
     };
@@ -352,7 +356,7 @@ fn objections(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
 fn objection(subject: &Subject<'_>, objected: &Objected<'_>) -> Vec<(Both, Cell)> {
     let (entry, objection) = objected.objection;
     let about = match objection.serials.is_empty() {
-        true => Cell::Words(Both::of("整次抽签", "the attempt as a whole")),
+        true => Cell::Bilingual(Both::of("整次抽签", "the attempt as a whole")),
         false => subject.numbers(objection.serials.iter().copied()),
     };
     let mut facts = vec![
@@ -370,7 +374,7 @@ fn objection(subject: &Subject<'_>, objected: &Objected<'_>) -> Vec<(Both, Cell)
         fact(
             "裁定",
             "Ruling",
-            Cell::Words(words::decision(objected.decision())),
+            Cell::Bilingual(words::decision(objected.decision())),
         ),
     ];
     if let Some((entry, ruling)) = objected.ruling {

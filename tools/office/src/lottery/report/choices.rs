@@ -100,7 +100,7 @@ struct Chooser<'a> {
     serial: u64,
     last: Option<&'a v1::UnitChoice>,
     /// Whether a ruling took the prize.
-    is_struck: bool,
+    is_disqualified: bool,
 }
 
 /// All published winners in the order of choice, and then those who moved up.
@@ -110,12 +110,12 @@ fn choosers<'a>(
     order: u32,
     last: &LastChoices<'a>,
 ) -> Vec<Chooser<'a>> {
-    let struck = struck(history);
+    let disqualified = disqualified(history);
     let chooser = |rank, serial| Chooser {
         rank,
         serial,
         last: last.get(&serial).copied(),
-        is_struck: struck.contains(&serial),
+        is_disqualified: disqualified.contains(&serial),
     };
     let ranked = (1..).zip(attempt.published(order));
     let ranked = ranked.map(|(rank, serial)| chooser(Some(rank), serial));
@@ -129,7 +129,7 @@ fn choosers<'a>(
 
 /// The rows against which an objection was upheld. Lotteries with an order of choice were opened in
 /// edition 4 or later, where this also holds in later attempts.
-fn struck(history: &History<'_>) -> BTreeSet<u64> {
+fn disqualified(history: &History<'_>) -> BTreeSet<u64> {
     let objections = history.attempts.iter().flat_map(|a| &a.objections);
     let upheld = objections.filter(|o| o.decision() == RulingDecision::Upheld);
     let serials = upheld.flat_map(|o| &o.objection.1.serials);
@@ -143,13 +143,13 @@ fn chosen(page: &mut Html, subject: &Subject<'_>, choosers: &[Chooser<'_>]) {
         vec![
             match chooser.rank {
                 Some(rank) => number(rank),
-                None => Cell::Words(Both::of("递补", "moved up")),
+                None => Cell::Bilingual(Both::of("递补", "moved up")),
             },
             number(subject.number_of(chooser.serial)),
             match chooser.outcome() {
                 Some(outcome) => outcome,
                 None if stage == LotteryStage::Certified => {
-                    Cell::Words(Both::of("尚未选择", "has not chosen yet"))
+                    Cell::Bilingual(Both::of("尚未选择", "has not chosen yet"))
                 }
                 // Nobody can choose before the notary's certificate, and after a test draw at all.
                 None => Cell::Text(String::new()),
@@ -163,11 +163,11 @@ fn chosen(page: &mut Html, subject: &Subject<'_>, choosers: &[Chooser<'_>]) {
         Both::of("选定", "Chosen"),
     ];
     page.table(&header, &rows);
-    cut(page, choosers.len());
+    note_truncation(page, choosers.len());
 }
 
 /// Says that a table does not contain everything.
-fn cut(page: &mut Html, all: usize) {
+fn note_truncation(page: &mut Html, all: usize) {
     if all > LISTED {
         let [listed, all] = [LISTED, all].map(|rows| count(rows as u64));
         page.paragraph(Both::of(
@@ -184,17 +184,17 @@ impl Chooser<'_> {
     fn outcome(&self) -> Option<Cell> {
         let result = self.last.map(v1::UnitChoice::result);
         // Nobody can lose a prize that was given up.
-        if self.is_struck && result != Some(ChoiceResult::Renounced) {
+        if self.is_disqualified && result != Some(ChoiceResult::Renounced) {
             let ruled = Both::of("名额经裁定取消", "lost the prize by a ruling");
-            return Some(Cell::Words(ruled));
+            return Some(Cell::Bilingual(ruled));
         }
         Some(match (self.last?, result?) {
             (_, ChoiceResult::Unspecified) => return None,
             (choice, ChoiceResult::Chosen) => Cell::Text(choice.unit.clone()),
             (_, ChoiceResult::Renounced) => {
-                Cell::Words(Both::of("书面放弃", "gave up the prize in writing"))
+                Cell::Bilingual(Both::of("书面放弃", "gave up the prize in writing"))
             }
-            (_, ChoiceResult::Absent) => Cell::Words(Both::of("未到场", "did not come")),
+            (_, ChoiceResult::Absent) => Cell::Bilingual(Both::of("未到场", "did not come")),
         })
     }
 }
@@ -221,14 +221,14 @@ fn entries(page: &mut Html, subject: &Subject<'_>, entries: &[Entry<'_, v1::Unit
     ];
     page.heading(Both::of("选定记录", "Where it is recorded"))
         .table(&header, &rows);
-    cut(page, entries.len());
+    note_truncation(page, entries.len());
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn outcome(result: Option<ChoiceResult>, is_struck: bool) -> String {
+    fn outcome(result: Option<ChoiceResult>, is_disqualified: bool) -> String {
         let choice = result.map(|result| v1::UnitChoice {
             serial: 4,
             result: result.into(),
@@ -241,10 +241,10 @@ mod tests {
             rank: Some(1),
             serial: 4,
             last: choice.as_ref(),
-            is_struck,
+            is_disqualified,
         };
         match chooser.outcome() {
-            Some(Cell::Words(words)) => words.en,
+            Some(Cell::Bilingual(both)) => both.en,
             Some(Cell::Text(text)) => text,
             other => format!("{other:?}"),
         }

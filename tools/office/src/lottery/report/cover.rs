@@ -28,7 +28,7 @@ pub fn page(page: &mut Html, subject: &Subject<'_>, link: Option<&str>) {
         true => Both::of("测试抽签事实报告", "Facts of a test draw"),
     };
     page.markup("<section class=\"cover\">\n<h1>")
-        .words(heading)
+        .bilingual(heading)
         .markup("</h1>\n<p class=\"title\"><bdi>")
         .text(&subject.rules.title)
         .markup("</bdi></p>\n");
@@ -97,11 +97,11 @@ fn summary(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
     let name = |key: &[u8]| subject.record.names.get(key).to_owned();
     let number = |zh: &str, en: &str, number: u64| {
         let shown = count(number);
-        Cell::Words(Both::of(format!("{shown} {zh}"), format!("{shown} {en}")))
+        Cell::Bilingual(Both::of(format!("{shown} {zh}"), format!("{shown} {en}")))
     };
     let drawn = match (state.stage(), state.seed.is_empty()) {
-        (LotteryStage::Voided, _) => Cell::Words(Both::of("无：已作废", "nobody: voided")),
-        (_, true) => Cell::Words(Both::of("尚未抽签", "not drawn yet")),
+        (LotteryStage::Voided, _) => Cell::Bilingual(Both::of("无：已作废", "nobody: voided")),
+        (_, true) => Cell::Bilingual(Both::of("尚未抽签", "not drawn yet")),
         (_, false) if rules.order_of_choice && state.completed_at_ms > 0 => {
             number("名，名单见后页", "winners: see the next pages", won)
         }
@@ -110,7 +110,11 @@ fn summary(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
     vec![
         fact("参加", "Took part", number("人", "people", people)),
         fact("中签", "Won", drawn),
-        fact("状态", "Stage", Cell::Words(words::stage(state.stage()))),
+        fact(
+            "状态",
+            "Stage",
+            Cell::Bilingual(words::stage(state.stage())),
+        ),
         fact(
             "主办方",
             "Organiser",
@@ -132,21 +136,25 @@ fn preparation(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
     let mut facts = Vec::new();
     if let Some(notice) = journey::notices(state, subject.now_ms()).last() {
         let period = html::period(notice.from_ms, notice.until_ms);
-        facts.push(fact("名册公示", "The list was public", Cell::Words(period)));
+        facts.push(fact(
+            "名册公示",
+            "The list was public",
+            Cell::Bilingual(period),
+        ));
     }
     let corrections = journey::corrections(state);
     if !corrections.is_empty() {
         let added: u64 = corrections.iter().map(|correction| correction.added).sum();
         let all = [corrections.len() as u64, state.removed.len() as u64, added];
         let [times, removed, added] = all.map(count);
-        let told = Both::of(
+        let corrected = Both::of(
             format!("{times} 次：删除 {removed} 人，增加 {added} 人"),
             format!("{times}: {removed} removed, {added} added"),
         );
         facts.push(fact(
             "名册更正",
             "Corrections of the list",
-            Cell::Words(told),
+            Cell::Bilingual(corrected),
         ));
     }
     if !state.callers.is_empty() {
@@ -154,7 +162,7 @@ fn preparation(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
         facts.push(fact(
             "申请人所报数字",
             "Digits that applicants called",
-            Cell::Words(called),
+            Cell::Bilingual(called),
         ));
     }
     facts
@@ -163,7 +171,7 @@ fn preparation(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
 /// The institutions whose contributions are in the seed.
 fn seed_makers(rules: &v1::LotteryOpen, state: &v1::LotteryState) -> Cell {
     if state.seed.is_empty() {
-        return Cell::Words(Both::of("尚无", "not known"));
+        return Cell::Bilingual(Both::of("尚无", "not known"));
     }
     let gave = |c: &&v1::Contributor| {
         let mut given = state.contributions.iter();
@@ -172,7 +180,7 @@ fn seed_makers(rules: &v1::LotteryOpen, state: &v1::LotteryState) -> Cell {
     let names = rules.contributors.iter().filter(gave);
     let names: Vec<&str> = names.map(|c| c.institution.as_str()).collect();
     match names.is_empty() {
-        true => Cell::Words(Both::of("无机构提交", "no institution contributed")),
+        true => Cell::Bilingual(Both::of("无机构提交", "no institution contributed")),
         false => Cell::Text(names.join("\n")),
     }
 }
@@ -196,7 +204,7 @@ fn times(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     ]);
     moments.retain(|(at, _)| *at > 0);
     moments.sort_by_key(|(at, _)| *at);
-    let second = |(at, words)| (words, Cell::Words(html::second(at)));
+    let second = |(at, label)| (label, Cell::Bilingual(html::second(at)));
     let facts: Vec<_> = moments.into_iter().map(second).collect();
     page.facts(&facts);
 }
@@ -212,7 +220,7 @@ fn rounds(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
             0 => number(tier.quota),
             left => {
                 let [quota, left] = [u64::from(tier.quota), left].map(count);
-                Cell::Words(Both::of(
+                Cell::Bilingual(Both::of(
                     format!("{quota}，另有前轮余下 {left}"),
                     format!("{quota}, and {left} left from earlier rounds"),
                 ))
@@ -294,11 +302,11 @@ fn changes(page: &mut Html, attempt: &Attempt<'_>) {
         ));
         return;
     }
-    let struck = attempt.objections.iter().any(|objected| {
+    let disqualified = attempt.objections.iter().any(|objected| {
         let single = !objected.objection.1.serials.is_empty();
         single && objected.decision() == RulingDecision::Upheld
     });
-    if struck || !attempt.promotions.is_empty() {
+    if disqualified || !attempt.promotions.is_empty() {
         page.paragraph(Both::of(
             "抽签之后，因裁定或递补，名额有变动：见附录。",
             "After the draw, rulings or promotions changed who has a prize: see the appendix.",
@@ -315,12 +323,12 @@ fn signatures(page: &mut Html, subject: &Subject<'_>) {
         ));
     }
     page.markup("<div class=\"sign\">\n");
-    for words in [
+    for label in [
         Both::of("公证员签名", "The notary's signature"),
         Both::of("日期", "Date"),
         Both::of("盖章", "Seal"),
     ] {
-        page.markup("<div>").words(words).markup("</div>\n");
+        page.markup("<div>").bilingual(label).markup("</div>\n");
     }
     page.markup("</div>\n");
 }

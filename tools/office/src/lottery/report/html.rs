@@ -107,7 +107,7 @@ pub enum Cell {
     /// A name and its key.
     Named(String, String),
     /// Text from this program, in both languages.
-    Words(Both),
+    Bilingual(Both),
     /// A time in milliseconds since 1970.
     Time(u64),
     /// A duration in milliseconds.
@@ -133,9 +133,9 @@ impl Html {
         }
         page.markup("<title>").text(title);
         page.markup("</title>\n</head>\n<body>\n");
-        if let Some(words) = mark {
+        if let Some(both) = mark {
             page.markup("<div class=\"marked\">\n<p><span>")
-                .words(words);
+                .bilingual(both);
             page.markup("</span></p>\n<div>\n");
             page.end = "</div>\n</div>\n</body>\n</html>\n";
         }
@@ -175,29 +175,29 @@ impl Html {
     }
 
     /// Adds a text in both languages.
-    pub fn words(&mut self, words: Both) -> &mut Html {
-        self.markup("<span lang=\"zh-Hans\">").text(&words.zh);
+    pub fn bilingual(&mut self, both: Both) -> &mut Html {
+        self.markup("<span lang=\"zh-Hans\">").text(&both.zh);
         self.markup("</span> <span class=\"en\" lang=\"en\">")
-            .text(&words.en);
+            .text(&both.en);
         self.markup("</span>")
     }
 
     /// Adds a paragraph in each language.
-    pub fn paragraph(&mut self, words: Both) -> &mut Html {
-        self.markup("<p lang=\"zh-Hans\">").text(&words.zh);
+    pub fn paragraph(&mut self, both: Both) -> &mut Html {
+        self.markup("<p lang=\"zh-Hans\">").text(&both.zh);
         self.markup("</p>\n<p class=\"en\" lang=\"en\">")
-            .text(&words.en);
+            .text(&both.en);
         self.markup("</p>\n")
     }
 
     /// Adds the heading of a section.
-    pub fn section(&mut self, words: Both) -> &mut Html {
-        self.markup("<h2>").words(words).markup("</h2>\n")
+    pub fn section(&mut self, both: Both) -> &mut Html {
+        self.markup("<h2>").bilingual(both).markup("</h2>\n")
     }
 
     /// Adds a heading within a section.
-    pub fn heading(&mut self, words: Both) -> &mut Html {
-        self.markup("<h3>").words(words).markup("</h3>\n")
+    pub fn heading(&mut self, both: Both) -> &mut Html {
+        self.markup("<h3>").bilingual(both).markup("</h3>\n")
     }
 
     /// Adds a table with names and values. Nothing if it is empty.
@@ -207,7 +207,8 @@ impl Html {
         }
         self.markup("<table class=\"facts\">\n");
         for (name, value) in facts {
-            self.markup("<tr><th scope=\"row\">").words(name.clone());
+            self.markup("<tr><th scope=\"row\">")
+                .bilingual(name.clone());
             self.markup("</th>").cell(value).markup("</tr>\n");
         }
         self.markup("</table>\n")
@@ -221,7 +222,7 @@ impl Html {
         self.markup("<table>\n<thead><tr>");
         for name in header {
             self.markup("<th scope=\"col\">")
-                .words(name.clone())
+                .bilingual(name.clone())
                 .markup("</th>");
         }
         self.markup("</tr></thead>\n<tbody>\n");
@@ -240,7 +241,7 @@ impl Html {
         self.markup("<ul>\n");
         for sentence in sentences {
             self.markup("<li>")
-                .words(sentence.clone())
+                .bilingual(sentence.clone())
                 .markup("</li>\n");
         }
         self.markup("</ul>\n")
@@ -276,9 +277,9 @@ impl Html {
                 self.markup("</bdi><span class=\"hash\">").text(key);
                 self.markup("</span></td>")
             }
-            Cell::Words(words) => self.markup("<td>").words(words.clone()).markup("</td>"),
-            Cell::Time(ms) => self.markup("<td>").words(time(*ms)).markup("</td>"),
-            Cell::Duration(ms) => self.markup("<td>").words(duration(*ms)).markup("</td>"),
+            Cell::Bilingual(both) => self.markup("<td>").bilingual(both.clone()).markup("</td>"),
+            Cell::Time(ms) => self.markup("<td>").bilingual(time(*ms)).markup("</td>"),
+            Cell::Duration(ms) => self.markup("<td>").bilingual(duration(*ms)).markup("</td>"),
         }
     }
 }
@@ -362,15 +363,15 @@ mod tests {
 
     #[test]
     fn times_are_told_in_beijing_and_in_utc() {
-        let told = time(1_580_515_199_999);
-        assert_eq!(told.zh, "北京时间 2020-02-01 07:59:59.999");
-        assert_eq!(told.en, "2020-01-31 23:59:59.999 UTC");
+        let text = time(1_580_515_199_999);
+        assert_eq!(text.zh, "北京时间 2020-02-01 07:59:59.999");
+        assert_eq!(text.en, "2020-01-31 23:59:59.999 UTC");
         assert_eq!(second(1_580_515_199_999).en, "2020-01-31 23:59:59 UTC");
-        let told = period(1_580_515_199_999, 1_580_601_600_000);
+        let text = period(1_580_515_199_999, 1_580_601_600_000);
         assert_eq!(
-            told.zh,
+            text.zh,
             "北京时间 2020-02-01 07:59:59 至 2020-02-02 08:00:00"
         );
-        assert_eq!(told.en, "2020-01-31 23:59:59 to 2020-02-02 00:00:00 UTC");
+        assert_eq!(text.en, "2020-01-31 23:59:59 to 2020-02-02 00:00:00 UTC");
     }
 }

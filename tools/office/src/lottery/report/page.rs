@@ -69,7 +69,7 @@ fn head(page: &mut Html, chain: &Chain, subject: &Subject<'_>) {
         fact(
             "状态",
             "Stage",
-            Cell::Words(words::stage(lottery.state.stage())),
+            Cell::Bilingual(words::stage(lottery.state.stage())),
         ),
         fact("截至区块", "As of block", number(header.height)),
         fact(
@@ -148,7 +148,7 @@ fn rules(page: &mut Html, subject: &Subject<'_>) {
         fact(
             "公布全部名次",
             "Every rank is published",
-            Cell::Words(words::yes(rules.full_ranking)),
+            Cell::Bilingual(words::yes(rules.full_ranking)),
         ),
         fact(
             "最多次数",
@@ -159,7 +159,7 @@ fn rules(page: &mut Html, subject: &Subject<'_>) {
             0 => fact(
                 "公证员掷骰",
                 "Dice",
-                Cell::Words(words::yes(rules.with_dice)),
+                Cell::Bilingual(words::yes(rules.with_dice)),
             ),
             people => fact(
                 "申请人代表各报一个数字（0 至 9）",
@@ -176,7 +176,7 @@ fn rules(page: &mut Html, subject: &Subject<'_>) {
     facts.extend(beacon(subject));
     facts.extend(list_and_choice(rules));
     let window = |ms: u64| match ms {
-        0 => Cell::Words(Both::of("无", "none")),
+        0 => Cell::Bilingual(Both::of("无", "none")),
         ms => Cell::Duration(ms),
     };
     facts.extend([
@@ -223,7 +223,7 @@ fn list_and_choice(rules: &v1::LotteryOpen) -> Vec<(Both, Cell)> {
         facts.push(fact(
             "中签者按抽定的顺序选择",
             "Winners choose in a drawn order",
-            Cell::Words(words::yes(true)),
+            Cell::Bilingual(words::yes(true)),
         ));
     }
     facts
@@ -236,7 +236,11 @@ fn beacon(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
             "封闭式：须全部未除名的机构提交，无信标",
             "closed: it needs every institution that was not dropped, and no beacon",
         );
-        return vec![fact("种子方式", "What makes the seed", Cell::Words(closed))];
+        return vec![fact(
+            "种子方式",
+            "What makes the seed",
+            Cell::Bilingual(closed),
+        )];
     };
     let open = match beacon.private {
         false => Both::of(
@@ -250,7 +254,7 @@ fn beacon(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
         ),
     };
     vec![
-        fact("种子方式", "What makes the seed", Cell::Words(open)),
+        fact("种子方式", "What makes the seed", Cell::Bilingual(open)),
         fact(
             "截止至信标的间隔",
             "From the close to the beacon's round",
@@ -296,7 +300,7 @@ fn tiers(page: &mut Html, subject: &Subject<'_>) {
         let mut row = vec![Cell::Text(tier.name.clone()), quota, waiting];
         if subject.has_rounds() {
             let next = rounds::next_tier(subject.rules, at);
-            let none = || Cell::Words(Both::of("无", "none"));
+            let none = || Cell::Bilingual(Both::of("无", "none"));
             row.push(next.map_or_else(none, |next| subject.tier_name(next)));
         }
         row
@@ -332,7 +336,7 @@ fn cosigners(page: &mut Html, subject: &Subject<'_>) {
         .map(|(member, cosignature)| {
             vec![
                 Cell::Text(member.institution.clone()),
-                Cell::Words(words::role(member.role())),
+                Cell::Bilingual(words::role(member.role())),
                 Cell::Time(cosignature.cosigned_at_ms),
             ]
         })

@@ -65,7 +65,7 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
         None => facts.push(fact(
             "冻结",
             "Freeze",
-            Cell::Words(Both::of("尚未冻结", "not frozen yet")),
+            Cell::Bilingual(Both::of("尚未冻结", "not frozen yet")),
         )),
     }
     page.facts(&facts);
@@ -84,7 +84,10 @@ fn public_times(page: &mut Html, subject: &Subject<'_>) {
     }
     let row = |notice: &Notice| {
         let period = html::period(notice.from_ms, notice.until_ms);
-        vec![Cell::Words(period), Cell::Words(end(notice, now_ms))]
+        vec![
+            Cell::Bilingual(period),
+            Cell::Bilingual(end(notice, now_ms)),
+        ]
     };
     let rows: Vec<Vec<Cell>> = notices.iter().map(row).collect();
     let header = [
@@ -142,7 +145,7 @@ fn corrected(
     if !body.removed.is_empty() {
         let removed = body.removed.iter().map(|serial| subject.number_of(*serial));
         page.markup("<p>")
-            .words(subject.by_number("删除的序号", "Serials removed"))
+            .bilingual(subject.by_number("删除的序号", "Serials removed"))
             .markup("</p>\n")
             .numbers(removed);
     }
@@ -152,7 +155,7 @@ fn corrected(
 fn added(subject: &Subject<'_>, correction: &Correction<'_>) -> Cell {
     let first = correction.state.rows;
     match correction.added {
-        0 => Cell::Words(Both::of("无", "none")),
+        0 => Cell::Bilingual(Both::of("无", "none")),
         1 => number(subject.number_of(first)),
         added => {
             let [first, last] =

@@ -36,22 +36,22 @@ impl Subject<'_> {
         };
         let (close, now) = (state.contributions_close_ms, self.now_ms());
         // Without digits, the end of the notice period begins them, and is known before.
-        let words = match begins <= now {
+        let label = match begins <= now {
             true => Both::of("各机构开始提交", "Contributions began"),
             false => Both::of("各机构将开始提交", "Contributions will begin"),
         };
-        let mut moments = vec![(begins, words)];
+        let mut moments = vec![(begins, label)];
         if rules.seed_profile() == SeedProfile::Closed {
             let last = state
                 .contributions
                 .last()
                 .filter(|_| !state.seed.is_empty());
-            let words = Both::of("最后一家提交，结果确定", "The last contribution decided");
-            moments.extend(last.map(|last| (last.timestamp_ms, words)));
+            let label = Both::of("最后一家提交，结果确定", "The last contribution decided");
+            moments.extend(last.map(|last| (last.timestamp_ms, label)));
         } else if attempt.void.is_some() && !state.close_certified {
             // The attempt may have been voided before.
-            let words = Both::of("原定提交截止", "Contributions were to close");
-            moments.push((close, words));
+            let label = Both::of("原定提交截止", "Contributions were to close");
+            moments.push((close, label));
         } else if close < now {
             moments.push((close, Both::of("提交截止", "Contributions closed")));
         } else {
@@ -70,7 +70,7 @@ impl Subject<'_> {
         let all = serials.into_iter();
         let all: Vec<String> = all.map(|serial| count(self.number_of(serial))).collect();
         match all.is_empty() {
-            true => Cell::Words(Both::of("无", "none")),
+            true => Cell::Bilingual(Both::of("无", "none")),
             false => Cell::Text(all.join("  ")),
         }
     }
@@ -112,7 +112,7 @@ impl Subject<'_> {
     /// The name of a tier, or of the order of choice behind the last one.
     pub fn tier_name(&self, tier: u32) -> Cell {
         if rounds::choice_tier(self.rules) == Some(tier) {
-            return Cell::Words(Both::of("选择顺序", "order of choice"));
+            return Cell::Bilingual(Both::of("选择顺序", "order of choice"));
         }
         let tier = self.rules.tiers.get(tier as usize);
         Cell::Text(tier.map(|tier| tier.name.clone()).unwrap_or_default())
@@ -157,7 +157,7 @@ pub fn number(number: impl Into<u64>) -> Cell {
 /// A hash, as a table cell, or a note if it is empty.
 pub fn hash(bytes: &[u8]) -> Cell {
     match bytes.is_empty() {
-        true => Cell::Words(Both::of("无", "none")),
+        true => Cell::Bilingual(Both::of("无", "none")),
         false => Cell::Hash(hex::encode(bytes)),
     }
 }
@@ -168,7 +168,7 @@ mod tests {
 
     #[test]
     fn a_hash_that_is_not_there_is_said_to_be_none() {
-        assert!(matches!(hash(&[]), Cell::Words(words) if words.en == "none"));
+        assert!(matches!(hash(&[]), Cell::Bilingual(label) if label.en == "none"));
         assert!(matches!(hash(&[0xab]), Cell::Hash(hex) if hex == "ab"));
     }
 }

@@ -73,11 +73,11 @@ mod tests {
 
     #[test]
     fn spans_are_told_in_their_largest_whole_unit() {
-        let told: Vec<String> = [7 * 86_400_000, 90_000, 1_500, 0]
+        let texts: Vec<String> = [7 * 86_400_000, 90_000, 1_500, 0]
             .map(|ms| duration(ms).en)
             .to_vec();
         assert_eq!(
-            told,
+            texts,
             [
                 "7 days",
                 "90 seconds",

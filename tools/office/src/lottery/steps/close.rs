@@ -84,7 +84,7 @@ pub(super) async fn prove(
     let (mut notes, mut height) = (0, 0);
     loop {
         let now = Proven::read(session, &lottery.id).await?;
-        if let Some(what) = overtaken(&lottery.state, &now.state) {
+        if let Some(what) = why_superseded(&lottery.state, &now.state) {
             let id = lottery.id;
             return Err(Failure::Failed(format!(
                 "lottery {id}: {what}; see: cairn lottery show {id}"
@@ -109,7 +109,7 @@ pub(super) async fn prove(
 
 /// Why the close that was known `before` is none `now`: the attempt was voided or, in a notice period
 /// without digits, the roster was corrected.
-fn overtaken(before: &v1::LotteryState, now: &v1::LotteryState) -> Option<String> {
+fn why_superseded(before: &v1::LotteryState, now: &v1::LotteryState) -> Option<String> {
     if now.attempt > before.attempt {
         return Some(format!("attempt {} was voided", before.attempt));
     }
@@ -165,7 +165,7 @@ mod tests {
             attempt: 1,
             ..Default::default()
         };
-        assert_eq!(overtaken(&before, &before), None);
+        assert_eq!(why_superseded(&before, &before), None);
         let voided = v1::LotteryState {
             attempt: 2,
             ..Default::default()
@@ -175,8 +175,8 @@ mod tests {
             ..before.clone()
         };
         for (now, expected) in [(voided, "attempt 1 was voided"), (corrected, "corrected")] {
-            let told = overtaken(&before, &now).unwrap_or_default();
-            assert!(told.contains(expected), "{told}");
+            let message = why_superseded(&before, &now).unwrap_or_default();
+            assert!(message.contains(expected), "{message}");
         }
     }
 }

@@ -59,8 +59,8 @@ pub async fn record_dice(
     let wanted = wanted(lottery.rules()?, taking_part(&lottery.state));
     let submitted = step.submit_citing(session, notary, recording).await;
     let status = submitted.map_err(|failure| {
-        let unfit = reject_reason(RejectReason::FieldOutOfRange);
-        match failure.refused_for() == Some(unfit) {
+        let out_of_range = reject_reason(RejectReason::FieldOutOfRange);
+        match failure.refused_for() == Some(out_of_range) {
             true => failure.during(&wanted),
             false => failure,
         }
@@ -125,18 +125,18 @@ mod tests {
             }),
             ..Default::default()
         };
-        let told = |callers: &[u64]| match check_callers(&lottery, callers) {
+        let error_for = |callers: &[u64]| match check_callers(&lottery, callers) {
             Ok(()) => String::new(),
             Err(failure) => failure.to_string(),
         };
-        assert_eq!(told(&[0, 9, 3]), "");
+        assert_eq!(error_for(&[0, 9, 3]), "");
         for (callers, why) in [
             ([0, 4], "number 5 was removed from the roster"),
             ([0, 10], "number 11 is not on the roster"),
             ([3, 3], "number 4 is named twice"),
         ] {
-            let told = told(&callers);
-            assert!(told.contains(why), "{told}");
+            let message = message(&callers);
+            assert!(message.contains(why), "{message}");
         }
     }
 

@@ -79,19 +79,19 @@ pub async fn issue_all(
 ) -> Result<Issued, Failure> {
     let made = cairn_platform::create_private_folder(folder);
     made.map_err(|error| failed(folder, &error))?;
-    let unread = |error: ReceiptsError| Failure::Failed(error.to_string());
+    let read_error = |error: ReceiptsError| Failure::Failed(error.to_string());
     let takes_part = |receipt: &Receipt| {
         let lottery = issuer.lottery;
         lottery.is_none_or(|lottery| takes_part(lottery, receipt.serial))
     };
     let mut total = 0;
-    let mut lines = Lines::open(receipts, &issuer.lottery_id).map_err(unread)?;
-    while let Some(receipt) = lines.next_receipt().map_err(unread)? {
+    let mut lines = Lines::open(receipts, &issuer.lottery_id).map_err(read_error)?;
+    while let Some(receipt) = lines.next_receipt().map_err(read_error)? {
         total += u64::from(takes_part(&receipt));
     }
-    let mut lines = Lines::open(receipts, &issuer.lottery_id).map_err(unread)?;
+    let mut lines = Lines::open(receipts, &issuer.lottery_id).map_err(read_error)?;
     let mut issued = Issued::default();
-    while let Some(receipt) = lines.next_receipt().map_err(unread)? {
+    while let Some(receipt) = lines.next_receipt().map_err(read_error)? {
         if !takes_part(&receipt) {
             issued.left_out += 1;
             continue;

@@ -1,7 +1,7 @@
 //! What institutions and winners do in a lottery, in the order in which it happens.
 //!
 //! 1. Rules: [`open`].
-//! 2. Roster: [`tag`], [`register`], [`freeze`]; in the notice period [`correct`] and `continued`.
+//! 2. Roster: [`tag`], [`register`], [`freeze`]; in the notice period [`correct`] and `reregister`.
 //!    Applicants get their receipts from [`issue`] and [`receipt_sheet`].
 //! 3. Seed: [`dice`], [`contribute`], [`close`], and [`draw`] with the beacon's [`round`]. The seed
 //!    itself is computed in `cairn_ledger::lottery`.
@@ -14,7 +14,6 @@
 pub mod certify;
 pub mod choose;
 pub mod close;
-mod continued;
 pub mod contribute;
 pub mod correct;
 pub mod dice;
@@ -30,6 +29,7 @@ pub mod receipt_sheet;
 pub mod redeem;
 pub mod register;
 pub mod rehearsal;
+mod reregister;
 pub mod round;
 pub mod ruling;
 pub mod step;

@@ -166,8 +166,8 @@ mod tests {
     fn only_the_key_in_the_row_signs_a_code() {
         let mut receipt = receipt().receipt;
         let other = SigningKey::from_bytes(&[8; 32]);
-        let wrong = holder(&receipt, Some(other)).unwrap_err();
-        assert_eq!(wrong, NoHolder::OtherKey(receipt.holder_key.clone()));
+        let error = holder(&receipt, Some(other)).unwrap_err();
+        assert_eq!(error, NoHolder::OtherKey(receipt.holder_key.clone()));
         receipt.holder_secret = None;
         assert_eq!(holder(&receipt, None).unwrap_err(), NoHolder::OwnKey);
         assert!(holder(&receipt, Some(SigningKey::from_bytes(&[7; 32]))).is_ok());

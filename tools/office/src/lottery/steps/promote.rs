@@ -42,7 +42,7 @@ pub struct Promotion {
 /// Rows whose prizes are free: struck, renounced, or not redeemed in time.
 #[derive(Debug)]
 pub enum Vacate {
-    /// These.
+    /// The rows that are named.
     Rows(Vec<RowName>),
     /// All of them, but at most as many as one entry can have: [`MAX_PROMOTED`].
     All,

@@ -143,7 +143,7 @@ impl Till {
     ) -> Result<(), Failure> {
         let (id, attempt) = (&self.counter.lottery_id, checked.lottery.attempt);
         let key = place_key(id, attempt, code.serial);
-        let mut patience = Patience::new(self.session.timeout());
+        let mut backoff = Patience::new(self.session.timeout());
         loop {
             let place = self.session.map_message(PLACE_NAMESPACE, &key).await;
             let place = place.map_err(|failure| failure.during(UNRECORDED))?;
@@ -160,7 +160,7 @@ impl Till {
                     ))),
                 };
             }
-            if !patience.pause().await {
+            if !backoff.pause().await {
                 let row = RowName::of(&checked.lottery, code.serial);
                 return Err(Failure::NotFound(format!(
                     "do not hand over the goods yet: the redemption of {row} is recorded at leaf {}, \

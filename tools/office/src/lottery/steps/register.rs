@@ -22,7 +22,7 @@ use cairn_ledger::lottery::roster::TagKey;
 use cairn_proto::v1::{self, EntryKind, LotteryStage, Visibility};
 use ed25519_dalek::SigningKey;
 
-use super::continued::{Corrected, continued};
+use super::reregister::{Corrected, match_lines};
 use crate::lottery::files::applicants::Applicants;
 use crate::lottery::files::cohort::Cohort;
 use crate::lottery::files::openings::{self, Openings, SaltSource};
@@ -131,12 +131,12 @@ pub async fn register<S: Signer>(
             tags: &tags.all(&list),
             receipts: &what.receipts,
         };
-        let continued = continued(session, &id, &corrected, progress).await?;
+        let continued = match_lines(session, &id, &corrected, progress).await?;
         whole = continued.cohort;
         (&whole, MadeTags::Read(continued.tags))
     };
     let (holder_keys, roster) = roster(what, &about, cohort, tags, &lottery)?;
-    tell_tiers(&lottery, &list, progress)?;
+    report_tiers(&lottery, &list, progress)?;
     warn_of_missing_keys(&lottery, cohort.len(), holder_keys, progress)?;
     let mut chunks = Chunks {
         session,
@@ -205,7 +205,7 @@ async fn about(session: &Session, lottery: &Proven) -> Result<About, Failure> {
 }
 
 /// Shows how many people are in each tier, because rows cannot be changed later.
-fn tell_tiers(lottery: &Proven, cohort: &Cohort, progress: &dyn Progress) -> Result<(), Failure> {
+fn report_tiers(lottery: &Proven, cohort: &Cohort, progress: &dyn Progress) -> Result<(), Failure> {
     let tiers = &lottery.rules()?.tiers;
     let people = cohort.people_by_tier(tiers.len());
     let of = |(tier, people): (&v1::Tier, u64)| format!("{} in \"{}\"", count(people), tier.name);

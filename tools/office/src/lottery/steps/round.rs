@@ -64,17 +64,17 @@ impl Source {
     }
 
     /// The signature of the pinned round. A relay is asked until it has the round, or until
-    /// `patience` is over.
+    /// `timeout` is over.
     pub async fn signature(
         &self,
         lottery: &Proven,
-        patience: Duration,
+        timeout: Duration,
     ) -> Result<[u8; 48], Failure> {
         match self {
             Source::Own(secret) => Ok(beacon::sign_round(secret, lottery.state.beacon_round)),
             Source::File(round) => Ok(round.signature),
             Source::Relay(url) => {
-                let mut patience = Patience::new(patience);
+                let mut backoff = Patience::new(timeout);
                 loop {
                     let round = fetch(url, lottery.state.beacon_round).await;
                     let checked = round.and_then(|round| {
@@ -83,7 +83,7 @@ impl Source {
                     });
                     match checked {
                         Ok(signature) => return Ok(signature),
-                        Err(what) if !patience.pause().await => {
+                        Err(what) if !backoff.pause().await => {
                             return Err(Failure::Failed(format!(
                                 "{what}; try another relay, or read the round from a file"
                             )));
@@ -127,9 +127,9 @@ async fn fetch(url: &str, round: u64) -> Result<Round, String> {
             .limit(MAX_ANSWER)
             .read_to_string()
     });
-    let wrong = |what: &dyn std::fmt::Display| format!("{address}: {what}");
-    let text = answer.await.map_err(|error| wrong(&error))?;
-    parse_round(&text.map_err(|error| wrong(&error))?).map_err(|what| wrong(&what))
+    let with_source = |what: &dyn std::fmt::Display| format!("{address}: {what}");
+    let text = answer.await.map_err(|error| with_source(&error))?;
+    parse_round(&text.map_err(|error| with_source(&error))?).map_err(|what| with_source(&what))
 }
 
 /// The authorities that this machine trusts, or `SSL_CERT_FILE` names, because relays can be behind
@@ -155,10 +155,10 @@ struct RoundFile {
 }
 
 fn read_round(path: &Path) -> Result<Round, Failure> {
-    let wrong =
+    let with_source =
         |what: &dyn std::fmt::Display| Failure::Failed(format!("{}: {what}", path.display()));
-    let text = std::fs::read_to_string(path).map_err(|error| wrong(&error))?;
-    parse_round(&text).map_err(|what| wrong(&what))
+    let text = std::fs::read_to_string(path).map_err(|error| with_source(&error))?;
+    parse_round(&text).map_err(|what| with_source(&what))
 }
 
 fn parse_round(text: &str) -> Result<Round, String> {
@@ -241,8 +241,8 @@ mod tests {
             format!(r#"{{"round": 9, "signature": "{hex}", "randomness": "{randomness}", "x": 1}}"#)
         };
         assert_eq!(round(&full(&randomness)), Ok((9, signature)));
-        let wrong = round(&full(&"00".repeat(32))).unwrap_err();
-        assert!(wrong.contains("randomness"), "{wrong}");
+        let error = round(&full(&"00".repeat(32))).unwrap_err();
+        assert!(error.contains("randomness"), "{error}");
     }
 
     #[test]

@@ -21,7 +21,7 @@ use futures::{StreamExt as _, TryStreamExt as _, stream};
 use super::published;
 
 /// Number of parallel downloads: the number of calls that a node answers at once on one connection.
-const AT_ONCE: usize = 4;
+const PARALLEL_DOWNLOADS: usize = 4;
 /// File name of the newest checkpoint.
 const CHECKPOINT: &str = "checkpoint";
 
@@ -71,11 +71,11 @@ pub async fn mirror(
         )));
     }
     // An empty log has a checkpoint but no tiles.
-    fs::create_dir_all(folder).map_err(|error| unwritten(folder, &error))?;
+    fs::create_dir_all(folder).map_err(|error| write_error(folder, &error))?;
     let tiles: Vec<Tile> = Tile::new_since(known, head.size).collect();
     let mut fetched = stream::iter(&tiles)
         .map(|tile| mirror.fetch(*tile))
-        .buffer_unordered(AT_ONCE);
+        .buffer_unordered(PARALLEL_DOWNLOADS);
     let mut done = 0;
     while fetched.try_next().await?.is_some() {
         done += 1;
@@ -85,7 +85,7 @@ pub async fn mirror(
     mirror.leads_to_root(&head)?;
     for tile in &tiles {
         mirror.check(&head, *tile)?;
-        if !mirror.goes_on(known, *tile)? {
+        if !mirror.extends_known(known, *tile)? {
             return Err(mirror.fork(&head, &note));
         }
     }
@@ -135,17 +135,17 @@ impl Mirror<'_> {
             .collect::<Vec<_>>();
         match hashes.len() as u64 == tile.width && bytes.len() % Hash::LEN == 0 {
             true => Ok(hashes),
-            false => Err(self.wrong(tile, "has an unexpected length")),
+            false => Err(self.invalid_tile(tile, "has an unexpected length")),
         }
     }
 
-    fn wrong(&self, tile: Tile, what: &str) -> Failure {
+    fn invalid_tile(&self, tile: Tile, what: &str) -> Failure {
         let (node, path) = (self.session.node(), tile.path());
         Failure::InvalidProof(format!("tile/{path} of {node} {what}; ask another node"))
     }
 
     /// Checks that a tile which was partial at size `known` still begins with the same hashes.
-    fn goes_on(&self, known: u64, tile: Tile) -> Result<bool, Failure> {
+    fn extends_known(&self, known: u64, tile: Tile) -> Result<bool, Failure> {
         let Some(level) = tile.level else {
             return Ok(true);
         };
@@ -210,7 +210,7 @@ impl Mirror<'_> {
                 let bundle = self.read(tile)?;
                 let leaves = tlog::unbundle(&bundle).unwrap_or_default();
                 if leaves.len() as u64 != tile.width {
-                    return Err(self.wrong(tile, "has an unexpected number of leaves"));
+                    return Err(self.invalid_tile(tile, "has an unexpected number of leaves"));
                 }
                 let leaves: Vec<Hash> = leaves.into_iter().map(|leaf| with.leaf(leaf)).collect();
                 let above = Tile {
@@ -236,7 +236,7 @@ impl Mirror<'_> {
         let above = self.hashes(above)?;
         match above.get(place..place + found.len()) == Some(&found[..]) {
             true => Ok(()),
-            false => Err(self.wrong(tile, "does not match the tile above it")),
+            false => Err(self.invalid_tile(tile, "does not match the tile above it")),
         }
     }
 }
@@ -244,10 +244,10 @@ impl Mirror<'_> {
 /// Syncs a file or folder to disk.
 fn sync(folder: &Path) -> Result<(), Failure> {
     let synced = cairn_platform::sync_disk(folder);
-    synced.map_err(|error| unwritten(folder, &error))
+    synced.map_err(|error| write_error(folder, &error))
 }
 
-fn unwritten(path: &Path, error: &std::io::Error) -> Failure {
+fn write_error(path: &Path, error: &std::io::Error) -> Failure {
     Failure::Failed(format!("cannot write {}: {error}", path.display()))
 }
 
@@ -260,5 +260,5 @@ fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
         fs::write(&new, bytes)?;
         fs::rename(&new, path)
     };
-    written().map_err(|error| unwritten(path, &error))
+    written().map_err(|error| write_error(path, &error))
 }

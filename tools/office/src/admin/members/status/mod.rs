@@ -28,7 +28,7 @@ use tokio::time::{Instant, sleep};
 const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 /// How often a node is asked for its newest certificate, if that may be too new to have all
 /// cosignatures.
-const LOOKS: usize = 5;
+const MAX_POLLS: usize = 5;
 /// Pause between two of these questions.
 const PAUSE: Duration = Duration::from_millis(500);
 
@@ -174,13 +174,13 @@ struct Cosigned {
 
 async fn ask(settings: &Settings, node: &str) -> Result<Answer, Failure> {
     let session = session::connect(&settings.alone(node, ANSWER_WITHIN)).await?;
-    let mut answer = look(&session).await?;
-    for _ in 1..LOOKS {
+    let mut answer = poll_node(&session).await?;
+    for _ in 1..MAX_POLLS {
         if !may_lack_cosignatures(&answer) {
             break;
         }
         sleep(PAUSE).await;
-        let Ok(next) = look(&session).await else {
+        let Ok(next) = poll_node(&session).await else {
             break;
         };
         answer = next.after(&answer);
@@ -188,7 +188,7 @@ async fn ask(settings: &Settings, node: &str) -> Result<Answer, Failure> {
     Ok(answer)
 }
 
-async fn look(session: &Session) -> Result<Answer, Failure> {
+async fn poll_node(session: &Session) -> Result<Answer, Failure> {
     let begun = Instant::now();
     let checkpoint = session.checkpoint().await?;
     let took = begun.elapsed();

@@ -1,6 +1,6 @@
-//! What happened at each node while a call was tried in vain.
+//! What happened at each node during the failed attempts of a call.
 //!
-//! Of each node, the most telling event is kept: a reason that the node gave says more than a broken
+//! Of each node, the most informative event is kept: a reason that the node gave says more than a broken
 //! connection, and that says more than silence.
 
 use std::fmt;
@@ -11,20 +11,20 @@ use tonic_types::StatusExt as _;
 use crate::cause::Cause;
 use crate::faults;
 
-/// The tries of one call.
+/// The failed attempts of one call.
 #[derive(Debug, Default)]
-pub(crate) struct Tries(Vec<Try>);
+pub(crate) struct AttemptLog(Vec<Attempt>);
 
 #[derive(Debug)]
-struct Try {
+struct Attempt {
     node: String,
     weight: Weight,
     text: String,
-    /// Why further tries are useless.
-    lasting: Option<Cause>,
+    /// Why further attempts are useless.
+    permanent: Option<Cause>,
 }
 
-/// How much an event tells.
+/// How informative an event is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Weight {
     Silence,
@@ -33,10 +33,10 @@ enum Weight {
     Reason,
 }
 
-impl Tries {
+impl AttemptLog {
     /// Notes what happened at a node.
     pub fn note(&mut self, node: &str, status: &Status) {
-        let fault = faults::lasting(node, status);
+        let fault = faults::permanent_fault(node, status);
         let reason = status.get_details_error_info().map(|info| info.reason);
         let weight = match status.code() {
             _ if reason.is_some() => Weight::Reason,
@@ -48,47 +48,47 @@ impl Tries {
             (Some(fault), _) => fault.message.clone(),
             (None, Some(reason)) => format!("{} ({reason})", status.message()),
             (None, None) if weight == Weight::Silence => "no answer in time".to_owned(),
-            (None, None) => sentence(status),
+            (None, None) => error_message(status),
         };
-        let new = Try {
+        let new = Attempt {
             node: node.to_owned(),
             weight,
             text,
-            lasting: fault.map(|fault| fault.cause),
+            permanent: fault.map(|fault| fault.cause),
         };
         match self.0.iter_mut().find(|known| known.node == node) {
             Some(known) if known.weight <= new.weight => *known = new,
-            Some(known) => known.lasting = new.lasting,
+            Some(known) => known.permanent = new.permanent,
             None => self.0.push(new),
         }
     }
 
-    /// Why further tries are useless, if they are at each of this many nodes.
-    pub fn lasting(&self, nodes: usize) -> Option<Cause> {
-        let all = self.0.len() == nodes && self.0.iter().all(|tried| tried.lasting.is_some());
+    /// Why further attempts are useless, if they are at each of this many nodes.
+    pub fn permanent_cause(&self, nodes: usize) -> Option<Cause> {
+        let all = self.0.len() == nodes && self.0.iter().all(|attempt| attempt.permanent.is_some());
         let first = self.0.first().filter(|_| all);
-        first.and_then(|tried| tried.lasting.clone())
+        first.and_then(|attempt| attempt.permanent.clone())
     }
 }
 
 /// What happened, once if it is the same everywhere.
-impl fmt::Display for Tries {
+impl fmt::Display for AttemptLog {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut tries = self.0.iter();
-        let Some(first) = tries.next() else {
+        let mut attempts = self.0.iter();
+        let Some(first) = attempts.next() else {
             return f.write_str("no node was asked");
         };
-        if self.0.len() > 1 && tries.clone().all(|other| other.text == first.text) {
-            let nodes: Vec<&str> = self.0.iter().map(|tried| tried.node.as_str()).collect();
+        if self.0.len() > 1 && attempts.clone().all(|other| other.text == first.text) {
+            let nodes: Vec<&str> = self.0.iter().map(|attempt| attempt.node.as_str()).collect();
             return write!(f, "{}: {}", nodes.join(", "), first.text);
         }
         write!(f, "{}: {}", first.node, first.text)?;
-        tries.try_for_each(|tried| write!(f, "; {}: {}", tried.node, tried.text))
+        attempts.try_for_each(|attempt| write!(f, "; {}: {}", attempt.node, attempt.text))
     }
 }
 
 /// The error message of a node or of its connection.
-pub(crate) fn sentence(status: &Status) -> String {
+pub(crate) fn error_message(status: &Status) -> String {
     let mut text = status.message().to_owned();
     let mut source = std::error::Error::source(status);
     while let Some(error) = source {
@@ -114,17 +114,17 @@ mod tests {
 
     #[test]
     fn the_reason_that_a_node_gave_outlasts_a_later_timeout() {
-        let mut tries = Tries::default();
-        tries.note("a", &Status::cancelled("Timeout expired"));
-        assert_eq!(tries.to_string(), "a: no answer in time");
-        tries.note("a", &no_leader());
-        tries.note("a", &Status::cancelled("Timeout expired"));
-        assert_eq!(tries.to_string(), "a: no leader is known (NO_LEADER)");
-        tries.note("b", &Status::unavailable("it stops"));
+        let mut attempts = AttemptLog::default();
+        attempts.note("a", &Status::cancelled("Timeout expired"));
+        assert_eq!(attempts.to_string(), "a: no answer in time");
+        attempts.note("a", &no_leader());
+        attempts.note("a", &Status::cancelled("Timeout expired"));
+        assert_eq!(attempts.to_string(), "a: no leader is known (NO_LEADER)");
+        attempts.note("b", &Status::unavailable("it stops"));
         let both = "a: no leader is known (NO_LEADER); b: it stops";
-        assert_eq!(tries.to_string(), both);
-        tries.note("b", &no_leader());
-        assert_eq!(tries.to_string(), "a, b: no leader is known (NO_LEADER)");
-        assert_eq!(tries.lasting(2), None);
+        assert_eq!(attempts.to_string(), both);
+        attempts.note("b", &no_leader());
+        assert_eq!(attempts.to_string(), "a, b: no leader is known (NO_LEADER)");
+        assert_eq!(attempts.permanent_cause(2), None);
     }
 }

@@ -27,7 +27,7 @@ const FORMAT: &str = "cairn-order-v1";
 
 /// A signed order, and the changes that its root commits to.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Given {
+pub struct SignedOrder {
     pub chain_id: Hash,
     /// Time of signing, from which the order's durations are counted.
     pub signed_at_ms: u64,
@@ -59,7 +59,7 @@ struct Expected {
     expected: u64,
 }
 
-impl Given {
+impl SignedOrder {
     /// The id of the order.
     pub fn id(&self) -> Hash {
         entry_id(&self.entry)
@@ -72,22 +72,22 @@ impl Given {
     }
 
     /// Reads a resume file. None if it does not exist.
-    pub fn read(path: &Path) -> Result<Option<Given>, Failure> {
+    pub fn read(path: &Path) -> Result<Option<SignedOrder>, Failure> {
         let name = path.display();
         let text = match fs::read(path) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
             read => read.map_err(|error| Failure::Failed(format!("{name}: {error}")))?,
         };
-        let given = Given::parse(&text).map_err(|what| {
+        let signed_order = SignedOrder::parse(&text).map_err(|what| {
             Failure::Failed(format!(
                 "{name} is not the resume file of an order ({what}); use the file that an earlier \
                  run wrote, or choose a new one"
             ))
         });
-        given.map(Some)
+        signed_order.map(Some)
     }
 
-    fn parse(text: &[u8]) -> Result<Given, String> {
+    fn parse(text: &[u8]) -> Result<SignedOrder, String> {
         let fields: Fields = serde_json::from_slice(text).map_err(|error| error.to_string())?;
         if fields.format != FORMAT {
             return Err(format!("its format is {}", fields.format));
@@ -98,17 +98,17 @@ impl Given {
             canonical::decode(&entry).map_err(|error| format!("entry: {error}"))?;
         let changes = fields.changes.iter();
         let changes = changes.map(|change| Ok((hash("code", &change.code)?.0, change.expected)));
-        let given = Given {
+        let signed_order = SignedOrder {
             chain_id: hash("chain_id", &fields.chain_id)?,
             signed_at_ms: fields.signed_at_ms,
             entry,
             changes: changes.collect::<Result<_, String>>()?,
         };
-        let envelope = given.envelope().map_err(|error| error.to_string())?;
-        let whole = given.id() == hash("order_id", &fields.order_id)?
-            && envelope.body_hash == hash::plain(&given.entry.body).0[..];
+        let envelope = signed_order.envelope().map_err(|error| error.to_string())?;
+        let whole = signed_order.id() == hash("order_id", &fields.order_id)?
+            && envelope.body_hash == hash::plain(&signed_order.entry.body).0[..];
         whole
-            .then_some(given)
+            .then_some(signed_order)
             .ok_or_else(|| "it was edited or damaged".to_owned())
     }
 
@@ -159,16 +159,16 @@ impl Given {
 
     /// Checks that the file contains this order. Sequence numbers are not compared,
     /// because they were read when the order was signed.
-    pub fn same_as(&self, asked: &Asked<'_>, path: &Path) -> Result<(), Failure> {
+    pub fn same_as(&self, request: &OrderRequest<'_>, path: &Path) -> Result<(), Failure> {
         let name = path.display();
         let another = "for a new order, choose another resume file";
-        if self.chain_id != *asked.chain_id {
-            let (theirs, this) = (self.chain_id, asked.chain_id);
+        if self.chain_id != *request.chain_id {
+            let (theirs, this) = (self.chain_id, request.chain_id);
             return Err(Failure::Failed(format!(
                 "{name} contains an order on the ledger {theirs}, but this is {this}; {another}"
             )));
         }
-        let mut codes: Vec<&[u8; 32]> = asked.codes.iter().collect();
+        let mut codes: Vec<&[u8; 32]> = request.codes.iter().collect();
         codes.sort_unstable();
         let differs = if codes
             .iter()
@@ -177,7 +177,7 @@ impl Given {
         {
             vec!["the codes"]
         } else {
-            self.differences(asked)?
+            self.differences(request)?
         };
         if differs.is_empty() {
             return Ok(());
@@ -189,14 +189,17 @@ impl Given {
         )))
     }
 
-    fn differences(&self, asked: &Asked<'_>) -> Result<Vec<&'static str>, Failure> {
+    fn differences(&self, request: &OrderRequest<'_>) -> Result<Vec<&'static str>, Failure> {
         let envelope = self.envelope()?;
         let held: v1::StatusOrder = canonical::decode(&self.entry.body)
             .map_err(|error| Failure::Failed(format!("the order's body: {error}")))?;
-        let order = asked.order;
+        let order = request.order;
         let pairs = [
-            ("the authority's key", envelope.author == asked.author[..]),
-            ("the visibility", envelope.visibility() == asked.visibility),
+            ("the authority's key", envelope.author == request.author[..]),
+            (
+                "the visibility",
+                envelope.visibility() == request.visibility,
+            ),
             ("the region", held.region == order.region),
             ("the reason", held.reason == order.reason),
             ("the legal basis", held.legal_basis == order.legal_basis),
@@ -235,7 +238,7 @@ impl Given {
 }
 
 /// The order that the caller describes.
-pub struct Asked<'a> {
+pub struct OrderRequest<'a> {
     pub chain_id: &'a Hash,
     /// The codes, in the order of the CSV file.
     pub codes: &'a [[u8; 32]],

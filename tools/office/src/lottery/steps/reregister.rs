@@ -48,7 +48,7 @@ pub struct Continued {
 }
 
 /// Matches the corrected list with the rows that are registered in the lottery.
-pub async fn continued(
+pub async fn match_lines(
     session: &Session,
     lottery_id: &Hash,
     list: &Corrected<'_>,
@@ -135,7 +135,7 @@ impl Matched {
             }
         }
         matched.expect_same(list, earlier)?;
-        matched.expect_no_remains(list, earlier)?;
+        matched.expect_no_stray_receipts(list, earlier)?;
         matched.expect_changes(list, earlier)?;
         Ok(matched)
     }
@@ -170,7 +170,7 @@ impl Matched {
     }
 
     /// Checks that the receipts behind the last row are of people in the list.
-    fn expect_no_remains(
+    fn expect_no_stray_receipts(
         &self,
         list: &Corrected<'_>,
         earlier: &Earlier<'_>,
@@ -283,7 +283,7 @@ fn contradicted(list: &Corrected<'_>, earlier: &Earlier<'_>, findings: &Findings
          cairn lottery correct {id} --remove {} --notary-key KEY --document FILE --out DRAFT",
         list.applicants.csv.display(),
         many(findings.count as u64, "row"),
-        findings.told(),
+        findings.expected(),
         numbers,
         id = earlier.lottery_id,
     ))
@@ -362,7 +362,7 @@ mod tests {
         }
 
         /// The identities by serial after the list was registered, or why it cannot be.
-        fn continued(&self, csv: &str, confirmed: &[u64]) -> Result<Vec<String>, String> {
+        fn match_lines(&self, csv: &str, confirmed: &[u64]) -> Result<Vec<String>, String> {
             let columns = ColumnNames {
                 identity: "id".to_owned(),
                 tier: Some("tier".to_owned()),
@@ -417,13 +417,13 @@ mod tests {
         let roster = Roster::of(&[("a", 0), ("b", 0), ("c", 1)], &[0]);
         let error = roster.continued("id,tier\nb,south\nd,north\n", &[]);
         let error = error.unwrap_err();
-        for told in [
+        for expected in [
             "a.csv: the list contradicts 2 rows of lottery 0909",
             "\n  line 2, number 2: changed: the row is in tier \"north\", the list says \"south\"\n",
             "\n  number 3: this person takes part, but is not in the list\n",
             "--remove 2,3 --notary-key",
         ] {
-            assert!(error.contains(told), "{told}: {error}");
+            assert!(error.contains(expected), "{expected}: {error}");
         }
     }
 
@@ -432,8 +432,8 @@ mod tests {
         let roster = Roster::of(&[("a", 0), ("b", 0)], &[1]);
         let list = "id,tier\na,north\nb,north\n";
         let error = roster.continued(list, &[]).unwrap_err();
-        let told = "line 3: this person was removed from the roster as number 2";
-        assert!(error.contains(told), "{error}");
+        let expected = "line 3: this person was removed from the roster as number 2";
+        assert!(error.contains(expected), "{error}");
         assert_eq!(roster.continued(list, &[3]).unwrap(), ["a", "b", "b"]);
     }
 

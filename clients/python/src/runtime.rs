@@ -14,7 +14,7 @@ use tokio::runtime::{Builder, Runtime};
 /// The reason of a node that an entry lacks an approval.
 const APPROVAL_MISSING: &str = "APPROVAL_MISSING";
 /// How often a waiting call looks for signals, such as Ctrl-C.
-const LOOK: Duration = Duration::from_millis(100);
+const SIGNAL_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// How much longer than its limit a call may take.
 const GRACE: Duration = Duration::from_millis(200);
@@ -54,8 +54,10 @@ pub fn wait<T: Send>(
     let end = Instant::now() + limit + GRACE;
     let mut work = pin!(work);
     loop {
-        let turn = py
-            .detach(|| runtime.block_on(async { tokio::time::timeout(LOOK, work.as_mut()).await }));
+        let turn = py.detach(|| {
+            runtime
+                .block_on(async { tokio::time::timeout(SIGNAL_POLL_INTERVAL, work.as_mut()).await })
+        });
         match turn {
             Ok(done) => return done.map_err(|failure| raised(py, &failure)),
             Err(_) if Instant::now() > end => {
