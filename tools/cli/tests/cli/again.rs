@@ -10,11 +10,11 @@ use cairn_proto::v1::EntryKind::{
 };
 use cairn_proto::v1::Role;
 
+use crate::fake::Node;
+use crate::fake::ledger::Recorded;
 use crate::ledger::{cairn, key};
-use crate::live::{Live, REGION};
-use crate::lottery::Lottery;
-use crate::reading::Node;
-use crate::recorded::Recorded;
+use crate::scene::live::{Live, REGION};
+use crate::scene::lottery::Lottery;
 
 #[test]
 fn a_step_of_a_lottery_that_is_run_again_is_recorded_once() {

@@ -5,10 +5,10 @@ use std::path::Path;
 
 use cairn_ledger::chain::NEWEST_RULES;
 
-use crate::lottery::Lottery;
-use crate::lottery::housing::{FIRST, ORDER, REMOVED, SECOND};
-use crate::lottery::office::Office;
-use crate::recorded::Recorded;
+use crate::fake::ledger::Recorded;
+use crate::scene::lottery::Lottery;
+use crate::scene::lottery::housing::{FIRST, ORDER, REMOVED, SECOND};
+use crate::scene::lottery::office::Office;
 
 #[test]
 fn an_applicant_reads_the_whole_way_by_number() {

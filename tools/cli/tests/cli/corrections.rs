@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::{Value, json};
 
 use crate::ledger::fails;
-use crate::live::Live;
+use crate::scene::live::Live;
 
 const DAY_MS: u64 = 86_400_000;
 

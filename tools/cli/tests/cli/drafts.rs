@@ -6,8 +6,8 @@ use cairn_proto::v1::{EntryState, RejectReason};
 use serde_json::Value;
 
 use crate::ledger::{Ledger, cairn, fails, json, key};
-use crate::live::Live;
 use crate::node::{Answers, Node};
+use crate::scene::live::Live;
 
 #[test]
 fn a_form_becomes_a_draft_that_two_sign_and_one_hands_in() {

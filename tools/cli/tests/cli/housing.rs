@@ -9,11 +9,11 @@ use cairn_proto::v1::ChoiceResult::{self, Absent, Chosen, Renounced};
 use cairn_proto::v1::{self, EntryKind};
 use serde_json::{Value, json};
 
+use crate::fake::ledger::Recorded;
 use crate::ledger::cairn;
-use crate::lottery::housing::{MINUTES, ORDER, REMOVED, SECOND};
-use crate::lottery::office::Office;
-use crate::lottery::{Lottery, identity};
-use crate::recorded::Recorded;
+use crate::scene::lottery::housing::{MINUTES, ORDER, REMOVED, SECOND};
+use crate::scene::lottery::office::Office;
+use crate::scene::lottery::{Lottery, identity};
 
 fn all(list: &Value, key: &str) -> Value {
     let values = list.as_array().unwrap().iter();

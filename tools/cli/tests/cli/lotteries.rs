@@ -7,9 +7,9 @@ use cairn_ledger::lottery::NAMESPACE;
 use cairn_ledger::{canonical, hash, verify};
 use cairn_proto::v1;
 
+use crate::fake::ledger::{MEMBERS, Recorded};
 use crate::ledger::{cairn, fails, json};
-use crate::lottery::Lottery;
-use crate::recorded::{MEMBERS, Recorded};
+use crate::scene::lottery::Lottery;
 
 /// Writes a record, and gives the arguments that name it and its ledger.
 fn written(folder: &Path, lottery: &Lottery, record: &v1::LotteryFile) -> [String; 4] {

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use cairn_proto::v1::EntryKind::{LotteryOpen, RosterChunk};
 
-use crate::live::Live;
+use crate::scene::live::Live;
 
 /// The example, on a folder like that of testnet/up.
 #[path = "../../../office/examples/lottery.rs"]

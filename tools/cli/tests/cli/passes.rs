@@ -5,8 +5,8 @@ use std::fs;
 use cairn_ledger::pass::Pass;
 use serde_json::Value;
 
-use crate::city::{City, DAY, HOUR, ID_CARD, SALT, code_of};
 use crate::ledger::{cairn, fails, json};
+use crate::scene::city::{City, DAY, HOUR, ID_CARD, SALT, code_of};
 
 /// The default tolerance for clocks in a gate's policy.
 const TOLERANCE: u64 = 120_000;

@@ -4,8 +4,8 @@ use std::fs;
 
 use cairn_ledger::code;
 
-use crate::city::{City, DAY};
 use crate::ledger::{fails, json};
+use crate::scene::city::{City, DAY};
 
 #[test]
 fn a_trust_file_is_shown_with_whom_it_trusts_and_until_when() {
@@ -57,7 +57,7 @@ fn a_gate_renews_its_file_and_keeps_it_where_the_one_handed_over_is_none() {
 #[test]
 fn another_citys_ledger_is_added_from_its_own_file() {
     let (city, nanjing) = (City::new(), City::new());
-    let node = city.node(&crate::city::code_of(0));
+    let node = city.node(&crate::scene::city::code_of(0));
     let (id, out, theirs) = (city.id(), city.ledger.path("both.trust"), nanjing.trust());
     let args = [
         "trust", "export", "--out", &out, "--with", &theirs, "--days", "7",
@@ -71,7 +71,10 @@ fn another_citys_ledger_is_added_from_its_own_file() {
 #[test]
 fn a_rejection_that_the_map_does_not_hold_is_not_exported() {
     let city = City::new();
-    let (order, out) = (crate::city::code_of(700), city.ledger.path("gate.trust"));
+    let (order, out) = (
+        crate::scene::city::code_of(700),
+        city.ledger.path("gate.trust"),
+    );
     let key = code::order_rejection_key(&city.ledger.chain.id.0, &order.0, "suzhou");
     let node = city.node_of(code::ORDER_REJECTION_NAMESPACE, &key);
     let (id, rejection) = (city.id(), format!("suzhou/{order}"));

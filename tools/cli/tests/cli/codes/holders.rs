@@ -7,7 +7,7 @@ use cairn_ledger::code::{self, holder_commitment};
 use cairn_proto::v1;
 
 use super::{Office, run};
-use crate::city::code_of;
+use crate::scene::city::code_of;
 
 #[test]
 fn codes_are_bound_to_holders_whose_numbers_are_written_nowhere() {

@@ -8,9 +8,9 @@ use cairn_ledger::code;
 use cairn_proto::v1::{self, CodeStatus, EntryState, RejectReason};
 use serde_json::Value;
 
-use crate::city::{City, code_of};
 use crate::ledger::{cairn, fails, json};
 use crate::node::{Answers, Node};
+use crate::scene::city::{City, code_of};
 
 /// A city with an issuing authority, and a health office that approves.
 struct Office {

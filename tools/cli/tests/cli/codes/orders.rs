@@ -9,8 +9,8 @@ use cairn_proto::v1::{self, EntryState, RejectReason};
 use serde_json::Value;
 
 use super::{Office, run};
-use crate::city::{HOUR, code_of};
 use crate::node::{Answers, Node};
+use crate::scene::city::{HOUR, code_of};
 
 const LAPSES: [&str; 4] = ["--lapses-days", "7", "--on-lapse", "green"];
 

@@ -6,10 +6,10 @@ use cairn_ledger::hash::{self, Hash};
 use cairn_proto::v1::{self, CodeStatus, EntryKind, OrderMode, Role};
 
 use super::names::Names;
-use crate::city::{DAY, HOUR, ID_CARD, SALT};
-use crate::recorded::{
+use crate::fake::ledger::{
     AUTHORITY, CREATED_MS, FREE_REGION, HEALTH, OFFICES, REGION, Recorded, public,
 };
+use crate::scene::city::{DAY, HOUR, ID_CARD, SALT};
 
 /// Valid until 2100: what holds now is the same on every day on which the tests run.
 const LONG: u64 = 4_102_444_800_000;

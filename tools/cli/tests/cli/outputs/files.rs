@@ -14,10 +14,10 @@ use cairn_proto::v1::{self, EntryKind, RejectReason};
 use super::codes::code;
 use super::ledger::{DOCUMENT, ERASED, drafts, evidence};
 use super::names::Names;
-use crate::city::{ID_CARD, SALT};
-use crate::lottery::office::receipts;
-use crate::lottery::{ROWS, TAG_KEYS, identity};
-use crate::recorded::{AUTHORITY, HEALTH, OFFICES, REGION, Recorded, key};
+use crate::fake::ledger::{AUTHORITY, HEALTH, OFFICES, REGION, Recorded, key};
+use crate::scene::city::{ID_CARD, SALT};
+use crate::scene::lottery::office::receipts;
+use crate::scene::lottery::{ROWS, TAG_KEYS, identity};
 
 const POLICY: &str = "accept = [\"green\", \"yellow\"]\nregions = [\"suzhou\"]\nid_card = true\n";
 

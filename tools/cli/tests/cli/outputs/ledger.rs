@@ -6,7 +6,7 @@ use cairn_proto::v1::{self, EntryKind, RejectReason, Role};
 
 use super::names::Names;
 use super::{codes, lotteries};
-use crate::recorded::{HEALTH, OFFICES, Recorded, public};
+use crate::fake::ledger::{HEALTH, OFFICES, Recorded, public};
 
 /// Offices that change members and rules together.
 const ENOUGH: [u8; 4] = OFFICES;

@@ -3,8 +3,8 @@
 use cairn_proto::v1::SeedProfile;
 
 use super::names::Names;
-use crate::lottery::Lottery;
-use crate::recorded::{MEMBERS, Recorded};
+use crate::fake::ledger::{MEMBERS, Recorded};
+use crate::scene::lottery::Lottery;
 
 pub fn record(ledger: Recorded, names: &mut Names) -> Recorded {
     let mut certified = Lottery::whole(ledger);

@@ -21,9 +21,9 @@ use std::thread;
 use cairn_ledger::apply::Bodies;
 use serde_json::Value;
 
+use crate::fake::Node;
+use crate::fake::ledger::{SHOP, public};
 use crate::ledger::cairn;
-use crate::reading::Node;
-use crate::recorded::{SHOP, public};
 use commands::{RUNS, Run, WRITTEN};
 use names::Names;
 use stored::Stored;

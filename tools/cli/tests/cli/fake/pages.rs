@@ -14,7 +14,7 @@ use tonic::body::Body;
 use tonic::codegen::Service;
 use tonic::codegen::http::{Request, Response};
 
-use crate::recorded::{MEMBERS, Recorded, key};
+use crate::fake::ledger::{MEMBERS, Recorded, key};
 
 /// Tiles of the ledger's state span half as many levels.
 const LEVELS: u8 = 2;

@@ -3,8 +3,9 @@
 //! Its answers are those of `cairn-node` for the same state, but always fit into one page. It has no limits and
 //! accepts no entries.
 
-mod apps;
-mod ledger;
+mod app_services;
+pub mod ledger;
+mod ledger_service;
 mod pages;
 
 use std::sync::Arc;
@@ -23,8 +24,8 @@ use tonic::transport::Server;
 use tonic::{Code, Response, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
+use crate::fake::ledger::Recorded;
 use crate::node::listen;
-use crate::recorded::Recorded;
 use pages::Pages;
 
 /// A running node; it ends with its value.

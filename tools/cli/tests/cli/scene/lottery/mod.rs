@@ -12,7 +12,7 @@ use cairn_ledger::{apply, evidence, map};
 use cairn_proto::v1::{self, EntryKind};
 use prost::Message;
 
-use crate::recorded::{
+use crate::fake::ledger::{
     BEACON, MEMBERS, OFFICES, ORGANISER, REGISTRAR, Recorded, private_beacon, public, seed_key,
 };
 

@@ -10,9 +10,9 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use super::{Lottery, holder, identity, salt};
+use crate::fake::Node;
+use crate::fake::ledger::{OFFICES, public};
 use crate::ledger::{cairn, fails, json};
-use crate::reading::Node;
-use crate::recorded::{OFFICES, public};
 
 /// Columns of receipts whose lottery has numbers for people.
 const FACTS: [&str; 2] = ["lottery: Homes", "lottery: its state says which rows count"];

@@ -5,7 +5,7 @@ use cairn_ledger::chain::NEWEST_RULES;
 use cairn_proto::v1::{self, ChoiceResult, EntryKind};
 
 use super::Lottery;
-use crate::recorded::{MEMBERS, OFFICES, REGISTRAR, Recorded};
+use crate::fake::ledger::{MEMBERS, OFFICES, REGISTRAR, Recorded};
 
 const NOTICE_MS: u64 = 3 * 86_400_000;
 /// The rankings: of whoever has no home yet, of everybody else with those who were not drawn, and the order

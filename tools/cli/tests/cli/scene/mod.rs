@@ -1,0 +1,5 @@
+//! Ledgers with the entries that tests need.
+
+pub mod city;
+pub mod live;
+pub mod lottery;
