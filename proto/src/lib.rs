@@ -5,6 +5,7 @@
 //! clients and servers.
 
 pub mod chinese;
+mod deprecated;
 pub mod http;
 pub mod schema;
 
