@@ -100,7 +100,7 @@ struct Chooser<'a> {
     serial: u64,
     last: Option<&'a v1::UnitChoice>,
     /// Whether a ruling took the prize.
-    is_disqualified: bool,
+    is_struck: bool,
 }
 
 /// All published winners in the order of choice, and then those who moved up.
@@ -110,12 +110,12 @@ fn choosers<'a>(
     order: u32,
     last: &LastChoices<'a>,
 ) -> Vec<Chooser<'a>> {
-    let disqualified = disqualified(history);
+    let struck = struck(history);
     let chooser = |rank, serial| Chooser {
         rank,
         serial,
         last: last.get(&serial).copied(),
-        is_disqualified: disqualified.contains(&serial),
+        is_struck: struck.contains(&serial),
     };
     let ranked = (1..).zip(attempt.published(order));
     let ranked = ranked.map(|(rank, serial)| chooser(Some(rank), serial));
@@ -129,7 +129,7 @@ fn choosers<'a>(
 
 /// The rows against which an objection was upheld. Lotteries with an order of choice were opened in
 /// edition 4 or later, where this also holds in later attempts.
-fn disqualified(history: &History<'_>) -> BTreeSet<u64> {
+fn struck(history: &History<'_>) -> BTreeSet<u64> {
     let objections = history.attempts.iter().flat_map(|a| &a.objections);
     let upheld = objections.filter(|o| o.decision() == RulingDecision::Upheld);
     let serials = upheld.flat_map(|o| &o.objection.1.serials);
@@ -184,7 +184,7 @@ impl Chooser<'_> {
     fn outcome(&self) -> Option<Cell> {
         let result = self.last.map(v1::UnitChoice::result);
         // Nobody can lose a prize that was given up.
-        if self.is_disqualified && result != Some(ChoiceResult::Renounced) {
+        if self.is_struck && result != Some(ChoiceResult::Renounced) {
             let ruled = Both::of("名额经裁定取消", "lost the prize by a ruling");
             return Some(Cell::Bilingual(ruled));
         }
@@ -228,7 +228,7 @@ fn entries(page: &mut Html, subject: &Subject<'_>, entries: &[Entry<'_, v1::Unit
 mod tests {
     use super::*;
 
-    fn outcome(result: Option<ChoiceResult>, is_disqualified: bool) -> String {
+    fn outcome(result: Option<ChoiceResult>, is_struck: bool) -> String {
         let choice = result.map(|result| v1::UnitChoice {
             serial: 4,
             result: result.into(),
@@ -241,7 +241,7 @@ mod tests {
             rank: Some(1),
             serial: 4,
             last: choice.as_ref(),
-            is_disqualified,
+            is_struck,
         };
         match chooser.outcome() {
             Some(Cell::Bilingual(both)) => both.en,

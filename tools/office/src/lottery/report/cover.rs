@@ -302,11 +302,11 @@ fn changes(page: &mut Html, attempt: &Attempt<'_>) {
         ));
         return;
     }
-    let disqualified = attempt.objections.iter().any(|objected| {
+    let struck = attempt.objections.iter().any(|objected| {
         let single = !objected.objection.1.serials.is_empty();
         single && objected.decision() == RulingDecision::Upheld
     });
-    if disqualified || !attempt.promotions.is_empty() {
+    if struck || !attempt.promotions.is_empty() {
         page.paragraph(Both::of(
             "抽签之后，因裁定或递补，名额有变动：见附录。",
             "After the draw, rulings or promotions changed who has a prize: see the appendix.",

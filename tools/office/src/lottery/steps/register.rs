@@ -2,7 +2,7 @@
 //!
 //! The whole file is checked, and all receipts are on disk, before the first row is submitted. An
 //! interrupted run continues after the last certified row, with the same salts. At the end, the
-//! root over all rows must be the certified one. After a correction of the roster, `continued` finds
+//! root over all rows must be the certified one. After a correction of the roster, `reregister` finds
 //! out who keeps a row and who gets a new one.
 
 use std::path::PathBuf;

@@ -362,7 +362,7 @@ mod tests {
         }
 
         /// The identities by serial after the list was registered, or why it cannot be.
-        fn match_lines(&self, csv: &str, confirmed: &[u64]) -> Result<Vec<String>, String> {
+        fn continued(&self, csv: &str, confirmed: &[u64]) -> Result<Vec<String>, String> {
             let columns = ColumnNames {
                 identity: "id".to_owned(),
                 tier: Some("tier".to_owned()),
