@@ -6,7 +6,10 @@ use cairn_proto::v1::{self, Role};
 use prost::Message as _;
 use wasm_bindgen::prelude::*;
 
-use crate::{Certificate, Ledger, Rejected, hash, shown};
+use crate::certificate::Certificate;
+use crate::error::Rejected;
+use crate::ledger::Ledger;
+use crate::text::{hash, shown};
 
 /// One thing that an authority did.
 #[wasm_bindgen(getter_with_clone)]

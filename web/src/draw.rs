@@ -16,8 +16,9 @@ use cairn_proto::v1::{self, EntryKind, RejectReason};
 use prost::Message as _;
 use wasm_bindgen::prelude::*;
 
+use crate::error::Rejected;
+use crate::ledger::Ledger;
 use crate::lottery::Lottery;
-use crate::{Ledger, Rejected};
 
 /// The rows of a lottery as they come in.
 #[wasm_bindgen]

@@ -9,7 +9,9 @@ use cairn_ledger::trust::Trust;
 use cairn_proto::v1;
 use wasm_bindgen::prelude::*;
 
-use crate::{Ledger, Rejected, shown};
+use crate::error::Rejected;
+use crate::ledger::Ledger;
+use crate::text::shown;
 
 /// How long a gate goes on without a node.
 const LIFETIME_MS: u64 = 30 * 86_400_000;

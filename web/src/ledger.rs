@@ -14,7 +14,9 @@ use cairn_proto::v1;
 use prost::Message as _;
 use wasm_bindgen::prelude::*;
 
-use crate::{Certificate, Rejected, hash, shown};
+use crate::certificate::Certificate;
+use crate::error::Rejected;
+use crate::text::{hash, shown};
 
 /// A ledger that is pinned.
 #[wasm_bindgen]

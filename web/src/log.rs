@@ -6,7 +6,10 @@ use cairn_proto::v1::{self, SignaturePurpose};
 use prost::Message as _;
 use wasm_bindgen::prelude::*;
 
-use crate::{Certificate, Ledger, Rejected, shown};
+use crate::certificate::Certificate;
+use crate::error::Rejected;
+use crate::ledger::Ledger;
+use crate::text::shown;
 
 /// An entry that is proven to be in the log.
 #[wasm_bindgen(getter_with_clone)]

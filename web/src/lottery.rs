@@ -14,8 +14,11 @@ use cairn_proto::v1::{self, LotteryStage};
 use prost::Message as _;
 use wasm_bindgen::prelude::*;
 
+use crate::certificate::Certificate;
+use crate::error::Rejected;
+use crate::ledger::Ledger;
 use crate::preparation::Preparation;
-use crate::{Certificate, Ledger, Rejected, hash, shown};
+use crate::text::{hash, shown};
 
 /// A lottery under a certificate.
 #[wasm_bindgen]

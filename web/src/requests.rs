@@ -4,7 +4,7 @@ use cairn_proto::v1;
 use prost::Message as _;
 use wasm_bindgen::prelude::*;
 
-use crate::hash;
+use crate::text::hash;
 
 /// Requests the newest checkpoint, with a proof that the log still begins with the first `old_size`
 /// entries.

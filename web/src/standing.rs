@@ -21,9 +21,12 @@ use ed25519_dalek::SigningKey;
 use prost::Message as _;
 use wasm_bindgen::prelude::*;
 
+use crate::certificate::Certificate;
+use crate::error::Rejected;
+use crate::ledger::Ledger;
 use crate::lottery::{stage, title};
 use crate::preparation::Preparation;
-use crate::{Certificate, Ledger, Rejected, hash, shown};
+use crate::text::{hash, shown};
 
 /// An applicant's receipt: it opens one row of the roster.
 #[wasm_bindgen]

@@ -12,7 +12,9 @@ use cairn_proto::v1;
 use prost::Message as _;
 use wasm_bindgen::prelude::*;
 
-use crate::{Ledger, Rejected, hash};
+use crate::error::Rejected;
+use crate::ledger::Ledger;
+use crate::text::hash;
 
 /// A page of a node's list of results, which is not verified yet.
 #[wasm_bindgen(getter_with_clone)]

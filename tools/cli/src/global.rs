@@ -3,13 +3,13 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use cairn_client::session::{parse_hash, read_genesis};
 use cairn_client::settings::{Settings, Tls};
 use cairn_client::text;
 use cairn_ledger::hash::Hash;
 use clap::{Args, ValueEnum};
 
 use crate::exit::Failure;
-use crate::session::{parse_hash, read_genesis};
 
 /// Address of the first node of a local testnet.
 pub const DEFAULT_NODE: &str = "127.0.0.1:7401";
@@ -160,4 +160,10 @@ pub fn pinned_chain_id(global: &Global) -> Result<Hash, Failure> {
                 .to_owned(),
         )),
     }
+}
+
+/// The chain id that the user pinned, if any.
+pub fn pinned_chain_id_if_any(global: &Global) -> Result<Option<Hash>, Failure> {
+    let is_pinned = global.chain_id.is_some() || global.genesis.is_some();
+    is_pinned.then(|| pinned_chain_id(global)).transpose()
 }

@@ -20,8 +20,8 @@ mod progress;
 
 use std::process::ExitCode;
 
-use cairn_client::{authors, duration, form, nodes, session, submit, system};
-use cairn_office::{beacon, key_file, paper, private_file, qr, scanner};
+use cairn_client::nodes;
+use cairn_office::key_file;
 use clap::FromArgMatches as _;
 
 use cli::Cli;

@@ -13,6 +13,7 @@ use std::io::{self, IsTerminal as _, Write as _};
 use cairn_client::age::is_old;
 use cairn_client::system;
 use cairn_ledger::visible;
+use cairn_office::qr::Qr;
 use console::Term;
 use serde::Serialize;
 use unicode_width::UnicodeWidthStr as _;
@@ -20,7 +21,6 @@ use unicode_width::UnicodeWidthStr as _;
 use crate::age;
 use crate::exit::{self, Failure};
 use crate::global::{Format, Global};
-use crate::qr::Qr;
 
 pub use cairn_client::text::{count, entries, ledger_time, many, spoken, timestamp};
 

@@ -58,7 +58,7 @@ pub async fn run(options: Options, open: impl Fn(&Path) + Send + Sync) -> Result
         let router = router.clone();
         tokio::spawn(async move { axum::serve(listener, router).await });
     }
-    lottery::resume(&desk);
+    lottery::jobs::resume_all(&desk);
     open(&page);
     while desk.is_used(options.unused) {
         tokio::time::sleep(Duration::from_millis(500)).await;

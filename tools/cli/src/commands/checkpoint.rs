@@ -9,9 +9,9 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::file;
 use cairn_client::history::{self, Relation};
-use cairn_ledger::canonical;
+use cairn_client::session::{self, Patience, Session, ledger_client, passes};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::equivocation;
+use cairn_ledger::{canonical, equivocation};
 use cairn_office::equivocations;
 use cairn_proto::v1;
 use clap::Subcommand;
@@ -22,7 +22,6 @@ use crate::certificate::{Certificate, NOT_SHOWN, list};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, entries, line};
-use crate::session::{self, Patience, Session, ledger_client, passes};
 
 /// `cairn checkpoint …`
 #[derive(Debug, Subcommand)]

@@ -6,7 +6,7 @@
 
 use std::path::{Path, PathBuf};
 
-use cairn_client::file;
+use cairn_client::{file, session};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::equivocation::{self, Proven};
 use cairn_office::equivocations;
@@ -17,7 +17,6 @@ use serde::Serialize;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
 use crate::output::{self, count, line, timestamp};
-use crate::session;
 
 /// `cairn audit evidence`
 #[derive(Debug, Args)]

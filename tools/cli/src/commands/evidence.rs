@@ -2,9 +2,11 @@
 
 use std::path::PathBuf;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify;
 use cairn_office::evidence::{self, document_hash};
+use cairn_office::key_file;
 use cairn_proto::v1;
 use clap::{Args, Subcommand};
 use serde::Serialize;
@@ -14,9 +16,7 @@ use crate::certificate::Certificate;
 use crate::commands::proof;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::key_file;
 use crate::output::{self, count, line, timestamp};
-use crate::session::{self, parse_hash};
 
 /// `cairn evidence …`
 #[derive(Debug, Subcommand)]

@@ -3,8 +3,10 @@
 
 use std::path::{Path, PathBuf};
 
+use cairn_client::session::parse_hash;
 use cairn_ledger::hash::Hash;
 use cairn_office::card::{self, KeyFiles};
+use cairn_office::key_file::{self, KeyFile, Purpose, Secret, TokenKey};
 use cairn_office::public_part::PublicPart;
 use cairn_office::token::{self, Found};
 use clap::Subcommand;
@@ -13,10 +15,8 @@ use serde::Serialize;
 
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::key_file::{self, KeyFile, Purpose, Secret, TokenKey};
 use crate::output::{self, line};
 use crate::passphrase;
-use crate::session::parse_hash;
 
 /// `cairn key …`
 #[derive(Debug, Subcommand)]

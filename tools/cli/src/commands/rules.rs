@@ -2,6 +2,7 @@
 //!
 //! A version that this program does not know cannot be proposed, because nodes would stop.
 
+use cairn_client::session;
 use cairn_ledger::canonical;
 use cairn_ledger::chain::NEWEST_RULES;
 use cairn_office::rules;
@@ -14,7 +15,6 @@ use crate::drafts;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line};
-use crate::session;
 
 const EXAMPLE: &str = "\
 Example. First install a version of cairn-node that knows the new rules on every node; cairn-node status

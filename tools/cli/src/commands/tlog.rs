@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use cairn_client::session::{self, EntryKey, Session};
 use cairn_office::tlog;
 use serde::Serialize;
 
@@ -10,7 +11,6 @@ use crate::exit::Failure;
 use crate::global::{Format, Global};
 use crate::output::{self, count, line};
 use crate::progress;
-use crate::session::{self, EntryKey, Session};
 
 /// What can be done with the log.
 #[derive(Debug, clap::Subcommand)]

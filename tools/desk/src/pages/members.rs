@@ -16,7 +16,7 @@ use serde::Serialize;
 
 use crate::desk::{Answer, Desk};
 use crate::error::Wrong;
-use crate::store::keys::{self, Author, Passphrases};
+use crate::store::keys::{self, Author};
 use crate::store::{draft_store, folder};
 use crate::ui::form::Form;
 use crate::ui::messages::Words;
@@ -112,7 +112,7 @@ pub async fn draft(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response 
         let set = members::in_force(&session).await?;
         let own = keys::authors(&session, &desk.keys()).await?;
         let author = governance(&own, &set).ok_or_else(|| keys::no_key(Purpose::Author))?;
-        let signer = author.key.signer(&Passphrases::in_form(&form))?;
+        let signer = author.key.signer(&form.passphrases())?;
         let path = desk.folder.arriving().join("plan.toml");
         let plan = Plan {
             remove: form.number("leaves").into_iter().collect(),

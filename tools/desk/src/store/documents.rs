@@ -7,8 +7,7 @@ use cairn_client::failure::Failure;
 use cairn_ledger::hash::Hash;
 use cairn_office::evidence::document_hash;
 
-use crate::store::folder::{Folder, failed};
-use crate::ui::form::Upload;
+use crate::store::folder::{Folder, Upload, failed};
 
 /// Keeps a document under its name, and returns where it is.
 pub fn keep(folder: &Folder, upload: &Upload) -> Result<PathBuf, Failure> {

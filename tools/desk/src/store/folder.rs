@@ -123,6 +123,15 @@ impl Folder {
     }
 }
 
+/// A file that the browser sent. It stays in `arriving/` until a step moves it.
+#[derive(Debug, Clone)]
+pub struct Upload {
+    /// Its name, without a folder.
+    pub name: String,
+    /// Where its content is.
+    pub path: PathBuf,
+}
+
 /// What the desk knows besides its files.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]

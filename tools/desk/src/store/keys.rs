@@ -22,7 +22,6 @@ use zeroize::Zeroizing;
 
 use crate::error::Wrong;
 use crate::store::folder::{Folder, failed};
-use crate::ui::form::Form;
 
 /// A key file of the office.
 #[derive(Debug, Clone)]
@@ -103,10 +102,10 @@ impl Key {
 pub struct Passphrases(Vec<(Purpose, Zeroizing<String>)>);
 
 impl Passphrases {
-    /// Those in a form.
-    pub fn in_form(form: &Form) -> Passphrases {
+    /// Collects them from the values of the fields that [`Passphrases::field`] names.
+    pub fn from_fields<'a>(value_of: impl Fn(&str) -> &'a str) -> Passphrases {
         let typed = Purpose::ALL.into_iter().map(|purpose| {
-            let value = form.text(&Passphrases::field(purpose));
+            let value = value_of(&Passphrases::field(purpose));
             (purpose, Zeroizing::new(value.to_owned()))
         });
         Passphrases(typed.filter(|(_, value)| !value.is_empty()).collect())

@@ -8,13 +8,9 @@ use cairn_keys::Purpose;
 use cairn_proto::v1::Role;
 use serde::{Deserialize, Serialize};
 
-use crate::desk::Desk;
 use crate::error::Wrong;
-use crate::store::folder::{self, Folder};
+use crate::store::folder::{self, Folder, Upload};
 use crate::store::keys::{Author, Keys};
-use crate::ui::form::Upload;
-use crate::ui::messages::Words;
-use crate::ui::widgets::told_plain;
 
 /// The longest card, in bytes.
 const MAX_CARD: u64 = 4_096;
@@ -42,7 +38,7 @@ pub struct CardFile {
 }
 
 /// Keeps the card in a file, if it is one.
-pub fn receive_card(desk: &Desk, file: &Upload) -> Result<bool, Wrong> {
+pub fn receive_card(folder: &Folder, file: &Upload) -> Result<bool, Wrong> {
     let is_small = fs::metadata(&file.path).is_ok_and(|meta| meta.len() <= MAX_CARD);
     let text = match is_small {
         true => fs::read_to_string(&file.path).unwrap_or_default(),
@@ -58,10 +54,7 @@ pub fn receive_card(desk: &Desk, file: &Upload) -> Result<bool, Wrong> {
     if id.len() != 32 {
         return Ok(false);
     }
-    let path = desk
-        .folder
-        .offices()
-        .join(format!("{}.toml", hex::encode(id)));
+    let path = folder.offices().join(format!("{}.toml", hex::encode(id)));
     folder::write(&path, text.as_bytes())?;
     let _ = fs::remove_file(&file.path);
     Ok(true)
@@ -107,11 +100,6 @@ pub struct Office {
 }
 
 impl Office {
-    /// The name and the role, because an institution can have several authors.
-    pub fn told(&self, w: Words) -> String {
-        format!("{} · {}", told_plain(&self.name), w.role_of(self.role))
-    }
-
     /// The authors of the genesis, and those whose cards are here.
     pub async fn all(session: &Session, cards: &[Card]) -> Result<Vec<Office>, Wrong> {
         let genesis = session.chain.genesis.authors.iter();

@@ -1,7 +1,7 @@
 //! What the page sends: fields, and files of any size, which are written to the office's folder.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::str::FromStr;
 
 use axum::extract::Multipart;
@@ -12,7 +12,8 @@ use tokio::fs::File;
 use tokio::io::AsyncWriteExt as _;
 
 use crate::error::Wrong;
-use crate::store::folder::{Folder, failed};
+use crate::store::folder::{Folder, Upload, failed};
+use crate::store::keys::Passphrases;
 
 /// The longest field, in bytes.
 const MAX_FIELD: usize = 1 << 20;
@@ -20,15 +21,6 @@ const MAX_FIELD: usize = 1 << 20;
 const MAX_PERIOD: f64 = 1e15;
 /// The longest name of a file, in bytes, which file systems accept.
 const MAX_NAME: usize = 200;
-
-/// A file from the page.
-#[derive(Debug, Clone)]
-pub struct Upload {
-    /// Its name, without a folder.
-    pub name: String,
-    /// Where its content is.
-    pub path: PathBuf,
-}
 
 /// A filled form.
 #[derive(Debug, Default)]
@@ -114,6 +106,11 @@ impl Form {
     pub fn has_below(&self, beginning: &str) -> bool {
         let mut names = self.fields.keys().chain(self.files.keys());
         names.any(|name| name.starts_with(beginning))
+    }
+
+    /// The passphrases that were typed.
+    pub fn passphrases(&self) -> Passphrases {
+        Passphrases::from_fields(|name| self.text(name))
     }
 
     /// Whether a box was ticked.

@@ -12,6 +12,7 @@ use crate::error::Wrong;
 use crate::job_runner::Job;
 use crate::store::folder::Settings;
 use crate::store::keys::{Key, Passphrases};
+use crate::store::offices::Office;
 use crate::ui::messages::Words;
 
 /// Beijing's offset from UTC in milliseconds.
@@ -234,6 +235,11 @@ pub fn job(w: Words, id: &str, job: Option<&Job>) -> Markup {
             }
         }
     }
+}
+
+/// An office's name and role, because an institution can have several authors.
+pub fn office_label(w: Words, office: &Office) -> String {
+    format!("{} · {}", told_plain(&office.name), w.role_of(office.role))
 }
 
 /// The name of an office that is awaited, with its telephone number.

@@ -1,5 +1,6 @@
 //! `cairn audit authority`: lists all acts of an authority in a period.
 
+use cairn_client::session;
 use cairn_client::text::many;
 use cairn_office::audit::acts::{self, Acts};
 use cairn_proto::v1::{self, ActKind};
@@ -10,7 +11,6 @@ use super::period::{DAYS, Period};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, ledger_time, timestamp};
-use crate::session;
 
 /// `cairn audit authority`
 #[derive(Debug, Args)]

@@ -1,20 +1,20 @@
 //! `cairn audit code`: lists every change of one health code.
 
 use bytes::Bytes;
+use cairn_client::session;
 use cairn_client::text::many;
 use cairn_ledger::code::Cause;
 use cairn_ledger::hash::Hash;
 use cairn_office::audit::history::{self, Order};
+use cairn_office::scanner::health_code;
 use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;
 
-use crate::commands::code::label;
+use crate::commands::code::values::label;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, ledger_time, timestamp};
-use crate::scanner::health_code;
-use crate::session;
 
 /// `cairn audit code`
 #[derive(Debug, Args)]

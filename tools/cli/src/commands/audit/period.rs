@@ -1,14 +1,14 @@
 //! The flags that name an authority and a period.
 
 use cairn_client::author_search::AuthorKey;
+use cairn_client::duration::{Moment, parse_moment};
+use cairn_client::session::Session;
 use cairn_office::audit::acts::Asked;
 use cairn_office::code::days::Days;
 use cairn_proto::v1::Role;
 use clap::Args;
 
-use crate::duration::{Moment, parse_moment};
 use crate::exit::Failure;
-use crate::session::Session;
 
 /// An authority may act in several regions, so days are those of the reader.
 pub const DAYS: Days = Days::Machine;

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_client::session;
 use cairn_office::audit::Bodies;
 use cairn_office::audit::replay::{self, Replayed};
 use serde::Serialize;
@@ -10,7 +11,7 @@ use serde::Serialize;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line};
-use crate::{progress, session};
+use crate::progress;
 
 /// Replays the chain up to the newest certified block, or up to `until`, and prints a report.
 pub async fn run(

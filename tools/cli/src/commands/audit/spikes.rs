@@ -1,5 +1,6 @@
 //! `cairn audit spikes`: finds days on which an authority changed unusually many health codes.
 
+use cairn_client::session;
 use cairn_client::text::{date, many};
 use cairn_ledger::code::DAY_MS;
 use cairn_office::audit::acts;
@@ -11,7 +12,6 @@ use super::period::{DAYS, Period};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, ledger_time};
-use crate::session;
 
 /// `cairn audit spikes`
 #[derive(Debug, Args)]

@@ -2,19 +2,19 @@
 
 use std::path::PathBuf;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_office::code::appeal;
 use cairn_office::evidence::document_hash;
+use cairn_office::key_file;
+use cairn_office::scanner::health_code;
 use cairn_proto::v1;
 use clap::{ArgGroup, Args};
 
-use super::BodyShown;
+use super::values::BodyShown;
 use crate::commands::lottery::facts::Facts;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::key_file;
-use crate::scanner::health_code;
-use crate::session::{self, parse_hash};
 
 /// Arguments of `cairn code appeal`.
 #[derive(Debug, Args)]

@@ -4,20 +4,21 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_client::duration::{Moment, parse_moment};
+use cairn_client::session;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::check_in;
 use cairn_office::code::codes_file::List;
+use cairn_office::key_file;
+use cairn_office::scanner::health_code;
 use clap::Args;
 
-use super::{BodyShown, parse_text};
+use super::values::{BodyShown, parse_text};
 use crate::commands::lottery::facts::Facts;
-use crate::duration::{Moment, parse_moment};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::timestamp;
-use crate::scanner::health_code;
-use crate::session;
-use crate::{key_file, progress};
+use crate::progress;
 
 /// Arguments of `cairn code check-in`.
 #[derive(Debug, Args)]

@@ -3,16 +3,18 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_client::session;
 use cairn_office::code::codes_file;
 use cairn_office::code::issue::{self, People};
+use cairn_office::key_file;
 use clap::Args;
 use serde::Serialize;
 
-use super::BodyShown;
+use super::values::BodyShown;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line};
-use crate::{key_file, progress, session};
+use crate::progress;
 
 /// Arguments of `cairn code issue`.
 #[derive(Debug, Args)]

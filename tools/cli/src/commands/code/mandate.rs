@@ -2,6 +2,7 @@
 
 use cairn_client::author_search::AuthorKey;
 use cairn_client::text::many;
+use cairn_client::{duration, session};
 use cairn_office::code::mandate;
 use cairn_proto::v1;
 use clap::Args;
@@ -9,11 +10,9 @@ use serde::Serialize;
 
 use crate::age::{OTHER_NODE, as_of};
 use crate::certificate::Certificate;
-use crate::duration;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, line};
-use crate::session;
 
 /// Arguments of `cairn code mandate`.
 #[derive(Debug, Args)]

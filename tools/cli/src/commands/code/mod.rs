@@ -11,10 +11,9 @@ mod mandate;
 mod order;
 mod recognise;
 mod status;
+pub mod values;
 
-use cairn_ledger::code::rules::MAX_TEXT;
-use cairn_proto::v1::{CodeStatus, Visibility};
-use clap::{Subcommand, ValueEnum};
+use clap::Subcommand;
 
 use crate::exit::Failure;
 use crate::global::Global;
@@ -103,58 +102,5 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         Command::Decide(args) => appeal::decide(global, args).await,
         Command::Recognise(args) => recognise::recognise(global, args).await,
         Command::RejectOrder(args) => recognise::reject_order(global, args).await,
-    }
-}
-
-/// Parses a text that will be recorded on the ledger.
-fn parse_text(text: &str) -> Result<String, String> {
-    match (1..=MAX_TEXT).contains(&text.len()) {
-        true => Ok(text.to_owned()),
-        false => Err(format!("must have 1 to {MAX_TEXT} bytes")),
-    }
-}
-
-/// A status, as in flags and output.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Colour {
-    Green,
-    Yellow,
-    Red,
-}
-
-impl From<Colour> for CodeStatus {
-    fn from(colour: Colour) -> CodeStatus {
-        match colour {
-            Colour::Green => CodeStatus::Green,
-            Colour::Yellow => CodeStatus::Yellow,
-            Colour::Red => CodeStatus::Red,
-        }
-    }
-}
-
-pub fn label(status: CodeStatus) -> &'static str {
-    match status {
-        CodeStatus::Unspecified => "",
-        CodeStatus::Green => "green",
-        CodeStatus::Yellow => "yellow",
-        CodeStatus::Red => "red",
-    }
-}
-
-/// Who may read the body of an entry. Its envelope and proofs are always public.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum BodyShown {
-    /// Everybody
-    Public,
-    /// Auditors only
-    Restricted,
-}
-
-impl From<BodyShown> for Visibility {
-    fn from(shown: BodyShown) -> Visibility {
-        match shown {
-            BodyShown::Public => Visibility::Public,
-            BodyShown::Restricted => Visibility::Restricted,
-        }
     }
 }

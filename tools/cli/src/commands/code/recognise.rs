@@ -3,22 +3,23 @@
 
 use std::path::PathBuf;
 
+use cairn_client::duration::{Moment, parse_moment};
+use cairn_client::session::{self, Session, parse_hash};
+use cairn_client::system;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::days::Days;
 use cairn_office::code::recognise;
+use cairn_office::key_file;
 use cairn_proto::v1::{self, CodeStatus};
 use clap::Args;
 
-use super::{Colour, label, parse_text};
+use super::values::{Colour, label, parse_text};
 use crate::commands::lottery::facts::Facts;
-use crate::duration::{Moment, parse_moment};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::{self, List};
 use crate::output::timestamp;
-use crate::session::{self, Session, parse_hash};
-use crate::{key_file, system};
 
 /// Arguments of `cairn code recognise`.
 #[derive(Debug, Args)]

@@ -4,25 +4,24 @@
 
 use std::path::PathBuf;
 
+use cairn_client::{session, system};
 use cairn_ledger::code::{Cause, NAMESPACE, effective_status};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::{self, VerifiedValue};
 use cairn_office::code::states;
+use cairn_office::scanner::health_code;
 use cairn_proto::v1;
 use clap::Args;
 use prost::Message as _;
 use serde::Serialize;
 
-use super::label;
+use super::values::label;
 use crate::age::{OTHER_NODE, as_of};
 use crate::certificate::Certificate;
 use crate::commands::proof;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, ledger_time, line, timestamp};
-use crate::scanner::health_code;
-use crate::session;
-use crate::system;
 
 /// Arguments of `cairn code status`.
 #[derive(Debug, Args)]

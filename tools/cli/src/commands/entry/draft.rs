@@ -7,21 +7,21 @@
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
-use cairn_client::drafts;
+use cairn_client::authors::Names;
+use cairn_client::session::{self, Session, read_genesis};
+use cairn_client::submit::{entry_id, state_label};
+use cairn_client::{drafts, form};
 use cairn_ledger::kinds::{self, Kind};
 use cairn_office::entries::{self, Approvals};
+use cairn_office::key_file;
 use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;
 
-use crate::authors::Names;
 use crate::drafts::{Approve, Proposal};
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
 use crate::output::{self, line, timestamp};
-use crate::session::{self, Session, read_genesis};
-use crate::submit::{entry_id, state_label};
-use crate::{form, key_file};
 
 /// `cairn entry new`
 #[derive(Debug, Args)]

@@ -1,16 +1,16 @@
 //! Lists entries in the order of the log, and proves that each is there.
 
+use cairn_client::authors::{self, Names};
 use cairn_client::entries;
+use cairn_client::session::Session;
 use cairn_ledger::verify::VerifiedEntry;
 use cairn_proto::v1;
 use serde::Serialize;
 
 use super::show::kind_label;
-use crate::authors::{self, Names};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, timestamp};
-use crate::session::Session;
 
 /// Number of entries in one request.
 const PAGE: u32 = 500;

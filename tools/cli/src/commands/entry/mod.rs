@@ -9,6 +9,8 @@ mod show;
 
 use std::path::PathBuf;
 
+use cairn_client::session::{self, EntryKey, Session, parse_hash};
+use cairn_client::submit::{reject_reason, state_label};
 use cairn_ledger::epochs;
 use cairn_ledger::hash::Hash;
 use cairn_office::entries;
@@ -20,8 +22,6 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line};
 use crate::progress;
-use crate::session::{self, EntryKey, Session, parse_hash};
-use crate::submit::{reject_reason, state_label};
 
 pub use draft::propose;
 pub use show::EntryView;

@@ -3,18 +3,18 @@
 use std::path::Path;
 
 use bytes::Bytes;
+use cairn_client::authors::{self, Names};
+use cairn_client::session::{EntryKey, Session, rejected};
 use cairn_client::{entries, file};
 use cairn_ledger::verify::{self, VerifiedEntry};
 use cairn_office::missing::Missing;
 use cairn_proto::v1;
 use serde::Serialize;
 
-use crate::authors::{self, Names};
 use crate::certificate::Certificate;
 use crate::exit::{self, Failure};
 use crate::global::Global;
 use crate::output::{self, count, line, timestamp};
-use crate::session::{EntryKey, Session, rejected};
 
 /// A verified entry, as it is printed.
 #[derive(Debug, Serialize)]

@@ -7,18 +7,17 @@ mod show;
 
 use std::path::{Path, PathBuf};
 
-use cairn_client::text::many;
+use cairn_client::session;
 use cairn_ledger::chain::Chain;
+use cairn_office::beacon::Beacon;
 use cairn_office::genesis::{self, Sources};
 use clap::Subcommand;
 use serde::Serialize;
 
-use crate::beacon::Beacon;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
 use crate::output::{self, line};
-use crate::session;
-use show::GenesisView;
+use show::{GenesisView, Policy};
 
 /// The examples in `cairn genesis new --help`.
 const EXAMPLE: &str = r#"Examples:
@@ -142,33 +141,6 @@ struct Brief {
     policy: Policy,
     /// Beacons whose rounds somebody knows in advance.
     private_beacons: Vec<Beacon>,
-}
-
-#[derive(Debug, Serialize)]
-struct Policy {
-    threshold: u32,
-    min_roles: u32,
-    detect_only: bool,
-}
-
-impl Policy {
-    fn of(chain: &Chain) -> Policy {
-        let policy = chain.members.policy.unwrap_or_default();
-        Policy {
-            threshold: policy.threshold,
-            min_roles: policy.min_roles,
-            detect_only: policy.detect_only,
-        }
-    }
-
-    fn label(&self, members: usize) -> String {
-        let (threshold, roles) = (self.threshold, many(self.min_roles.into(), "role"));
-        let words = format!("{threshold} of {members} members, from at least {roles}");
-        if self.detect_only {
-            return format!("{words}; only detects forks: a single institution can make one");
-        }
-        words
-    }
 }
 
 impl Brief {

@@ -1,15 +1,15 @@
 //! Shows the content of a genesis.
 
 use cairn_client::peer_id;
+use cairn_client::text::many;
 use cairn_ledger::chain::Chain;
+use cairn_office::beacon::Beacon;
 use cairn_office::genesis::Limits;
 use cairn_proto::v1;
 use serde::Serialize;
 
-use super::Policy;
-use crate::beacon::Beacon;
 use crate::certificate::{node_label, role_label};
-use crate::commands::code::label;
+use crate::commands::code::values::label;
 use crate::output::{count, line, spoken, timestamp};
 
 /// A genesis, as it is printed.
@@ -67,6 +67,33 @@ struct Mandate {
 struct MandatePolicy {
     granters: Vec<String>,
     required: u32,
+}
+
+#[derive(Debug, Serialize)]
+pub(super) struct Policy {
+    pub(super) threshold: u32,
+    min_roles: u32,
+    detect_only: bool,
+}
+
+impl Policy {
+    pub(super) fn of(chain: &Chain) -> Policy {
+        let policy = chain.members.policy.unwrap_or_default();
+        Policy {
+            threshold: policy.threshold,
+            min_roles: policy.min_roles,
+            detect_only: policy.detect_only,
+        }
+    }
+
+    pub(super) fn label(&self, members: usize) -> String {
+        let (threshold, roles) = (self.threshold, many(self.min_roles.into(), "role"));
+        let words = format!("{threshold} of {members} members, from at least {roles}");
+        if self.detect_only {
+            return format!("{words}; only detects forks: a single institution can make one");
+        }
+        words
+    }
 }
 
 impl GenesisView {

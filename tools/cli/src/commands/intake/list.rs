@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use cairn_client::submit::reject_reason;
 use cairn_ledger::intake::Fact;
 use cairn_office::intake::{JournalFile, code_of, is_accepted};
 use cairn_proto::v1::EntryKind;
@@ -10,7 +11,6 @@ use serde::Serialize;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, timestamp};
-use crate::submit::reject_reason;
 
 /// A record, as it is printed.
 #[derive(Debug, Serialize)]

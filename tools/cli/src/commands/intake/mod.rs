@@ -9,15 +9,15 @@ use std::path::PathBuf;
 use cairn_client::text::many;
 use cairn_ledger::hash::Hash;
 use cairn_office::intake::{self, JournalFile, Kept};
+use cairn_office::key_file;
+use cairn_office::scanner::{Scans, health_code};
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
-use crate::key_file;
 use crate::output::{self, count, line};
 use crate::progress::Notes;
-use crate::scanner::{Scans, health_code};
 
 /// `cairn intake …`
 #[derive(Debug, Subcommand)]

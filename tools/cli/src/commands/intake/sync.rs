@@ -2,17 +2,19 @@
 
 use std::path::PathBuf;
 
+use cairn_client::session;
+use cairn_client::submit::reject_reason;
 use cairn_client::text::many;
 use cairn_office::intake::JournalFile;
 use cairn_office::intake::sync::{self, Signers, Why};
+use cairn_office::key_file;
 use clap::Args;
 use serde::Serialize;
 
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, ledger_time, line};
-use crate::submit::reject_reason;
-use crate::{key_file, progress, session};
+use crate::progress;
 
 /// `cairn intake sync`
 #[derive(Debug, Args)]

@@ -2,20 +2,21 @@
 
 use std::path::PathBuf;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
+use cairn_office::beacon::Beacon;
+use cairn_office::key_file;
 use cairn_office::lottery::close;
 use cairn_office::lottery::draw::{Drawn, draw};
 use cairn_office::lottery::round::Source;
+use cairn_office::lottery::state::stage_label;
 use clap::Args;
 
 use super::facts::{Facts, recorded};
-use super::state::stage_label;
-use crate::beacon::Beacon;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::timestamp;
-use crate::session::{self, parse_hash};
-use crate::{key_file, progress};
+use crate::progress;
 
 /// Arguments of `cairn lottery beacon`.
 #[derive(Debug, Args)]

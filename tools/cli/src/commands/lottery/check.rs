@@ -8,21 +8,21 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_client::session::{self, Session, parse_hash, read_genesis};
+use cairn_client::system;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_office::lottery::check::Asked;
+use cairn_office::lottery::receipt_file::ReceiptFile;
 use cairn_office::lottery::row_name::serial_in;
+use cairn_office::lottery::state::Proven;
 use cairn_proto::v1;
 use clap::{ArgGroup, Args};
 
-use super::receipt_file::ReceiptFile;
 use super::standing::Standing;
-use super::state::Proven;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
 use crate::output;
-use crate::session::{self, Session, parse_hash, read_genesis};
-use crate::system;
 
 /// Arguments of `cairn lottery check`.
 #[derive(Debug, Args)]

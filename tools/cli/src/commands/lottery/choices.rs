@@ -1,18 +1,17 @@
 //! `cairn lottery choices`: the order in which winners choose, and what they chose.
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_office::lottery::choices::{Chooser, Turn, order_of_choice};
+use cairn_office::lottery::state::{Proven, ranking_label};
 use clap::Args;
 use serde::Serialize;
 
 use super::preparation::TEST_DRAW;
 use super::rows::RowView;
-use super::state::{Proven, ranking_label};
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output;
-use crate::progress;
-use crate::session::{self, parse_hash};
+use crate::{output, progress};
 
 /// Arguments of `cairn lottery choices`.
 #[derive(Debug, Args)]

@@ -3,11 +3,12 @@
 
 use std::path::PathBuf;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::rows::RowName;
-use cairn_office::encoding;
 use cairn_office::lottery::choices_file::{self, Choice, Offer};
 use cairn_office::lottery::choose::{Choosing, propose};
+use cairn_office::{encoding, key_file};
 use cairn_proto::v1::ChoiceResult;
 use clap::{ArgGroup, Args};
 
@@ -16,8 +17,7 @@ use super::register::Encoding;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::{self, List};
-use crate::session::{self, parse_hash};
-use crate::{key_file, progress};
+use crate::progress;
 
 /// Arguments of `cairn lottery choose`.
 #[derive(Debug, Args)]

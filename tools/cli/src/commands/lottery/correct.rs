@@ -2,9 +2,11 @@
 
 use std::path::PathBuf;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::duration;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::rows::RowName;
+use cairn_office::key_file;
 use cairn_office::lottery::correct::{self, Correction};
 use clap::Args;
 
@@ -12,9 +14,7 @@ use super::facts::Facts;
 use super::rows::RowsView;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::key_file;
 use crate::list::{self, List};
-use crate::session::{self, parse_hash};
 
 /// Arguments of `cairn lottery correct`.
 #[derive(Debug, Args)]

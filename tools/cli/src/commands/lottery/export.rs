@@ -2,16 +2,16 @@
 
 use std::path::PathBuf;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_office::lottery::export::export;
+use cairn_office::lottery::state::stage_label;
 use clap::Args;
 
 use super::facts::Facts;
-use super::state::stage_label;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::progress;
-use crate::session::{self, parse_hash};
 
 /// Arguments of `cairn lottery export`.
 #[derive(Debug, Args)]

@@ -4,7 +4,9 @@
 
 use std::borrow::Cow;
 
+use cairn_client::session::{EntryKey, Session};
 use cairn_ledger::hash::Hash;
+use cairn_office::lottery::state::stage_label;
 use cairn_office::lottery::step::Recorded;
 use cairn_proto::v1;
 use serde::Serialize;
@@ -12,11 +14,9 @@ use serde::ser::{SerializeMap as _, Serializer};
 use serde_json::Value;
 
 use super::rows::{RowView, RowsView};
-use super::state::stage_label;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output;
-use crate::session::{EntryKey, Session};
 
 /// When contributions close. JSON has it in milliseconds, and people read a time.
 const CLOSE_MS: &str = "contributions_close_ms";

@@ -37,7 +37,6 @@ mod waits;
 mod watch;
 mod winners;
 
-use cairn_office::lottery::{applicant, cohort, receipt_file, receipts, state};
 use clap::Subcommand;
 
 use crate::exit::Failure;

@@ -2,8 +2,10 @@
 
 use std::path::PathBuf;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::rows::{RowName, takes_part};
+use cairn_office::key_file;
 use cairn_office::lottery::objections::{self, Objection};
 use cairn_office::lottery::row_name::names;
 use cairn_proto::v1::{self, RulingDecision};
@@ -14,10 +16,8 @@ use super::facts::recorded;
 use super::rows::RowsView;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::key_file;
 use crate::list;
 use crate::output::{self, count, ledger_time};
-use crate::session::{self, parse_hash};
 
 /// Arguments of `cairn lottery object`.
 #[derive(Debug, Args)]

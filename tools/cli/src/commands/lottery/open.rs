@@ -9,27 +9,25 @@
 
 use std::path::{Path, PathBuf};
 
-use cairn_client::drafts;
+use cairn_client::session::{self, Session};
+use cairn_client::submit::{draft, entry_id};
+use cairn_client::{drafts, system};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::duration;
-use cairn_ledger::entry::Signer;
+use cairn_ledger::entry::{self, Signer};
 use cairn_ledger::lottery::{beacon, rounds};
-use cairn_ledger::{canonical, entry};
-use cairn_office::entries;
+use cairn_ledger::{canonical, duration};
+use cairn_office::beacon::Beacon;
 use cairn_office::lottery::open;
+use cairn_office::{entries, key_file};
 use cairn_proto::v1::{self, EntryKind, SignaturePurpose, Visibility};
 use clap::Args;
 use serde::Serialize;
 
 use super::facts::recorded;
 use super::preparation::TEST_DRAW;
-use crate::beacon::Beacon;
 use crate::exit::Failure;
 use crate::global::{Format, Global};
 use crate::output::{self, line};
-use crate::session::{self, Session};
-use crate::submit::{draft, entry_id};
-use crate::{key_file, system};
 
 /// Arguments of `cairn lottery open`.
 #[derive(Debug, Args)]

@@ -8,6 +8,8 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use cairn_client::author_search::AuthorKey;
+use cairn_client::session::{self, Session, read_genesis};
+use cairn_client::system;
 use cairn_ledger::ed25519;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::redemption_code::RedemptionCode;
@@ -15,20 +17,18 @@ use cairn_ledger::lottery::rows::RowName;
 use cairn_ledger::lottery::rules::SIGNATURE_LIFETIME_MS;
 use cairn_office::lottery::check::other_chain;
 use cairn_office::lottery::present::{self, NoHolder, certified_attempt, present, proven_attempt};
+use cairn_office::lottery::receipt_file::ReceiptFile;
+use cairn_office::qr::Qr;
+use cairn_office::{key_file, private_file};
 use cairn_proto::v1::Role;
 use clap::Args;
 use ed25519_dalek::SigningKey;
 use serde::Serialize;
 
-use super::receipt_file::ReceiptFile;
 use super::rows::RowView;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
 use crate::output::{self, timestamp};
-use crate::private_file;
-use crate::qr::Qr;
-use crate::session::{self, Session, read_genesis};
-use crate::{key_file, system};
 
 /// Arguments of `cairn lottery present`.
 #[derive(Debug, Args)]

@@ -2,8 +2,10 @@
 
 use std::path::PathBuf;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::rows::RowName;
+use cairn_office::key_file;
 use cairn_office::lottery::promote::{Promotion, Vacate, promote};
 use clap::{ArgGroup, Args};
 
@@ -12,8 +14,7 @@ use super::rows::RowsView;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::{self, List};
-use crate::session::{self, parse_hash};
-use crate::{key_file, output, progress};
+use crate::{output, progress};
 
 /// Arguments of `cairn lottery promote`.
 #[derive(Debug, Args)]

@@ -3,16 +3,17 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
+use cairn_office::key_file;
 use cairn_office::lottery::publish::publish;
+use cairn_office::lottery::state::stage_label;
 use clap::Args;
 
 use super::facts::Facts;
-use super::state::stage_label;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::session::{self, parse_hash};
-use crate::{key_file, progress};
+use crate::progress;
 
 /// Arguments of `cairn lottery publish`.
 #[derive(Debug, Args)]

@@ -3,24 +3,24 @@
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::rows::{RowName, takes_part};
+use cairn_office::lottery::applicant;
 use cairn_office::lottery::issue::{Issued, Issuer, issue, issue_all};
 use cairn_office::lottery::receipt_sheet::{Sheets, Stack, cells};
+use cairn_office::lottery::receipts::{self, Lines};
 use cairn_office::lottery::row_name::serial_in;
+use cairn_office::lottery::state::Proven;
 use cairn_proto::v1;
 use clap::{ArgGroup, Args};
 
-use super::applicant;
 use super::facts::Facts;
-use super::receipts::{self, Lines};
 use super::rows::RowView;
-use super::state::Proven;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
 use crate::output::{self, many};
 use crate::progress;
-use crate::session::{self, parse_hash};
 
 /// Arguments of `cairn lottery receipt`.
 #[derive(Debug, Args)]

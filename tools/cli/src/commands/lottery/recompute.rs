@@ -7,13 +7,15 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::rounds;
+use cairn_office::beacon::Beacon;
 use cairn_office::lottery::fetch::fetch;
 use cairn_office::lottery::history::{Attempt, History};
 use cairn_office::lottery::record::{self, Record};
-use cairn_office::lottery::state::winners;
+use cairn_office::lottery::state::{stage_label, winners};
 use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;
@@ -21,14 +23,11 @@ use serde::Serialize;
 use super::preparation::{PreparationView, TEST_DRAW};
 use super::rows::{RowView, removed_label};
 use super::show::prizes_label;
-use super::state::stage_label;
-use crate::beacon::Beacon;
 use crate::certificate::Certificate;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
 use crate::output::{self, count, line, many};
 use crate::progress;
-use crate::session::{self, parse_hash};
 
 /// Number of winners in the order of choice that a table shows.
 const SHOWN: usize = 20;

@@ -3,20 +3,20 @@
 
 use std::path::{Path, PathBuf};
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::redemption_code::RedemptionCode;
 use cairn_ledger::lottery::rows::RowName;
+use cairn_office::key_file;
 use cairn_office::lottery::redeem::{Redeemed, Till, open_till, redeem};
+use cairn_office::scanner::{self, Scans, redemption_code};
 use clap::{ArgGroup, Args};
 use serde::Serialize;
 
 use super::rows::RowView;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::key_file;
 use crate::output::{self, count};
-use crate::scanner::{self, Scans, redemption_code};
-use crate::session::{self, parse_hash};
 
 /// Arguments of `cairn lottery redeem`.
 #[derive(Debug, Args)]

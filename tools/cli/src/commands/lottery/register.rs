@@ -4,18 +4,18 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use cairn_client::cause::Cause;
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
-use cairn_office::encoding;
 use cairn_office::lottery::applicants;
+use cairn_office::lottery::cohort::ColumnNames;
 use cairn_office::lottery::register::{Registrar, Registration, Tags, register};
+use cairn_office::{encoding, key_file};
 use clap::{ArgGroup, Args, ValueEnum};
 
-use super::cohort::ColumnNames;
 use super::facts::Facts;
 use crate::exit::Failure;
 use crate::global::{Format, Global};
-use crate::session::{self, parse_hash};
-use crate::{key_file, output, progress};
+use crate::{output, progress};
 
 /// The file with the applicants.
 #[derive(Debug, Args)]

@@ -7,11 +7,11 @@ use cairn_client::file;
 use cairn_ledger::hash;
 use cairn_office::lottery::history::History;
 use cairn_office::lottery::report::html;
+use cairn_office::lottery::state::stage_label;
 use clap::Args;
 
 use super::facts::Facts;
 use super::recompute::Source;
-use super::state::stage_label;
 use crate::exit::Failure;
 use crate::global::Global;
 

@@ -1,5 +1,6 @@
 //! `cairn lottery results`: lists the ranks of any attempt.
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::rounds::choice_tier;
 use cairn_office::lottery::results::read_ranking;
@@ -14,7 +15,6 @@ use crate::certificate::Certificate;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line};
-use crate::session::{self, parse_hash};
 
 /// Arguments of `cairn lottery results`.
 #[derive(Debug, Args)]

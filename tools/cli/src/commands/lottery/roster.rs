@@ -2,19 +2,18 @@
 
 use std::path::PathBuf;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
+use cairn_office::lottery::cohort::ColumnNames;
 use cairn_office::lottery::public_list;
 use clap::Args;
 
-use super::cohort::ColumnNames;
 use super::facts::Facts;
 use super::register::Applicants;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::{self, List};
-use crate::output;
-use crate::progress;
-use crate::session::{self, parse_hash};
+use crate::{output, progress};
 
 /// Arguments of `cairn lottery roster`.
 #[derive(Debug, Args)]

@@ -2,19 +2,19 @@
 
 use std::path::PathBuf;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
+use cairn_office::key_file;
 use cairn_office::lottery::objections::Objection;
 use cairn_office::lottery::ruling::{self, Ruling};
+use cairn_office::lottery::state::Proven;
 use cairn_proto::v1::RulingDecision;
 use clap::{Args, ValueEnum};
 
 use super::facts::{Facts, recorded};
 use super::objections::{about, decision_label};
-use super::state::Proven;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::key_file;
-use crate::session::{self, parse_hash};
 
 /// Arguments of `cairn lottery rule`.
 #[derive(Debug, Args)]

@@ -1,5 +1,7 @@
 //! `cairn lottery show` and `list`: show the state of lotteries, proven by the certified map.
 
+use cairn_client::session::{self, parse_hash};
+use cairn_client::system;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::duration;
 use cairn_ledger::hash::Hash;
@@ -7,7 +9,9 @@ use cairn_ledger::lottery::places::objections_until;
 use cairn_ledger::lottery::publication;
 use cairn_ledger::lottery::rounds::{choice_tier, next_tier};
 use cairn_ledger::lottery::rows::RowName;
+use cairn_office::beacon::Beacon;
 use cairn_office::lottery::list;
+use cairn_office::lottery::state::{Proven, ranking_label, stage_label};
 use cairn_proto::v1::{self, SeedProfile};
 use clap::Args;
 use serde::Serialize;
@@ -15,16 +19,12 @@ use serde::Serialize;
 use super::open::hearing_label;
 use super::preparation::{PreparationView, TEST_DRAW};
 use super::rows::removed_label;
-use super::state::{Proven, ranking_label, stage_label};
 use super::waits::what_comes_next;
 use crate::age::{OTHER_NODE, as_of};
-use crate::beacon::Beacon;
 use crate::certificate::Certificate;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, ledger_time, line, many};
-use crate::session::{self, parse_hash};
-use crate::system;
 
 /// Arguments of `cairn lottery show`.
 #[derive(Debug, Args)]

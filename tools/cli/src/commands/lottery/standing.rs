@@ -6,15 +6,15 @@ use cairn_ledger::lottery::check::{Checked, Verdict};
 use cairn_ledger::lottery::journey::{Journey, is_test_draw};
 use cairn_ledger::lottery::schedule::Moment;
 use cairn_ledger::lottery::standing::{Prize, prize};
+use cairn_office::beacon::Beacon;
 use cairn_office::lottery::check::{Asked, Proven};
+use cairn_office::lottery::state::stage_label;
 use cairn_proto::v1::{self, LotteryStage};
 use serde::Serialize;
 
 use super::journey::JourneyView;
 use super::rows::{Listed, RowView};
-use super::state::stage_label;
 use crate::age::{OTHER_NODE, as_of};
-use crate::beacon::Beacon;
 use crate::certificate::Certificate;
 use crate::output::{count, ledger_time, line, many, timestamp};
 

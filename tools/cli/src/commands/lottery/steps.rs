@@ -2,12 +2,13 @@
 
 use std::path::PathBuf;
 
-use cairn_ledger::canonical;
-use cairn_ledger::duration;
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::close;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_ledger::lottery::schedule::notice_until;
+use cairn_ledger::{canonical, duration};
+use cairn_office::key_file;
 use cairn_office::lottery::certify::{self, wait_for_objections};
 use cairn_office::lottery::dice::{self, Digits};
 use cairn_office::lottery::row_name::names;
@@ -21,8 +22,7 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::{self, List};
 use crate::output::{self, timestamp};
-use crate::session::{self, parse_hash};
-use crate::{drafts, key_file, progress};
+use crate::{drafts, progress};
 
 /// Arguments of `cairn lottery freeze`.
 #[derive(Debug, Args)]

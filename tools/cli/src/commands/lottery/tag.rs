@@ -3,7 +3,9 @@
 
 use std::path::{Path, PathBuf};
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
+use cairn_office::key_file;
 use cairn_office::lottery::tag;
 use clap::{Args, Subcommand};
 
@@ -11,9 +13,7 @@ use super::facts::Facts;
 use super::register::Applicants;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::key_file;
 use crate::progress::Notes;
-use crate::session::{self, parse_hash};
 
 /// `cairn lottery tag …`
 #[derive(Debug, Subcommand)]

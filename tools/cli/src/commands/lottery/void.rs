@@ -2,6 +2,9 @@
 
 use std::path::PathBuf;
 
+use cairn_client::session::{self, parse_hash};
+use cairn_client::submit::reject_reason;
+use cairn_client::system;
 use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_office::lottery::void;
@@ -13,9 +16,6 @@ use crate::drafts;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::timestamp;
-use crate::session::{self, parse_hash};
-use crate::submit::reject_reason;
-use crate::system;
 
 /// Arguments of `cairn lottery void`.
 #[derive(Debug, Args)]

@@ -7,26 +7,26 @@
 use std::io::IsTerminal as _;
 use std::sync::Arc;
 
+use cairn_client::session::{self, parse_hash};
+use cairn_client::system;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::places::objections_until;
 use cairn_ledger::lottery::rounds::order_of_choice;
 use cairn_ledger::lottery::schedule::{Wait, is_correctable, notice_until};
 use cairn_ledger::lottery::{close, publication};
+use cairn_office::lottery::state::{Proven, stage_label};
 use cairn_office::lottery::watch::{Watcher, watch};
 use cairn_proto::v1::LotteryStage;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 
-use super::state::{Proven, stage_label};
 use super::waits::what_comes_next;
 use crate::age;
 use crate::exit::Failure;
 use crate::global::{Format, Global};
 use crate::output::{self, count, ledger_time, many};
-use crate::session::{self, parse_hash};
-use crate::system;
 
 /// Names of the times that a lottery waits for.
 const CLOSE: &str = "contributions close";

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_office::lottery::winners::{Winner, winners};
 use clap::Args;
@@ -11,9 +12,7 @@ use super::preparation::TEST_DRAW;
 use super::register::Applicants;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output;
-use crate::progress;
-use crate::session::{self, parse_hash};
+use crate::{output, progress};
 
 /// Number of missing winners that are named.
 const MAX_NAMED: usize = 20;

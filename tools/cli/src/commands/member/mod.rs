@@ -10,7 +10,7 @@ mod view;
 
 use std::path::PathBuf;
 
-use cairn_client::drafts;
+use cairn_client::{drafts, session};
 use cairn_ledger::{canonical, epochs};
 use cairn_office::members::{self, Change};
 use cairn_proto::v1;
@@ -21,7 +21,6 @@ use crate::drafts::Proposal;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output;
-use crate::session;
 use recover::Recover;
 use view::{MembersView, told, told_restart};
 

@@ -4,6 +4,8 @@
 //! what it was shown.
 
 use cairn_client::peer_id;
+use cairn_client::session::Session;
+use cairn_client::submit::entry_id;
 use cairn_client::text::many;
 use cairn_office::members;
 use cairn_proto::v1;
@@ -13,8 +15,6 @@ use crate::certificate::{node_label, role_label};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, ledger_time, line};
-use crate::session::Session;
-use crate::submit::entry_id;
 
 /// A membership change, as it is printed.
 #[derive(Debug, Serialize)]

@@ -3,8 +3,8 @@
 //! The text on the page repeats what the pass proved when it was made. A gate reads only the QR
 //! code.
 
-use crate::paper::{Both, Sheet, time};
-use crate::qr::Qr;
+use cairn_office::paper::{Both, Sheet, time};
+use cairn_office::qr::Qr;
 
 const STEPS: [Both<'static>; 3] = [
     ("请带上身份证。", "Bring your ID card."),

@@ -3,6 +3,8 @@
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
+use cairn_client::session::{self, Session, parse_hash};
+use cairn_client::system;
 use cairn_ledger::canonical;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::code::{NAMESPACE, effective_status};
@@ -10,6 +12,9 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::pass::rejection::name;
 use cairn_ledger::pass::{PackError, Pass};
 use cairn_ledger::verify::VerifiedValue;
+use cairn_office::private_file;
+use cairn_office::qr::Qr;
+use cairn_office::scanner::health_code;
 use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;
@@ -18,11 +23,6 @@ use super::page::{self, Page};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, timestamp};
-use crate::private_file;
-use crate::qr::Qr;
-use crate::scanner::health_code;
-use crate::session::{self, Session, parse_hash};
-use crate::system;
 
 /// Arguments of `cairn pass show`.
 #[derive(Debug, Args)]

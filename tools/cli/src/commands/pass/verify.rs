@@ -7,11 +7,13 @@ use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 
+use cairn_client::system;
 use cairn_ledger::duration;
 use cairn_ledger::pass::PREFIX;
 use cairn_ledger::pass::gate::{Gate, GatePolicy, Proven, Verdict};
 use cairn_ledger::pass::rejection::{IdCardError, Rejection, name};
 use cairn_office::gate_policy;
+use cairn_office::scanner::{self, Scans, pass_in, text_in};
 use clap::Args;
 use serde::Serialize;
 
@@ -19,8 +21,6 @@ use crate::commands::trust;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, Lines, count, line, timestamp};
-use crate::scanner::{self, Scans, pass_in, text_in};
-use crate::system;
 
 /// Separates a pass from the number of an ID card. It occurs in neither.
 const BETWEEN: char = '\t';

@@ -6,29 +6,29 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use cairn_ledger::canonical;
+use cairn_client::authors::Names;
+use cairn_client::session::rejected;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery;
 use cairn_ledger::lottery::check::{self, Checked, Verdict};
 use cairn_ledger::lottery::journey::is_test_draw;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_ledger::verify::{self, Step, VerifiedValue};
-use cairn_ledger::{code, evidence, lottery, signers};
+use cairn_ledger::{canonical, code, evidence, signers};
+use cairn_office::beacon::Beacon;
 use cairn_office::evidence::document_hash;
 use cairn_office::lottery::applicant::find;
 use cairn_proto::schema::Described;
 use cairn_proto::v1;
 use serde::Serialize;
 
-use crate::authors::Names;
-use crate::beacon::Beacon;
 use crate::certificate::{Certificate, NOT_SHOWN, list, role_label};
-use crate::commands::code::label;
+use crate::commands::code::values::label;
 use crate::commands::entry::EntryView;
 use crate::exit::Failure;
 use crate::output::{count, entries, ledger_time, line, timestamp};
-use crate::session::rejected;
 
 /// The explanation of a verified proof.
 #[derive(Debug, Serialize)]

@@ -8,14 +8,15 @@ mod explain;
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
+use cairn_client::session::{self, EntryKey, Session, parse_hash, rejected};
 use cairn_client::{entries, file};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::code;
-use cairn_ledger::epochs;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::{self, VerifiedEntry};
+use cairn_ledger::{code, epochs};
 use cairn_office::lottery::applicant;
 use cairn_office::missing::Missing;
+use cairn_office::scanner::health_code;
 use cairn_proto::v1;
 use clap::{Args, Subcommand};
 use serde::Serialize;
@@ -23,8 +24,6 @@ use serde::Serialize;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
 use crate::output::{self, count, line};
-use crate::scanner::health_code;
-use crate::session::{self, EntryKey, Session, parse_hash, rejected};
 use explain::{Explained, Opening};
 
 /// `cairn proof …`

@@ -3,14 +3,14 @@
 
 use std::path::PathBuf;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_office::trust::{self, RejectedOrder};
 use clap::Args;
 
-use super::TrustView;
+use super::view::TrustView;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output;
-use crate::session::{self, parse_hash};
 
 /// Arguments of `cairn trust export`.
 #[derive(Debug, Args)]

@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use cairn_office::trust;
 use clap::Args;
 
-use super::TrustView;
+use super::view::TrustView;
 use crate::exit::Failure;
-use crate::global::Global;
+use crate::global::{Global, pinned_chain_id_if_any};
 use crate::output;
 
 /// Arguments of `cairn trust update`.
@@ -23,7 +23,7 @@ pub struct Update {
 
 /// Replaces a trust file if the other one is newer.
 pub fn run(global: &Global, args: &Update) -> Result<(), Failure> {
-    let pinned = super::pinned(global)?;
+    let pinned = pinned_chain_id_if_any(global)?;
     let trust = trust::update(&args.trust, &args.newer, pinned.as_ref())?;
     output::print(
         global,

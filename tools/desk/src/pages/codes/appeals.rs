@@ -16,7 +16,7 @@ use maud::{Markup, html};
 use crate::desk::{Desk, id};
 use crate::error::Wrong;
 use crate::store::documents;
-use crate::store::keys::{self, Author, Passphrases};
+use crate::store::keys::{self, Author};
 use crate::ui::form::Form;
 use crate::ui::messages::Words;
 use crate::ui::widgets::{self, facts, field, file, passphrase, told};
@@ -90,7 +90,7 @@ pub async fn decide(desk: &Arc<Desk>, form: &Form) -> Result<(), Wrong> {
         }
     };
     let reasons = document_hash(&documents::keep(&desk.folder, form.file("document")?)?)?;
-    let (connection, passphrases) = (desk.connection()?, Passphrases::in_form(form));
+    let (connection, passphrases) = (desk.connection()?, form.passphrases());
     let known = desk.keys();
     let what = Both::of("正在记录处理结果", "Recording the decision");
     let job = desk.work.start(PLACE, what, async move |_| {

@@ -27,7 +27,7 @@ use serde::{Deserialize, Serialize};
 use crate::desk::Desk;
 use crate::error::Wrong;
 use crate::job_runner::Job;
-use crate::pages::entry::label;
+use crate::pages::entry::fields::label;
 use crate::store::documents;
 use crate::store::draft_store::{self, Item};
 use crate::store::folder::{self, Folder, failed};
@@ -370,7 +370,7 @@ fn running(task: &Task) -> String {
 /// Begins or continues a task.
 pub async fn start(desk: &Arc<Desk>, task: Task, form: &Form) -> Result<(), Wrong> {
     task.write(&desk.folder)?;
-    let (ours, passphrases) = (desk.clone(), Passphrases::in_form(form));
+    let (ours, passphrases) = (desk.clone(), form.passphrases());
     let what = match task.order {
         Some(_) => Both::of("正在改变状态", "Changing the status"),
         None => Both::of("正在发放健康码", "Issuing the codes"),

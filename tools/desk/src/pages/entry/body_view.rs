@@ -11,8 +11,7 @@ use cairn_proto::schema::{Field, Kind, Schema};
 use maud::{Markup, html};
 use serde_json::{Map, Value};
 
-use super::inputs::is_moment;
-use super::{Names, label};
+use super::fields::{Names, is_moment, label};
 use crate::error::Wrong;
 use crate::store::documents;
 use crate::store::folder::Folder;

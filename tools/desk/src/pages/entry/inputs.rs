@@ -11,7 +11,7 @@ use cairn_proto::schema::{Enum, Field, Kind, Schema};
 use maud::{Markup, html};
 use serde_json::{Map, Value};
 
-use super::{Names, help, label};
+use super::fields::{Names, help, is_moment, label};
 use crate::error::Wrong;
 use crate::store::documents;
 use crate::store::folder::Folder;
@@ -33,11 +33,6 @@ pub struct Inputs<'a> {
     pub offices: &'a [Office],
     /// Lotteries that a field can name.
     pub lotteries: &'a [Proven],
-}
-
-/// Whether a number of milliseconds is a time, not a duration.
-pub fn is_moment(field: &Field) -> bool {
-    field.doc.contains("since 1970") || field.name.ends_with("timestamp_ms")
 }
 
 impl Inputs<'_> {
@@ -98,7 +93,7 @@ impl Inputs<'_> {
                 Names::Authors => html! {
                     select name=(path) multiple[field.doc.contains("each")] {
                         @if !field.doc.contains("each") { option value="" { (w.not_chosen()) } }
-                        @for office in self.offices { option value=(office.id) { (office.told(w)) } }
+                        @for office in self.offices { option value=(office.id) { (widgets::office_label(w, office)) } }
                     }
                 },
                 Names::Lottery => html! {

@@ -2,7 +2,8 @@
 //! that a new kind has them from its first day.
 
 pub mod body_view;
-pub mod inputs;
+pub mod fields;
+mod inputs;
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -13,78 +14,18 @@ use cairn_client::failure::Failure;
 use cairn_client::form as forms;
 use cairn_client::session::connect;
 use cairn_keys::Purpose;
-use cairn_ledger::kinds::{self, Kind};
-use cairn_office::language::Language;
+use cairn_ledger::kinds;
 use cairn_office::{entries, evidence};
-use cairn_proto::schema::{ENTRY_KIND, Field, Label};
 use cairn_proto::v1::Visibility;
 use maud::html;
 
 use crate::desk::{Answer, Desk};
-use crate::store::keys::{self, Passphrases};
 use crate::store::offices::{Office, cards, own_card};
-use crate::store::{draft_store, folder};
+use crate::store::{draft_store, folder, keys};
 use crate::ui::form::Form;
-use crate::ui::messages::Words;
 use crate::ui::widgets::{self, Tab, field, passphrase};
+use fields::{Names, help, kind_label};
 use inputs::{BODY, Inputs};
-
-/// What the bytes of a field stand for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Names {
-    /// Authors, by id.
-    Authors,
-    /// A lottery, by id.
-    Lottery,
-    /// A document, by its hash.
-    Document,
-    /// Anything else.
-    Other,
-}
-
-impl Names {
-    /// What this field names.
-    pub fn of(field: &Field) -> Names {
-        match field.name {
-            "notary" | "registrar" | "institute" | "authority" | "author" | "stations"
-            | "granters" => Names::Authors,
-            "lottery_id" => Names::Lottery,
-            "document_hash"
-            | "evidence_hash"
-            | "hash"
-            | "evidence_commitment"
-            | "statement_commitment"
-            | "reasons_commitment" => Names::Document,
-            _ => Names::Other,
-        }
-    }
-}
-
-/// A label in the user's language.
-pub fn label(w: Words, label: &Label) -> &'static str {
-    w.pick(label.zh, label.en)
-}
-
-/// What people should know about a field or a message. The English comments begin with the encoding.
-pub fn help(w: Words, label: &Label, doc: &'static str) -> String {
-    if w.0 == Language::Chinese {
-        return label.help.to_owned();
-    }
-    let plain = match doc.split_once(": ") {
-        Some((encoding, rest)) if encoding.starts_with(|c: char| c.is_ascii_digit()) => rest,
-        _ => doc,
-    };
-    let plain = plain.split(" Since edition").next().unwrap_or_default();
-    let mut letters = plain.chars();
-    let first = letters.next().map(char::to_uppercase);
-    first.into_iter().flatten().chain(letters).collect()
-}
-
-/// What a kind of entry is called.
-pub fn kind_label(w: Words, kind: &Kind) -> String {
-    let value = ENTRY_KIND.value(kind.kind as i32);
-    value.map_or_else(String::new, |value| label(w, &value.label).to_owned())
-}
 
 /// All kinds.
 pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
@@ -189,7 +130,7 @@ pub async fn draft(
         let author = fitting
             .next()
             .ok_or_else(|| keys::no_key(Purpose::Author))?;
-        let signer = author.key.signer(&Passphrases::in_form(&form))?;
+        let signer = author.key.signer(&form.passphrases())?;
         let visibility = match form.is_set("restricted") {
             true => Visibility::Restricted,
             false => Visibility::Public,

@@ -17,7 +17,7 @@ use super::status::Stand;
 use crate::desk::{Answer, Desk, id};
 use crate::error::Wrong;
 use crate::store::draft_store::{self, Item, all};
-use crate::store::keys::{self, Author, Passphrases};
+use crate::store::keys::{self, Author};
 use crate::ui::form::Form;
 use crate::ui::messages::Words;
 use crate::ui::widgets::{self, Tab, call, facts, field, notice, passphrase, time, told};
@@ -350,7 +350,7 @@ async fn sign(desk: &Desk, item: &mut Item, form: &Form) -> Result<(), Wrong> {
     let public = hex::decode(form.text("key")).unwrap_or_default();
     let key = keys.with(cairn_keys::Purpose::Author, &public);
     let key = key.ok_or_else(|| Wrong::told("找不到这个密钥。", "This key is not there."))?;
-    let signer = key.signer(&Passphrases::in_form(form))?;
+    let signer = key.signer(&form.passphrases())?;
     let mut entry = item.entry.clone();
     drafts::sign(&session.chain.id, &mut entry, &signer)?;
     // A signature that the rules do not want would spoil the draft.

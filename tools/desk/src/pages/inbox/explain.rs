@@ -21,9 +21,10 @@ use maud::{Markup, html};
 use crate::desk::Desk;
 use crate::error::Wrong;
 use crate::pages::entry::body_view::Shown;
-use crate::pages::lottery::Files;
+use crate::pages::entry::fields::{help, kind_label, label};
+use crate::pages::lottery::files::Files;
 use crate::pages::lottery::rules::identity_rule;
-use crate::pages::{entry, members};
+use crate::pages::members;
 use crate::store::{documents, keys};
 use crate::ui::messages::Words;
 use crate::ui::widgets::{time, told, told_plain};
@@ -67,7 +68,7 @@ pub async fn explain(
             let order: v1::StatusOrder = drafts::body_of(entry, kind)?;
             let mut explained = of.other(entry, kind).await?;
             let status = schema::CODE_STATUS.value(order.status);
-            let status = status.map_or("", |status| entry::label(w, &status.label));
+            let status = status.map_or("", |status| label(w, &status.label));
             explained.title = w.orders_status(count(order.count.into()), status);
             Ok(explained)
         }
@@ -381,9 +382,9 @@ impl Reader<'_> {
         };
         let shown = Shown::of(w, &self.desk.folder, self.session, schema, &fields).await?;
         Ok(Explained {
-            title: entry::kind_label(w, kind),
+            title: kind_label(w, kind),
             facts: shown.rows(schema, &fields),
-            consequences: vec![entry::help(w, &schema.label, schema.doc)],
+            consequences: vec![help(w, &schema.label, schema.doc)],
             lottery: None,
             unfit: None,
         })

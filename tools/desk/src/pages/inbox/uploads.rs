@@ -16,8 +16,9 @@ use crate::desk::{Answer, Desk, id};
 use crate::error::Wrong;
 use crate::pages::lottery;
 use crate::store::draft_store::{add, all};
+use crate::store::folder::Upload;
 use crate::store::{documents, offices};
-use crate::ui::form::{Form, Upload};
+use crate::ui::form::Form;
 use crate::ui::widgets::{Tab, notice, told};
 
 /// No draft is longer, in bytes: the largest entry, as text.
@@ -58,7 +59,7 @@ async fn file_away(desk: &Desk, file: &Upload) -> Result<String, Wrong> {
         lottery::receive_tags(desk, &tags, file)?;
         return Ok(format!("/lottery/{}", tags.lottery_id));
     }
-    if offices::receive_card(desk, file)? {
+    if offices::receive_card(&desk.folder, file)? {
         return Ok("/settings#offices".to_owned());
     }
     let is_short = std::fs::metadata(&file.path).is_ok_and(|about| about.len() <= MAX_DRAFT);

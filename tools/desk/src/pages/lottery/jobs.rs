@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use cairn_client::failure::Failure;
-use cairn_client::session::{Session, connect};
+use cairn_client::session::{Session, connect, parse_hash};
 use cairn_client::text::count;
 use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
@@ -27,8 +27,12 @@ use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::{public_list, report, tag, winners};
 use serde::{Deserialize, Serialize};
 
+use super::files::{
+    Files, INNER, OPEN_RECEIPTS, OUTER, PUBLIC, RECEIPTS, RECEIVED, REPORT, RETURNED, SHEETS,
+    WINNERS,
+};
 use super::list::List;
-use super::{Files, INNER, OPEN_RECEIPTS, OUTER, RECEIPTS, RECEIVED, RETURNED, Roles};
+use super::roles::Roles;
 use crate::desk::Desk;
 use crate::error::Wrong;
 use crate::job_runner::Job;
@@ -37,15 +41,6 @@ use crate::store::keys::{self, Key, Passphrases, no_key};
 
 /// The file with the name of the step that runs, and the one for steps that only write files.
 const RUNNING: [&str; 2] = ["running.json", "writing.json"];
-/// What the registrar publishes.
-pub const PUBLIC: &str = "public-list.csv";
-/// The winners, with their lines of the office's list.
-pub const WINNERS: &str = "winners.csv";
-/// The report to print and seal.
-pub const REPORT: &str = "report.html";
-/// The folder with everybody's receipt.
-pub const SHEETS: &str = "receipts";
-
 /// A long step.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -145,8 +140,19 @@ impl Drop for Remove<'_> {
     }
 }
 
-/// Continues the steps that a restart has interrupted.
-pub fn resume(desk: &Arc<Desk>, id: &Hash) {
+/// Continues the long steps that were interrupted, if they need no passphrase.
+pub fn resume_all(desk: &Arc<Desk>) {
+    let folders = std::fs::read_dir(desk.folder.lotteries());
+    for folder in folders.into_iter().flatten().flatten() {
+        let name = folder.file_name();
+        if let Some(id) = name.to_str().and_then(|name| parse_hash(name).ok()) {
+            resume(desk, &id);
+        }
+    }
+}
+
+/// Continues the interrupted jobs of one lottery.
+fn resume(desk: &Arc<Desk>, id: &Hash) {
     let interrupted = |name| -> Option<Long> {
         let text = std::fs::read(Files::of(desk, id).ok()?.path(name)).ok()?;
         serde_json::from_slice(&text).ok()

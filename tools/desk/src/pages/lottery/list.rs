@@ -15,10 +15,10 @@ use cairn_proto::v1;
 use csv::StringRecord;
 use serde::{Deserialize, Serialize};
 
-use super::Files;
+use super::files::{Files, INNER, RETURNED};
 use crate::error::Wrong;
-use crate::store::folder::{self, failed};
-use crate::ui::form::{Form, Upload};
+use crate::store::folder::{self, Upload, failed};
+use crate::ui::form::Form;
 
 /// The list, whatever its format.
 const LIST: &str = "list";
@@ -140,7 +140,7 @@ impl List {
             ..List::default()
         };
         files.take(upload, LIST)?;
-        files.drop(&[super::INNER, super::RETURNED, PROBLEMS]);
+        files.drop(&[INNER, RETURNED, PROBLEMS]);
         list.offer = list.columns(files)?;
         list.values = list.different_values(files);
         list.write(files)

@@ -15,9 +15,11 @@ use cairn_office::lottery::state::Proven;
 use cairn_proto::v1::{self, LotteryStage};
 use maud::{Markup, html};
 
-use super::jobs::{PUBLIC, REPORT, WINNERS, place, writing_place};
+use super::files::{Files, INNER, OPEN_RECEIPTS, OUTER, PUBLIC, REPORT, WINNERS};
+use super::jobs::{place, writing_place};
+use super::list;
 use super::panels::Panels;
-use super::{Files, INNER, OPEN_RECEIPTS, OUTER, Roles, list};
+use super::roles::Roles;
 use crate::desk::{Answer, Desk, id};
 use crate::error::Wrong;
 use crate::store::folder::{failed, file_name};

@@ -11,9 +11,11 @@ use cairn_office::lottery::state::Proven;
 use cairn_proto::v1;
 use maud::{Markup, html};
 
-use super::jobs::{PUBLIC, REPORT, WINNERS};
+use super::files::{
+    Files, INNER, OPEN_RECEIPTS, OUTER, PUBLIC, RECEIVED, REPORT, RETURNED, WINNERS,
+};
 use super::list::{List, PROBLEMS, parted};
-use super::{Files, INNER, OPEN_RECEIPTS, OUTER, RECEIVED, RETURNED, Roles};
+use super::roles::Roles;
 use crate::error::Wrong;
 use crate::store::folder::Settings;
 use crate::store::keys::{Author, Key};

@@ -21,9 +21,8 @@ use serde::Serialize;
 
 use crate::desk::{Answer, Desk, id};
 use crate::error::Wrong;
-use crate::store::keys::{self, Passphrases};
 use crate::store::offices::{Card, Office, cards, own_card};
-use crate::store::{draft_store, folder};
+use crate::store::{draft_store, folder, keys};
 use crate::ui::form::Form;
 use crate::ui::messages::Words;
 use crate::ui::widgets::{self, Tab, field, notice, passphrase, told};
@@ -98,7 +97,7 @@ fn fields(w: Words, session: &Session, before: &v1::LotteryOpen, offices: &[Offi
             select name=(name) required {
                 @for office in offices.iter().filter(|office| !with_tag || office.tag.is_some()) {
                     @let is_chosen = match chosen.is_empty() { true => office.role == role, false => office.id == hex::encode(chosen) };
-                    option value=(office.id) selected[is_chosen] { (office.told(w)) }
+                    option value=(office.id) selected[is_chosen] { (widgets::office_label(w, office)) }
                 }
             }
         }
@@ -367,7 +366,7 @@ pub async fn draft(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response 
             like => Proven::read(&session, &id(like)?).await?.rules()?.clone(),
         };
         let rules = Rules::of(&form, &cards, &session.chain.members.members, &before)?;
-        let signer = organiser.key.signer(&Passphrases::in_form(&form))?;
+        let signer = organiser.key.signer(&form.passphrases())?;
         let draft = sign(&desk, &session, &rules, &signer).await?;
         Ok(Answer::Go(format!("/draft/{draft}")))
     };

@@ -21,15 +21,16 @@ use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::{choices_file, freeze, tag_files};
 use cairn_proto::v1::{self, EntryKind, Visibility};
 
+use super::files::{Files, OPEN_RECEIPTS};
 use super::jobs::{self, Long, place, writing_place};
 use super::list::List;
-use super::{Files, OPEN_RECEIPTS, Roles};
+use super::roles::Roles;
 use crate::desk::{Answer, Desk, id};
 use crate::error::Wrong;
 use crate::store::documents;
 use crate::store::draft_store::{self, Item};
 use crate::store::folder::file_name;
-use crate::store::keys::{self, Passphrases, no_key};
+use crate::store::keys::{self, no_key};
 use crate::ui::form::Form;
 use crate::ui::widgets::Tab;
 
@@ -55,7 +56,7 @@ pub async fn take(
             _ => {
                 let step = of_list(&desk, &id, &step, &form).await?;
                 if let Some(step) = step {
-                    let job = jobs::start(&desk, id, step, Passphrases::in_form(&form))?;
+                    let job = jobs::start(&desk, id, step, form.passphrases())?;
                     job.settle().await;
                 }
                 None
@@ -155,7 +156,7 @@ async fn draft(desk: &Desk, id: &Hash, step: &str, form: &Form) -> Result<Hash, 
         "freeze" => roles.office(&rules.registrar)?,
         _ => roles.office(&rules.notary)?,
     };
-    let signer = author.key.signer(&Passphrases::in_form(form))?;
+    let signer = author.key.signer(&form.passphrases())?;
     let out = draft_store::outgoing(&desk.folder);
     let document =
         || -> Result<_, Wrong> { Ok(documents::keep(&desk.folder, form.file("document")?)?) };
@@ -224,7 +225,7 @@ fn told_choices(drafted: &Drafted) -> Option<Both> {
 /// Steps that one office takes alone.
 async fn single(desk: &Arc<Desk>, id: Hash, step: &str, form: Form) -> Result<(), Wrong> {
     let connection = desk.connection()?;
-    let (ours, passphrases) = (desk.clone(), Passphrases::in_form(&form));
+    let (ours, passphrases) = (desk.clone(), form.passphrases());
     let job = match step {
         "dice" => {
             let digits = Digits {

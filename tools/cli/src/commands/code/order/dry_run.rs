@@ -1,5 +1,7 @@
 //! `cairn code order --dry-run`: shows what would be rejected, before anything is submitted.
 
+use cairn_client::session;
+use cairn_client::submit::rejection_label;
 use cairn_office::code::codes_file::List;
 use cairn_office::code::order::Signers;
 use cairn_office::code::order::dry_run::dry_run;
@@ -11,8 +13,6 @@ use super::Order;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line, timestamp};
-use crate::session;
-use crate::submit::rejection_label;
 
 /// Prints what would be rejected.
 pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(), Failure> {

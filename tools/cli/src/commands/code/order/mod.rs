@@ -6,21 +6,21 @@ mod view;
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_client::session::{self, parse_hash};
 use cairn_client::text::many;
 use cairn_ledger::code::rules::MAX_ORDER_CODES;
 use cairn_ledger::hash::{self, Hash};
 use cairn_office::code::codes_file::List;
 use cairn_office::code::order::{self, Approval, Signers};
 use cairn_office::evidence::document_hash;
+use cairn_office::key_file;
 use cairn_proto::v1::{self, CodeStatus, OrderMode};
 use clap::Args;
 
-use super::{BodyShown, Colour, parse_text};
+use super::values::{BodyShown, Colour, parse_text};
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output;
-use crate::session::{self, parse_hash};
-use crate::{key_file, progress};
+use crate::{output, progress};
 use view::OrderedView;
 
 /// Arguments of `cairn code order`.

@@ -5,16 +5,16 @@ mod view;
 
 use std::path::PathBuf;
 
+use cairn_office::key_file;
 use cairn_office::lottery::audit_roster::{Inner, Registrations, audit};
+use cairn_office::lottery::cohort::ColumnNames;
 use cairn_office::lottery::history::History;
 use clap::Args;
 
-use super::cohort::ColumnNames;
 use super::recompute::Source;
 use super::register::Applicants;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::key_file;
 use crate::output;
 use crate::progress::Notes;
 use view::Shown;

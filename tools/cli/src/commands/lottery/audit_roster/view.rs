@@ -1,17 +1,17 @@
 //! The result of an audit: its output and its exit code.
 
+use cairn_client::system;
 use cairn_ledger::lottery::schedule::is_correctable;
 use cairn_office::lottery::audit_roster::Audited;
 use cairn_office::lottery::compare_roster::{Finding, MAX_LISTED};
+use cairn_office::lottery::state::{Proven, stage_label};
 use cairn_proto::v1::{self, LotteryStage};
 use serde::Serialize;
 
 use crate::certificate::Certificate;
 use crate::commands::lottery::rows::removed_label;
-use crate::commands::lottery::state::{Proven, stage_label};
 use crate::exit::Failure;
 use crate::output::{count, line};
-use crate::system;
 
 /// Maximum number of findings in a table.
 const MAX_IN_TABLE: usize = 40;

@@ -1,0 +1,59 @@
+//! Values that several `cairn code` commands parse or print.
+
+use cairn_ledger::code::rules::MAX_TEXT;
+use cairn_proto::v1::{CodeStatus, Visibility};
+use clap::ValueEnum;
+
+/// Parses a text that will be recorded on the ledger.
+pub(super) fn parse_text(text: &str) -> Result<String, String> {
+    match (1..=MAX_TEXT).contains(&text.len()) {
+        true => Ok(text.to_owned()),
+        false => Err(format!("must have 1 to {MAX_TEXT} bytes")),
+    }
+}
+
+/// A status, as in flags and output.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub(super) enum Colour {
+    Green,
+    Yellow,
+    Red,
+}
+
+impl From<Colour> for CodeStatus {
+    fn from(colour: Colour) -> CodeStatus {
+        match colour {
+            Colour::Green => CodeStatus::Green,
+            Colour::Yellow => CodeStatus::Yellow,
+            Colour::Red => CodeStatus::Red,
+        }
+    }
+}
+
+/// The name of a status.
+pub fn label(status: CodeStatus) -> &'static str {
+    match status {
+        CodeStatus::Unspecified => "",
+        CodeStatus::Green => "green",
+        CodeStatus::Yellow => "yellow",
+        CodeStatus::Red => "red",
+    }
+}
+
+/// Who may read the body of an entry. Its envelope and proofs are always public.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub(super) enum BodyShown {
+    /// Everybody
+    Public,
+    /// Auditors only
+    Restricted,
+}
+
+impl From<BodyShown> for Visibility {
+    fn from(shown: BodyShown) -> Visibility {
+        match shown {
+            BodyShown::Public => Visibility::Public,
+            BodyShown::Restricted => Visibility::Restricted,
+        }
+    }
+}

@@ -1,0 +1,97 @@
+//! Prints the content of a trust file.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use cairn_ledger::hash::Hash;
+use cairn_ledger::trust::{Trust, TrustedLedger};
+use serde::Serialize;
+
+use crate::output::{count, line, timestamp};
+
+/// A trust file, as it is printed.
+#[derive(Debug, Serialize)]
+pub(super) struct TrustView {
+    file: String,
+    not_after_ms: u64,
+    /// The ledgers. The gate's own ledger is the first.
+    ledgers: Vec<Ledger>,
+    rejections: Vec<RejectionShown>,
+}
+
+#[derive(Debug, Serialize)]
+struct RejectionShown {
+    chain_id: String,
+    order_id: String,
+    regions: Vec<String>,
+}
+
+#[derive(Debug, Serialize)]
+struct Ledger {
+    chain_id: String,
+    name: String,
+    epoch: u64,
+    members: Vec<String>,
+    height: u64,
+    latest_as_of_ms: u64,
+}
+
+impl RejectionShown {
+    fn of((chain_id, order_id, regions): (&Hash, &Hash, &BTreeSet<String>)) -> RejectionShown {
+        RejectionShown {
+            chain_id: chain_id.to_string(),
+            order_id: order_id.to_string(),
+            regions: regions.iter().cloned().collect(),
+        }
+    }
+}
+
+impl Ledger {
+    fn of(ledger: &TrustedLedger) -> Ledger {
+        let (newest, set) = (ledger.newest(), ledger.epochs().newest());
+        let members = set.members.iter();
+        Ledger {
+            chain_id: ledger.chain().id.to_string(),
+            name: ledger.chain().genesis.name.clone(),
+            epoch: set.epoch,
+            members: members.map(|member| member.institution.clone()).collect(),
+            height: newest.header().height,
+            latest_as_of_ms: newest.latest_as_of_ms(),
+        }
+    }
+
+    fn table(&self) -> String {
+        let members = self.members.join(", ");
+        let (height, as_of) = (count(self.height), timestamp(self.latest_as_of_ms));
+        format!(
+            "{} ({})\nepoch {}: {members}\nblock {height}, latest as of {as_of}",
+            self.chain_id, self.name, self.epoch
+        )
+    }
+}
+
+impl TrustView {
+    pub(super) fn of(path: &Path, trust: &Trust) -> TrustView {
+        TrustView {
+            file: path.display().to_string(),
+            not_after_ms: trust.not_after_ms(),
+            ledgers: trust.ledgers().iter().map(Ledger::of).collect(),
+            rejections: trust.rejections().iter().map(RejectionShown::of).collect(),
+        }
+    }
+
+    pub(super) fn table(&self) -> Vec<(String, String)> {
+        let mut lines = vec![
+            line("trust file", &self.file),
+            line("ends", timestamp(self.not_after_ms)),
+        ];
+        let names = std::iter::once("own ledger").chain(std::iter::repeat("other ledger"));
+        let ledgers = names.zip(&self.ledgers);
+        lines.extend(ledgers.map(|(name, ledger)| line(name, ledger.table())));
+        lines.extend(self.rejections.iter().map(|rejection| {
+            let (order, regions) = (&rejection.order_id, rejection.regions.join(", "));
+            line("rejected order", format!("{order}\nby {regions}"))
+        }));
+        lines
+    }
+}

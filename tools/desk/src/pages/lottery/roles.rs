@@ -1,0 +1,68 @@
+//! Which parts the office has in a lottery, and the keys for them.
+
+use cairn_keys::Purpose;
+use cairn_proto::v1;
+
+use crate::error::Wrong;
+use crate::store::keys::{Author, Key, Keys};
+
+/// Who the office is in a lottery.
+#[derive(Debug)]
+pub struct Roles {
+    keys: Keys,
+    authors: Vec<Author>,
+}
+
+impl Roles {
+    /// The office with these keys, which the ledger knows as `authors`.
+    pub fn new(keys: Keys, authors: Vec<Author>) -> Roles {
+        Roles { keys, authors }
+    }
+
+    /// The office's key, if it is the author with this id.
+    pub fn is(&self, id: &[u8]) -> Option<&Author> {
+        self.authors.iter().find(|author| author.id == id)
+    }
+
+    /// The same, for a step that only this author can take.
+    pub fn office(&self, id: &[u8]) -> Result<&Author, Wrong> {
+        self.is(id).ok_or_else(|| {
+            Wrong::told(
+                "规则规定这一步由另一家单位完成。",
+                "By the rules, another office takes this step.",
+            )
+        })
+    }
+
+    /// Whether the office is registered under this name.
+    pub fn has_name(&self, name: &str) -> bool {
+        self.authors.iter().any(|author| author.name == name)
+    }
+
+    /// Any key that can submit entries.
+    pub fn any(&self) -> Option<&Author> {
+        self.authors.first()
+    }
+
+    /// The tag key with this commitment.
+    pub fn tag(&self, commitment: &[u8]) -> Option<&Key> {
+        self.keys.with(Purpose::Tag, commitment)
+    }
+
+    /// The office's seed key, if it contributes to this lottery.
+    pub fn contributes<'a>(
+        &self,
+        contributors: impl IntoIterator<Item = &'a v1::Contributor>,
+    ) -> Option<(&Key, &'a v1::Contributor)> {
+        let mut contributors = contributors.into_iter();
+        contributors.find_map(|named| {
+            let key = self.keys.with(Purpose::Seed, &named.seed_key)?;
+            Some((key, named))
+        })
+    }
+
+    /// The seed key of a private beacon.
+    pub fn beacon(&self, beacon: &v1::BeaconChain) -> Option<&Key> {
+        self.keys.with(Purpose::Seed, &beacon.public_key)
+    }
+}
