@@ -12,7 +12,7 @@ use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, Visibility};
 
-use super::Change;
+use super::changes::Change;
 use crate::code::states;
 
 /// The chunks of an order.

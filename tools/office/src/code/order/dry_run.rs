@@ -9,7 +9,8 @@ use cairn_client::system;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_proto::v1;
 
-use super::{Order, Signers, current_changes};
+use super::changes::current_changes;
+use super::{Order, Signers};
 use crate::files::problems::Problems;
 
 /// The expected result of an order.

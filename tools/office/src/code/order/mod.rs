@@ -6,6 +6,7 @@
 //! order with a resume file continues after an interruption and is never submitted twice. Without
 //! one, this holds for a few minutes ([`single`]).
 
+mod changes;
 mod chunks;
 pub mod dry_run;
 mod outcome;
@@ -33,6 +34,7 @@ use cairn_proto::v1::{self, EntryKind, EntryState, Visibility, WaitFor};
 use super::codes_file::List;
 use super::{STEP_MS, lock, recent_times, states};
 use crate::files::problems::Problems;
+use changes::{Change, Code, before_newest_order, current_changes};
 use chunks::Chunks;
 use resume_file::{OrderRequest, SignedOrder};
 
@@ -99,33 +101,6 @@ pub struct Ordered {
     pub certified_after: Option<Duration>,
 }
 
-/// A code and its state.
-type Code = ([u8; 32], v1::CodeState);
-/// A code and its expected sequence number.
-type Change = ([u8; 32], u64);
-
-/// The changes of an order for codes in these states.
-fn current_changes(codes: &[Code]) -> Vec<Change> {
-    let changes = codes.iter().map(|(code, state)| (*code, state.sequence));
-    changes.collect()
-}
-
-/// The changes of the order that set the newest status of these codes, as it expected them.
-fn before_newest_order(codes: &[Code]) -> Vec<Change> {
-    let orders = codes
-        .iter()
-        .filter_map(|(_, state)| match Cause::of(state) {
-            Cause::Order(id) => Some((state.valid_from_ms, id)),
-            _ => None,
-        });
-    let newest = orders.max().map(|(_, id)| Cause::Order(id));
-    let changes = codes.iter().map(|(code, state)| {
-        let shown = newest == Some(Cause::of(state));
-        (*code, state.sequence - u64::from(shown))
-    });
-    changes.collect()
-}
-
 /// Submits an order with all of its changes, or the missing part of it. The progress counts codes.
 pub async fn order(
     session: &Session,
@@ -149,7 +124,14 @@ pub async fn order(
     let submitted = in_order::submit(session, &mut chunks, progress).await;
     let submitted = submitted.map_err(|failure| job.interrupted(failure, &signed_order))?;
     let certified_after = submitted_at.map(|since| since.elapsed());
-    let outcome = Outcome::of(session, &signed_order, &chunks.proven, chunks.height).await?;
+    let outcome = Outcome::of(
+        session,
+        signed_order.id(),
+        &signed_order.changes,
+        &chunks.proven,
+        chunks.height,
+    )
+    .await?;
     if let Some(path) = &what.receipt {
         let _lock = lock(path)?;
         signed_order.write(path, Some(&outcome))?;

@@ -10,8 +10,7 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 
-use super::Change;
-use super::resume_file::SignedOrder;
+use super::changes::Change;
 use crate::code::states;
 
 /// The result of a complete order.
@@ -53,11 +52,11 @@ impl Outcome {
     /// Reads the result of a complete order, which has this state as of block `height`.
     pub(super) async fn of(
         session: &Session,
-        signed_order: &SignedOrder,
+        id: Hash,
+        changes: &[Change],
         state: &v1::OrderState,
         height: u64,
     ) -> Result<Outcome, Failure> {
-        let id = signed_order.id();
         let effect = state.effect.as_ref().ok_or_else(|| {
             Failure::InvalidProof(format!("the order {id} is complete and not in effect"))
         })?;
@@ -68,7 +67,7 @@ impl Outcome {
             changed: effect.changed,
             rejected: effect.rejected,
             rejected_root: hex::encode(&effect.rejected_root),
-            rejections: rejections(session, signed_order, state, height).await?,
+            rejections: rejections(session, id, changes, state, height).await?,
         })
     }
 }
@@ -76,17 +75,18 @@ impl Outcome {
 /// The rejected codes, if the present map still gives the recorded root.
 async fn rejections(
     session: &Session,
-    signed_order: &SignedOrder,
+    id: Hash,
+    changes: &[Change],
     state: &v1::OrderState,
     height: u64,
 ) -> Result<Option<Vec<Rejection>>, Failure> {
     let Some(effect) = state.effect.as_ref().filter(|effect| effect.rejected > 0) else {
         return Ok(Some(Vec::new()));
     };
-    let codes: Vec<[u8; 32]> = signed_order.changes.iter().map(|(code, _)| *code).collect();
+    let codes: Vec<[u8; 32]> = changes.iter().map(|(code, _)| *code).collect();
     let states = states::proven(session, &codes, height).await?;
     let region = state.order.as_ref().map_or("", |order| &order.region);
-    let rejected = rejected_changes(&signed_order.changes, &states, region, &signed_order.id());
+    let rejected = rejected_changes(changes, &states, region, &id);
     let root_matches = rejected_root(&rejected).0[..] == effect.rejected_root;
     let rejection = |rejected: Rejected| Rejection {
         code: hex::encode(rejected.code),

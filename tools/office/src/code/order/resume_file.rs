@@ -18,7 +18,7 @@ use cairn_ledger::hash::{self, Hash};
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 
-use super::Change;
+use super::changes::Change;
 use super::outcome::Outcome;
 use crate::files::private_file;
 

@@ -4,16 +4,49 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use cairn_ledger::ed25519;
+use cairn_ledger::lottery::identity::IdentityRule;
 use cairn_ledger::lottery::roster::MAX_WEIGHT;
 use cairn_ledger::spelling::plain;
 use csv::StringRecord;
 
-use super::cohort::{ColumnNames, RowRules};
 use crate::files::identity_problem;
 use crate::files::problems::wrong_width;
 use crate::files::spreadsheet;
 use crate::files::table::{Table, TableError};
 use crate::text::language::Both;
+
+/// The relevant columns of the file. Others are ignored.
+#[derive(Debug, Clone, Default)]
+pub struct ColumnNames {
+    /// Column with the identity, which is hashed.
+    pub identity: String,
+    /// Column with the tier's name or number. None: everybody is in tier 0, the only one.
+    pub tier: Option<String>,
+    /// What values of the tier column mean: the name of a tier for each. Other values are names.
+    pub tier_values: BTreeMap<String, String>,
+    /// Column with the number of tickets. None: everybody has one.
+    pub weight: Option<String>,
+    /// Column with the applicant's own Ed25519 public key in hex. None: nobody has one.
+    pub holder_key: Option<String>,
+}
+
+/// The lottery's rules for a row.
+#[derive(Debug, Clone)]
+pub struct RowRules {
+    /// How identities are normalised.
+    pub identity: IdentityRule,
+    /// Names of the tiers, by number.
+    pub tiers: Vec<String>,
+}
+
+impl ColumnNames {
+    /// The names of all columns that the file must have.
+    pub fn wanted(&self) -> Vec<&str> {
+        let others = [&self.tier, &self.weight, &self.holder_key];
+        let others = others.into_iter().flatten().map(String::as_str);
+        [&*self.identity].into_iter().chain(others).collect()
+    }
+}
 
 /// Indexes of the columns.
 pub(super) struct Columns {

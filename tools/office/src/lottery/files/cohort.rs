@@ -22,41 +22,10 @@ use crate::files::totals::{self, TOTAL};
 use crate::text::language::{Both, Text};
 use crate::util::cores;
 
+pub use super::applicant_row::{ColumnNames, RowRules};
+
 /// Number of rows whose inner tags are computed together, while further rows are read.
 const BATCH_SIZE: usize = 1 << 12;
-
-/// The relevant columns of the file. Others are ignored.
-#[derive(Debug, Clone, Default)]
-pub struct ColumnNames {
-    /// Column with the identity, which is hashed.
-    pub identity: String,
-    /// Column with the tier's name or number. None: everybody is in tier 0, the only one.
-    pub tier: Option<String>,
-    /// What values of the tier column mean: the name of a tier for each. Other values are names.
-    pub tier_values: BTreeMap<String, String>,
-    /// Column with the number of tickets. None: everybody has one.
-    pub weight: Option<String>,
-    /// Column with the applicant's own Ed25519 public key in hex. None: nobody has one.
-    pub holder_key: Option<String>,
-}
-
-/// The lottery's rules for a row.
-#[derive(Debug, Clone)]
-pub struct RowRules {
-    /// How identities are normalised.
-    pub identity: IdentityRule,
-    /// Names of the tiers, by number.
-    pub tiers: Vec<String>,
-}
-
-impl ColumnNames {
-    /// The names of all columns that the file must have.
-    pub fn wanted(&self) -> Vec<&str> {
-        let others = [&self.tier, &self.weight, &self.holder_key];
-        let others = others.into_iter().flatten().map(String::as_str);
-        [&*self.identity].into_iter().chain(others).collect()
-    }
-}
 
 /// All applicants in the file, by serial.
 #[derive(Debug, Default)]

@@ -21,6 +21,7 @@ pub mod ledger_rows;
 pub mod list;
 pub mod listed;
 pub mod public_list;
+pub(super) mod ranking;
 pub mod results;
 pub mod watch;
 pub mod winners;

@@ -13,8 +13,8 @@ use cairn_ledger::lottery::rounds::choice_tier;
 use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, attempt_key};
 use cairn_proto::v1;
 
+use super::ranking::ranking;
 use crate::lottery::state::Proven;
-use crate::lottery::steps::publish::ranking;
 
 /// The ranking of one tier, or the order of choice.
 #[derive(Debug)]

@@ -21,8 +21,8 @@ use cairn_ledger::lottery::schedule::Moment;
 use cairn_ledger::{canonical, verify};
 use cairn_proto::v1::{self, EntryKind, LotteryStage, PlaceStatus};
 
-use super::publish::ranking;
 use super::step::{Recorded, Step};
+use crate::lottery::queries::ranking::ranking;
 use crate::lottery::queries::results::certified_ranking;
 use crate::lottery::row_name::serials_in;
 use crate::lottery::state::Proven;

@@ -18,7 +18,7 @@ use cairn_ledger::log::TreeId;
 use cairn_ledger::tlog::{self, TILE_HEIGHT, TILE_WIDTH, Tile, TreeHead};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 
-use super::published;
+use super::checkpoint::published;
 
 /// Number of parallel downloads: the number of calls that a node answers at once on one connection.
 const PARALLEL_DOWNLOADS: usize = 4;

@@ -1,0 +1,31 @@
+//! The changes of an order: its codes, each with the sequence number that the order expects.
+
+use cairn_ledger::code::Cause;
+use cairn_proto::v1;
+
+/// A code and its state.
+pub(super) type Code = ([u8; 32], v1::CodeState);
+/// A code and its expected sequence number.
+pub(super) type Change = ([u8; 32], u64);
+
+/// The changes of an order for codes in these states.
+pub(super) fn current_changes(codes: &[Code]) -> Vec<Change> {
+    let changes = codes.iter().map(|(code, state)| (*code, state.sequence));
+    changes.collect()
+}
+
+/// The changes of the order that set the newest status of these codes, as it expected them.
+pub(super) fn before_newest_order(codes: &[Code]) -> Vec<Change> {
+    let orders = codes
+        .iter()
+        .filter_map(|(_, state)| match Cause::of(state) {
+            Cause::Order(id) => Some((state.valid_from_ms, id)),
+            _ => None,
+        });
+    let newest = orders.max().map(|(_, id)| Cause::Order(id));
+    let changes = codes.iter().map(|(code, state)| {
+        let shown = newest == Some(Cause::of(state));
+        (*code, state.sequence - u64::from(shown))
+    });
+    changes.collect()
+}
