@@ -18,6 +18,8 @@ pub mod report;
 pub mod row_name;
 pub mod state;
 mod steps;
+#[cfg(test)]
+mod testing;
 
 pub use files::{
     applicants, choices_file, cohort, receipt_file, receipts, record, tag_files, tag_key,

@@ -408,21 +408,13 @@ fn note_positions(
 
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
-pub(crate) mod tests {
+mod tests {
     use std::path::Path;
 
-    use cairn_ledger::hash::Hash;
     use ed25519_dalek::SigningKey;
 
     use super::*;
-
-    pub(crate) fn table(csv: &str) -> Table {
-        Table::from_bytes(csv.as_bytes(), None).unwrap()
-    }
-
-    pub(crate) fn key() -> TagKey {
-        TagKey::new(&[1; 32], &Hash([9; 32]))
-    }
+    use crate::lottery::testing::{key, rules, table};
 
     fn names() -> ColumnNames {
         ColumnNames {
@@ -431,11 +423,6 @@ pub(crate) mod tests {
             weight: Some("weight".to_owned()),
             ..Default::default()
         }
-    }
-
-    pub(crate) fn rules(identity: IdentityRule) -> RowRules {
-        let tiers = ["north", "south"].map(str::to_owned).to_vec();
-        RowRules { identity, tiers }
     }
 
     fn read(csv: &str, names: &ColumnNames) -> (Cohort, String) {

@@ -248,11 +248,9 @@ mod tests {
 
     use super::*;
     use crate::files::problems::Problems;
-    use crate::lottery::files::cohort::{
-        ColumnNames,
-        tests::{key, rules, table},
-    };
+    use crate::lottery::files::cohort::ColumnNames;
     use crate::lottery::files::receipts::find;
+    use crate::lottery::testing::{key, rules, table};
 
     const ID: Hash = Hash([9; 32]);
 

@@ -484,10 +484,11 @@ fn digits(field: &[u8], what: &str) -> Result<[u8; 32], String> {
 
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
-pub(crate) mod tests {
+mod tests {
     use std::fs;
 
     use super::*;
+    use crate::lottery::testing::write_list;
 
     const ID: Hash = Hash([0xc2; 32]);
 
@@ -500,26 +501,6 @@ pub(crate) mod tests {
 
     fn header() -> String {
         format!("serial in {ID},identity,salt,holder_key\n")
-    }
-
-    /// Writes a list with the receipts of these people, who have no holder keys.
-    pub fn write_list(path: &Path, lottery_id: Hash, people: &[&str]) {
-        let about = About {
-            lottery_id,
-            ..About::default()
-        };
-        let mut file = Writer::new(File::create(path).unwrap(), &about, false).unwrap();
-        for (serial, identity) in (0..).zip(people) {
-            let receipt = Receipt {
-                serial,
-                identity: *identity,
-                salt: [3; 32],
-                holder_key: "",
-                holder_secret: None,
-            };
-            file.line(&receipt).unwrap();
-        }
-        file.finish().unwrap();
     }
 
     #[test]

@@ -253,10 +253,8 @@ mod tests {
 
     use super::*;
     use crate::files::problems::Problems;
-    use crate::lottery::files::cohort::{
-        ColumnNames,
-        tests::{key, rules, table},
-    };
+    use crate::lottery::files::cohort::ColumnNames;
+    use crate::lottery::testing::{key, rules, table};
 
     /// Two rows were removed, and one was added after the first and after the third correction.
     fn corrected() -> v1::LotteryState {

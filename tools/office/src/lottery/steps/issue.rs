@@ -118,7 +118,7 @@ mod tests {
     use std::fs;
 
     use super::*;
-    use crate::lottery::files::receipts::tests::write_list;
+    use crate::lottery::testing::write_list;
 
     const ID: Hash = Hash([2; 32]);
 

@@ -296,11 +296,9 @@ mod tests {
     use cairn_ledger::lottery::roster::{self, TagKey};
 
     use super::*;
-    use crate::lottery::files::cohort::{
-        ColumnNames,
-        tests::{key, rules, table},
-    };
+    use crate::lottery::files::cohort::ColumnNames;
     use crate::lottery::files::tag_files;
+    use crate::lottery::testing::{key, rules, table};
 
     const ID: Hash = Hash([9; 32]);
 
