@@ -1,7 +1,10 @@
 //! The native part of the Python package `cairn-ledger`.
 //!
 //! It passes calls on to `cairn-client` and `cairn-json`. Results are JSON text or bytes; the types that
-//! people use are in `clients/python/cairn`.
+//! people use are in `clients/python/python/cairn`.
+//!
+//! - What Python calls: `ledger` (a session with nodes), `offline` (what needs no node), `key`.
+//! - Below them: `runtime` runs asynchronous calls, and turns failures into exceptions.
 
 mod key;
 mod ledger;

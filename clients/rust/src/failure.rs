@@ -13,6 +13,7 @@ use crate::system;
 
 /// Why an operation failed.
 #[derive(Debug, thiserror::Error)]
+#[doc(alias = "Error")]
 pub enum Failure {
     /// An operation failed, or a rule rejected an entry.
     #[error("{0}")]
@@ -104,6 +105,7 @@ impl Failure {
     }
 
     /// The name of the reason that the node or the ledger's rules gave, if they refused something.
+    #[doc(alias = "reject_reason")]
     pub fn refused_for(&self) -> Option<&str> {
         match self.kind() {
             Failure::Refused { reason, .. } => Some(reason),

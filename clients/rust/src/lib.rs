@@ -6,6 +6,26 @@
 //! entries in [`in_order`].
 //!
 //! This crate knows no files with lists or keys, no kinds of institutions, and no command line.
+//!
+//! # Modules
+//!
+//! | layer | module | content |
+//! |---|---|---|
+//! | writing | `single` | one entry, which is not recorded twice if the program is run again |
+//! | | `in_order` | many entries that the ledger accepts only in one order |
+//! | | `drafts`, `form` | entries that several parties sign; bodies as TOML |
+//! | | `submit` | signing, submitting, and waiting for the outcome |
+//! | | `clock` | this machine's clock against the ledger's |
+//! | reading | `proofs` | proofs as files |
+//! | | `entries`, `authors`, `author_search` | recorded entries; authors by key, id or name |
+//! | | `history`, `age` | whether checkpoints are of one history; whether an answer is old |
+//! | session | `session` | the pinned ledger, and the verification of answers |
+//! | | `nodes`, `settings` | connections, retries and failover |
+//! | | `attempts`, `faults` | what went wrong at each node; faults that no retry fixes |
+//! | base | `failure`, `cause` | errors, and causes to which a program adds its own advice |
+//! | | `file` | replacing files without damage |
+//! | | `ids`, `text` | what people type and read |
+//! | | `progress`, `system` | progress of long jobs; time and random numbers |
 
 pub mod age;
 mod attempts;
@@ -21,12 +41,14 @@ pub mod file;
 pub mod form;
 pub mod history;
 pub mod ids;
+#[doc(alias = "batch")]
 pub mod in_order;
 pub mod nodes;
 pub mod progress;
 pub mod proofs;
 pub mod session;
 pub mod settings;
+#[doc(alias = "idempotent")]
 pub mod single;
 pub mod submit;
 pub mod system;

@@ -94,6 +94,7 @@ impl Nodes {
     }
 
     /// The node in use: its URL and its channel.
+    #[doc(alias = "current")]
     pub fn asked(&self) -> &(String, Channel) {
         &self.all[self.in_use()]
     }
@@ -157,6 +158,7 @@ impl Nodes {
 
     /// Switches to the next node, after a pause. Fails after the timeout, or at once if no node can be
     /// reached with these settings.
+    #[doc(alias = "failover")]
     pub async fn pass_over(
         &self,
         what: &str,
@@ -297,6 +299,7 @@ fn no_address(named: &str) -> Failure {
 
 /// Limits how long and how often a call is retried.
 #[derive(Debug)]
+#[doc(alias("Backoff", "RetryPolicy"))]
 pub struct Patience {
     /// When retrying ends.
     pub deadline: Instant,

@@ -3,6 +3,9 @@
 //!
 //! Everything comes and goes as JSON text, as nodes send it over HTTP. The types that people use, and
 //! all calls to nodes, are in `clients/javascript/src`.
+//!
+//! - `ledger`: signing and verifying for one ledger, from its genesis and members.
+//! - `offline`: hashes, signed entries as files, and proofs.
 
 mod ledger;
 mod offline;

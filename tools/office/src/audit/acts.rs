@@ -11,6 +11,7 @@ use cairn_proto::v1;
 
 /// An authority and a period, in milliseconds since 1970.
 #[derive(Debug, Clone, Copy)]
+#[doc(alias = "Query")]
 pub struct Asked {
     /// The authority's id.
     pub authority: Hash,

@@ -53,6 +53,7 @@ impl List {
     }
 
     /// Reads the valid codes of a file, and adds the other lines to `problems`.
+    #[doc(alias = "read_with_problems")]
     pub fn read_noting(path: &Path, problems: &mut Problems) -> Result<List, Failure> {
         let listed = unique(path, CODE, problems, code)?;
         let listed = listed.into_iter().map(|(line, code)| Listed { code, line });

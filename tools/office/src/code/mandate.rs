@@ -9,6 +9,7 @@ use cairn_proto::v1;
 
 /// A mandate, also if it was revoked, as proven by the map.
 #[derive(Debug)]
+#[doc(alias = "MandateStatus")]
 pub struct Standing {
     /// The mandate. None if there never was one.
     pub mandate: Option<v1::MandateState>,

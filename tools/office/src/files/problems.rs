@@ -41,6 +41,7 @@ impl Problems {
     }
 
     /// Adds a problem with `line`: what is wrong, and behind a semicolon what to do.
+    #[doc(alias = "add_bilingual")]
     pub fn tell(&mut self, line: u64, what: impl FnOnce() -> Both) {
         let most = if self.most == 0 { MAX_SHOWN } else { self.most };
         self.count += 1;
@@ -73,6 +74,7 @@ impl Problems {
     }
 
     /// The first invalid lines, in ascending order, in both languages.
+    #[doc(alias = "messages")]
     pub fn told(&self) -> &[(u64, Both)] {
         &self.shown
     }

@@ -21,6 +21,7 @@ pub use file::JournalFile;
 
 /// A record that is on disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[doc(alias = "Appended")]
 pub struct Kept {
     /// The record's number.
     pub record: u64,

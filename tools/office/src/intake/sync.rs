@@ -69,6 +69,7 @@ pub struct Conflict {
 
 /// Why a record had no effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[doc(alias = "ConflictReason")]
 pub enum Why {
     /// The rules rejected it.
     Rejected(RejectReason),

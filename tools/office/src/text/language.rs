@@ -29,6 +29,7 @@ impl fmt::Display for Text {
 
 /// A text in Chinese and in English.
 #[derive(Debug, Clone, PartialEq, Eq)]
+#[doc(alias = "Bilingual")]
 pub struct Both {
     /// In Chinese.
     pub zh: String,
@@ -46,6 +47,7 @@ impl Both {
     }
 
     /// The text in one language.
+    #[doc(alias = "localize")]
     pub fn told(&self, language: Language) -> &str {
         match language {
             Language::Chinese => &self.zh,

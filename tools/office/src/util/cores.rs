@@ -20,6 +20,7 @@ fn share(count: usize) -> usize {
 
 /// Calls `of` with each portion of `rows` rows of `all` and its start index. Returns the results in
 /// order.
+#[doc(alias = "batches")]
 pub fn portions<T: Send, R: Send>(
     all: &mut [T],
     rows: usize,

@@ -18,6 +18,7 @@ use crate::text::beacon::Beacon;
 
 /// The applicant to check.
 #[derive(Debug)]
+#[doc(alias = "Query")]
 pub struct Asked {
     /// The lottery's id.
     pub lottery_id: Hash,

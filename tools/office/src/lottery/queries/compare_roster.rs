@@ -192,6 +192,7 @@ impl<'a> Findings<'a> {
     }
 
     /// The first findings, one in each line, and how many more there are.
+    #[doc(alias = "describe")]
     pub fn told(&self) -> String {
         let shown = self.listed.iter().take(MAX_SHOWN);
         let mut lines: Vec<String> = shown.map(|found| format!("  {}", found.told())).collect();
@@ -205,6 +206,7 @@ impl<'a> Findings<'a> {
 
 impl Finding {
     /// The finding, as a line of a table.
+    #[doc(alias = "describe")]
     pub fn told(&self) -> String {
         let by_number = self.number.map(RowName::Number);
         let row = by_number.or(self.serial.map(RowName::Serial));

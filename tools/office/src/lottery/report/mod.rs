@@ -13,6 +13,7 @@ mod html;
 mod page;
 mod roster;
 mod subject;
+#[doc(alias = "labels")]
 pub mod words;
 
 use cairn_client::failure::Failure;
