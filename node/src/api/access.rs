@@ -1,11 +1,12 @@
 //! Access control: which callers may use which methods.
 //!
 //! A method that is not listed here is denied to everybody. Restricted data are shown only to
-//! auditors and the operator, and each such read is logged (`reads`). Callers are identified in
+//! auditors and the operator, and each such read is logged (`audit_log`). Callers are identified in
 //! `listener` and `tls`.
 
-use super::errors::{Failure, reason};
 use tonic::{Code, Status};
+
+use super::errors::{Failure, reason};
 
 /// The group of callers that a listener serves.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -10,9 +10,14 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
+use cairn_ledger::apply::Bodies;
 use cairn_ledger::visible;
+use tonic::{Code, Request, Status};
 use tracing_subscriber::fmt::format::Writer;
 use tracing_subscriber::fmt::time::{FormatTime as _, SystemTime};
+
+use super::errors::{Failure, reason};
+use super::limits::connections::Connection;
 
 /// The file in the data folder.
 const FILE: &str = "reads.log";
@@ -41,6 +46,39 @@ impl Record {
         let mut file = options.open(&self.0)?;
         file.write_all(line.as_bytes())?;
         file.sync_data()
+    }
+}
+
+/// Whether restricted bodies and the histories of health codes are shown.
+#[derive(Debug, Clone)]
+pub enum RestrictedAccess {
+    /// They are withheld from the public, institutions and gates.
+    Withheld,
+    /// They are shown to auditors and the operator, and each read is logged.
+    Shown(Arc<Record>),
+}
+
+impl RestrictedAccess {
+    /// What is read of entries.
+    pub fn bodies(&self) -> Bodies {
+        match self {
+            RestrictedAccess::Withheld => Bodies::Public,
+            RestrictedAccess::Shown(_) => Bodies::All,
+        }
+    }
+
+    /// Logs a read of restricted data before anything is shown, if that is required.
+    pub fn read<T>(&self, request: &Request<T>, what: impl fmt::Display) -> Result<(), Status> {
+        let RestrictedAccess::Shown(record) = self else {
+            return Ok(());
+        };
+        let noted = record.note(Connection::of(request)?.caller(), what);
+        noted.map_err(|error| {
+            tracing::error!(%error, "a read of what is restricted could not be put on record");
+            let message =
+                "this read cannot be put on record, so nothing is shown; the node's log says why";
+            Failure::new(Code::Unavailable, reason::READ_NOT_RECORDED, message).into()
+        })
     }
 }
 

@@ -1,35 +1,34 @@
-//! Processes every call: checks access (`access`) and load, runs it on the thread of its lane
-//! (`lanes`) within the client's deadline, and counts the bytes of the request (`bodies`) and of
-//! the answer (`answers`). For each client address, only a few long reads run at once. Errors that
-//! tonic or the runtime returns get an `ErrorInfo`, too. Browsers' calls (`browsers`) and calls with
-//! JSON (`http_api`) are converted first, and other HTTP requests go to the pages.
+//! Dispatches every call: checks access (`access`) and load, runs it on the thread for its kind of work
+//! (`pools`) within the client's deadline, and counts the bytes of request and response
+//! (`request_budget`, `response_budget`). For each client address, only a few long reads run at once.
+//! Errors that tonic or the runtime returns get an `ErrorInfo`, too. Browsers' calls (`grpc_web`) and
+//! calls with JSON (`json`) are converted first, and other HTTP requests go to the pages.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use axum::response::IntoResponse as _;
 use http_body::Body as HttpBody;
 use http_body_util::{BodyExt as _, Full};
 use tokio_util::task::AbortOnDropHandle;
 use tonic::body::Body;
-use tonic::codegen::http::header::CONTENT_TYPE;
-use tonic::codegen::http::{HeaderMap, Request, Response};
+use tonic::codegen::http::header::{CONTENT_TYPE, RETRY_AFTER};
+use tonic::codegen::http::{HeaderMap, Request, Response, StatusCode};
 use tonic::codegen::{Bytes, StdError};
 use tonic::service::Routes;
 use tonic::{Code, Status};
 use tower::Service;
 
 use super::access::Callers;
-use super::bodies::{self, Messages};
-use super::browsers::{self, Web};
-use super::connections::Connection;
 use super::errors::{Failure, overloaded, reason};
-use super::http_api::{self, Asked, HttpApi};
-use super::lanes::{Lanes, Turn, Work};
-use super::{answers, pages};
-use crate::metrics::Metrics;
-
-/// The longest wait of a submit, and a little.
-const LONGEST_CALL: Duration = Duration::from_secs(65);
+use super::http::grpc_web::{self, Web};
+use super::http::json::{self, Asked, HttpApi};
+use super::limits::connections::Connection;
+use super::limits::deadline::call_timeout;
+use super::limits::pools::{Lanes, Turn, Work};
+use super::limits::request_budget::{self, Messages};
+use super::limits::response_budget;
+use crate::monitoring::metrics::Metrics;
 
 /// Where tonic puts details.
 const DETAILS: &str = "grpc-status-details-bin";
@@ -50,8 +49,8 @@ pub struct Calls {
     /// Without, all work is done where the connection is.
     lanes: Option<Lanes>,
     turn: Turn,
-    requests: bodies::Budget,
-    answers: answers::Budget,
+    requests: request_budget::Budget,
+    answers: response_budget::Budget,
     metrics: Arc<Metrics>,
 }
 
@@ -70,8 +69,8 @@ impl Calls {
             http_api: None,
             lanes: None,
             turn: Turn::default(),
-            requests: bodies::Budget::default(),
-            answers: answers::Budget::default(),
+            requests: request_budget::Budget::default(),
+            answers: response_budget::Budget::default(),
             metrics,
         }
     }
@@ -101,19 +100,19 @@ impl Calls {
         B::Error: Into<StdError>,
     {
         on.uses();
-        if self.http_api.is_some() && http_api::is_call(&request) {
+        if self.http_api.is_some() && json::is_call(&request) {
             return self.http(request, on).await;
         }
         let web = Web::of(&request).filter(|_| self.callers == Callers::Public);
         match web {
-            Some(Web::Preflight) => browsers::may_call(request.headers()),
-            Some(Web::OtherFormat) => browsers::rejected(),
+            Some(Web::Preflight) => grpc_web::may_call(request.headers()),
+            Some(Web::OtherFormat) => grpc_web::rejected(),
             Some(Web::Call) => {
                 let call = |request| {
                     let (calls, on) = (self.clone(), on.clone());
                     async move { Ok(calls.grpc(request, on).await) }
                 };
-                Box::pin(browsers::translated(request, call)).await
+                Box::pin(grpc_web::translated(request, call)).await
             }
             None if is_grpc(request.headers()) => self.grpc(request, on).await,
             None => self.page(request, on).await,
@@ -128,7 +127,7 @@ impl Calls {
         B::Error: Into<StdError>,
     {
         let Some(api) = self.http_api.clone() else {
-            return pages::later();
+            return busy_page();
         };
         let asked = match Asked::of(&request) {
             Ok(asked) => asked,
@@ -156,7 +155,7 @@ impl Calls {
                 Err(status) => {
                     let method = method(asked.method());
                     calls.metrics.call(method, status.code(), Duration::ZERO);
-                    http_api::failed(&status)
+                    json::failed(&status)
                 }
             };
             calls.counted(answer, &on)
@@ -165,7 +164,7 @@ impl Calls {
             None => done.await,
             Some(lane) => {
                 let done = AbortOnDropHandle::new(lane.spawn(done)).await;
-                done.unwrap_or_else(|_| pages::later())
+                done.unwrap_or_else(|_| busy_page())
             }
         }
     }
@@ -176,7 +175,7 @@ impl Calls {
         match self.answers.whole(body, on) {
             Ok(body) => Response::from_parts(head, body),
             // This one is small.
-            Err(status) => http_api::failed(&status).map(|body| Body::new(Full::new(body))),
+            Err(status) => json::failed(&status).map(|body| Body::new(Full::new(body))),
         }
     }
 
@@ -217,7 +216,7 @@ impl Calls {
     {
         let work = Work::of_page(request.uri().path());
         if work == Work::Export && self.turn.rejects(work) {
-            return pages::later();
+            return busy_page();
         }
         // What a browser sends with a question is not read.
         let request = request.map(|_| Body::empty());
@@ -228,16 +227,14 @@ impl Calls {
                 Work::Export => exports.acquire().await.ok(),
                 _ => None,
             };
-            let (head, body) = pages::answer(calls.pages.clone(), request)
-                .await
-                .into_parts();
+            let (head, body) = serve_page(calls.pages.clone(), request).await.into_parts();
             Response::from_parts(head, calls.answers.count(body, on.clone(), None).await)
         });
         match self.lanes.as_ref().and_then(|lanes| lanes.of(work)) {
             None => done.await,
             Some(lane) => {
                 let done = AbortOnDropHandle::new(lane.spawn(done)).await;
-                done.unwrap_or_else(|_| pages::later())
+                done.unwrap_or_else(|_| busy_page())
             }
         }
     }
@@ -248,7 +245,7 @@ impl Calls {
         B::Error: Into<StdError>,
     {
         let began = Instant::now();
-        let patience = patience(request.headers());
+        let patience = call_timeout(request.headers());
         let stream = match request.uri().path() {
             HEALTH_WATCH => match on.stream() {
                 Ok(place) => Some(place),
@@ -294,6 +291,19 @@ impl Calls {
     }
 }
 
+/// The response to an HTTP request while the node is overloaded.
+fn busy_page() -> Response<Body> {
+    let why = "this node has much to do: come back later, or ask another one\n";
+    let answer = (StatusCode::SERVICE_UNAVAILABLE, [(RETRY_AFTER, "1")], why);
+    answer.into_response().map(Body::new)
+}
+
+async fn serve_page(mut pages: axum::Router, request: Request<Body>) -> Response<Body> {
+    match pages.call(request).await {
+        Ok(answer) => answer.map(Body::new),
+    }
+}
+
 /// The request, once all of it is there.
 async fn whole(request: Request<Body>) -> Result<Request<Body>, Status> {
     let (head, body) = request.into_parts();
@@ -321,31 +331,6 @@ fn messages(method: &str) -> Messages {
     } else {
         Messages::One
     }
-}
-
-/// How long the client waits, at most [`LONGEST_CALL`].
-fn patience(headers: &HeaderMap) -> Duration {
-    let asked = headers.get("grpc-timeout").and_then(|v| v.to_str().ok());
-    let asked = asked.and_then(grpc_timeout).unwrap_or(LONGEST_CALL);
-    asked.min(LONGEST_CALL)
-}
-
-/// `grpc-timeout`: up to eight digits and a unit.
-pub fn grpc_timeout(text: &str) -> Option<Duration> {
-    let (digits, unit) = text.split_at_checked(text.len().checked_sub(1)?)?;
-    if digits.is_empty() || digits.len() > 8 {
-        return None;
-    }
-    let count: u64 = digits.parse().ok()?;
-    Some(match unit {
-        "H" => Duration::from_secs(count.checked_mul(3600)?),
-        "M" => Duration::from_secs(count.checked_mul(60)?),
-        "S" => Duration::from_secs(count),
-        "m" => Duration::from_millis(count),
-        "u" => Duration::from_micros(count),
-        "n" => Duration::from_nanos(count),
-        _ => return None,
-    })
 }
 
 fn late() -> Status {
@@ -379,7 +364,7 @@ mod tests {
     use tonic_types::StatusExt;
 
     use super::*;
-    use crate::grpc::connections::Shares;
+    use crate::api::limits::connections::Shares;
 
     fn calls() -> Calls {
         let (_, health) = tonic_health::server::health_reporter();

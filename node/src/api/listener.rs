@@ -3,7 +3,7 @@
 //! One loop accepts connections for each listener, with or without TLS; HTTP/2 and HTTP/1.1 use the
 //! same port. A new connection is accepted after all present ones had a turn. So during a surge,
 //! clients wait in the listen backlog, which costs nothing. Which connection is closed at the limit
-//! is decided in `connections`, and answers come from `calls`.
+//! is decided in `connections`, and answers come from `dispatch`.
 //!
 //! tonic's own server is not used: it cannot replace its TLS certificate while it runs, nor close
 //! one connection in favour of another.
@@ -30,9 +30,9 @@ use tokio_rustls::TlsAcceptor;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-use super::calls::Calls;
-use super::connections::{Connection, ConnectionSlot, ConnectionSlots};
-use super::https;
+use super::dispatch::Calls;
+use super::http::https;
+use super::limits::connections::{Connection, ConnectionSlot, ConnectionSlots};
 use crate::tls::Auditors;
 
 /// A connection has this time until its first call: for TLS, HTTP/2's preface and the headers.

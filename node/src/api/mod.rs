@@ -1,80 +1,62 @@
-//! The gRPC services for clients, operators and load balancers.
+//! The API for clients, operators and load balancers: gRPC and HTTP on the same port.
 //!
 //! All reads use the certified view. Connections, calls, bytes and waiting times are limited
 //! (docs/security.md has a table). Each listener has a thread of its own, so the public cannot slow
-//! down the operator, institutions or gates. The health service reports SERVING while there is a
-//! view, the node takes part in consensus, and it lacks no blocks.
+//! down the operator, institutions or gates.
+//!
+//! A request passes these in turn:
+//! - `listener`: accepts connections, with or without TLS.
+//! - `dispatch`: checks access and load, and picks the handler and its thread.
+//! - `services`: the gRPC methods. Or `http`: JSON, gRPC-web, the page for browsers, tiles, probes.
+//!
+//! They share:
+//! - `access`: who may call what; `audit_log`: the log of reads of restricted data.
+//! - `limits`: connections, bytes, deadlines and worker threads.
+//! - `readiness`: whether clients should be sent to this node.
+//! - `errors`: status codes and stable reasons.
 
 mod access;
-mod admin;
-mod answers;
-mod blocks;
-mod bodies;
-mod browsers;
-mod calls;
-mod code;
-mod connections;
-mod equivocations;
+mod audit_log;
+mod dispatch;
 mod errors;
-mod http_api;
-mod https;
-mod lanes;
-mod ledger;
+mod http;
+mod limits;
 mod listener;
-mod lottery;
-mod pages;
-mod reading;
-mod reads;
-mod site;
-#[cfg(test)]
-#[allow(clippy::unwrap_used)]
-mod sizes;
-mod submit;
-mod tiles;
+mod readiness;
+mod services;
 
 use std::sync::Arc;
 
-use cairn_consensus::{Core, Lag};
+use cairn_consensus::Core;
 use cairn_ledger::chain::Chain;
-use cairn_proto::v1;
+use cairn_proto::v1::admin_service_server::AdminServiceServer;
+use cairn_proto::v1::code_status_service_server::CodeStatusServiceServer;
+use cairn_proto::v1::ledger_service_server::LedgerServiceServer;
+use cairn_proto::v1::lottery_service_server::LotteryServiceServer;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 use tonic::service::Routes;
-use tonic_health::ServingStatus;
 
+pub use self::access::Callers;
+pub use self::audit_log::Record;
+use self::audit_log::RestrictedAccess;
+use self::dispatch::Calls;
+use self::http::json::HttpApi;
+pub use self::http::site::Site;
+use self::http::{probes, site, tiles};
+use self::limits::connections::ConnectionSlots;
+pub use self::limits::connections::Proxies;
+use self::limits::pools::Turn;
+pub use self::limits::pools::{self, Lanes};
+use self::limits::{KNOWN_CALLS, MAX_REQUEST, PUBLIC_CALLS};
+use self::listener::{Acceptor, Listener};
+use self::readiness::follow_health;
+use self::services::{admin, code, ledger, lottery};
 use crate::config::Config;
-use crate::metrics::Metrics;
+use crate::monitoring::metrics::Metrics;
 use crate::peers::Peers;
-use crate::publisher::Newest;
 use crate::tls::{Auditors, Tls};
-use calls::Calls;
-use connections::ConnectionSlots;
-use http_api::HttpApi;
-use lanes::Turn;
-use ledger::RestrictedAccess;
-use listener::{Acceptor, Listener};
-
-pub use access::Callers;
-pub use connections::Proxies;
-pub use lanes::{Lanes, thread};
-pub use reads::Record;
-pub use site::Site;
-
-use v1::admin_service_server::AdminServiceServer;
-use v1::code_status_service_server::CodeStatusServiceServer;
-use v1::ledger_service_server::LedgerServiceServer;
-use v1::lottery_service_server::LotteryServiceServer;
-
-/// The space in a request besides an entry of the largest size, and the limit of requests without
-/// an entry. Most have a few hundred bytes, a batch of leaf indexes ten thousand.
-const MAX_REQUEST: usize = 64 << 10;
-/// The most calls at once on one connection of a public client. Further calls wait at the client,
-/// where they can be cancelled at no cost. With 4, a thousand busy connections wait less than a
-/// second on a node that answers 5,000 calls per second; with 16 they waited three, and clients had
-/// given up.
-const PUBLIC_CALLS: u32 = 4;
-/// The most calls at once on one connection of institutions, gates and the operator.
-const KNOWN_CALLS: u32 = 256;
+use crate::transparency::publisher::Newest;
 
 /// What the services share.
 pub struct Services {
@@ -119,7 +101,7 @@ impl Services {
         auditors: Option<Arc<Auditors>>,
     ) -> anyhow::Result<()> {
         let (health, health_service) = tonic_health::server::health_reporter();
-        let following = follow_health(self.core.clone(), health, self.stop.clone());
+        let following = follow_health(self.core.clone(), health, &SERVICES, self.stop.clone());
         let following = AbortOnDropHandle::new(tokio::spawn(following));
         let turn = Turn(self.metrics.turn(callers.name()));
         let measuring = AbortOnDropHandle::new(tokio::spawn(turn.clone().follow()));
@@ -127,7 +109,7 @@ impl Services {
         let routes = self.routes(callers)?;
         let routes = routes.add_service(health_service.max_decoding_message_size(MAX_REQUEST));
         let log = tiles::routes(self.core.clone(), self.checkpoint.clone());
-        let mut pages = pages::pages(self.core.clone(), turn.clone()).merge(log);
+        let mut pages = probes::routes(self.core.clone(), turn.clone()).merge(log);
         if callers == Callers::Public {
             pages = pages.merge(site::routes(self.site.clone()));
         }
@@ -217,70 +199,4 @@ fn reflection(services: &[&str]) -> tonic_reflection::server::Builder<'static> {
     services
         .iter()
         .fold(builder, |builder, name| builder.with_service_name(*name))
-}
-
-/// Why clients should be sent to other nodes. `None`: there is a view to answer from, the node takes
-/// part, and it lacks no blocks. Without a quorum, there is nothing newer elsewhere.
-fn unready(core: &Core) -> Option<String> {
-    if core.stopped().borrow().is_some() {
-        return Some("this node has stopped taking part".to_owned());
-    }
-    if core.view().is_none() {
-        return Some("there is no certified checkpoint to answer from".to_owned());
-    }
-    match *core.lag().borrow() {
-        Lag::None => None,
-        Lag::Unknown => {
-            let why = "this node has just started, and compares its blocks with the other members'";
-            Some(why.to_owned())
-        }
-        Lag::Blocks(missing) => Some(format!(
-            "this node lacks {missing} blocks that other members have, and fetches them"
-        )),
-    }
-}
-
-/// What an answer adds that something is not there, if other nodes may have it all the same.
-fn elsewhere(core: &Core) -> String {
-    let why = unready(core);
-    why.map_or_else(String::new, |why| format!("; {why}: ask another node"))
-}
-
-/// Keeps the health service up to date: SERVING while the node is ready. A node that diverged, lost
-/// its disk or is behind still answers, but load balancers should avoid it.
-async fn follow_health(
-    core: Core,
-    health: tonic_health::server::HealthReporter,
-    stop: CancellationToken,
-) {
-    let mut certified = core.certified();
-    let mut stopped = core.stopped();
-    let mut lag = core.lag();
-    let mut told = None;
-    loop {
-        let serving = unready(&core).is_none() && !stop.is_cancelled();
-        let status = if serving {
-            ServingStatus::Serving
-        } else {
-            ServingStatus::NotServing
-        };
-        // Whoever watches is woken each time that it is set, changed or not.
-        if told != Some(serving) {
-            told = Some(serving);
-            // The empty name is the whole server.
-            health.set_service_status("", status).await;
-            for service in SERVICES {
-                health.set_service_status(service, status).await;
-            }
-        }
-        if stop.is_cancelled() {
-            return;
-        }
-        tokio::select! {
-            changed = certified.changed() => if changed.is_err() { return },
-            changed = stopped.changed() => if changed.is_err() { return },
-            changed = lag.changed() => if changed.is_err() { return },
-            () = stop.cancelled() => {}
-        }
-    }
 }

@@ -12,10 +12,14 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use rustix::process::{Resource, getrlimit};
 
+use super::admin_client::Operator;
+use crate::config::setup::Setup;
 use crate::config::{Config, Flags};
-use crate::operator::Operator;
-use crate::setup::Setup;
-use crate::{data, disk, log, machine, mount, process, status};
+use crate::disk::data_folder::noted_members;
+use crate::disk::{self, mount};
+use crate::log;
+use crate::monitoring::{faults, machine};
+use crate::server::process;
 
 /// Below so much a ledger has weeks at best, and snapshots for others find no place.
 const LITTLE_SPACE: u64 = 10 << 30;
@@ -74,14 +78,14 @@ pub fn examine(flags: Flags) -> anyhow::Result<()> {
     });
     match running {
         Ok(answer) => {
-            let faults = status::faults(&answer);
+            let faults = faults::of_node(&answer);
             let found = match faults.is_empty() {
                 true => Ok(format!("runs; {} blocks applied", answer.applied_height)),
-                false => Err(anyhow::anyhow!(status::texts(&faults).join("; "))),
+                false => Err(anyhow::anyhow!(faults::texts(&faults).join("; "))),
             };
             look("node", found);
             for peer in &answer.peers {
-                let wrong = status::fault(peer, &answer);
+                let wrong = faults::of_peer(peer, &answer);
                 let found = match (wrong, peer.round_trip_ms) {
                     (Some(wrong), _) => Err(anyhow::anyhow!(wrong.text)),
                     (None, None) => Ok(format!(
@@ -102,7 +106,7 @@ pub fn examine(flags: Flags) -> anyhow::Result<()> {
                 Ok("does not run; what follows was tried in its place".to_owned()),
             );
             look("ports", ports(&config));
-            let members = data::noted_members(&config.data);
+            let members = noted_members(&config.data);
             for (raft_id, address) in &config.peers {
                 if members.as_ref().is_some_and(|ids| !ids.contains(raft_id)) {
                     let left = format!(

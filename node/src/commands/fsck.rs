@@ -10,9 +10,9 @@ use cairn_storage::{
     wait_until_closed,
 };
 
-use crate::config::Config;
-use crate::data::DataFolder;
-use crate::{log, setup};
+use crate::config::{Config, setup};
+use crate::disk::data_folder::DataFolder;
+use crate::log;
 
 /// How long the last threads may take to close a database.
 const CLOSING: Duration = Duration::from_secs(10);

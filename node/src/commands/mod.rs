@@ -1,47 +1,31 @@
-//! The program `cairn-node`: one institution's node.
+//! The command line of `cairn-node`, and the subcommands that an operator runs.
 //!
-//! `run` starts the node, `check` checks its configuration, and `init` forms the cluster, once.
-//! `status` and `doctor` report problems, and `rehearse` measures the node's capacity. `backup`,
-//! `backups` and `restore` are for backups, and `fsck`, `repair` and `uncertified` for a stopped
-//! node. Commands for authors and auditors are in the program `cairn`.
+//! `run` starts the server (`crate::server`), `check` checks its configuration, and `init` forms the
+//! cluster, once. Commands for authors and auditors are in the program `cairn`.
+//!
+//! - `admin_client`: calls to the running node, over its socket.
+//! - `status`, `doctor`: report problems of the node and of its machine.
+//! - `rehearse`: measures the node's capacity.
+//! - `backup`: makes, lists and restores backups; also the subcommands repair and uncertified.
+//! - `fsck`: checks the data of a stopped node.
 
+mod admin_client;
 mod backup;
-mod config;
-mod data;
-mod disk;
 mod doctor;
 mod fsck;
-mod full_disk;
-mod grpc;
-mod keys;
-mod log;
-mod machine;
-mod metrics;
-mod mount;
-mod operator;
-mod peers;
-mod process;
-mod publisher;
 mod rehearse;
-mod reload;
-mod setup;
 mod status;
-mod supervisor;
-mod tls;
-mod whole;
-mod witness;
 
 use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
-use config::{Config, Flags};
-
-/// Applying a block of 100,000 changes allocates and frees some hundred thousand buffers of about 1
-/// kB. With jemalloc this takes 30 % less time than with glibc, and with mimalloc twice as long.
-#[global_allocator]
-static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
+use self::admin_client::Operator;
+use crate::config::setup::Setup;
+use crate::config::{Config, Flags};
+use crate::server::process;
+use crate::{log, tls};
 
 /// One institution's node of a Cairn ledger.
 ///
@@ -211,7 +195,8 @@ Example, node.toml:
   cairn-node run --config node.toml
   cairn-node init --config node.toml    # once, on one node";
 
-fn main() -> ExitCode {
+/// Runs the subcommand that the process's arguments name.
+pub fn main() -> ExitCode {
     let command = Cli::command().mut_subcommands(without_empty_variables);
     let cli = Cli::from_arg_matches(&command.get_matches());
     let done = match cli.unwrap_or_else(|error| error.exit()).command {
@@ -271,7 +256,7 @@ fn check(flags: Flags) -> anyhow::Result<()> {
     for remark in config.remarks() {
         log::warn(&remark);
     }
-    let setup = setup::Setup::load(&config)?;
+    let setup = Setup::load(&config)?;
     if let Some(files) = config.tls.clone() {
         // Clients may know more certificates than this machine.
         match tls::Tls::load(files)?.leads_to_root() {
@@ -311,7 +296,7 @@ fn check(flags: Flags) -> anyhow::Result<()> {
 fn init(flags: Flags, patience: Duration) -> anyhow::Result<()> {
     let config = Config::load(flags)?;
     let formed = process::runtime()?.block_on(async {
-        let mut node = operator::Operator::connect(&config.admin, patience).await?;
+        let mut node = Operator::connect(&config.admin, patience).await?;
         node.initialize().await
     })?;
     log::say(match formed {
@@ -329,7 +314,7 @@ fn status(flags: Flags, alive: bool) -> anyhow::Result<()> {
 fn log_levels(flags: Flags, levels: String) -> anyhow::Result<()> {
     let config = Config::load(flags)?;
     let before = process::runtime()?.block_on(async {
-        let mut node = operator::Operator::connect(&config.admin, Duration::ZERO).await?;
+        let mut node = Operator::connect(&config.admin, Duration::ZERO).await?;
         node.set_log_levels(levels).await
     })?;
     log::say(format_args!("until now it was {before}"));

@@ -7,13 +7,11 @@
 //! The capacity depends on the hardware and on other programs, so it is measured on each machine.
 //! Processor load alone does not show it.
 
-use std::fs;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
-use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context as _, bail};
+use anyhow::bail;
 use bytes::Bytes;
 use cairn_load::{GET_STATUS, LEAD, LoadGenerator, Pace, Tally};
 use cairn_proto::v1;
@@ -21,11 +19,9 @@ use prost::Message as _;
 use tokio::time::{Instant, sleep};
 
 use crate::config::Config;
-use crate::data::write_durably;
+use crate::disk::last_runs;
 use crate::log;
 
-/// The file in the data folder with the number alone.
-const FILE: &str = "rehearsal";
 /// Each rate is asked for so long, and is so many times the one before.
 const STEP: Duration = Duration::from_secs(3);
 const FASTER: f64 = 1.25;
@@ -97,20 +93,12 @@ pub async fn rehearse(config: &Config, range: &Range) -> anyhow::Result<()> {
             "clients already have to wait at {rate} requests a second; begin with fewer, for example --from 100"
         );
     };
-    let path = config.data.join(FILE);
-    write_durably(&config.data, &path, &held.to_string())
-        .with_context(|| format!("cannot write {}", path.display()))?;
+    last_runs::record_rehearsal(&config.data, held)?;
     log::say(format_args!(
         "this node answers {held} questions a second at once; its metrics say so as \
          cairn_rehearsed_reads_per_second"
     ));
     Ok(())
-}
-
-/// What the last rehearsal found, if there was one.
-pub fn found(data: &Path) -> Option<u64> {
-    let text = fs::read_to_string(data.join(FILE)).ok()?;
-    text.trim_end().parse().ok()
 }
 
 fn tell(rate: f64, tally: &Tally) {

@@ -3,11 +3,20 @@
 //! Unknown keys are errors that name the key and the file. Invalid values are rejected before
 //! anything starts. Relative paths are relative to the file that contains them. Limits that apply
 //! uses are in the genesis, and secrets in key files (see `keys`).
+//!
+//! - `resolve`: defaults, relative paths and checks; `addresses`: the types of addresses.
+//! - `hints`: explains errors of the TOML parser.
+//! - `keys`: loads the node's keys.
+//! - `setup`: checks genesis, keys and settings against each other.
 
-// With their paths, because the fuzzer includes this file.
 mod addresses;
-mod mistakes;
+mod hints;
+pub mod keys;
 mod resolve;
+pub mod setup;
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+pub mod testing;
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests;
@@ -303,13 +312,13 @@ impl Config {
             path: path.clone(),
             error,
         })?;
-        let text = mistakes::text(bytes).map_err(|detail| ConfigError::Encoding {
+        let text = hints::text(bytes).map_err(|detail| ConfigError::Encoding {
             path: path.clone(),
             detail,
         })?;
         let file: File = toml::from_str(&text).map_err(|error| ConfigError::Parse {
             path: path.clone(),
-            hint: mistakes::hint(&text, error.message(), error.span()).unwrap_or_default(),
+            hint: hints::hint(&text, error.message(), error.span()).unwrap_or_default(),
             error: Box::new(error),
         })?;
         resolve::resolve(flags, file, &path)
@@ -344,35 +353,5 @@ impl Config {
             auditors.certificates.clear();
         }
         format!("{lasting:?}")
-    }
-}
-
-/// Settings for tests of other modules.
-#[cfg(test)]
-#[allow(clippy::unwrap_used)]
-pub mod testing {
-    use std::path::Path;
-
-    use super::*;
-
-    /// All that a node needs.
-    pub const WHOLE: &str = r#"
-        genesis = "genesis.bin"
-        data = "/var/lib/cairn"
-        raft_id = 2
-        listen = "127.0.0.1:7000"
-        grpc = "127.0.0.1:7001"
-        network_key = "keys/network.key"
-        cosign_key = "keys/cosign.key"
-        peers = [
-            { raft_id = 1, address = "one.example:7000" },
-            { raft_id = 2, address = "two.example:7000" },
-        ]
-    "#;
-
-    /// A node's settings, with `more` in front.
-    pub fn config(more: &str) -> Config {
-        let file = toml::from_str(&format!("{more}\n{WHOLE}")).unwrap();
-        resolve::resolve(Flags::default(), file, Path::new("node.toml")).unwrap()
     }
 }

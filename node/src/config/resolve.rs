@@ -9,7 +9,7 @@ use cairn_consensus::{SnapshotRules, Timing};
 
 use super::{
     AuditorsAt, Config, ConfigError, File, FileSnapshots, FileTiming, FileWitness, Flags, PeerFlag,
-    TlsFiles, Witness, addresses, mistakes,
+    TlsFiles, Witness, addresses, hints,
 };
 
 /// Our own news; the libraries' warnings repeat, several times a second, what ours say once.
@@ -53,11 +53,11 @@ pub(super) fn resolve(flags: Flags, file: File, path: &Path) -> Result<Config, C
     let mut named = file.auditors.iter().flat_map(|all| &all.certificates);
     // An auditor may have the name of a setting: then there is a certificate.
     let is_setting =
-        |name: &str, at: &Path| mistakes::is_top_level(name) && !folder.join(at).is_file();
+        |name: &str, at: &Path| hints::is_top_level(name) && !folder.join(at).is_file();
     if let Some((key, _)) = named.find(|(name, at)| is_setting(name, at)) {
         return Err(ConfigError::Invalid {
             key: "auditors",
-            detail: mistakes::above_tables(key),
+            detail: hints::above_tables(key),
         });
     }
     let auditors = file.auditors.map(|auditors| AuditorsAt {

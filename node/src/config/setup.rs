@@ -8,9 +8,8 @@ use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 use libp2p::{PeerId, identity};
 
-use crate::config::Config;
-use crate::keys;
-use crate::mount;
+use super::{Config, keys};
+use crate::disk::mount;
 use crate::peers::PeersConfig;
 
 /// Everything that a node starts from, checked.

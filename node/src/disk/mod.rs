@@ -1,4 +1,17 @@
-//! Free space and sync time of the disk with a folder.
+//! The node's files, and the disk that holds them. Its free space and sync time are measured here; the
+//! databases are in `cairn_storage`.
+//!
+//! - `data_folder`: who owns the data folder, and its lock.
+//! - `backup_lock`: the lock that backups and restores hold.
+//! - `last_runs`: the results of the last backup and the last rehearsal.
+//! - `mount`, `full_disk`, `integrity`: detect a missing disk, a full disk and missing blocks.
+
+pub mod backup_lock;
+pub mod data_folder;
+pub mod full_disk;
+pub mod integrity;
+pub mod last_runs;
+pub mod mount;
 
 use std::fs::File;
 use std::io::{self, Write as _};

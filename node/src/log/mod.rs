@@ -2,7 +2,12 @@
 //!
 //! Every event is one line, even if it contains text from others (names, errors of peers, clients'
 //! data). The number of lines per minute is limited for each place in the source, so that strangers
-//! cannot fill the log. Which levels are logged is set in `config`.
+//! cannot fill the log. Which levels are logged is set in `config`, and parsed in `filter`.
+
+mod filter;
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+pub mod testing;
 
 use std::collections::HashMap;
 use std::fmt;
@@ -15,13 +20,12 @@ use anyhow::anyhow;
 use cairn_ledger::visible;
 use tracing::callsite::Identifier;
 use tracing::{Event, Subscriber};
-use tracing_subscriber::filter::LevelFilter;
 use tracing_subscriber::fmt::format::Writer;
 use tracing_subscriber::fmt::{FmtContext, FormatEvent, FormatFields};
 use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::registry::LookupSpan;
+use tracing_subscriber::reload;
 use tracing_subscriber::util::SubscriberInitExt as _;
-use tracing_subscriber::{EnvFilter, reload};
 
 use crate::config::Config;
 
@@ -39,10 +43,10 @@ static LEVELS: OnceLock<Setter> = OnceLock::new();
 
 /// From now on the program logs to standard error, as configured.
 pub fn start(config: &Config) -> anyhow::Result<()> {
-    let filter = levels(&config.log).map_err(|error| anyhow!("log: {error}"))?;
+    let filter = filter::parse(&config.log).map_err(|error| anyhow!("log: {error}"))?;
     let (filter, handle) = reload::Layer::new(filter);
     let setter = move |text: &str| {
-        let new = levels(text)?;
+        let new = filter::parse(text)?;
         let mut before = String::new();
         let changed = handle.modify(|filter| before = replace(filter, new).to_string());
         changed.map(|()| before).map_err(|error| error.to_string())
@@ -62,35 +66,8 @@ pub fn start(config: &Config) -> anyhow::Result<()> {
 
 /// Checks the levels in the settings.
 pub fn check(config: &Config) -> anyhow::Result<()> {
-    let checked = levels(&config.log).map(drop);
+    let checked = filter::parse(&config.log).map(drop);
     checked.map_err(|error| anyhow!("log: {error}"))
-}
-
-fn levels(text: &str) -> Result<EnvFilter, String> {
-    // The library takes a word that is no level for the name of a module, and logs nothing else any more.
-    let is_level = |word: &str| !word.is_empty() && word.parse::<LevelFilter>().is_ok();
-    let mut words = text.split(',').map(str::trim);
-    if let Some(word) = words.find(|word| !word.contains('=') && !is_level(word)) {
-        return Err(format!(
-            "\"{word}\" is no level: use error, warn, info, debug, trace or off, or MODULE=LEVEL"
-        ));
-    }
-    // Nor does it mind a name that no module has, such as all before the first "=" if the comma is full-width.
-    let is_foreign = |c: char| !c.is_ascii_graphic() || ";.".contains(c);
-    let mut modules = text
-        .split(',')
-        .filter_map(|word| word.trim().split(['=', '[']).next());
-    if let Some(module) = modules.find(|module| module.contains(is_foreign)) {
-        return Err(format!(
-            "\"{module}\" is no name of a module: separate levels by \",\", such as info,openraft=error"
-        ));
-    }
-    // The library does not accept blanks behind commas.
-    let words: Vec<&str> = text.split(',').map(str::trim).collect();
-    let levels = EnvFilter::try_new(words.join(","));
-    levels.map_err(|error| {
-        format!("\"{text}\" is no list of levels, such as info,openraft=error: {error}")
-    })
 }
 
 /// From now on this is logged; what was before.
@@ -186,41 +163,11 @@ impl Spell {
 
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
-pub mod tests {
+mod tests {
     use std::io;
-    use std::sync::Arc;
 
-    use tracing_subscriber::fmt::MakeWriter;
-
+    use super::testing::Written;
     use super::*;
-
-    /// What was logged.
-    #[derive(Clone, Default)]
-    pub struct Written(Arc<Mutex<Vec<u8>>>);
-
-    impl Written {
-        pub fn text(&self) -> String {
-            String::from_utf8(self.0.lock().unwrap().clone()).unwrap()
-        }
-    }
-
-    impl io::Write for Written {
-        fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-            self.0.lock().unwrap().write(bytes)
-        }
-
-        fn flush(&mut self) -> io::Result<()> {
-            Ok(())
-        }
-    }
-
-    impl<'a> MakeWriter<'a> for Written {
-        type Writer = Written;
-
-        fn make_writer(&'a self) -> Written {
-            self.clone()
-        }
-    }
 
     /// What is written of what `act` logs, as text and as JSON.
     fn written(act: impl Fn()) -> [String; 2] {
@@ -265,30 +212,6 @@ pub mod tests {
         for text in [text, json] {
             assert_eq!(text.matches("again").count() as u64, MOST_LINES);
             assert_eq!(text.matches("another").count(), 1);
-        }
-    }
-
-    #[test]
-    fn a_typing_error_silences_nothing() {
-        for good in [
-            "info",
-            "info,openraft=error",
-            "warn, cairn_node::peers=debug",
-            "info,[call{id=7}]=debug",
-            "off",
-        ] {
-            assert!(levels(good).is_ok(), "{good}");
-        }
-        for bad in [
-            "inf",
-            "info,openraft",
-            "",
-            "info,openraft=loud",
-            "info，openraft=error",
-            "info;openraft=error",
-            "info openraft=error",
-        ] {
-            assert!(levels(bad).is_err(), "{bad}");
         }
     }
 

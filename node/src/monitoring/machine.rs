@@ -5,9 +5,10 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use anyhow::{Context as _, bail};
 use cairn_proto::v1::{Fault, GetNodeStatusResponse};
 
+use super::faults;
 use crate::config::Config;
+use crate::disk::{self, last_runs};
 use crate::tls::{Auditors, Tls};
-use crate::{backup, disk, status};
 
 /// A certificate that ends so soon is to be renewed now.
 const ENDS_SOON: Duration = Duration::from_secs(21 * 86_400);
@@ -16,11 +17,11 @@ const OLD_BACKUP_DAYS: u64 = 2;
 
 /// What is wrong with the node that gave this answer, for its operator.
 pub fn faults(config: &Config, answer: &GetNodeStatusResponse) -> Vec<Fault> {
-    let mut faults = status::all_faults(answer, disk::free(&config.data).ok());
+    let mut faults = faults::all(answer, disk::free(&config.data).ok());
     let now = SystemTime::now()
         .duration_since(UNIX_EPOCH)
         .unwrap_or_default();
-    let last = backup::last(&config.data).map(Duration::from_millis);
+    let last = last_runs::backup_ms(&config.data).map(Duration::from_millis);
     let age = last.map(|last| now.saturating_sub(last));
     match age.map(|age| age.as_secs() / 86_400) {
         None => faults.push(Fault {

@@ -18,9 +18,8 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Semaphore;
 
-use crate::rehearse;
+use crate::disk::{self, last_runs};
 use crate::tls::Tls;
-use crate::{backup, disk};
 
 /// Scrapes at once; one or two collectors ask every few seconds.
 const MAX_SCRAPES: usize = 8;
@@ -279,8 +278,14 @@ impl Metrics {
         set(&self.leader, u64::from(status.raft_state == "leader"));
         set(&self.stopped, u64::from(status.stopped.is_some()));
         set(&self.unknown_rules, u64::from(status.rules.is_unknown()));
-        set(&self.rehearsed, rehearse::found(data).unwrap_or(0));
-        set(&self.last_backup, backup::last(data).unwrap_or(0) / 1000);
+        set(
+            &self.rehearsed,
+            last_runs::rehearsed_rate(data).unwrap_or(0),
+        );
+        set(
+            &self.last_backup,
+            last_runs::backup_ms(data).unwrap_or(0) / 1000,
+        );
         set(&self.members, status.peers.len() as u64);
         set(&self.disk_free, disk::free(data).unwrap_or(0));
         let ends = tls.and_then(Tls::ends_s).unwrap_or(0);

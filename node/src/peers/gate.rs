@@ -11,7 +11,7 @@ use libp2p::swarm::NetworkBehaviour;
 use libp2p_allow_block_list::AllowedPeers;
 use libp2p_connection_limits::ConnectionLimits;
 
-use super::callers;
+use super::handshakes;
 
 /// Two, so that a peer that lost power can come back before its old connection is found dead. The
 /// older one is closed as soon as the newer one stands.
@@ -129,7 +129,7 @@ impl Gate {
             allowed.allow_peer(peer);
         }
         Behaviour {
-            callers: callers::Behaviour::default(),
+            handshakes: handshakes::Behaviour::default(),
             limits: libp2p_connection_limits::Behaviour::new(limits),
             allowed,
             streams: libp2p_stream::Behaviour::new(),
@@ -140,7 +140,7 @@ impl Gate {
 /// What the swarm runs.
 #[derive(NetworkBehaviour)]
 pub struct Behaviour {
-    pub(super) callers: callers::Behaviour,
+    pub(super) handshakes: handshakes::Behaviour,
     limits: libp2p_connection_limits::Behaviour,
     pub(super) allowed: libp2p_allow_block_list::Behaviour<AllowedPeers>,
     pub(super) streams: libp2p_stream::Behaviour,

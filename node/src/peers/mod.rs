@@ -3,14 +3,15 @@
 //! Only present members can connect (`gate`). Each pair of nodes keeps one connection
 //! (`transport`), with one long-lived stream per lane and direction (`streams`), so that a large
 //! append never delays a vote. [`Peers`] implements consensus' [`Network`], and incoming requests
-//! go to its [`Inbound`].
+//! go to its [`Inbound`]. `handshakes` limits connections that are not identified yet, and
+//! `link_problems` logs why a member is unreachable.
 
 pub mod address;
-mod callers;
 mod gate;
+mod handshakes;
 mod link_problems;
 mod stream_adapter;
-mod streams;
+pub mod streams;
 mod transport;
 
 use std::collections::{BTreeMap, HashMap};

@@ -124,7 +124,7 @@ pub struct Frame {
 
 /// Frames on bytes, with the lane's bound.
 #[derive(Debug)]
-pub struct Frames {
+pub struct FrameDecoder {
     /// The longest payload.
     pub max_payload: usize,
 }
@@ -133,7 +133,7 @@ fn malformed(detail: String) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, detail)
 }
 
-impl Decoder for Frames {
+impl Decoder for FrameDecoder {
     type Item = Frame;
     type Error = io::Error;
 
@@ -193,13 +193,13 @@ impl Frame {
 }
 
 /// The two directions of a stream.
-type Reading = FramedRead<ReadHalf<StreamAdapter>, Frames>;
+type Reading = FramedRead<ReadHalf<StreamAdapter>, FrameDecoder>;
 type Writing = BufWriter<WriteHalf<StreamAdapter>>;
 
 fn framed(stream: Stream, lane: Lane) -> (Reading, Writing) {
     let max_payload = rules(lane).max_payload;
     let (reading, writing) = tokio::io::split(StreamAdapter::new(stream));
-    let frames = FramedRead::new(reading, Frames { max_payload });
+    let frames = FramedRead::new(reading, FrameDecoder { max_payload });
     (frames, BufWriter::new(writing))
 }
 

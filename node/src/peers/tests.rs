@@ -6,7 +6,7 @@ use futures::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::{Instant, timeout};
 
 use super::*;
-use crate::log::tests::Written;
+use crate::log::testing::Written;
 
 const PATIENCE: Duration = Duration::from_secs(20);
 

@@ -465,10 +465,10 @@ async fn drive(mut swarm: Swarm<Behaviour>, mut orders: mpsc::Receiver<Command>,
                     swarm.behaviour_mut().allowed.allow_peer(peer);
                 }
                 Some(Command::Expect(peer, addresses)) => {
-                    swarm.behaviour_mut().callers.expect(peer, addresses);
+                    swarm.behaviour_mut().handshakes.expect(peer, addresses);
                 }
                 Some(Command::Disallow(peer)) => {
-                    swarm.behaviour_mut().callers.expect(peer, Vec::new());
+                    swarm.behaviour_mut().handshakes.expect(peer, Vec::new());
                     swarm.behaviour_mut().allowed.disallow_peer(peer);
                 }
                 Some(Command::Stop) | None => break,

@@ -32,20 +32,17 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio_util::sync::CancellationToken;
 
-use crate::backup;
+use super::reload::Live;
+use super::systemd;
+use crate::api::{Callers, Lanes, Record, Services, Site, pools};
 use crate::config::Config;
-use crate::data::{self, DataError, DataFolder};
-use crate::full_disk;
-use crate::grpc::{self, Callers, Lanes, Record, Services, Site};
-use crate::metrics::{self, Metrics};
-use crate::mount;
+use crate::config::setup::Setup;
+use crate::disk::data_folder::{self, DataError, DataFolder};
+use crate::disk::{backup_lock, full_disk, integrity, mount};
+use crate::monitoring::metrics::{self, Metrics};
 use crate::peers::{Peers, PeersConfig};
-use crate::publisher::Publisher;
-use crate::reload::Live;
-use crate::setup::Setup;
-use crate::supervisor;
 use crate::tls::{Auditors, Tls};
-use crate::whole;
+use crate::transparency::publisher::Publisher;
 
 /// How long the handover of leadership may take. After that, the others elect a leader.
 const HAND_OVER: Duration = Duration::from_secs(3);
@@ -73,7 +70,7 @@ pub fn run(config: Config) -> anyhow::Result<()> {
     let ended = match run_once(&config) {
         Err(error) if full_disk::is_cause(&format!("{error:#}")) => {
             tracing::error!("{error:#}");
-            supervisor::ready("does not serve: the disk is full");
+            systemd::ready("does not serve: the disk is full");
             match runtime()?.block_on(full_disk::space_or_signal(&config.data))? {
                 true => End::SpaceFreed,
                 false => End::Told,
@@ -102,7 +99,7 @@ fn run_once(config: &Config) -> anyhow::Result<End> {
     let open = || DataFolder::open(&config.data, &setup.chain.id, config.raft_id);
     let folder = match open() {
         // A backup works in the folder of a stopped node. At boot, both may start at once.
-        Err(DataError::InUse { .. }) if backup::wait(&config.data)? => open()?,
+        Err(DataError::InUse { .. }) if backup_lock::wait(&config.data)? => open()?,
         opened => opened?,
     };
     let ended = run_in(&folder, setup, config);
@@ -123,7 +120,7 @@ fn run_in(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Result<
     let listeners = Listeners::bind(config)?;
     let disks = Disks::open(folder)?;
     let state = StateStore::open(disks.ledger.current()?, &chain.id)?;
-    whole::check(&state)?;
+    integrity::check(&state)?;
     // Members that came after the genesis have keys, too.
     if let Some(newest) = members::newest(&state)? {
         setup.check_owner(&newest, config)?;
@@ -143,7 +140,7 @@ fn run_in(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Result<
     let raft = RaftThread::start(member)?;
     let peers_at = raft.peers.listening();
     let stop = CancellationToken::new();
-    let (writes, exports) = (grpc::thread("writes")?, grpc::thread("exports")?);
+    let (writes, exports) = (pools::thread("writes")?, pools::thread("exports")?);
     let (witnesses, named) = watch::channel(config.witnesses.clone());
     let publisher = Publisher::new(raft.core.clone(), chain.clone(), named, &config.data);
     let live = Live {
@@ -178,7 +175,7 @@ fn run_in(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Result<
         "serving grpc={grpc_at} peers={peers_at} admin={admin_at} chain={}",
         chain.id
     );
-    supervisor::ready(&format!("serves clients at {grpc_at}"));
+    systemd::ready(&format!("serves clients at {grpc_at}"));
 
     let waiting = runtime()?;
     let ended = until_told(&raft.core, grpc_ended, raft.ended, folder.path());
@@ -526,7 +523,8 @@ async fn follow_members(core: Core, peers: Arc<Peers>, data: PathBuf) {
             // On another thread, because Raft's heartbeats must not wait for the disk.
             let data = data.clone();
             let noted =
-                tokio::task::spawn_blocking(move || data::note_members(&data, &members)).await;
+                tokio::task::spawn_blocking(move || data_folder::note_members(&data, &members))
+                    .await;
             if let Ok(Err(error)) = noted {
                 tracing::warn!(%error, "the members were not noted in the data folder");
             }

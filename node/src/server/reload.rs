@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 
+use crate::api::Proxies;
 use crate::config::{Config, Witness};
-use crate::grpc::Proxies;
 use crate::log;
 use crate::tls::Auditors;
 

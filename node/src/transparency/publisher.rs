@@ -5,7 +5,7 @@
 //! never decreases, not even after a restart. Before it is published, the witnesses sign it: the next
 //! one would otherwise replace it before a witness has answered. A witness that does not answer delays
 //! it by some seconds. Formats are in `cairn_ledger::tlog`, the requests to a witness in `witness`, and
-//! the HTTP interface is in `grpc::tiles`.
+//! the HTTP interface is in `api::http::tiles`.
 
 use std::fs::File;
 use std::io::Write as _;
@@ -23,8 +23,8 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
+use super::witness::WitnessClient;
 use crate::config::Witness;
-use crate::witness::WitnessClient;
 
 /// Tools look for a new checkpoint every few seconds at most.
 const EVERY: Duration = Duration::from_secs(1);

@@ -4,40 +4,21 @@
 //! mutations of valid encodings (made at the start from the ledger's vectors and a cluster in this
 //! process) and of `testnet/fuzz/corpus/`; a seed repeats them. Inputs with a new kind of result are
 //! mutated further. It is an ordinary program in stable Rust and needs only cargo.
+//!
+//! # Modules
+//!
+//! - `engine`: the fuzzing loop, which keeps inputs and reports bugs.
+//! - `mutate`: the mutations, and their random numbers.
+//! - `targets`: the decoders, each with its valid inputs and the properties that must hold.
 
 mod engine;
 mod mutate;
 mod targets;
 
-// Decoders of the programs, which are no libraries: included as they are.
-#[allow(dead_code)]
-#[path = "../../../node/src/peers/address.rs"]
-mod address;
-#[allow(dead_code)]
-#[path = "../../../node/src/config/mod.rs"]
-mod config;
-#[allow(dead_code)]
-#[path = "../../../node/src/keys.rs"]
-mod keys;
-#[allow(dead_code)]
-#[path = "../../../node/src/peers/stream_adapter.rs"]
-mod stream_adapter;
-#[allow(dead_code)]
-#[path = "../../../node/src/peers/streams.rs"]
-mod streams;
-
-/// Where the included modules look for each other.
-mod peers {
-    pub(crate) use crate::address;
-}
-
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use cairn_office::code::codes_file;
-use cairn_office::lottery::cohort;
-use cairn_office::{key_file, problems, table};
 use clap::Parser;
 
 /// Runs every decoder of untrusted data with mutated inputs

@@ -23,7 +23,7 @@ use tonic::{Code, Status};
 use tonic_web::GrpcWebLayer;
 use tower::{Layer as _, Service as _, service_fn};
 
-use super::errors::{Failure, reason};
+use crate::api::errors::{Failure, reason};
 
 /// Binary gRPC-web.
 const BINARY: [&str; 2] = ["application/grpc-web", "application/grpc-web+proto"];

@@ -28,7 +28,7 @@ use tonic::codegen::http::{HeaderMap, HeaderValue, Method, Request, Response, St
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
-use super::errors::{Failure, invalid, reason, unreadable};
+use crate::api::errors::{Failure, invalid, reason, unreadable};
 
 /// All addresses begin so.
 const ROOT: &str = "/api/";
@@ -566,7 +566,7 @@ mod tests {
             for method in &service.method {
                 let path = format!("/cairn.v1.{}/{}", service.name(), method.name());
                 let is_stream = method.client_streaming() || method.server_streaming();
-                let public = super::super::Callers::Public.may_call(&path).is_ok();
+                let public = crate::api::Callers::Public.may_call(&path).is_ok();
                 let offered = ROUTES.iter().any(|route| route.method == path);
                 assert_eq!(offered, public && !is_stream, "{path}");
             }

@@ -4,19 +4,14 @@
 
 use axum::Router;
 use axum::http::StatusCode;
-use axum::http::header::RETRY_AFTER;
-use axum::response::IntoResponse as _;
 use axum::routing::get;
 use cairn_consensus::{Core, Quorum};
-use tonic::body::Body;
-use tonic::codegen::http::{Request, Response};
-use tower::Service;
 
-use super::lanes::{Turn, Work};
-use super::unready;
+use crate::api::limits::pools::{Turn, Work};
+use crate::api::readiness::unready;
 
-/// The pages of a listener for clients whose turns are `turn`.
-pub fn pages(core: Core, turn: Turn) -> Router {
+/// `/healthz` and `/readyz`, for a listener with the load `turn`.
+pub fn routes(core: Core, turn: Turn) -> Router {
     let ready = move || {
         let quorum = core.quorum().borrow().filter(Quorum::is_lost);
         std::future::ready(readiness(unready(&core), quorum, &turn))
@@ -46,20 +41,6 @@ fn readiness(unready: Option<String>, lost: Option<Quorum>, turn: &Turn) -> (Sta
         "ready\n"
     };
     (StatusCode::OK, state.to_owned())
-}
-
-/// What a node says that has too much to do.
-pub fn later() -> Response<Body> {
-    let why = "this node has much to do: come back later, or ask another one\n";
-    let answer = (StatusCode::SERVICE_UNAVAILABLE, [(RETRY_AFTER, "1")], why);
-    answer.into_response().map(Body::new)
-}
-
-/// One page.
-pub async fn answer(mut pages: Router, request: Request<Body>) -> Response<Body> {
-    match pages.call(request).await {
-        Ok(answer) => answer.map(Body::new),
-    }
 }
 
 #[cfg(test)]

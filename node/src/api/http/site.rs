@@ -26,7 +26,7 @@ use axum::routing::get;
 use bytes::Bytes;
 use cairn_ledger::hash::{self, Hash};
 
-use super::answers::SMALL;
+use crate::api::limits::response_budget::SMALL;
 
 /// What is shown at `/`.
 const INDEX: &str = "index.html";

@@ -2,7 +2,7 @@
 //!
 //! `/checkpoint` is the newest published checkpoint, and all of its tiles are available under
 //! `/tile`. Full tiles never change, so caches may keep them. Entries are shown without their
-//! bodies. Tiles are read on the same thread as listings (`lanes`).
+//! bodies. Tiles are read on the same thread as listings (`pools`).
 //!
 //! [tlog-tiles]: https://c2sp.org/tlog-tiles
 
@@ -18,7 +18,7 @@ use cairn_ledger::log::{self, TreeId};
 use cairn_ledger::state::StateError;
 use cairn_ledger::tlog::{self, TILE_WIDTH, Tile};
 
-use crate::publisher::Newest;
+use crate::transparency::publisher::Newest;
 
 /// Tiles of the ledger's state span half as many levels.
 const LEVELS: u8 = 2;

@@ -14,9 +14,9 @@ use ipnet::IpNet;
 use prometheus_client::metrics::gauge::Gauge;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 use tokio_util::sync::CancellationToken;
-use tonic::Status;
+use tonic::{Request, Status};
 
-use super::errors::overloaded;
+use crate::api::errors::overloaded;
 
 /// The most connections on one listener. Each costs a file descriptor and some tens of kilobytes.
 const MAX_CONNECTIONS: i64 = 2_048;
@@ -130,7 +130,14 @@ impl Connection {
         }))
     }
 
-    /// It is known now who is behind it.
+    /// The connection that a request came on.
+    pub fn of<T>(request: &Request<T>) -> Result<Connection, Status> {
+        let connection = request.extensions().get::<Connection>();
+        let unknown = || Status::internal("the call came on no connection");
+        connection.cloned().ok_or_else(unknown)
+    }
+
+    /// Sets the caller's name, once it is authenticated.
     pub fn is_of(&self, caller: String) {
         let _ = self.0.caller.set(caller);
     }

@@ -19,7 +19,7 @@ use tonic::body::Body;
 use tonic::codegen::http::HeaderMap;
 
 use super::connections::{ADDRESS_BYTES, Connection};
-use super::errors::overloaded;
+use crate::api::errors::overloaded;
 
 /// Budget of a listener for large answers that were not read yet.
 const LISTENER_BYTES: usize = 64 << 20;
@@ -206,7 +206,7 @@ mod tests {
     use std::net::Ipv4Addr;
 
     use super::*;
-    use crate::grpc::connections::Shares;
+    use crate::api::limits::connections::Shares;
 
     /// As much at once as is asked for.
     struct Whole(Option<Bytes>);

@@ -9,11 +9,12 @@ use cairn_proto::v1;
 use cairn_proto::v1::admin_service_server::AdminService;
 use tonic::{Code, Request, Response, Status};
 
-use super::errors::{Failure, invalid, no_view, reason, unreadable};
-use super::reading::Reading;
+use super::reader::Reading;
+use crate::api::errors::{Failure, invalid, no_view, reason, unreadable};
 use crate::config::Config;
+use crate::log;
+use crate::monitoring::machine;
 use crate::peers::Peers;
-use crate::{log, machine};
 
 /// The service.
 pub struct AdminApi {

@@ -18,9 +18,9 @@ use tokio::runtime::Handle;
 use tokio::sync::watch;
 use tonic::Status;
 
-use super::elsewhere;
-use super::errors::{self, not_found, reason};
-use super::reading::{ByteBudget, MAX_LIST_BYTES, Reading};
+use super::reader::{ByteBudget, MAX_LIST_BYTES, Reading};
+use crate::api::errors::{self, not_found, reason};
+use crate::api::readiness::elsewhere;
 
 /// The largest gap between two heights in which skipped certificates are searched for watchers.
 /// Earlier ones are omitted; the newest certificate covers them.

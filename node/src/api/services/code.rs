@@ -9,9 +9,9 @@ use cairn_proto::v1;
 use cairn_proto::v1::code_status_service_server::CodeStatusService;
 use tonic::{Request, Response, Status};
 
-use super::errors::{invalid, unreadable};
-use super::ledger::RestrictedAccess;
-use super::reading::{Reading, hash, page_size, proven};
+use super::reader::{Reading, hash, page_size, proven};
+use crate::api::audit_log::RestrictedAccess;
+use crate::api::errors::{invalid, unreadable};
 
 /// Codes in one batch: a thousand proofs are about 1.3 MB.
 pub(super) const MAX_CODES: usize = 1_000;

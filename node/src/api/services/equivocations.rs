@@ -8,8 +8,8 @@ use cairn_proto::v1;
 use cairn_storage::EquivocationKey;
 use tonic::{Code, Status};
 
-use super::errors::{self, Failure, reason};
-use super::reading::page_size;
+use super::reader::page_size;
+use crate::api::errors::{self, Failure, reason};
 
 /// Records of one page: about a kilobyte each.
 pub(super) const MAX_PAGE: u32 = 100;

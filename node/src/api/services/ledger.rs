@@ -2,7 +2,6 @@
 //!
 //! The public listener does not show restricted bodies, but their envelopes, positions and proofs.
 
-use std::fmt;
 use std::pin::Pin;
 use std::sync::Arc;
 
@@ -22,15 +21,15 @@ use tokio_util::sync::CancellationToken;
 use tonic::{Code, Request, Response, Status, Streaming};
 
 use super::blocks::{self, Blocks};
-use super::connections::{ADDRESS_REPLAYS, Connection};
-use super::elsewhere;
 use super::equivocations;
-use super::errors::{self, Failure, invalid, not_found, reason};
-use super::reading::{
+use super::reader::{
     ByteBudget, MAX_CHANGES_BYTES, MAX_LIST_BYTES, Page, Reading, hash, page_size,
 };
-use super::reads::Record;
 use super::submit::{Submission, answers};
+use crate::api::audit_log::RestrictedAccess;
+use crate::api::errors::{self, Failure, invalid, not_found, reason};
+use crate::api::limits::connections::{ADDRESS_REPLAYS, Connection};
+use crate::api::readiness::elsewhere;
 
 /// Leaf indexes in one batch of proofs: about 700 bytes each.
 pub(super) const MAX_PROOFS: usize = 1_000;
@@ -54,39 +53,6 @@ pub struct LedgerApi {
     replays: Arc<Semaphore>,
     stop: CancellationToken,
     restricted: RestrictedAccess,
-}
-
-/// Whether restricted bodies and the histories of health codes are shown.
-#[derive(Debug, Clone)]
-pub enum RestrictedAccess {
-    /// They are withheld from the public, institutions and gates.
-    Withheld,
-    /// They are shown to auditors and the operator, and each read is logged.
-    Shown(Arc<Record>),
-}
-
-impl RestrictedAccess {
-    /// What is read of entries.
-    pub fn bodies(&self) -> Bodies {
-        match self {
-            RestrictedAccess::Withheld => Bodies::Public,
-            RestrictedAccess::Shown(_) => Bodies::All,
-        }
-    }
-
-    /// Logs a read of restricted data before anything is shown, if that is required.
-    pub fn read<T>(&self, request: &Request<T>, what: impl fmt::Display) -> Result<(), Status> {
-        let RestrictedAccess::Shown(record) = self else {
-            return Ok(());
-        };
-        let noted = record.note(connection(request)?.caller(), what);
-        noted.map_err(|error| {
-            tracing::error!(%error, "a read of what is restricted could not be put on record");
-            let message =
-                "this read cannot be put on record, so nothing is shown; the node's log says why";
-            Failure::new(Code::Unavailable, reason::READ_NOT_RECORDED, message).into()
-        })
-    }
 }
 
 type Answers<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
@@ -137,13 +103,6 @@ impl LedgerApi {
             }
         }
     }
-}
-
-/// The connection that a request came on.
-fn connection<T>(request: &Request<T>) -> Result<Connection, Status> {
-    let connection = request.extensions().get::<Connection>();
-    let unknown = || Status::internal("the call came on no connection");
-    connection.cloned().ok_or_else(unknown)
 }
 
 /// A place among all long-lived streams of one kind.
@@ -274,7 +233,7 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<Streaming<v1::SubmitEntriesRequest>>,
     ) -> Result<Response<Self::SubmitEntriesStream>, Status> {
-        let place = connection(&request)?.stream()?;
+        let place = Connection::of(&request)?.stream()?;
         let (out, answered) = mpsc::channel(STREAM_BUFFER);
         let work = self.submission.clone().many(request.into_inner(), out);
         tokio::spawn(async move {
@@ -347,7 +306,7 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::WatchCheckpointsRequest>,
     ) -> Result<Response<Self::WatchCheckpointsStream>, Status> {
-        let on = connection(&request)?;
+        let on = Connection::of(&request)?;
         let place = (
             on.stream()?,
             place(&on.shares().watches)?,
@@ -522,7 +481,7 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::StreamBlocksRequest>,
     ) -> Result<Response<Self::StreamBlocksStream>, Status> {
-        let on = connection(&request)?;
+        let on = Connection::of(&request)?;
         let place = [
             on.stream()?,
             place(&on.shares().replays)?,

@@ -7,8 +7,8 @@ use cairn_proto::v1;
 use cairn_proto::v1::lottery_service_server::LotteryService;
 use tonic::{Code, Request, Response, Status};
 
-use super::errors::{self, Failure, not_found, reason};
-use super::reading::{Page, Reading, hash, page_size, proven};
+use super::reader::{Page, Reading, hash, page_size, proven};
+use crate::api::errors::{self, Failure, not_found, reason};
 
 /// Lotteries in one page: with all their rules and results at most 30 kB each.
 pub(super) const MAX_LOTTERIES: u32 = 100;

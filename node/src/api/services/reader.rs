@@ -15,7 +15,7 @@ use cairn_storage::View;
 use prost::Message as _;
 use tonic::{Code, Status};
 
-use super::errors::{self, Failure, invalid, reason};
+use crate::api::errors::{self, Failure, invalid, reason};
 
 /// The space for lists in an answer. gRPC clients accept 4 MiB by default.
 pub const MAX_LIST_BYTES: usize = 3 << 20;

@@ -29,9 +29,9 @@ use tokio::time::{Instant, timeout_at};
 use tonic::metadata::MetadataMap;
 use tonic::{Code, Status, Streaming};
 
-use super::bodies::IDLE_TIME;
-use super::calls::grpc_timeout;
-use super::errors::{self, Failure, invalid, overloaded};
+use crate::api::errors::{self, Failure, invalid, overloaded};
+use crate::api::limits::deadline::grpc_timeout;
+use crate::api::limits::request_budget::IDLE_TIME;
 
 /// How long a call waits for the outcome if the client sets no deadline.
 const DEFAULT_WAIT: Duration = Duration::from_secs(10);

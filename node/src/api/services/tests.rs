@@ -16,8 +16,9 @@ use prost::Message as _;
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 
-use super::reading::{MAX_CHANGES_BYTES, MAX_LIST_BYTES};
-use super::{MAX_REQUEST, code, equivocations, ledger, lottery};
+use super::reader::{MAX_CHANGES_BYTES, MAX_LIST_BYTES};
+use super::{code, equivocations, ledger, lottery};
+use crate::api::limits::MAX_REQUEST;
 
 /// The default limit of gRPC clients for a message.
 const TAKEN: usize = 4 << 20;

@@ -6,15 +6,14 @@
 //! folder. Destinations are in `store`, and restoring is in `restore`.
 
 mod bucket;
+mod location;
 mod manifest;
-mod place;
 mod restore;
 mod store;
 mod uncertified;
 
 use std::collections::{BTreeMap, HashMap};
-use std::fs::{self, File, TryLockError};
-use std::os::unix::fs::MetadataExt as _;
+use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
@@ -30,21 +29,17 @@ use cairn_storage::{Disk, Memory, Purpose, RocksDatabaseVersions, RocksDisk, wai
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use indicatif::{HumanBytes, HumanDuration, ProgressBar, ProgressStyle};
 use prost::Message as _;
-use rustix::process::geteuid;
 
 use self::manifest::{Manifest, StoredFile};
 pub use self::restore::{Restart, Source, repair, restore, show};
 use self::store::Store;
 pub use self::uncertified::{Saved, uncertified};
-use crate::config::Config;
-use crate::data::{DataError, DataFolder, write_durably};
-use crate::operator::Operator;
-use crate::{log, mount, setup, whole};
+use super::admin_client::Operator;
+use crate::config::{Config, setup};
+use crate::disk::data_folder::{DataError, DataFolder};
+use crate::disk::{backup_lock, integrity, last_runs, mount};
+use crate::log;
 
-/// The file in the data folder with time and height of the last backup.
-const FILE: &str = "backup";
-/// Held while a backup, a restore or a check of one works in the data folder.
-const LOCK: &str = "backup.lock";
 /// A node that has its folder and does not answer yet is starting.
 const STARTING: Duration = Duration::from_secs(10);
 /// Files that are copied at once: enough that disk and wire work at the same time.
@@ -65,12 +60,6 @@ pub struct Destination {
     keep: Option<u32>,
 }
 
-/// When the last backup was finished, in Unix milliseconds.
-pub fn last(data: &Path) -> Option<u64> {
-    let text = fs::read_to_string(data.join(FILE)).ok()?;
-    text.split_whitespace().next()?.parse().ok()
-}
-
 /// Backs up the ledger of the node with this configuration.
 pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Result<()> {
     let began = Instant::now();
@@ -82,10 +71,10 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
         );
     }
     let ledger = store::folder_name(&chain.id);
-    if let Some(risk) = place::check(&destination.to, &ledger, &config.data)? {
+    if let Some(risk) = location::check(&destination.to, &ledger, &config.data)? {
         log::warn(&risk);
     }
-    let _lock = lock(&config.data)?;
+    let _lock = backup_lock::acquire(&config.data)?;
     let mut store = Store::open(&destination.to, &chain.id, true).await?;
     let member = config.raft_id;
     let found = store.backups(Some(member)).await?;
@@ -111,11 +100,8 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
     manifest.files = known.into_iter().chain(copied).collect();
     store.put_manifest(&manifest).await?;
 
-    let previous = last(&config.data);
-    let path = config.data.join(FILE);
-    let line = format!("{} {height}", manifest.made_ms);
-    write_durably(&config.data, &path, &line)
-        .with_context(|| format!("cannot write {}", path.display()))?;
+    let previous = last_runs::backup_ms(&config.data);
+    last_runs::record_backup(&config.data, manifest.made_ms, height)?;
 
     log::say(format_args!("height     {height}"));
     log::say(format_args!(
@@ -136,50 +122,6 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
         log::say(format_args!("removed    {backups} older backups, {freed}"));
     }
     Ok(())
-}
-
-/// Waits for a backup or a restore that works in this data folder; whether there was one.
-pub fn wait(data: &Path) -> anyhow::Result<bool> {
-    let Ok(file) = File::open(data.join(LOCK)) else {
-        return Ok(false);
-    };
-    match file.try_lock() {
-        Ok(()) => Ok(false),
-        Err(TryLockError::WouldBlock) => {
-            tracing::info!("a backup works in the data folder: this node starts when it has ended");
-            file.lock()?;
-            Ok(true)
-        }
-        Err(TryLockError::Error(error)) => Err(error.into()),
-    }
-}
-
-/// Nobody else works with backups in this data folder while this is held.
-fn lock(data: &Path) -> anyhow::Result<File> {
-    let (owner, me) = (fs::metadata(data)?.uid(), geteuid().as_raw());
-    if owner != me {
-        bail!(
-            "{} is user {owner}'s, and the node could not use what user {me} writes there; run this as its \
-             user: runuser -u cairn-node -- cairn-node …",
-            data.display()
-        );
-    }
-    let path = data.join(LOCK);
-    let cannot = || format!("cannot use {}", path.display());
-    let file = File::options()
-        .create(true)
-        .write(true)
-        .truncate(false)
-        .open(&path)
-        .with_context(cannot)?;
-    match file.try_lock() {
-        Ok(()) => Ok(file),
-        Err(TryLockError::WouldBlock) => bail!(
-            "another backup or restore works in {}: wait until it has ended",
-            data.display()
-        ),
-        Err(TryLockError::Error(error)) => Err(error).with_context(cannot),
-    }
 }
 
 /// A folder that goes with this value, or, after a crash, with the next one.
@@ -216,7 +158,7 @@ fn of_stopped(folder: &DataFolder, chain: &Chain) -> anyhow::Result<v1::Checkpoi
     let ledger = RocksDatabaseVersions::open(&path, &memory)
         .with_context(|| format!("cannot open {}", path.display()))?;
     let stopped = Stopped::open(chain, raft_disk(folder, &memory)?, &ledger)?;
-    whole::check(stopped.state())?;
+    integrity::check(stopped.state())?;
     let certificate = stopped.set_aside()?;
     drop(stopped);
     drop(ledger);

@@ -25,11 +25,13 @@ use prost::Message as _;
 
 use super::manifest::Manifest;
 use super::store::{Found, Store};
-use super::{AT_ONCE, CLOSING, Temporary, date, lock, progress};
+use super::{AT_ONCE, CLOSING, Temporary, date, progress};
+use crate::commands::fsck;
 use crate::config::Config;
-use crate::data::{DataFolder, make_private};
-use crate::setup::{self, Setup};
-use crate::{disk, fsck, log};
+use crate::config::setup::{self, Setup};
+use crate::disk::data_folder::{DataFolder, make_private};
+use crate::disk::{self, backup_lock};
+use crate::log;
 
 /// The folder in the data folder where a state is put together.
 const PART: &str = "restoring";
@@ -123,7 +125,7 @@ pub async fn show(config: &Config, source: &Source, verify: bool) -> anyhow::Res
     if verify {
         let manifest = source.choose(found, config.raft_id)?;
         make_private(&config.data)?;
-        let _lock = lock(&config.data)?;
+        let _lock = backup_lock::acquire(&config.data)?;
         let part = Temporary(config.data.join(PART));
         let RestoredState { checked, .. } = fetch(&store, &chain, &manifest, None, &part.0).await?;
         log::say(format_args!(
@@ -245,7 +247,7 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
          (docs/operations.md, Members)"
     );
     let folder = DataFolder::open(&config.data, &chain.id, me)?;
-    let _lock = lock(folder.path())?;
+    let _lock = backup_lock::acquire(folder.path())?;
     let part = Temporary(folder.path().join(PART));
     let entry = restart.as_ref().map(|(entry, _)| entry);
     let taken = fetch(&store, chain, &manifest, entry, &part.0).await?;
@@ -288,7 +290,7 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
         "{data} holds no node's promises, so there is nothing to repair: a new member begins with cairn-node restore"
     );
     let folder = DataFolder::open(&config.data, &chain.id, config.raft_id)?;
-    let _lock = lock(folder.path())?;
+    let _lock = backup_lock::acquire(folder.path())?;
     let raft = fsck::promises(&folder)?;
     let store = Store::open(&source.from, &chain.id, false).await?;
     let mut found = store.backups(None).await?;

@@ -14,9 +14,9 @@ use cairn_proto::v1;
 use cairn_storage::{Memory, RocksDatabaseVersions, StateStore, wait_until_closed};
 
 use super::{CLOSING, date, raft_disk};
-use crate::config::Config;
-use crate::data::{DataFolder, make_private};
-use crate::{log, setup};
+use crate::config::{Config, setup};
+use crate::disk::data_folder::{DataFolder, make_private};
+use crate::log;
 
 /// Which entries, and where they go.
 #[derive(Debug, clap::Args)]

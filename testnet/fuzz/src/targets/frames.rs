@@ -2,12 +2,12 @@
 
 use bytes::BytesMut;
 use cairn_consensus::network::Lane;
+use cairn_node::fuzzing::{FrameDecoder, lane_rules};
 use futures::FutureExt as _;
 use tokio::io::{AsyncWriteExt as _, BufWriter};
 use tokio_util::codec::Decoder as _;
 
 use super::{Target, must};
-use crate::streams::{self, rules};
 
 pub struct Frames;
 
@@ -39,8 +39,8 @@ impl Target for Frames {
 
     fn feed(&mut self, input: &[u8]) -> Result<String, String> {
         let (cut, stream) = input.split_first().unwrap_or((&0, &[]));
-        let max_payload = rules(Lane::Control).max_payload;
-        let mut codec = streams::Frames { max_payload };
+        let max_payload = lane_rules(Lane::Control).max_payload;
+        let mut codec = FrameDecoder { max_payload };
         let mut buffer = BytesMut::new();
         let mut again = BufWriter::new(Vec::new());
         let mut frames = 0;

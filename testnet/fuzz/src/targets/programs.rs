@@ -9,12 +9,14 @@ use std::rc::Rc;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::identity::IdentityRule;
 use cairn_ledger::lottery::roster::TagKey;
+use cairn_node::fuzzing::{Config, Flags, cosign_key, network_key};
+use cairn_office::code::codes_file;
+use cairn_office::key_file;
+use cairn_office::lottery::cohort::{Cohort, ColumnNames, RowRules};
+use cairn_office::problems::Problems;
+use cairn_office::table::{Table, TableError};
 
 use super::{Target, must, plain};
-use crate::cohort::{Cohort, ColumnNames, RowRules};
-use crate::problems::Problems;
-use crate::table::{Table, TableError};
-use crate::{codes_file, config, key_file, keys};
 
 /// A folder of this run, removed at its end.
 struct Folder(PathBuf);
@@ -87,9 +89,9 @@ pub fn all() -> anyhow::Result<Vec<Box<dyn Target>>> {
 
 fn config_files(folder: Rc<Folder>) -> Box<dyn Target> {
     plain("config", vec![CONFIG.into()], move |input| {
-        let mut flags = config::Flags::default();
+        let mut flags = Flags::default();
         flags.config = folder.file("node.toml", input)?;
-        Ok(match config::Config::load(flags) {
+        Ok(match Config::load(flags) {
             Ok(_) => "settings".to_owned(),
             // The lines above quote the file.
             Err(error) => {
@@ -104,7 +106,7 @@ fn key_files(folder: Rc<Folder>, seeds: Vec<Vec<u8>>) -> Box<dyn Target> {
     let good = seeds.clone();
     plain("key_files", seeds, move |input| {
         let path = folder.file("some.key", input)?;
-        let of_node = match (keys::network(&path), keys::cosign(&path)) {
+        let of_node = match (network_key(&path), cosign_key(&path)) {
             (Ok(_), Ok(_)) => return Err("one file is two keys".to_owned()),
             (Ok(_), _) => "network".to_owned(),
             (_, Ok(_)) => "cosign".to_owned(),

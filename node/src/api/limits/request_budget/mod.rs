@@ -18,7 +18,7 @@ use tonic::body::Body;
 use tonic::{Code, Status};
 
 use super::connections::Shares;
-use super::errors::{Failure, overloaded, reason};
+use crate::api::errors::{Failure, overloaded, reason};
 
 /// Budget of a listener for incomplete requests: enough for 15 of the largest entries, or some ten
 /// thousand small ones, at the same time.

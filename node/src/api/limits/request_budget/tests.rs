@@ -4,7 +4,7 @@ use std::future::poll_fn;
 use tonic_types::StatusExt;
 
 use super::*;
-use crate::grpc::connections::ADDRESS_BYTES;
+use crate::api::limits::connections::ADDRESS_BYTES;
 
 /// Gives its parts at once, and then nothing for ever.
 struct Parts(VecDeque<Bytes>);

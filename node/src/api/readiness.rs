@@ -1,0 +1,73 @@
+//! Whether clients should be sent to this node: it has a certified view, takes part in consensus, and
+//! lacks no blocks. The gRPC health service and `/readyz` report it.
+
+use cairn_consensus::{Core, Lag};
+use tokio_util::sync::CancellationToken;
+use tonic_health::ServingStatus;
+
+/// Why clients should be sent to other nodes. `None`: there is a view to answer from, the node takes
+/// part, and it lacks no blocks. Without a quorum, there is nothing newer elsewhere.
+pub fn unready(core: &Core) -> Option<String> {
+    if core.stopped().borrow().is_some() {
+        return Some("this node has stopped taking part".to_owned());
+    }
+    if core.view().is_none() {
+        return Some("there is no certified checkpoint to answer from".to_owned());
+    }
+    match *core.lag().borrow() {
+        Lag::None => None,
+        Lag::Unknown => {
+            let why = "this node has just started, and compares its blocks with the other members'";
+            Some(why.to_owned())
+        }
+        Lag::Blocks(missing) => Some(format!(
+            "this node lacks {missing} blocks that other members have, and fetches them"
+        )),
+    }
+}
+
+/// What an answer adds that something is not there, if other nodes may have it all the same.
+pub fn elsewhere(core: &Core) -> String {
+    let why = unready(core);
+    why.map_or_else(String::new, |why| format!("; {why}: ask another node"))
+}
+
+/// Keeps the health service up to date: SERVING while the node is ready. A node that diverged, lost
+/// its disk or is behind still answers, but load balancers should avoid it.
+pub async fn follow_health(
+    core: Core,
+    health: tonic_health::server::HealthReporter,
+    services: &'static [&'static str],
+    stop: CancellationToken,
+) {
+    let mut certified = core.certified();
+    let mut stopped = core.stopped();
+    let mut lag = core.lag();
+    let mut told = None;
+    loop {
+        let serving = unready(&core).is_none() && !stop.is_cancelled();
+        let status = if serving {
+            ServingStatus::Serving
+        } else {
+            ServingStatus::NotServing
+        };
+        // Whoever watches is woken each time that it is set, changed or not.
+        if told != Some(serving) {
+            told = Some(serving);
+            // The empty name is the whole server.
+            health.set_service_status("", status).await;
+            for service in services {
+                health.set_service_status(*service, status).await;
+            }
+        }
+        if stop.is_cancelled() {
+            return;
+        }
+        tokio::select! {
+            changed = certified.changed() => if changed.is_err() { return },
+            changed = stopped.changed() => if changed.is_err() { return },
+            changed = lag.changed() => if changed.is_err() { return },
+            () = stop.cancelled() => {}
+        }
+    }
+}

@@ -1,0 +1,19 @@
+//! The gRPC services: they turn requests into calls of consensus and reads of the certified state.
+//!
+//! - `ledger`: entries, receipts and proofs, with `submit` for writes, `blocks` for streams, and
+//!   `equivocations`.
+//! - `lottery`, `code`: reads of lotteries and of health codes.
+//! - `admin`: the operator's calls.
+//! - `reader`: the certified view, pages and request fields, for all reads.
+
+pub mod admin;
+mod blocks;
+pub mod code;
+mod equivocations;
+pub mod ledger;
+pub mod lottery;
+mod reader;
+mod submit;
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests;

@@ -1,0 +1,55 @@
+//! The lock that lets one backup or restore at a time work in a data folder.
+
+use std::fs::{self, File, TryLockError};
+use std::os::unix::fs::MetadataExt as _;
+use std::path::Path;
+
+use anyhow::{Context as _, bail};
+use rustix::process::geteuid;
+
+/// Held while a backup, a restore or a check of one works in the data folder.
+const LOCK: &str = "backup.lock";
+
+/// Nobody else works with backups in this data folder while this is held.
+pub fn acquire(data: &Path) -> anyhow::Result<File> {
+    let (owner, me) = (fs::metadata(data)?.uid(), geteuid().as_raw());
+    if owner != me {
+        bail!(
+            "{} is user {owner}'s, and the node could not use what user {me} writes there; run this as its \
+             user: runuser -u cairn-node -- cairn-node …",
+            data.display()
+        );
+    }
+    let path = data.join(LOCK);
+    let cannot = || format!("cannot use {}", path.display());
+    let file = File::options()
+        .create(true)
+        .write(true)
+        .truncate(false)
+        .open(&path)
+        .with_context(cannot)?;
+    match file.try_lock() {
+        Ok(()) => Ok(file),
+        Err(TryLockError::WouldBlock) => bail!(
+            "another backup or restore works in {}: wait until it has ended",
+            data.display()
+        ),
+        Err(TryLockError::Error(error)) => Err(error).with_context(cannot),
+    }
+}
+
+/// Waits for a backup or a restore that works in this data folder; whether there was one.
+pub fn wait(data: &Path) -> anyhow::Result<bool> {
+    let Ok(file) = File::open(data.join(LOCK)) else {
+        return Ok(false);
+    };
+    match file.try_lock() {
+        Ok(()) => Ok(false),
+        Err(TryLockError::WouldBlock) => {
+            tracing::info!("a backup works in the data folder: this node starts when it has ended");
+            file.lock()?;
+            Ok(true)
+        }
+        Err(TryLockError::Error(error)) => Err(error.into()),
+    }
+}

@@ -1,0 +1,46 @@
+//! One institution's node of a Cairn ledger: the program `cairn-node`.
+//!
+//! The node gives `cairn_consensus` a network, disks and clients. The rules are in `cairn_ledger`. This
+//! library is internal: it exports what the program and the fuzzer need, and may change at any time.
+//!
+//! # Modules
+//!
+//! From the top down; each uses only those below it.
+//!
+//! The program:
+//! - `commands`: the command line, and the operator's subcommands, such as status, backup and fsck.
+//! - `server`: the running node: start, threads, reloading of settings, shutdown.
+//!
+//! What the running node offers:
+//! - `api`: gRPC and HTTP for clients, with access control and limits. An entry arrives in
+//!   `api::services::submit`, and its receipt is made in `api::services::ledger`.
+//! - `monitoring`: metrics for Prometheus, and the faults that are reported to the operator.
+//! - `transparency`: checkpoints for transparency-log tools (C2SP), and their witnesses.
+//!
+//! What these stand on:
+//! - `tls`: the certificates of the node and of auditors.
+//! - `log`: the log, its filters, and all other output. Text from others is escaped there.
+//! - `config`: settings, keys and genesis.
+//! - `peers`: connections to the other members, over which consensus runs.
+//! - `disk`: the data folder, and checks of the disk that holds it.
+
+mod api;
+mod commands;
+mod config;
+mod disk;
+mod log;
+mod monitoring;
+mod peers;
+mod server;
+mod tls;
+mod transparency;
+
+pub use commands::main;
+
+/// The decoders of untrusted bytes, for `cairn-fuzz`.
+#[doc(hidden)]
+pub mod fuzzing {
+    pub use crate::config::keys::{cosign as cosign_key, network as network_key};
+    pub use crate::config::{Config, Flags};
+    pub use crate::peers::streams::{FrameDecoder, rules as lane_rules};
+}

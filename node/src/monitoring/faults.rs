@@ -1,0 +1,328 @@
+//! The problems that a node's status shows, each with what to do, in English and Chinese.
+
+use cairn_proto::v1::{self, Fault};
+use indicatif::HumanBytes;
+
+use crate::disk::full_disk;
+
+/// A block that waits for longer misses members: a certificate takes a round trip.
+const LONG_UNCERTIFIED_MS: u64 = 10_000;
+
+/// At two seconds members stop hearing each other.
+const CLOCK_MS: u64 = 1_000;
+
+/// Below so much free space the alert is sent, too (`packaging/monitoring`).
+const LITTLE_SPACE: u64 = 2 << 30;
+
+/// All that is wrong with a node, with its disk, on which so many bytes are free, and with its links.
+pub fn all(status: &v1::GetNodeStatusResponse, free: Option<u64>) -> Vec<Fault> {
+    let mut faults = of_node(status);
+    if !full_disk::is_cause(&status.stopped) {
+        faults.extend(free.and_then(little_space));
+    }
+    let links = status.peers.iter();
+    faults.extend(links.filter_map(|peer| of_peer(peer, status)));
+    faults
+}
+
+/// The faults in English.
+pub fn texts(faults: &[Fault]) -> Vec<&str> {
+    faults.iter().map(|fault| fault.text.as_str()).collect()
+}
+
+/// What is wrong with a disk on which so many bytes are free.
+fn little_space(free: u64) -> Option<Fault> {
+    let left = HumanBytes(free);
+    (free < LITTLE_SPACE).then(|| {
+        told(
+            format!("数据文件夹所在的磁盘只剩 {left}。请腾出空间，否则磁盘满后，这个节点会停止参与。"),
+            format!(
+                "only {left} are free on the disk of the data folder: free some space, or this node stops taking part \
+                 when the disk is full"
+            ),
+        )
+    })
+}
+
+/// What is wrong with a member or the link to it.
+pub fn of_peer(peer: &v1::PeerStatus, status: &v1::GetNodeStatusResponse) -> Option<Fault> {
+    away(peer).or_else(|| slow(peer, status))
+}
+
+/// Why a member is not connected, or takes no part.
+fn away(peer: &v1::PeerStatus) -> Option<Fault> {
+    let (zh, why) = match (peer.connected, &peer.trouble[..], &peer.takes_no_part[..]) {
+        (true, _, "") => return None,
+        (true, _, out) => ("连得上，但没有参与", out),
+        (false, "", _) => ("还没有连上", "it has not been heard yet"),
+        (false, trouble, _) => ("连不上", trouble),
+    };
+    let (id, institution, address) = (peer.raft_id, &peer.institution, &peer.address);
+    Some(told(
+        format!("成员 {id}（{institution}，{address}）{zh}。请联系它的运维人员。"),
+        format!("member {id} ({institution}, {address}): {why}"),
+    ))
+}
+
+/// What is wrong with the link to a member that answers too late for the timing settings.
+fn slow(peer: &v1::PeerStatus, status: &v1::GetNodeStatusResponse) -> Option<Fault> {
+    let longest = status.longest_round_trip_ms;
+    let took = peer
+        .round_trip_ms
+        .filter(|took| longest > 0 && *took > longest)?;
+    let (id, institution, address) = (peer.raft_id, &peer.institution, &peer.address);
+    Some(told(
+        format!(
+            "成员 {id}（{institution}，{address}）{took} 毫秒后才回应，而设置只允许 {longest} 毫秒，领导者可能不断更换。\
+             请换用更快的线路，或在所有成员的节点上调高 election_min_ms 和 election_max_ms。"
+        ),
+        format!(
+            "member {id} ({institution}, {address}) answers after {took} ms, and the timing settings allow {longest} ms, so \
+             leaders may change all the time: use a faster link, or raise election_min_ms and election_max_ms on all members"
+        ),
+    ))
+}
+
+/// The sentence that clients get, too, while too few members answer.
+pub fn lost_quorum(status: &v1::GetNodeStatusResponse) -> Option<String> {
+    let (answering, needed) = (status.answering_members, status.needed_members);
+    (answering < needed).then(|| {
+        let quorum = cairn_consensus::Quorum {
+            answering: answering as usize,
+            members: status.voting_members as usize,
+            needed: needed as usize,
+        };
+        quorum.to_string()
+    })
+}
+
+/// What is wrong with a node that answers, each with what to do.
+pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
+    let mut faults = Vec::new();
+    let mut add = |zh: String, en: String| faults.push(told(zh, en));
+    if full_disk::is_cause(&status.stopped) {
+        add(
+            "磁盘已满，这个节点已停止参与。请腾出空间，它会自动恢复。".to_owned(),
+            "this node has stopped taking part, because its disk is full: free some space, and it goes on by itself"
+                .to_owned(),
+        );
+    } else if !status.stopped.is_empty() {
+        let why = &status.stopped;
+        add(
+            format!("这个节点已停止参与。原因见它的日志：{why}"),
+            format!("this node has stopped taking part: {why}; see its log"),
+        );
+    }
+    if status.equivocations > 0 {
+        let proofs = status.equivocations;
+        add(
+            format!(
+                "有成员在同一高度签了两个不同的区块（{proofs} 份证据）。请用 cairn audit evidence 导出证据，\
+                 各机构先商量，不要重启节点。"
+            ),
+            format!(
+                "a member signed two headers for one height ({proofs} proofs): export them with cairn audit \
+                 evidence, and talk to each other before anybody restarts anything"
+            ),
+        );
+    }
+    if !status.log_fork.is_empty() {
+        let fork = &status.log_fork;
+        add(
+            format!("领导者给各成员发了不同的日志：{fork}"),
+            format!("a leader forked the log: {fork}"),
+        );
+    }
+    if status.next_rules_version > status.newest_known_rules {
+        let (from, next) = (status.next_rules_height, status.next_rules_version);
+        let known = status.newest_known_rules;
+        add(
+            format!(
+                "从第 {from} 个区块起，账本使用第 {next} 版规则，而这个节点只支持到第 {known} 版。请在此之前安装新版本，\
+                 否则它会停下。"
+            ),
+            format!(
+                "from block {from} on the ledger goes by rules {next}, and this node knows them up to {known}: install a \
+                 newer version before, or it stops there"
+            ),
+        );
+    }
+    // A node that has stopped follows no leader and fetches no blocks, whatever others do.
+    let takes_part = status.stopped.is_empty();
+    if let Some(lost) = lost_quorum(status) {
+        let (answering, needed) = (status.answering_members, status.needed_members);
+        add(
+            format!(
+                "只有 {answering} 家成员回应，至少要 {needed} 家，所以现在不能记入新内容，但可以查询。请启动没有回应的节点。"
+            ),
+            format!("{lost}: start the members that are away; reads go on"),
+        );
+    } else if takes_part && status.leader == 0 {
+        let Fault { text, text_zh } = no_leader(status);
+        add(text_zh, text);
+    }
+    let missing = status.missing_blocks;
+    if missing > 0 && !takes_part {
+        add(
+            format!("这个节点缺少 {missing} 个区块。恢复参与之前，它给出的都是旧数据。"),
+            format!(
+                "this node lacks {missing} blocks that other members have: its answers are old until it takes part again"
+            ),
+        );
+    } else if missing > 0 {
+        add(
+            format!("这个节点缺少 {missing} 个区块，正在补齐。在此之前，它给出的是旧数据。"),
+            format!(
+                "this node lacks {missing} blocks that other members have, and fetches them: its answers are old until then"
+            ),
+        );
+    } else if takes_part && status.comparing {
+        add(
+            "这个节点刚刚启动，还不知道是否缺少区块。请过几秒再看。".to_owned(),
+            "this node has just started, and does not know yet whether it lacks blocks: ask again in some seconds"
+                .to_owned(),
+        );
+    }
+    if status.uncertified_ms > LONG_UNCERTIFIED_MS {
+        let waited = status.uncertified_ms / 1000;
+        add(
+            format!(
+                "有一个区块等了 {waited} 秒还没有得到认证，因为有成员没有签名。请各成员的运维人员检查节点。"
+            ),
+            format!(
+                "a block has waited {waited} s for its certificate, because members do not cosign: have their operators \
+                 look at their nodes"
+            ),
+        );
+    }
+    let clock = status.clock_ahead_ms;
+    if let Some(ms) = clock.filter(|ms| ms.unsigned_abs() > CLOCK_MS) {
+        let seconds = ms.unsigned_abs() as f64 / 1e3;
+        let (zh, en) = if ms > 0 {
+            ("快", "ahead of")
+        } else {
+            ("慢", "behind")
+        };
+        add(
+            format!("这台机器的时钟比其他成员{zh} {seconds:.1} 秒。请校准，并用 NTP 保持准确。"),
+            format!(
+                "this machine's clock is {seconds:.1} s {en} the other members': set it, and keep it right with NTP"
+            ),
+        );
+    }
+    faults
+}
+
+fn told(zh: String, en: String) -> Fault {
+    Fault {
+        text: en,
+        text_zh: zh,
+    }
+}
+
+/// What to do without a leader. A ledger with blocks was formed, so it is not formed again.
+fn no_leader(status: &v1::GetNodeStatusResponse) -> Fault {
+    let (zh, en) = match status.applied_height {
+        0 => (
+            "没有领导者，所以不能记入新内容。请启动其他成员的节点；如果集群从未建立，请运行 cairn-node init；新成员要等其他\
+             成员接纳。",
+            "no leader is known, so nothing is recorded: start the other members; form the cluster if that was \
+             never done (cairn-node init); a new member waits until the others have let it in",
+        ),
+        _ => (
+            "没有领导者，所以不能记入新内容。只要有足够多的成员在运行，几秒内就会选出。请启动没有运行的节点。",
+            "no leader is known, so nothing is recorded: the members elect one within seconds, if enough of them \
+             run; start those that are away",
+        ),
+    };
+    told(zh.to_owned(), en.to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_that_is_well_has_no_faults_and_each_fault_has_its_line() {
+        let well = v1::GetNodeStatusResponse {
+            leader: 2,
+            clock_ahead_ms: Some(-300),
+            uncertified_ms: 40,
+            voting_members: 4,
+            answering_members: 3,
+            needed_members: 3,
+            ..v1::GetNodeStatusResponse::default()
+        };
+        assert!(of_node(&well).is_empty());
+        let ill = v1::GetNodeStatusResponse {
+            leader: 0,
+            clock_ahead_ms: Some(-3_000),
+            uncertified_ms: 40_000,
+            stopped: "the disk is full".to_owned(),
+            equivocations: 1,
+            log_fork: "member 3 forked".to_owned(),
+            missing_blocks: 4_000,
+            ..well.clone()
+        };
+        let all = of_node(&ill);
+        assert_eq!(all.len(), 6, "{all:?}");
+        let clock = all.iter().any(|fault| fault.text.contains("3.0 s behind"));
+        assert!(clock, "{all:?}");
+        let comparing = v1::GetNodeStatusResponse {
+            comparing: true,
+            ..well
+        };
+        assert_eq!(of_node(&comparing).len(), 1, "unknown is not well");
+    }
+
+    #[test]
+    fn only_what_helps_is_advised_without_a_leader() {
+        let status = |stopped: &str, applied_height| v1::GetNodeStatusResponse {
+            stopped: stopped.to_owned(),
+            applied_height,
+            missing_blocks: 3,
+            ..v1::GetNodeStatusResponse::default()
+        };
+        let said = |status| texts(&of_node(&status)).join("\n");
+        assert!(said(status("", 0)).contains("cairn-node init"));
+        let formed = said(status("", 7));
+        assert!(
+            formed.contains("no leader") && !formed.contains("init"),
+            "{formed}"
+        );
+        let stopped = said(status("its data are old", 7));
+        assert!(!stopped.contains("no leader"), "{stopped}");
+        assert!(!stopped.contains("fetches"), "{stopped}");
+    }
+
+    #[test]
+    fn a_disk_is_named_before_it_is_full() {
+        assert_eq!(little_space(LITTLE_SPACE), None);
+        let named = little_space(8 << 10).unwrap_or_default().text;
+        assert!(named.contains("8.00 KiB"), "{named}");
+    }
+
+    #[test]
+    fn only_a_link_that_is_too_slow_for_the_settings_is_named() {
+        let status = |longest_round_trip_ms| v1::GetNodeStatusResponse {
+            longest_round_trip_ms,
+            ..v1::GetNodeStatusResponse::default()
+        };
+        let peer = |round_trip_ms| v1::PeerStatus {
+            raft_id: 3,
+            round_trip_ms,
+            ..v1::PeerStatus::default()
+        };
+        let named = slow(&peer(Some(620)), &status(500))
+            .unwrap_or_default()
+            .text;
+        assert!(
+            named.contains("member 3") && named.contains("620 ms"),
+            "{named}"
+        );
+        assert_eq!(slow(&peer(Some(500)), &status(500)), None);
+        assert_eq!(slow(&peer(None), &status(500)), None);
+        // An older node does not say what its settings allow.
+        assert_eq!(slow(&peer(Some(620)), &status(0)), None);
+    }
+}

@@ -1,0 +1,9 @@
+//! What the node reports about its own health. The commands that print it are in `crate::commands`.
+//!
+//! - `metrics`: counters and gauges for Prometheus.
+//! - `faults`: the problems that a node's status shows, each with advice, in English and Chinese.
+//! - `machine`: adds the problems of disk, backup and certificate.
+
+pub mod faults;
+pub mod machine;
+pub mod metrics;
