@@ -47,7 +47,7 @@ pub const OFFICES: [u8; 4] = [111, 112, 113, 114];
 
 pub const START: u64 = 1_700_000_000_000;
 /// How long the entries of [`Ledger::draft`] may wait.
-pub const PATIENCE: u64 = 60_000;
+pub const ENTRY_TTL: u64 = 60_000;
 pub const LIFETIME: u64 = 3_600_000;
 pub const MAX_BLOCK_ENTRIES: u32 = 16;
 pub const CHECKPOINT_EVERY_BLOCKS: u32 = 8;
@@ -279,7 +279,7 @@ impl Ledger {
             visibility: Visibility::Public,
             subject: Bytes::copy_from_slice(subject),
             nonce,
-            not_after_ms: self.now + PATIENCE,
+            not_after_ms: self.now + ENTRY_TTL,
             body: canonical::encode(body),
         }
     }

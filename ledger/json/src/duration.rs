@@ -107,9 +107,9 @@ mod tests {
             "1969-12-31",
             "1-1",
         ] {
-            let told = parse_moment(wrong);
+            let result = parse_moment(wrong);
             assert!(
-                told.is_err_and(|told| told.contains("2026-06-01")),
+                result.is_err_and(|error| error.contains("2026-06-01")),
                 "{wrong}"
             );
         }

@@ -16,7 +16,7 @@ use serde_json::{Map, Value, json};
 use crate::{words, write};
 
 /// How many chains are kept.
-const MOST_CHAINS: usize = 8;
+const MAX_CACHED_CHAINS: usize = 8;
 
 /// Why a proof file proves nothing.
 #[derive(Debug)]
@@ -80,8 +80,8 @@ pub fn on_ledger(chain: &Chain, mut proven: Value) -> Value {
 /// The chain of a genesis. Those of the last files are kept, because checking a genesis takes longer than
 /// verifying a proof.
 fn chain_of(genesis: &Bytes) -> Result<Arc<Chain>, Unproven> {
-    static KNOWN: Mutex<Vec<Arc<Chain>>> = Mutex::new(Vec::new());
-    let known = || KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+    static CACHE: Mutex<Vec<Arc<Chain>>> = Mutex::new(Vec::new());
+    let known = || CACHE.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(chain) = known().iter().find(|chain| chain.bytes == *genesis) {
         return Ok(chain.clone());
     }
@@ -89,7 +89,7 @@ fn chain_of(genesis: &Bytes) -> Result<Arc<Chain>, Unproven> {
     let chain = Arc::new(chain);
     let mut known = known();
     known.insert(0, chain.clone());
-    known.truncate(MOST_CHAINS);
+    known.truncate(MAX_CACHED_CHAINS);
     Ok(chain)
 }
 
@@ -109,7 +109,7 @@ pub fn entry(entry: &VerifiedEntry, body: &Bytes) -> Value {
         "kind": "entry",
         "entry_id": entry.id.to_string(),
         "leaf_index": entry.leaf_index,
-        "envelope": shown(&entry.envelope),
+        "envelope": to_json(&entry.envelope),
         "signers": signers,
         "body": kind.and_then(|kind| write::message((kind.body)(), body)),
         "certificate": certificate(&entry.checkpoint),
@@ -152,7 +152,7 @@ pub fn applicant(
     checkpoint: &CertifiedCheckpoint,
 ) -> Value {
     let mut result = Map::new();
-    result.insert("verdict".to_owned(), verdict_word(&checked.verdict).into());
+    result.insert("verdict".to_owned(), verdict_name(&checked.verdict).into());
     if let Some(rank) = checked.verdict.rank() {
         result.insert("rank".to_owned(), rank.into());
     }
@@ -179,13 +179,13 @@ pub fn applicant(
         "serial": proof.serial,
         "result": result,
         "tiers": checked.tiers,
-        "place": shown(&checked.place),
-        "lottery": shown(&checked.lottery),
+        "place": to_json(&checked.place),
+        "lottery": to_json(&checked.lottery),
         "certificate": certificate(checkpoint),
     })
 }
 
-fn verdict_word(verdict: &Verdict) -> &'static str {
+fn verdict_name(verdict: &Verdict) -> &'static str {
     match verdict {
         Verdict::NotDrawnYet { .. } => "not-drawn-yet",
         Verdict::Won { .. } => "won",
@@ -227,7 +227,7 @@ pub fn certificate(checkpoint: &CertifiedCheckpoint) -> Value {
     })
 }
 
-fn shown<M: prost::Message + Described>(message: &M) -> Value {
+fn to_json<M: prost::Message + Described>(message: &M) -> Value {
     write::message(M::schema(), &message.encode_to_vec()).unwrap_or_default()
 }
 

@@ -58,7 +58,7 @@ fn encoded(schema: &Schema, mut fields: Map<String, Value>, path: &str) -> Resul
             let path = format!("{path}{}", field.name);
             match (field.repeated, value) {
                 (_, Value::Null) => {}
-                (false, value) => one(&mut out, field, value, &path)?,
+                (false, value) => encode_value(&mut out, field, value, &path)?,
                 (true, Value::Array(values)) => list(&mut out, field, values, &path)?,
                 (true, _) => return Err(format!("{path}: must be a list, as [ ]")),
             }
@@ -113,19 +113,19 @@ fn list(out: &mut Vec<u8>, field: &Field, values: Vec<Value>, path: &str) -> Res
     let mut encoded = Vec::new();
     for value in values {
         let mut bytes = Vec::new();
-        one(&mut bytes, field, value, path)?;
+        encode_value(&mut bytes, field, value, path)?;
         encoded.push(bytes);
     }
     // Sorting the encoded values is correct: all have the same length, or are sorted as text after
     // the tag and length.
     if field.ascending {
-        encoded.sort_by(|a, b| text_of(a).cmp(text_of(b)));
+        encoded.sort_by(|a, b| payload_of(a).cmp(payload_of(b)));
     }
     out.extend(encoded.concat());
     Ok(())
 }
 
-fn one(out: &mut Vec<u8>, field: &Field, value: Value, path: &str) -> Result<(), String> {
+fn encode_value(out: &mut Vec<u8>, field: &Field, value: Value, path: &str) -> Result<(), String> {
     let counts = field.repeated || field.choice;
     match (&field.kind, value) {
         (Kind::Message(schema), Value::Object(fields)) => {
@@ -179,7 +179,7 @@ fn one(out: &mut Vec<u8>, field: &Field, value: Value, path: &str) -> Result<(),
 }
 
 /// The content of an encoded field, without tag and length.
-fn text_of(mut encoded: &[u8]) -> &[u8] {
+fn payload_of(mut encoded: &[u8]) -> &[u8] {
     for _ in 0..2 {
         let _ = decode_varint(&mut encoded);
     }

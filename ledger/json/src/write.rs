@@ -108,7 +108,9 @@ impl Writer<'_> {
             Kind::String => std::str::from_utf8(content).ok()?.into(),
             Kind::Bytes if field.name == PEER_ID => peer_id::text(content).into(),
             Kind::Bytes => {
-                let held = field.holds.and_then(|schema| self.held(schema, content));
+                let held = field
+                    .holds
+                    .and_then(|schema| self.embedded(schema, content));
                 held.unwrap_or_else(|| hex::encode(content).into())
             }
             _ => {
@@ -123,7 +125,7 @@ impl Writer<'_> {
     }
 
     /// A message within bytes, if all of it is known: otherwise its hash could not be verified.
-    fn held(&self, schema: &'static Schema, content: &[u8]) -> Option<Value> {
+    fn embedded(&self, schema: &'static Schema, content: &[u8]) -> Option<Value> {
         let is_known = !content.is_empty() && canonical::check_as(schema, content).is_ok();
         is_known.then(|| self.message(schema, content)).flatten()
     }
@@ -137,7 +139,7 @@ impl Writer<'_> {
         let body = entry.get("body").and_then(Value::as_str);
         let body = body.and_then(|body| hex::decode(body).ok());
         let pair = kind.zip(body);
-        let shown = pair.and_then(|(kind, body)| self.held((kind.body)(), &body));
+        let shown = pair.and_then(|(kind, body)| self.embedded((kind.body)(), &body));
         entry.extend(shown.map(|shown| ("body".to_owned(), shown)));
     }
 }

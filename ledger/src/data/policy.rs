@@ -52,7 +52,7 @@ pub enum PolicyError {
         institution: String,
         /// One set that satisfies the policy, by institution.
         first: Vec<String>,
-        /// Another one.
+        /// A second such set, which shares no other institution with the first.
         second: Vec<String>,
         /// A threshold that is safe for so many members of different institutions.
         safe_threshold: u32,
@@ -112,22 +112,22 @@ pub fn check(members: &v1::MemberSet) -> Result<(), PolicyError> {
 /// A field with an invalid value.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{place}: {problem}")]
-pub(crate) struct Unsound {
+pub(crate) struct InvalidField {
     pub place: String,
     pub problem: &'static str,
 }
 
 /// Returns an error with `problem` unless `holds` is true.
-pub(crate) fn sound(
+pub(crate) fn check_field(
     holds: bool,
     place: impl FnOnce() -> String,
     problem: &'static str,
-) -> Result<(), Unsound> {
+) -> Result<(), InvalidField> {
     if holds {
         return Ok(());
     }
     let place = place();
-    Err(Unsound { place, problem })
+    Err(InvalidField { place, problem })
 }
 
 /// Whether this is a valid name of a ledger, an institution or an author.
@@ -148,9 +148,9 @@ pub(crate) fn place(member: &v1::Member, field: &str) -> String {
 }
 
 /// Checks each member of a set by itself.
-pub(crate) fn check_fields(set: &v1::MemberSet) -> Result<(), Unsound> {
+pub(crate) fn check_fields(set: &v1::MemberSet) -> Result<(), InvalidField> {
     let all = &set.members;
-    sound(
+    check_field(
         !all.is_empty(),
         || "members".to_owned(),
         "must be at least one",
@@ -158,37 +158,37 @@ pub(crate) fn check_fields(set: &v1::MemberSet) -> Result<(), Unsound> {
     for (index, member) in all.iter().enumerate() {
         let at = |field: &str| place(member, field);
         let others = &all[..index];
-        sound(
+        check_field(
             member.raft_id > others.last().map_or(0, |m| m.raft_id),
             || at("raft_id"),
             "must be above 0 and ascend",
         )?;
-        sound(
+        check_field(
             is_name(&member.institution) && is_role(member.role),
             || at("institution or role"),
             "must be set",
         )?;
-        sound(
+        check_field(
             ed25519::public_key(&member.cosign_key).is_some(),
             || at("cosign_key"),
             "is no sound Ed25519 key",
         )?;
-        sound(
+        check_field(
             (1..=MAX_PEER_ID).contains(&member.peer_id.len()),
             || at("peer_id"),
             "must be a libp2p peer id",
         )?;
-        sound(
+        check_field(
             bls::is_absent_or_proven(&member.seed_key, &member.seed_key_proof),
             || at("seed_key"),
             "is no BLS key with a proof of possession",
         )?;
-        sound(
+        check_field(
             member.office_key.is_empty() || ed25519::public_key(&member.office_key).is_some(),
             || at("office_key"),
             "is no sound Ed25519 key",
         )?;
-        sound(
+        check_field(
             member.address.len() <= MAX_ADDRESS,
             || at("address"),
             "is longer than a host and a port",
@@ -202,7 +202,7 @@ pub(crate) fn check_fields(set: &v1::MemberSet) -> Result<(), Unsound> {
         });
         // A cosigning key must not sign entries.
         let twofold = all.iter().any(|m| m.cosign_key == member.office_key);
-        sound(
+        check_field(
             !taken && !twofold,
             || at("keys"),
             "are also used by another member, or for another purpose",
@@ -227,19 +227,19 @@ fn unsafe_pair(members: &v1::MemberSet) -> Option<Pair<'_>> {
             all.iter().partition(|m| m.institution == institution);
         let count =
             |members: &[&v1::Member], role| members.iter().filter(|m| m.role == role).count();
-        let dealt = others.clone();
+        let remaining = others.clone();
         others.sort_by_key(|m| {
             (
                 count(&inside, m.role) > 0,
-                count(&dealt, m.role) > 1,
+                count(&remaining, m.role) > 1,
                 m.role,
             )
         });
-        let deal = |from| -> Vec<&v1::Member> {
+        let half = |from| -> Vec<&v1::Member> {
             let others = others.iter().skip(from).step_by(2);
             inside.iter().chain(others).copied().collect()
         };
-        let (first, second) = (deal(0), deal(1));
+        let (first, second) = (half(0), half(1));
         let both = satisfies(members, &first) && satisfies(members, &second);
         both.then_some((institution, first, second))
     })

@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_missing_or_another_file_is_said() {
+    fn errors_name_a_missing_part_or_another_kind_of_file() {
         let file = write(LABEL, &message());
         let cut = read::<v1::ProofFile>(LABEL, &file[..file.len() / 2]);
         assert_eq!(cut, Err(FileError::Text));

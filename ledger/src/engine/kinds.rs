@@ -11,7 +11,7 @@ use crate::apps::{evidence, lottery};
 use crate::data::state::StateError;
 use crate::governance::{authors, members, upgrade};
 use crate::runtime::ctx::Ctx;
-use crate::runtime::rejection::{Decided, decided};
+use crate::runtime::rejection::{Decided, split_outcome};
 use crate::runtime::rule::AuthenticatedEntry;
 #[doc(hidden)]
 pub use crate::runtime::rule::Explainer;
@@ -57,7 +57,7 @@ pub(crate) fn apply(
     entry: &AuthenticatedEntry<'_>,
 ) -> Result<Decided, StateError> {
     match of(entry.envelope.kind()) {
-        Some(kind) => decided((kind.rule)(ctx, entry)),
+        Some(kind) => split_outcome((kind.rule)(ctx, entry)),
         None => Ok(Err(RejectReason::BodyMalformed.into())),
     }
 }

@@ -171,7 +171,7 @@ impl<'a, 's> Ctx<'a, 's> {
     }
 
     /// Reports that an approval is missing. A block leaves the entry out.
-    pub(crate) fn awaits(&mut self, approval: Awaited) -> Decided {
+    pub(crate) fn report_missing_approval(&mut self, approval: Awaited) -> Decided {
         match &mut self.purpose {
             Purpose::Block { .. } => Err(Rejection::new(
                 RejectReason::ApprovalMissing,
@@ -194,7 +194,7 @@ impl<'a, 's> Ctx<'a, 's> {
 
     /// Counts work of this cost. A rule calls this before the work, after all cheaper checks and
     /// the approvals.
-    pub(crate) fn work(&mut self, weight: u64) -> Result<(), RuleError> {
+    pub(crate) fn charge_work(&mut self, weight: u64) -> Result<(), RuleError> {
         match &mut self.purpose {
             Purpose::Block { work } => {
                 *work += weight;
@@ -261,8 +261,8 @@ impl<'a, 's> Ctx<'a, 's> {
 
     /// Sets the map's values of many keys, each made with [`map::map_key`].
     pub fn map_put_many(&mut self, changes: Vec<(Hash, Bytes)>) {
-        let sound = changes.iter().all(|(_, value)| !value.is_empty());
-        assert!(sound, "a rule wrote an empty value");
+        let valid = changes.iter().all(|(_, value)| !value.is_empty());
+        assert!(valid, "a rule wrote an empty value");
         put_all(&mut self.map_changes, changes);
     }
 

@@ -70,7 +70,7 @@ impl From<StateError> for RuleError {
 }
 
 /// Separates rejections from failures: the outer error is fatal, the inner one is the outcome.
-pub(crate) fn decided(done: Result<(), RuleError>) -> Result<Decided, StateError> {
+pub(crate) fn split_outcome(done: Result<(), RuleError>) -> Result<Decided, StateError> {
     match done {
         Ok(()) | Err(RuleError::DryRunEnds) => Ok(Ok(())),
         Err(RuleError::Rejected(rejection)) => Ok(Err(rejection)),
@@ -84,7 +84,7 @@ pub(crate) fn require(holds: bool, reason: RejectReason) -> Result<(), RejectRea
 }
 
 /// Like [`require`], with details that are only formatted for a rejection.
-pub(crate) fn explain(holds: bool, reason: RejectReason, detail: impl Display) -> Decided {
+pub(crate) fn require_with(holds: bool, reason: RejectReason, detail: impl Display) -> Decided {
     if holds {
         Ok(())
     } else {
@@ -93,6 +93,6 @@ pub(crate) fn explain(holds: bool, reason: RejectReason, detail: impl Display) -
 }
 
 /// Rejects an invalid field of the body. `wanted` names the field and its valid values.
-pub(crate) fn field(is_sound: bool, wanted: impl Display) -> Decided {
-    explain(is_sound, RejectReason::FieldOutOfRange, wanted)
+pub(crate) fn require_field(valid: bool, expected: impl Display) -> Decided {
+    require_with(valid, RejectReason::FieldOutOfRange, expected)
 }

@@ -12,7 +12,7 @@ use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead};
 use crate::encoding::canonical::{self, CanonicalError};
 use crate::runtime::ctx::Ctx;
-use crate::runtime::rejection::{Decided, Rejection, RuleError, explain, require};
+use crate::runtime::rejection::{Decided, Rejection, RuleError, require, require_with};
 
 /// An entry with the ids of the authors that signed it. These ids do not change when a key is
 /// replaced.
@@ -89,15 +89,15 @@ macro_rules! kind {
         $crate::runtime::rule::Kind {
             kind: cairn_proto::v1::EntryKind::$kind,
             body: <cairn_proto::v1::$body as cairn_proto::schema::Described>::schema,
-            about: $crate::runtime::rule::first(&[$(stringify!($about))?]),
+            about: $crate::runtime::rule::first_name(&[$(stringify!($about))?]),
             bulk: false,
             erasable: false,
             explainer: None,
             rule: |ctx, entry| {
-                let body: cairn_proto::v1::$body = $crate::runtime::rule::body(ctx, entry)?;
+                let body: cairn_proto::v1::$body = $crate::runtime::rule::decode_body(ctx, entry)?;
                 let schema = <cairn_proto::v1::$body as cairn_proto::schema::Described>::schema();
-                let about = $crate::runtime::rule::first(&[$(stringify!($about))?]);
-                $crate::runtime::rule::names(entry, schema, about)?;
+                let about = $crate::runtime::rule::first_name(&[$(stringify!($about))?]);
+                $crate::runtime::rule::check_subject(entry, schema, about)?;
                 $rule(ctx, entry, body)
             },
         }
@@ -105,7 +105,7 @@ macro_rules! kind {
 }
 pub(crate) use kind;
 
-pub(crate) const fn first(names: &[&'static str]) -> Option<&'static str> {
+pub(crate) const fn first_name(names: &[&'static str]) -> Option<&'static str> {
     names.first().copied()
 }
 
@@ -116,14 +116,14 @@ fn subject(schema: &Schema, about: Option<&str>, body: &Bytes) -> Bytes {
 }
 
 /// Checks that the envelope's subject matches the body.
-pub(crate) fn names(
+pub(crate) fn check_subject(
     entry: &AuthenticatedEntry<'_>,
     schema: &Schema,
     about: Option<&str>,
 ) -> Decided {
     let subject = subject(schema, about, entry.body);
     let wanted = about.unwrap_or("empty");
-    explain(
+    require_with(
         entry.envelope.subject == subject,
         RejectReason::SubjectMismatch,
         format_args!("the subject must be {wanted}"),
@@ -132,7 +132,7 @@ pub(crate) fn names(
 
 /// The entry's body. Programs that know only the block's edition of the rules reject a later field as
 /// malformed, so every program does.
-pub(crate) fn body<M: Message + Default + Described>(
+pub(crate) fn decode_body<M: Message + Default + Described>(
     ctx: &Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
 ) -> Result<M, Rejection> {
@@ -144,14 +144,21 @@ fn malformed(error: CanonicalError) -> Rejection {
 }
 
 /// Checks what can be checked of a body without the rule: its format and the envelope's subject.
-pub(crate) fn format(ctx: &Ctx<'_, '_>, entry: &AuthenticatedEntry<'_>, kind: &Kind) -> Decided {
+pub(crate) fn check_format(
+    ctx: &Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+    kind: &Kind,
+) -> Decided {
     let schema = (kind.body)();
     canonical::check_in(ctx.rules_version, schema, entry.body).map_err(malformed)?;
-    names(entry, schema, kind.about)
+    check_subject(entry, schema, kind.about)
 }
 
 /// Checks that the block's time is within the entry's lifetime.
-pub(crate) fn in_lifetime(ctx: &Ctx<'_, '_>, envelope: &v1::Envelope) -> Result<(), RejectReason> {
+pub(crate) fn check_lifetime(
+    ctx: &Ctx<'_, '_>,
+    envelope: &v1::Envelope,
+) -> Result<(), RejectReason> {
     let (now, not_after) = (ctx.timestamp_ms, envelope.not_after_ms);
     require(not_after >= now, RejectReason::Expired)?;
     let latest = now.saturating_add(ctx.chain.limits().max_entry_lifetime_ms);

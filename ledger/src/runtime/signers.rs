@@ -110,7 +110,7 @@ pub(crate) fn contributor(
 }
 
 /// Writes a new author, whose id is its key.
-pub(crate) fn found(ctx: &mut Ctx<'_, '_>, author: &v1::Author) {
+pub(crate) fn register_new(ctx: &mut Ctx<'_, '_>, author: &v1::Author) {
     let id = &author.public_key;
     ctx.map_put(NAMESPACE, id, canonical::encode(author));
     put_key(ctx, id, id, false);

@@ -13,7 +13,7 @@ fn the_verifier_in_python_passes_its_tests() {
         .env("PYTHONDONTWRITEBYTECODE", "1")
         .output()
         .expect("python3 is installed; tools/setup does it");
-    let said = String::from_utf8_lossy(&run.stderr);
-    assert!(run.status.success(), "{said}");
-    assert!(said.contains("\nOK"), "{said}");
+    let stderr = String::from_utf8_lossy(&run.stderr);
+    assert!(run.status.success(), "{stderr}");
+    assert!(stderr.contains("\nOK"), "{stderr}");
 }

@@ -8,7 +8,7 @@ use cairn_proto::v1::{self, RejectReason};
 use crate::encoding::canonical;
 use crate::encoding::visible;
 use crate::runtime::ctx::Ctx;
-use crate::runtime::rejection::{RuleError, field, require};
+use crate::runtime::rejection::{RuleError, require, require_field};
 use crate::runtime::rule::AuthenticatedEntry;
 use crate::runtime::rule::{Kind, kind, no_approvals};
 
@@ -25,13 +25,13 @@ fn record(
     evidence: v1::Evidence,
 ) -> Result<(), RuleError> {
     let texts = [&evidence.media_type, &evidence.title, &evidence.custodian];
-    field(evidence.hash.len() == 32, "hash: 32 bytes")?;
-    field(
+    require_field(evidence.hash.len() == 32, "hash: 32 bytes")?;
+    require_field(
         texts.iter().all(|text| text.len() <= MAX_TEXT),
         format_args!("media_type, title, custodian: at most {MAX_TEXT} bytes"),
     )?;
     if ctx.rules_version >= 2 {
-        field(
+        require_field(
             !texts.iter().any(|text| text.contains(visible::is_hidden)),
             "media_type, title, custodian: no control characters, line feeds, marks of direction or others \
              that are not seen",

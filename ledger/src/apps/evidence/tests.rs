@@ -23,7 +23,7 @@ fn submit(ledger: &mut Ledger, subject: &[u8], body: &v1::Evidence) -> Result<u6
 }
 
 #[test]
-fn the_first_record_of_a_document_stands() {
+fn the_first_record_of_a_document_wins() {
     let mut ledger = Ledger::new();
     ledger.block(vec![ledger.evidence(7)]);
     assert_eq!(submit(&mut ledger, &body().hash, &body()), Ok(1));
@@ -43,7 +43,7 @@ fn the_first_record_of_a_document_stands() {
 }
 
 #[test]
-fn twice_in_one_block_the_first_stands() {
+fn twice_in_one_block_the_first_wins() {
     let mut ledger = Ledger::new();
     let applied = ledger.block(vec![ledger.evidence(1), ledger.evidence(1)]);
     let reasons: Vec<_> = applied.outcomes.iter().map(|o| o.rejected()).collect();

@@ -184,21 +184,26 @@ impl Journal {
         if record.sequence != self.next || record.previous != self.head.0[..] {
             return Err("does not follow the one before it");
         }
-        let said = match (record.opened, record.fact, record.handed_in, record.settled) {
+        let content = match (record.opened, record.fact, record.handed_in, record.settled) {
             (None, Some(fact), None, None) => Said::Fact(fact),
             (None, None, Some(handed_in), None) => Said::HandedIn(handed_in),
             (None, None, None, Some(settled)) => Said::Settled(settled),
             _ => return Err("says not exactly one thing"),
         };
-        self.note(record.sequence, record.at_ms, said)?;
+        self.apply_record(record.sequence, record.at_ms, content)?;
         self.head = hash::plain(frame.bytes);
         self.next += 1;
         Ok(())
     }
 
-    fn note(&mut self, sequence: u64, at_ms: u64, said: Said) -> Result<(), &'static str> {
+    fn apply_record(
+        &mut self,
+        sequence: u64,
+        at_ms: u64,
+        content: Said,
+    ) -> Result<(), &'static str> {
         let unknown = "is about a fact that is not before it";
-        match said {
+        match content {
             Said::Fact(fact) => self.facts.push(Fact {
                 sequence,
                 at_ms,
@@ -231,7 +236,7 @@ impl Journal {
         &mut self,
         station: &SigningKey,
         at_ms: u64,
-        said: Said,
+        content: Said,
     ) -> Result<Vec<u8>, JournalError> {
         if self.opened.station != station.verifying_key().to_bytes()[..] {
             let station = hex::encode(&self.opened.station);
@@ -243,13 +248,13 @@ impl Journal {
             at_ms,
             ..Default::default()
         };
-        match said.clone() {
+        match content.clone() {
             Said::Fact(fact) => record.fact = Some(fact),
             Said::HandedIn(handed_in) => record.handed_in = Some(handed_in),
             Said::Settled(settled) => record.settled = Some(settled),
         }
         let frame = frame(&record, station);
-        let noted = self.note(self.next, at_ms, said);
+        let noted = self.apply_record(self.next, at_ms, content);
         noted.map_err(|what| JournalError::Damaged {
             sequence: self.next,
             offset: 0,
@@ -277,9 +282,9 @@ struct Frame<'a> {
 impl<'a> Frame<'a> {
     fn at(bytes: &'a [u8]) -> Option<Frame<'a>> {
         let length = u32::from_be_bytes(*bytes.first_chunk()?) as usize;
-        let sound = (1..=MAX_RECORD).contains(&length);
+        let valid = (1..=MAX_RECORD).contains(&length);
         let bytes = bytes.get(..LENGTH + length + SIGNATURE)?;
-        sound.then_some(Frame { bytes })
+        valid.then_some(Frame { bytes })
     }
 
     fn split(&self) -> (&'a [u8], &'a [u8]) {
@@ -322,8 +327,8 @@ mod tests {
         let (mut journal, mut bytes) = Journal::open(&station(), &chain, "lakeside".to_owned(), 5);
         let mut ends = vec![bytes.len()];
         for number in 0..facts {
-            let said = Said::Fact(fact(number));
-            bytes.extend(journal.add(&station(), u64::from(number), said).unwrap());
+            let content = Said::Fact(fact(number));
+            bytes.extend(journal.add(&station(), u64::from(number), content).unwrap());
             ends.push(bytes.len());
         }
         (journal, bytes, ends)
@@ -341,8 +346,8 @@ mod tests {
             height: 9,
             ..Default::default()
         };
-        for said in [Said::HandedIn(handed_in), Said::Settled(settled.clone())] {
-            bytes.extend(written.add(&station(), 8, said).unwrap());
+        for content in [Said::HandedIn(handed_in), Said::Settled(settled.clone())] {
+            bytes.extend(written.add(&station(), 8, content).unwrap());
         }
         let (read, whole) = Journal::read(&bytes).unwrap();
         assert_eq!((&read, whole), (&written, bytes.len()));
@@ -404,9 +409,9 @@ mod tests {
         assert_eq!(damaged(&[first, part(1), part(1), part(2)]), (2, ends[1]));
         let other = SigningKey::from_bytes(&[8; 32]);
         let (mut journal, mut bytes) = Journal::open(&station(), &Hash([3; 32]), String::new(), 5);
-        let said = Said::Fact(fact(1));
+        let content = Said::Fact(fact(1));
         assert!(matches!(
-            journal.add(&other, 1, said),
+            journal.add(&other, 1, content),
             Err(JournalError::OtherStation { .. })
         ));
         bytes.extend(part(1));

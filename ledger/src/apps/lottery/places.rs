@@ -60,8 +60,9 @@ pub fn response_deadline(lottery: &v1::LotteryState, since_ms: u64) -> u64 {
 /// Until when objections against published results are heard, before the notary can certify them.
 /// `None` if nothing is published yet, or the rules have no such period.
 pub fn objections_until(lottery: &v1::LotteryState) -> Option<u64> {
-    let heard = lottery.rules.as_ref()?.objection_window_ms > 0 && lottery.completed_at_ms > 0;
-    heard.then(|| response_deadline(lottery, lottery.completed_at_ms))
+    let has_objection_window =
+        lottery.rules.as_ref()?.objection_window_ms > 0 && lottery.completed_at_ms > 0;
+    has_objection_window.then(|| response_deadline(lottery, lottery.completed_at_ms))
 }
 
 /// Whether an objection can be upheld at `now_ms`: those concerned must have had the time to respond
@@ -72,8 +73,8 @@ pub fn response_period_is_over(
     now_ms: u64,
 ) -> bool {
     let rules = lottery.rules.as_ref();
-    let nobody_is_heard = rules.is_none_or(|rules| rules.objection_window_ms == 0);
-    let known = nobody_is_heard || objection.serials.is_empty() || lottery.completed_at_ms > 0;
+    let no_objection_window = rules.is_none_or(|rules| rules.objection_window_ms == 0);
+    let known = no_objection_window || objection.serials.is_empty() || lottery.completed_at_ms > 0;
     known && now_ms >= response_deadline(lottery, objection.since_ms)
 }
 

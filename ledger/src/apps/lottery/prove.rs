@@ -61,9 +61,9 @@ pub fn prove_applicant(
             .as_ref()
             .map_or(0, |inclusion| inclusion.leaf_index)
     };
-    let in_brief_says_it = lottery.rules_version >= 3;
+    let brief_suffices = lottery.rules_version >= 3;
     let whole_lottery =
-        (lottery.tainted && !in_brief_says_it).then(|| prove(NAMESPACE, lottery_id.as_bytes()));
+        (lottery.tainted && !brief_suffices).then(|| prove(NAMESPACE, lottery_id.as_bytes()));
     Ok(Some(v1::ApplicantProof {
         lottery_id: lottery_id.to_bytes(),
         serial,
@@ -236,10 +236,10 @@ fn rank_proof(
     // Those whose leaves lie in one tile with its own.
     let first = rank - rank % log::TILE_LEAVES;
     let count = log::TILE_LEAVES as usize;
-    let beside = index::ranking_slice(state, lottery_id, lottery.attempt, tier, first, count)?;
+    let neighbours = index::ranking_slice(state, lottery_id, lottery.attempt, tier, first, count)?;
     let leaf = |rank: u64| {
         let within = usize::try_from(rank.checked_sub(first)?).ok()?;
-        beside
+        neighbours
             .get(within)
             .map(|serial| recompute::ranking_leaf(*serial))
     };

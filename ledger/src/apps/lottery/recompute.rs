@@ -41,7 +41,7 @@ pub enum RecomputeError {
     /// A contribution does not verify.
     #[error("the contribution of {institution}: {cause}")]
     Contribution {
-        /// Whose.
+        /// The contributor.
         institution: String,
         /// What is wrong with it.
         cause: BlsError,
@@ -51,7 +51,7 @@ pub enum RecomputeError {
     Round {
         /// In the lottery's state.
         stated: u64,
-        /// Computed.
+        /// The round that follows from the close.
         pinned: u64,
     },
     /// The beacon's signature does not verify.
@@ -66,7 +66,7 @@ pub enum RecomputeError {
     /// A tier was drawn differently.
     #[error("tier {tier}: the stated result is not the one that seed and roster give")]
     Tier {
-        /// Which tier.
+        /// The tier's index.
         tier: u32,
     },
 }

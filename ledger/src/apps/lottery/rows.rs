@@ -92,13 +92,13 @@ mod tests {
             }),
             ..Default::default()
         };
-        for (first_number, name, words) in [
+        for (first_number, name, expected) in [
             (0, RowName::Serial(17), "serial 17"),
             (1, RowName::Number(18), "number 18"),
         ] {
             let lottery = lottery(first_number);
             assert_eq!(RowName::of(&lottery, 17), name);
-            assert_eq!(name.to_string(), words);
+            assert_eq!(name.to_string(), expected);
             assert_eq!(serial_of(&lottery, name.value()), Some(17));
         }
         assert_eq!(serial_of(&lottery(1), 0), None);

@@ -34,7 +34,7 @@ pub struct Frozen<'a> {
 /// The beacon's part of the seed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Beacon<'a> {
-    /// Which beacon.
+    /// The hash that identifies the beacon.
     pub chain_hash: &'a [u8],
     /// The pinned round.
     pub round: u64,

@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_said() {
+    fn errors_name_the_problem() {
         for (id, error) in [
             ("110105491231002", ResidentIdError::Length(15)),
             ("一一一", ResidentIdError::Length(3)),

@@ -17,23 +17,23 @@ use sha2::{Digest as _, Sha512};
 
 /// The number of signatures after which a key's multiples are computed. This takes as long as
 /// verifying two or three signatures.
-const WORTH: u32 = 32;
+const PRECOMPUTE_AFTER: u32 = 32;
 /// The most keys with cached multiples, 220 KiB each.
-const MOST: usize = 128;
+const MAX_KEYS: usize = 128;
 /// The most keys whose signatures are counted.
-const COUNTED: usize = 16 * MOST;
+const MAX_COUNTED_KEYS: usize = 16 * MAX_KEYS;
 /// The most signatures that are known to be valid. One checkpoint has one of each member.
-const VALID: usize = 1_024;
+const MAX_VALID_SIGNATURES: usize = 1_024;
 
 /// The multiples of the base point: 640 KiB, computed once.
 static BASE: LazyLock<Multiples> = LazyLock::new(|| Multiples::of(&ED25519_BASEPOINT_POINT, 8));
 
 /// Verifies signatures and counts them by key.
 #[derive(Default)]
-pub(crate) struct KeyCache(Mutex<Kept>);
+pub(crate) struct KeyCache(Mutex<CacheState>);
 
 #[derive(Default)]
-struct Kept {
+struct CacheState {
     signed: HashMap<[u8; 32], u32>,
     multiples: HashMap<[u8; 32], Arc<Multiples>>,
     /// Valid signatures with their key and message.
@@ -89,8 +89,8 @@ impl KeyCache {
             return multiples.verify(known, message, signature);
         }
         let valid = super::verify(key, message, signature);
-        if valid && self.is_worth(known) {
-            self.keep(known);
+        if valid && self.should_precompute(known) {
+            self.precompute(known);
         }
         valid
     }
@@ -98,7 +98,7 @@ impl KeyCache {
     /// Like [`KeyCache::verify`], for a signature that is verified several times: if it is valid, this is
     /// computed once.
     pub(crate) fn verify_once(&self, key: &[u8], message: &[u8], signature: &[u8]) -> bool {
-        let known = self.kept().valid.get(signature).is_some_and(|valid| {
+        let known = self.lock().valid.get(signature).is_some_and(|valid| {
             let (valid_key, valid_message) = valid;
             valid_key == key && valid_message == message
         });
@@ -107,8 +107,8 @@ impl KeyCache {
         }
         let valid = self.verify(key, message, signature);
         if let (true, Ok(key)) = (valid, key.try_into()) {
-            let valid = &mut self.kept().valid;
-            if valid.len() >= VALID {
+            let valid = &mut self.lock().valid;
+            if valid.len() >= MAX_VALID_SIGNATURES {
                 valid.clear();
             }
             valid.insert(signature.to_vec(), (key, message.to_vec()));
@@ -116,34 +116,34 @@ impl KeyCache {
         valid
     }
 
-    fn kept(&self) -> MutexGuard<'_, Kept> {
+    fn lock(&self) -> MutexGuard<'_, CacheState> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn multiples(&self, key: &[u8; 32]) -> Option<Arc<Multiples>> {
-        self.kept().multiples.get(key).cloned()
+        self.lock().multiples.get(key).cloned()
     }
 
     /// Counts a signature of `key`, and returns whether its multiples should be computed now.
-    fn is_worth(&self, key: &[u8; 32]) -> bool {
-        let signed = &mut self.kept().signed;
-        if signed.len() >= COUNTED && !signed.contains_key(key) {
+    fn should_precompute(&self, key: &[u8; 32]) -> bool {
+        let signed = &mut self.lock().signed;
+        if signed.len() >= MAX_COUNTED_KEYS && !signed.contains_key(key) {
             signed.clear();
         }
         let count = signed.entry(*key).or_default();
         *count += 1;
-        *count >= WORTH
+        *count >= PRECOMPUTE_AFTER
     }
 
     /// Computes and caches the multiples of a valid key.
-    pub(crate) fn keep(&self, key: &[u8; 32]) {
+    pub(crate) fn precompute(&self, key: &[u8; 32]) {
         let Some(decoded) = super::public_key(key) else {
             return;
         };
         let multiples = Arc::new(Multiples::of(&decoded.to_edwards(), 6));
-        let kept = &mut *self.kept();
+        let kept = &mut *self.lock();
         kept.signed.remove(key);
-        if kept.multiples.len() >= MOST {
+        if kept.multiples.len() >= MAX_KEYS {
             kept.multiples.clear();
         }
         kept.multiples.insert(*key, multiples);
@@ -255,15 +255,15 @@ mod tests {
     }
 
     #[test]
-    fn who_signs_often_is_known_and_judged_alike_and_what_is_kept_is_bounded() {
+    fn frequent_signers_are_cached_with_equal_results_and_the_cache_is_bounded() {
         let keys = KeyCache::default();
-        for secret in 0..MOST + 2 {
+        for secret in 0..MAX_KEYS + 2 {
             let mut seed = [7; 32];
             seed[..8].copy_from_slice(&secret.to_le_bytes());
             let secret = SigningKey::from_bytes(&seed);
             let key = secret.verifying_key().to_bytes();
             let signature = secret.sign(b"this").to_bytes();
-            for _ in 0..WORTH {
+            for _ in 0..PRECOMPUTE_AFTER {
                 assert!(keys.multiples(&key).is_none());
                 assert!(!keys.verify(&key, b"that", &signature));
                 assert!(keys.verify(&key, b"this", &signature));
@@ -272,8 +272,8 @@ mod tests {
             assert!(!keys.verify(&key, b"that", &signature));
             assert!(keys.verify(&key, b"this", &signature));
         }
-        assert_eq!(keys.kept().multiples.len(), 2);
-        assert!(keys.kept().signed.is_empty());
+        assert_eq!(keys.lock().multiples.len(), 2);
+        assert!(keys.lock().signed.is_empty());
     }
 
     #[test]
@@ -282,7 +282,7 @@ mod tests {
         let secret = SigningKey::from_bytes(&[7; 32]);
         let key = secret.verifying_key().to_bytes();
         let other = SigningKey::from_bytes(&[8; 32]).verifying_key().to_bytes();
-        for number in 0..2 * VALID {
+        for number in 0..2 * MAX_VALID_SIGNATURES {
             let message = number.to_le_bytes();
             let signature = secret.sign(&message).to_bytes();
             assert!(!keys.verify_once(&key, b"that", &signature));
@@ -293,7 +293,7 @@ mod tests {
                 assert!(!keys.verify_once(&key[1..], &message, &signature));
                 assert!(!keys.verify_once(&key, &message, &signature[1..]));
             }
-            assert!(keys.kept().valid.len() <= VALID);
+            assert!(keys.lock().valid.len() <= MAX_VALID_SIGNATURES);
         }
     }
 }

@@ -227,7 +227,7 @@ pub(crate) fn check_signers(
     if signatures.len() > MAX_SIGNATURES {
         return error(TOO_MANY);
     }
-    let sound = signatures.iter().all(|signature| {
+    let valid = signatures.iter().all(|signature| {
         signature.public_key.len() == 32
             && signature.signature.len() == 64
             && matches!(
@@ -235,7 +235,7 @@ pub(crate) fn check_signers(
                 SignaturePurpose::Author | SignaturePurpose::Approval
             )
     });
-    if !sound {
+    if !valid {
         return error("have a wrong length or an unknown purpose");
     }
     let ascending = signatures.windows(2).all(|pair| {

@@ -18,7 +18,7 @@ fn changed(ledger: &Ledger, change: fn(&mut v1::Envelope)) -> v1::SignedEntry {
 }
 
 #[test]
-fn an_admitted_entry_is_the_one_handed_in_with_its_id_and_leaf() {
+fn an_admitted_entry_is_the_submitted_one_with_its_id_and_leaf() {
     let ledger = Ledger::new();
     let entry = ledger.compose(ledger.evidence_draft(1), NOTARY, &[HEALTH, GOVERNMENT]);
     let admitted = admit(&ledger.chain, entry.clone()).unwrap();

@@ -73,7 +73,7 @@ fn a_certificate_shows_its_header_roots_and_signers() {
 }
 
 #[test]
-fn too_few_or_too_alike_is_told_apart_from_wrong() {
+fn a_missed_quorum_is_distinguished_from_an_invalid_certificate() {
     let mut ledger = Ledger::new();
     let good = ledger.checkpoint(&[0, 1, 3]);
     for few in [&[][..], &[2], &[1, 2]] {

@@ -34,7 +34,7 @@ pub fn nonce(draft: &Draft, author: &dyn Signer, attempt: u32) -> [u8; 16] {
     let Hash(body) = hash::plain(&draft.body);
     let author = author.public_key();
     let (kind, visibility) = (draft.kind as i32, draft.visibility as i32);
-    let said = [
+    let parts = [
         NONCE_CONTEXT,
         &kind.to_be_bytes(),
         &visibility.to_be_bytes(),
@@ -42,7 +42,7 @@ pub fn nonce(draft: &Draft, author: &dyn Signer, attempt: u32) -> [u8; 16] {
         &author,
         &body,
     ];
-    let Hash(hash) = hash::plain(&said.concat());
+    let Hash(hash) = hash::plain(&parts.concat());
     std::array::from_fn(|at| hash[at])
 }
 

@@ -245,10 +245,10 @@ fn a_key_with_a_torsion_component_gets_one_answer_on_every_path() {
     let (a, mut seen) = (Scalar::from(1_234_567u64), [[0; 2]; 2]);
     for component in &EIGHT_TORSION[1..] {
         let key = (a * B + component).compress().0;
-        for beside in EIGHT_TORSION {
+        for torsion in EIGHT_TORSION {
             for nonce in 1..3u64 {
                 let nonce = Scalar::from(nonce);
-                let r = (nonce * B + beside).compress().0;
+                let r = (nonce * B + torsion).compress().0;
                 let sign = move |message: &[u8]| {
                     let s = nonce + challenge(&r, &key, message) * a;
                     joined(&r, s.as_bytes())
@@ -350,13 +350,13 @@ fn weak_and_non_canonical_keys_are_registered_nowhere() {
     }
     // The last y below p that is on the curve and not weak is a key.
     let mut last = little_endian_p_plus(0);
-    let sound = (1..0xed).find_map(|below| {
+    let valid = (1..0xed).find_map(|below| {
         last[0] = 0xed - below;
         CompressedEdwardsY(last)
             .decompress()
             .filter(|p: &EdwardsPoint| !p.is_small_order())
     });
-    assert!(public_key(&sound.unwrap().compress().0).is_some());
+    assert!(public_key(&valid.unwrap().compress().0).is_some());
 }
 
 #[test]

@@ -8,7 +8,7 @@ use std::ops::Range;
 use bytes::{Bytes, BytesMut};
 
 use super::proof::{LogError, inclusion_ranges};
-use super::tree::{Known, roots_of_ranges};
+use super::tree::{HashSource, roots_of_ranges};
 use super::{TileCache, TreeId};
 use crate::crypto::hash::Hash;
 use crate::data::state::StateRead;
@@ -40,10 +40,10 @@ pub fn inclusion_paths(
         if index >= size {
             return Err(LogError::NoSuchLeaf { index, size });
         }
-        let beside = inclusion_ranges(index, size).into_iter();
-        paths.push(beside.map(&mut position_of).collect());
+        let siblings = inclusion_ranges(index, size).into_iter();
+        paths.push(siblings.map(&mut position_of).collect());
     }
-    let roots = roots_of_ranges(state, &TreeId::LEDGER, &subtrees, Known::Tiles(kept))?;
+    let roots = roots_of_ranges(state, &TreeId::LEDGER, &subtrees, HashSource::Tiles(kept))?;
     let mut bytes = BytesMut::with_capacity(roots.len() * Hash::LEN);
     for root in &roots {
         bytes.extend_from_slice(root.as_bytes());

@@ -9,7 +9,7 @@ use std::ops::Range;
 
 use bytes::Bytes;
 
-use super::tree::{Known, roots_of_ranges};
+use super::tree::{HashSource, roots_of_ranges};
 use super::{TreeHash, TreeId};
 use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead};
@@ -109,7 +109,7 @@ pub fn inclusion_proof(
     index: u64,
     size: u64,
 ) -> Result<Vec<Hash>, LogError> {
-    inclusion(state, tree, index, size, Known::Nothing)
+    inclusion(state, tree, index, size, HashSource::Nothing)
 }
 
 /// The inclusion path of leaf `index` in a tree that does not store all tiles
@@ -122,7 +122,7 @@ pub fn inclusion_proof_from(
     size: u64,
     leaf: impl Fn(u64) -> Option<Hash>,
 ) -> Result<Vec<Hash>, LogError> {
-    inclusion(state, tree, index, size, Known::Leaves(&leaf))
+    inclusion(state, tree, index, size, HashSource::Leaves(&leaf))
 }
 
 fn inclusion(
@@ -130,7 +130,7 @@ fn inclusion(
     tree: &TreeId,
     index: u64,
     size: u64,
-    known: Known<'_>,
+    known: HashSource<'_>,
 ) -> Result<Vec<Hash>, LogError> {
     if index >= size {
         return Err(LogError::NoSuchLeaf { index, size });
@@ -150,7 +150,7 @@ pub fn consistency_proof(
         return Err(LogError::Shrinks { old, new });
     }
     let ranges = consistency_ranges(old, new);
-    Ok(roots_of_ranges(state, tree, &ranges, Known::Nothing)?)
+    Ok(roots_of_ranges(state, tree, &ranges, HashSource::Nothing)?)
 }
 
 /// The subtrees beside the path from leaf `index` to the root: PATH of RFC 9162 2.1.3.1 in reverse
@@ -160,12 +160,12 @@ pub(super) fn inclusion_ranges(index: u64, size: u64) -> Vec<Range<u64>> {
     let mut within = 0..size;
     while within.end - within.start > 1 {
         let (left, right) = halves(&within);
-        let (inner, beside) = if index < right.start {
+        let (inner, sibling) = if index < right.start {
             (left, right)
         } else {
             (right, left)
         };
-        ranges.push(beside);
+        ranges.push(sibling);
         within = inner;
     }
     ranges.reverse();
@@ -181,12 +181,12 @@ fn consistency_ranges(old: u64, new: u64) -> Vec<Range<u64>> {
     let mut within = 0..new;
     while old < within.end {
         let (left, right) = halves(&within);
-        let (inner, beside) = if old <= right.start {
+        let (inner, sibling) = if old <= right.start {
             (left, right)
         } else {
             (right, left)
         };
-        ranges.push(beside);
+        ranges.push(sibling);
         within = inner;
     }
     // If this subtree is the whole old tree, the verifier already knows its root.
@@ -249,18 +249,18 @@ impl TreeHash {
         let (mut place, mut last) = (index, size - 1);
         let mut hash = *leaf;
         let mut nodes = Vec::with_capacity(len);
-        for beside in path {
+        for sibling in path {
             if last == 0 {
                 return Err(ProofError::TooLong { len });
             }
             if place & 1 == 1 || place == last {
-                hash = self.node(beside, &hash);
+                hash = self.node(sibling, &hash);
                 // A last node without a sibling moves up unchanged.
                 let lift = place.trailing_zeros();
                 place >>= lift;
                 last >>= lift;
             } else {
-                hash = self.node(&hash, beside);
+                hash = self.node(&hash, sibling);
             }
             nodes.push(hash);
             place >>= 1;
@@ -311,18 +311,18 @@ impl TreeHash {
             None => return Err(ProofError::TooShort { len }),
         };
         let (mut old, mut new) = (*start, *start);
-        for beside in rest {
+        for sibling in rest {
             if last == 0 {
                 return Err(ProofError::TooLong { len });
             }
             if place & 1 == 1 || place == last {
-                old = self.node(beside, &old);
-                new = self.node(beside, &new);
+                old = self.node(sibling, &old);
+                new = self.node(sibling, &new);
                 let lift = place.trailing_zeros();
                 place >>= lift;
                 last >>= lift;
             } else {
-                new = self.node(&new, beside);
+                new = self.node(&new, sibling);
             }
             place >>= 1;
             last >>= 1;

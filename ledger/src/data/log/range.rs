@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use super::proof::{LogError, ProofError};
-use super::tree::{Known, roots_of_ranges};
+use super::tree::{HashSource, roots_of_ranges};
 use super::{TreeHash, TreeId};
 use crate::crypto::hash::Hash;
 use crate::data::state::StateRead;
@@ -38,7 +38,7 @@ pub fn prove_range(
     let mut ranges: Vec<Range<u64>> = subtrees(0..range.start).collect();
     let before = ranges.len();
     ranges.extend(subtrees(range.end..size));
-    let mut roots = roots_of_ranges(state, tree, &ranges, Known::Nothing)?;
+    let mut roots = roots_of_ranges(state, tree, &ranges, HashSource::Nothing)?;
     let after = roots.split_off(before);
     Ok((roots, after))
 }

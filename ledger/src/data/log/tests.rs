@@ -49,11 +49,11 @@ fn path(index: usize, leaves: &[Hash]) -> Vec<Hash> {
     }
     let k = split(leaves.len());
     let (left, right) = leaves.split_at(k);
-    let (mut inner, beside) = match index < k {
+    let (mut inner, sibling) = match index < k {
         true => (path(index, left), mth(right)),
         false => (path(index - k, right), mth(left)),
     };
-    inner.push(beside);
+    inner.push(sibling);
     inner
 }
 
@@ -64,11 +64,11 @@ fn subproof(old: usize, leaves: &[Hash], whole: bool) -> Vec<Hash> {
     }
     let k = split(leaves.len());
     let (left, right) = leaves.split_at(k);
-    let (mut inner, beside) = match old <= k {
+    let (mut inner, sibling) = match old <= k {
         true => (subproof(old, left, whole), mth(right)),
         false => (subproof(old - k, right, false), mth(left)),
     };
-    inner.push(beside);
+    inner.push(sibling);
     inner
 }
 

@@ -9,7 +9,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 use super::tile::ReadTile;
 
 /// The most cached tiles, 1 KiB each: the lowest level of a log with a million leaves.
-const MOST: usize = 65_536;
+const MAX_TILES: usize = 65_536;
 
 /// Tiles by level and index.
 #[derive(Default)]
@@ -33,9 +33,9 @@ impl TileCache {
     }
 
     /// Adds a tile. If there are too many, every second one is removed.
-    pub(super) fn keep(&self, level: u8, index: u64, tile: Arc<ReadTile>) {
+    pub(super) fn insert(&self, level: u8, index: u64, tile: Arc<ReadTile>) {
         let mut kept = self.0.write().unwrap_or_else(PoisonError::into_inner);
-        if kept.len() >= MOST {
+        if kept.len() >= MAX_TILES {
             let mut stays = true;
             kept.retain(|_, _| {
                 stays = !stays;

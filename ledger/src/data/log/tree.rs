@@ -95,7 +95,7 @@ pub fn root(state: &dyn StateRead, tree: &TreeId, size: u64) -> Result<Hash, Sta
         state,
         tree,
         std::slice::from_ref(&(0..size)),
-        Known::Nothing,
+        HashSource::Nothing,
     )?;
     Ok(roots.pop().unwrap_or_else(empty))
 }
@@ -154,7 +154,7 @@ impl TreeHash {
 
 /// Sources of hashes besides the tiles in the state.
 #[derive(Clone, Copy)]
-pub(super) enum Known<'a> {
+pub(super) enum HashSource<'a> {
     Nothing,
     /// Returns the hashes of leaves whose tiles are not stored.
     Leaves(&'a dyn Fn(u64) -> Option<Hash>),
@@ -176,17 +176,17 @@ pub(super) fn roots_of_ranges(
     state: &dyn StateRead,
     tree: &TreeId,
     ranges: &[Range<u64>],
-    known: Known<'_>,
+    known: HashSource<'_>,
 ) -> Result<Vec<Hash>, StateError> {
     // Level, index, and how many hashes are needed.
-    let need = |part: Complete| {
+    let need = |part: Subtree| {
         let (level, index) = part.tile();
         let needed = part.first_in_tile() + (1 << (part.height % SPAN));
         (level, index, needed)
     };
     let parts = ranges
         .iter()
-        .flat_map(|range| Complete::within(range.clone()));
+        .flat_map(|range| Subtree::within(range.clone()));
     let mut wanted: Vec<(u8, u64, usize)> = parts.map(need).collect();
     // Neighbouring parts often need the same tile. Sorting thousands of parts would take longer.
     wanted.dedup_by(|(level, index, needed), (kept_level, kept_index, most)| {
@@ -200,7 +200,7 @@ pub(super) fn roots_of_ranges(
     let tiles = find(state, tree, &wanted, known)?;
     // Where the tile of the last part is in `wanted`: the next part often needs the same one.
     let found_at = Cell::new(0);
-    let root_of_part = |part: &Complete| {
+    let root_of_part = |part: &Subtree| {
         let (level, index) = part.tile();
         let (first, height) = (part.first_in_tile(), part.height % SPAN);
         let is_same = |tile: &(u8, u64, usize)| (tile.0, tile.1) == (level, index);
@@ -221,7 +221,7 @@ pub(super) fn roots_of_ranges(
         .iter()
         .map(|range| {
             parts.clear();
-            parts.extend(Complete::within(range.clone()));
+            parts.extend(Subtree::within(range.clone()));
             let Some((last, before)) = parts.split_last() else {
                 return Ok(with.empty_root());
             };
@@ -240,14 +240,14 @@ fn find(
     state: &dyn StateRead,
     tree: &TreeId,
     wanted: &[(u8, u64, usize)],
-    known: Known<'_>,
+    known: HashSource<'_>,
 ) -> Result<Vec<Option<Found>>, StateError> {
     let mut tiles: Vec<Option<Found>> = match known {
-        Known::Tiles(kept) => {
+        HashSource::Tiles(kept) => {
             let found = kept.find(wanted).into_iter();
             found.map(|tile| tile.map(Found::Kept)).collect()
         }
-        Known::Nothing | Known::Leaves(_) => wanted.iter().map(|_| None).collect(),
+        HashSource::Nothing | HashSource::Leaves(_) => wanted.iter().map(|_| None).collect(),
     };
     let unknown: Vec<usize> = (0..wanted.len())
         .filter(|at| tiles[*at].is_none())
@@ -260,12 +260,12 @@ fn find(
     for (at, stored) in unknown.into_iter().zip(state.multi_get(&keys)?) {
         let (level, index, _) = wanted[at];
         tiles[at] = match (stored, known) {
-            (Some(stored), Known::Tiles(kept)) => {
+            (Some(stored), HashSource::Tiles(kept)) => {
                 let tile = Arc::new(ReadTile::of(tree.hash(), stored.as_chunks().0));
-                kept.keep(level, index, tile.clone());
+                kept.insert(level, index, tile.clone());
                 Some(Found::Kept(tile))
             }
-            (None, Known::Leaves(leaf)) if level == 0 => {
+            (None, HashSource::Leaves(leaf)) if level == 0 => {
                 Tile::of_leaves(index, leaf).map(|tile| Found::Stored(tile.encode()))
             }
             (stored, _) => stored.map(Found::Stored),
@@ -276,20 +276,20 @@ fn find(
 
 /// A complete subtree: the `index`-th of those with 2^height leaves.
 #[derive(Clone, Copy)]
-struct Complete {
+struct Subtree {
     height: u32,
     index: u64,
 }
 
-impl Complete {
+impl Subtree {
     /// The complete subtrees that make up `range`, from the left: the largest first.
-    fn within(range: Range<u64>) -> impl Iterator<Item = Complete> {
+    fn within(range: Range<u64>) -> impl Iterator<Item = Subtree> {
         let mut start = range.start;
         std::iter::from_fn(move || {
             let height = range.end.saturating_sub(start).checked_ilog2()?;
             let index = start >> height;
             start += 1 << height;
-            Some(Complete { height, index })
+            Some(Subtree { height, index })
         })
     }
 

@@ -23,7 +23,7 @@ const MAX_VALUE: usize = 1 << 10;
 pub(super) struct Bucket {
     /// The hash of the whole bucket.
     hash: Hash,
-    root: Holds,
+    root: Content,
     forks: usize,
     cells: Vec<Cell>,
     /// The value of each leaf, in separate allocations, so that replacing one does not copy the
@@ -41,7 +41,7 @@ struct Cell([Hash; 2]);
 
 /// The content of a subtree of a bucket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Holds {
+pub(super) enum Content {
     Nothing,
     /// One leaf, by its index.
     Leaf(usize),
@@ -49,7 +49,7 @@ pub(super) enum Holds {
     Fork(usize),
 }
 
-/// [`Holds`] in two bytes. That is enough for at most 32 leaves with forks on up to 256 levels.
+/// [`Content`] in two bytes. That is enough for at most 32 leaves with forks on up to 256 levels.
 #[derive(Debug, Clone, Copy)]
 struct Link([u8; 2]);
 
@@ -57,20 +57,20 @@ impl Link {
     const NOTHING: u16 = u16::MAX;
     const LEAF: u16 = 1 << 15;
 
-    fn new(holds: Holds) -> Link {
-        let number = match holds {
-            Holds::Nothing => Link::NOTHING,
-            Holds::Leaf(leaf) => Link::LEAF | leaf as u16,
-            Holds::Fork(fork) => fork as u16,
+    fn new(content: Content) -> Link {
+        let number = match content {
+            Content::Nothing => Link::NOTHING,
+            Content::Leaf(leaf) => Link::LEAF | leaf as u16,
+            Content::Fork(fork) => fork as u16,
         };
         Link(number.to_le_bytes())
     }
 
-    fn holds(self) -> Holds {
+    fn content(self) -> Content {
         match u16::from_le_bytes(self.0) {
-            Link::NOTHING => Holds::Nothing,
-            leaf if leaf & Link::LEAF != 0 => Holds::Leaf(usize::from(leaf & !Link::LEAF)),
-            fork => Holds::Fork(usize::from(fork)),
+            Link::NOTHING => Content::Nothing,
+            leaf if leaf & Link::LEAF != 0 => Content::Leaf(usize::from(leaf & !Link::LEAF)),
+            fork => Content::Fork(usize::from(fork)),
         }
     }
 }
@@ -80,12 +80,12 @@ const FORKS_IN_A_HASH: usize = 8;
 
 impl Bucket {
     pub(super) fn new(leaves: &[Leaf<'_>], depth: usize) -> Bucket {
-        let mut growing = Growing {
+        let mut growing = Builder {
             links: Vec::with_capacity(leaves.len()),
             pairs: Vec::with_capacity(leaves.len()),
         };
         let (root, hash) = growing.grow(leaves, 0, depth);
-        let Growing { links, pairs } = growing;
+        let Builder { links, pairs } = growing;
         let forks = pairs.len();
         let mut cells = Vec::with_capacity(cells_of_links(forks) + forks + leaves.len());
         cells.resize(cells_of_links(forks), Cell([Hash::ZERO; 2]));
@@ -97,7 +97,7 @@ impl Bucket {
         }
         cells.extend(pairs.into_iter().map(Cell));
         cells.extend(leaves.iter().map(|leaf| Cell([leaf.key, leaf.value_hash])));
-        let values: Vec<Box<[u8]>> = leaves.iter().map(|leaf| kept(leaf.value)).collect();
+        let values: Vec<Box<[u8]>> = leaves.iter().map(|leaf| cached_value(leaf.value)).collect();
         Bucket {
             hash,
             root,
@@ -124,7 +124,7 @@ impl Bucket {
     /// and returns its new hash.
     fn replace_below(
         &mut self,
-        holds: Holds,
+        content: Content,
         hash: Hash,
         changes: &[Leaf<'_>],
         depth: usize,
@@ -132,16 +132,16 @@ impl Bucket {
         let [first, ..] = changes else {
             return hash;
         };
-        match holds {
-            Holds::Nothing => hash,
-            Holds::Leaf(leaf) => {
+        match content {
+            Content::Nothing => hash,
+            Content::Leaf(leaf) => {
                 let at = self.first_leaf() + leaf;
                 self.cells[at] = Cell([first.key, first.value_hash]);
-                let before = mem::replace(&mut self.values[leaf], kept(first.value));
+                let before = mem::replace(&mut self.values[leaf], cached_value(first.value));
                 self.values_len = self.values_len - before.len() + self.values[leaf].len();
                 first.hash()
             }
-            Holds::Fork(fork) => {
+            Content::Fork(fork) => {
                 let (lefts, rights) = split_at_bit(changes, depth);
                 let [left, right] = *self.hashes(fork);
                 let left = self.replace_below(self.half(fork, 0), left, lefts, depth + 1);
@@ -154,7 +154,7 @@ impl Bucket {
     }
 
     /// The content of the whole bucket.
-    pub(super) fn root(&self) -> Holds {
+    pub(super) fn root(&self) -> Content {
         self.root
     }
 
@@ -164,10 +164,10 @@ impl Bucket {
     }
 
     /// The content of the left half of a fork (0) or of the right one (1).
-    pub(super) fn half(&self, fork: usize, half: usize) -> Holds {
+    pub(super) fn half(&self, fork: usize, half: usize) -> Content {
         let bytes = &self.cells[fork / (2 * FORKS_IN_A_HASH)].0[fork / FORKS_IN_A_HASH % 2].0;
         let at = 4 * (fork % FORKS_IN_A_HASH) + 2 * half;
-        Link([bytes[at], bytes[at + 1]]).holds()
+        Link([bytes[at], bytes[at + 1]]).content()
     }
 
     /// The hashes of a fork's halves.
@@ -178,12 +178,12 @@ impl Bucket {
     /// The index of the leaf with this key, in the bucket of a page at `depth`. This reads two
     /// cache lines; a binary search would read four.
     pub(super) fn find(&self, key: &Hash, mut depth: usize) -> Option<usize> {
-        let mut holds = self.root;
+        let mut content = self.root;
         loop {
-            match holds {
-                Holds::Nothing => return None,
-                Holds::Leaf(leaf) => return (self.leaf(leaf).key == *key).then_some(leaf),
-                Holds::Fork(fork) => holds = self.half(fork, bit(key, depth).into()),
+            match content {
+                Content::Nothing => return None,
+                Content::Leaf(leaf) => return (self.leaf(leaf).key == *key).then_some(leaf),
+                Content::Fork(fork) => content = self.half(fork, bit(key, depth).into()),
             }
             depth += 1;
         }
@@ -221,7 +221,7 @@ fn cells_of_links(forks: usize) -> usize {
 }
 
 /// The cached form of a value: empty if it is too long.
-fn kept(value: &[u8]) -> Box<[u8]> {
+fn cached_value(value: &[u8]) -> Box<[u8]> {
     match value.len() <= MAX_VALUE {
         true => value.into(),
         false => Box::default(),
@@ -229,18 +229,18 @@ fn kept(value: &[u8]) -> Box<[u8]> {
 }
 
 /// The forks of a bucket that is being made.
-struct Growing {
-    links: Vec<[Holds; 2]>,
+struct Builder {
+    links: Vec<[Content; 2]>,
     pairs: Vec<[Hash; 2]>,
 }
 
-impl Growing {
+impl Builder {
     /// Adds the subtree of `leaves` at `depth`, after `before` other leaves, and returns its
     /// content and hash.
-    fn grow(&mut self, leaves: &[Leaf<'_>], before: usize, depth: usize) -> (Holds, Hash) {
+    fn grow(&mut self, leaves: &[Leaf<'_>], before: usize, depth: usize) -> (Content, Hash) {
         match leaves {
-            [] => (Holds::Nothing, Hash::ZERO),
-            [leaf] => (Holds::Leaf(before), leaf.hash()),
+            [] => (Content::Nothing, Hash::ZERO),
+            [leaf] => (Content::Leaf(before), leaf.hash()),
             _ => {
                 let (left, right) = split_at_bit(leaves, depth);
                 let behind = before + left.len();
@@ -248,7 +248,7 @@ impl Growing {
                 let (right, r) = self.grow(right, behind, depth + 1);
                 self.links.push([left, right]);
                 self.pairs.push([l, r]);
-                (Holds::Fork(self.pairs.len() - 1), node_hash(&l, &r))
+                (Content::Fork(self.pairs.len() - 1), node_hash(&l, &r))
             }
         }
     }

@@ -18,25 +18,25 @@ use crate::crypto::hash::Hash;
 use crate::data::state::{StateError, StateRead};
 
 /// The number of parts. Each has its own lock and an equal share of the size.
-const PARTS: usize = 64;
+const SHARDS: usize = 64;
 /// Approximate memory of a cached page besides its bytes.
-const BESIDE: usize = 128;
+const PAGE_OVERHEAD: usize = 128;
 
 /// A part of the cache with a limited size.
 #[derive(Debug)]
 pub struct MapCache {
     /// The size limit of a part in bytes.
     share: usize,
-    parts: [Mutex<Part>; PARTS],
+    shards: [Mutex<Shard>; SHARDS],
 }
 
 #[derive(Debug, Default)]
-struct Part {
+struct Shard {
     pages: ByHash,
     bytes: usize,
 }
 
-impl Part {
+impl Shard {
     fn find(&self, hash: &Hash) -> Option<&Page> {
         self.pages
             .get(&first(hash))
@@ -71,7 +71,7 @@ impl Part {
 
 /// Pages by the first bytes of their hash. The whole hash is compared on access. If two hashes
 /// begin alike, only one page is cached.
-type ByHash = HashMap<u64, Page, BuildHasherDefault<First>>;
+type ByHash = HashMap<u64, Page, BuildHasherDefault<IdentityHasher>>;
 
 fn first(hash: &Hash) -> u64 {
     hash.0
@@ -81,9 +81,9 @@ fn first(hash: &Hash) -> u64 {
 
 /// A hasher that returns its input, because hashes are evenly distributed already.
 #[derive(Debug, Default)]
-struct First(u64);
+struct IdentityHasher(u64);
 
-impl Hasher for First {
+impl Hasher for IdentityHasher {
     fn finish(&self) -> u64 {
         self.0
     }
@@ -115,7 +115,7 @@ impl Page {
     }
 
     fn bytes(&self) -> usize {
-        BESIDE
+        PAGE_OVERHEAD
             + match self {
                 Page::Branch(_) => mem::size_of::<Branch>(),
                 Page::Bucket(bucket) => bucket.len(),
@@ -127,33 +127,33 @@ impl MapCache {
     /// Creates a cache with about this many bytes at most; 0 disables it.
     pub fn new(bytes: usize) -> MapCache {
         MapCache {
-            share: bytes / PARTS,
-            parts: std::array::from_fn(|_| Mutex::default()),
+            share: bytes / SHARDS,
+            shards: std::array::from_fn(|_| Mutex::default()),
         }
     }
 
     /// Calls `look` with the page whose subtree has the hash `hash`, if it is cached. The page is
     /// not returned as a counted reference: updating the counter would cost an additional cache
     /// miss.
-    pub(super) fn find<T>(&self, hash: &Hash, look: impl FnOnce(&Page) -> T) -> Option<T> {
-        self.part(hash).find(hash).map(look)
+    pub(super) fn find<T>(&self, hash: &Hash, visit: impl FnOnce(&Page) -> T) -> Option<T> {
+        self.shard(hash).find(hash).map(visit)
     }
 
     /// Like [`Self::find`], but reads the page at `place` from the state and caches it if
     /// necessary.
-    pub(super) fn look<T>(
+    pub(super) fn with_page<T>(
         &self,
         state: &dyn StateRead,
         place: &Place,
         hash: &Hash,
-        mut look: impl FnMut(&Page) -> T,
+        mut visit: impl FnMut(&Page) -> T,
     ) -> Result<T, StateError> {
-        if let Some(seen) = self.find(hash, &mut look) {
+        if let Some(seen) = self.find(hash, &mut visit) {
             return Ok(seen);
         }
         let kept = read(state, place, hash, state.get(&place.state_key())?)?;
-        let seen = look(&kept);
-        self.keep(*hash, kept);
+        let seen = visit(&kept);
+        self.insert(*hash, kept);
         Ok(seen)
     }
 
@@ -165,7 +165,7 @@ impl MapCache {
         state: &dyn StateRead,
         places: &[(Place, Hash)],
     ) -> Result<Vec<Option<Page>>, StateError> {
-        let take = |(_, hash): &(Place, Hash)| self.part(hash).remove(hash);
+        let take = |(_, hash): &(Place, Hash)| self.shard(hash).remove(hash);
         let found: Vec<Option<Page>> = places.iter().map(take).collect();
         let missing = found.iter().zip(places);
         let missing = missing.filter(|(kept, (_, hash))| kept.is_none() && *hash != Hash::ZERO);
@@ -183,14 +183,14 @@ impl MapCache {
     }
 
     /// Adds a page whose subtree has the hash `hash`.
-    pub(super) fn keep(&self, hash: Hash, page: Page) {
+    pub(super) fn insert(&self, hash: Hash, page: Page) {
         if self.share > 0 {
-            self.part(&hash).insert(hash, page, self.share);
+            self.shard(&hash).insert(hash, page, self.share);
         }
     }
 
-    fn part(&self, hash: &Hash) -> MutexGuard<'_, Part> {
-        let part = &self.parts[usize::from(hash.0[31]) % PARTS];
+    fn shard(&self, hash: &Hash) -> MutexGuard<'_, Shard> {
+        let part = &self.shards[usize::from(hash.0[31]) % SHARDS];
         part.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -291,13 +291,13 @@ mod tests {
                 200_000 => {}
                 _ => assert_eq!(reads, 0),
             }
-            let kept = |part: &Mutex<Part>| {
+            let kept = |part: &Mutex<Shard>| {
                 let part = part.lock().unwrap();
                 let sum = part.pages.values().map(Page::bytes).sum::<usize>();
                 assert_eq!(part.bytes, sum);
                 sum
             };
-            assert!(cache.parts.iter().map(kept).sum::<usize>() <= bytes);
+            assert!(cache.shards.iter().map(kept).sum::<usize>() <= bytes);
         }
     }
 
@@ -305,7 +305,7 @@ mod tests {
     fn what_is_damaged_when_it_is_read_is_not_kept() {
         let mut state = MemoryState::default();
         let root = changed(&mut state, &Hash::ZERO, 0..2_000, 1);
-        let sound = prove(&state, &root, &key(7)).unwrap();
+        let valid = prove(&state, &root, &key(7)).unwrap();
         let place = Place::ROOT.state_key();
         let page = state.get(&place).unwrap().unwrap();
         let mut damaged = page.to_vec();
@@ -319,6 +319,6 @@ mod tests {
         put(&mut state, damaged.into());
         assert!(cache.prove(&state, &root, &key(7)).is_err());
         put(&mut state, page);
-        assert_eq!(cache.prove(&state, &root, &key(7)).unwrap(), sound);
+        assert_eq!(cache.prove(&state, &root, &key(7)).unwrap(), valid);
     }
 }

@@ -13,7 +13,7 @@ use crate::data::keyspace;
 use crate::data::state::{StateError, StateRead};
 
 /// Values read at a time: some hundred kilobytes.
-const PORTION: usize = 1024;
+const READ_BATCH: usize = 1024;
 
 /// Verifies every page and value of the map with this `root`, and returns the number of keys.
 pub fn check(state: &dyn StateRead, root: &Hash) -> Result<u64, StateError> {
@@ -60,7 +60,7 @@ fn corrupt(key: &[u8], detail: &str) -> StateError {
 /// All values in the order of their keys.
 struct Values<'a> {
     state: &'a dyn StateRead,
-    portion: std::iter::Peekable<std::vec::IntoIter<(Bytes, Bytes)>>,
+    batch: std::iter::Peekable<std::vec::IntoIter<(Bytes, Bytes)>>,
     from: Option<Vec<u8>>,
     taken: u64,
 }
@@ -69,7 +69,7 @@ impl<'a> Values<'a> {
     fn new(state: &'a dyn StateRead) -> Self {
         Self {
             state,
-            portion: Vec::new().into_iter().peekable(),
+            batch: Vec::new().into_iter().peekable(),
             from: Some(vec![keyspace::MAP_VALUE]),
             taken: 0,
         }
@@ -90,18 +90,18 @@ impl<'a> Values<'a> {
         &mut self,
         wanted: impl Fn(&Hash) -> bool,
     ) -> Result<Option<Leaf<'static>>, StateError> {
-        if self.portion.peek().is_none()
+        if self.batch.peek().is_none()
             && let Some(from) = self.from.take()
         {
-            let portion = self.state.scan(&[keyspace::MAP_VALUE], &from, PORTION)?;
-            if portion.len() == PORTION
-                && let Some((last, _)) = portion.last()
+            let batch = self.state.scan(&[keyspace::MAP_VALUE], &from, READ_BATCH)?;
+            if batch.len() == READ_BATCH
+                && let Some((last, _)) = batch.last()
             {
                 self.from = Some([last, &[0][..]].concat());
             }
-            self.portion = portion.into_iter().peekable();
+            self.batch = batch.into_iter().peekable();
         }
-        let Some((key, value)) = self.portion.peek() else {
+        let Some((key, value)) = self.batch.peek() else {
             return Ok(None);
         };
         let key = Hash::from_slice(&key[1..]).ok_or_else(|| corrupt(&key[1..], "no key"))?;
@@ -109,7 +109,7 @@ impl<'a> Values<'a> {
             return Ok(None);
         }
         let value_hash = value_hash(value);
-        self.portion.next();
+        self.batch.next();
         self.taken += 1;
         Ok(Some(Leaf {
             key,

@@ -9,7 +9,7 @@
 use bytes::Bytes;
 use cairn_proto::v1;
 
-use super::bucket::{Bucket, Holds};
+use super::bucket::{Bucket, Content};
 use super::cache::{MapCache, Page};
 use super::page::{Branch, Place, SPAN, WIDTH};
 use super::{KEY_BITS, bit, get, is_leaf, leaf_hash, node_hash, shared_bits, value_hash};
@@ -92,9 +92,9 @@ impl MapCache {
         root: &Hash,
         key: &Hash,
     ) -> Result<v1::MapProof, StateError> {
-        let mut way = Way::new();
-        let terminal = way.find(self, state, root, key)?;
-        let mut proof = way.into_proof();
+        let mut path = Path::new();
+        let terminal = path.find(self, state, root, key)?;
+        let mut proof = path.into_proof();
         match terminal {
             None => {}
             Some(End::Value(value)) => proof.value = value,
@@ -131,21 +131,21 @@ fn long_value(state: &dyn StateRead, key: &Hash, expected: &Hash) -> Result<Byte
 }
 
 /// Initial capacity for siblings. Most paths in a map with a billion keys need fewer.
-const USUAL_SIBLINGS: usize = 32;
+const SIBLINGS_CAPACITY: usize = 32;
 
 /// The siblings on the way from the root down.
-struct Way {
+struct Path {
     depth: usize,
     bitmap: Vec<u8>,
     siblings: Vec<u8>,
 }
 
-impl Way {
-    fn new() -> Way {
-        Way {
+impl Path {
+    fn new() -> Path {
+        Path {
             depth: 0,
-            bitmap: Vec::with_capacity(USUAL_SIBLINGS / 8),
-            siblings: Vec::with_capacity(32 * USUAL_SIBLINGS),
+            bitmap: Vec::with_capacity(SIBLINGS_CAPACITY / 8),
+            siblings: Vec::with_capacity(32 * SIBLINGS_CAPACITY),
         }
     }
 
@@ -160,7 +160,7 @@ impl Way {
         let mut place = Place::ROOT;
         let mut hash = *root;
         while hash != Hash::ZERO {
-            let below = cache.look(state, &place, &hash, |page| match page {
+            let below = cache.with_page(state, &place, &hash, |page| match page {
                 Page::Bucket(bucket) => Err(self.find_leaf(bucket, key)),
                 Page::Branch(branch) => {
                     let at = self.find_below(branch, place.depth, key);
@@ -195,12 +195,12 @@ impl Way {
     /// Through a bucket.
     fn find_leaf(&mut self, bucket: &Bucket, key: &Hash) -> Option<End> {
         let mut holds = bucket.root();
-        while let Holds::Fork(fork) = holds {
+        while let Content::Fork(fork) = holds {
             let half = usize::from(bit(key, self.depth));
             self.step(&bucket.hashes(fork)[1 - half]);
             holds = bucket.half(fork, half);
         }
-        let Holds::Leaf(leaf) = holds else {
+        let Content::Leaf(leaf) = holds else {
             return None;
         };
         let leaf = bucket.leaf(leaf);

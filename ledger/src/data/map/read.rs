@@ -79,7 +79,7 @@ pub(super) fn value_key(key: &Hash) -> Vec<u8> {
 }
 
 /// Initial capacity per value: the size of a health code's state.
-const USUAL_VALUE: usize = 160;
+const VALUE_CAPACITY: usize = 160;
 
 impl MapCache {
     /// Like the function [`get_many`], for the map with this root, but uses the cache.
@@ -93,7 +93,7 @@ impl MapCache {
             cache: self,
             keys,
             found: Vec::with_capacity(keys.len()),
-            bytes: Vec::with_capacity(USUAL_VALUE * keys.len()),
+            bytes: Vec::with_capacity(VALUE_CAPACITY * keys.len()),
             cold: Vec::new(),
         };
         search.below(&Place::ROOT, root, &in_order(keys.iter()));

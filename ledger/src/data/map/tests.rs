@@ -151,8 +151,8 @@ proptest! {
         let (state, root) = grown(std::slice::from_ref(&all));
         let proof = prove(&state, &root, &key).unwrap();
         // It may show the absence of a neighbour; it must never say what is not so.
-        if let Ok(said) = verify(&root, &other, &proof) {
-            prop_assert_eq!(said, all.get(&other).cloned());
+        if let Ok(proven_value) = verify(&root, &other, &proof) {
+            prop_assert_eq!(proven_value, all.get(&other).cloned());
         }
         if !all.is_empty() {
             prop_assert!(verify(&Hash::ZERO, &key, &proof).is_err());
@@ -270,8 +270,8 @@ fn every_single_bit_mutation_of_a_proof_is_rejected() {
     let (mut empty, mut other_leaf) = (0, 0);
     for key in all.keys().copied().step_by(10).chain(absent) {
         let proof = prove(&state, &root, &key).unwrap();
-        let said = verify(&root, &key, &proof).unwrap();
-        match (&said, proof.other_key.is_empty()) {
+        let proven_value = verify(&root, &key, &proof).unwrap();
+        match (&proven_value, proof.other_key.is_empty()) {
             (None, true) => empty += 1,
             (None, false) => other_leaf += 1,
             _ => {}

@@ -37,7 +37,7 @@ pub fn update(
     };
     let root = match &leaves[..] {
         [] => *old_root,
-        all => pages.bring_in(state, &[(Place::ROOT, *old_root)], &[all])?[0],
+        all => pages.apply_changes(state, &[(Place::ROOT, *old_root)], &[all])?[0],
     };
     // Sorted like the state, so that inserting them is fast.
     let mut writes: Writes = pages.branches.into_iter().flatten().collect();
@@ -59,7 +59,7 @@ struct Pages<'w> {
 impl Pages<'_> {
     /// Applies each list of changes to the page at its place. The hashes are those of the subtrees;
     /// returns the new ones.
-    fn bring_in(
+    fn apply_changes(
         &mut self,
         state: &dyn StateRead,
         places: &[(Place, Hash)],
@@ -86,7 +86,7 @@ impl Pages<'_> {
         let (slots, groups): (Vec<usize>, Vec<&[Leaf<'_>]>) = groups(place, changes).unzip();
         let child = |slot: &usize| (place.child(*slot), branch.slot(*slot));
         let places: Vec<(Place, Hash)> = slots.iter().map(child).collect();
-        let hashes = self.bring_in(state, &places, &groups)?;
+        let hashes = self.apply_changes(state, &places, &groups)?;
         branch.replace(slots.into_iter().zip(hashes));
         Ok(self.put_branch(place, branch))
     }
@@ -98,7 +98,7 @@ impl Pages<'_> {
         changes: &[Leaf<'_>],
     ) -> Hash {
         if bucket.replace(changes, place.depth) {
-            return self.keep_bucket(bucket);
+            return self.cache_bucket(bucket);
         }
         self.build(place, &merge(&bucket.leaves(), changes))
     }
@@ -106,7 +106,7 @@ impl Pages<'_> {
     /// Creates the pages of a subtree that contains exactly `leaves`.
     fn build(&mut self, place: &Place, leaves: &[Leaf<'_>]) -> Hash {
         if leaves.len() <= MAX_LEAVES {
-            return self.keep_bucket(Bucket::new(leaves, place.depth).into());
+            return self.cache_bucket(Bucket::new(leaves, place.depth).into());
         }
         let mut slots = [Hash::ZERO; WIDTH];
         for (slot, group) in groups(place, leaves) {
@@ -122,14 +122,14 @@ impl Pages<'_> {
             self.branches.resize_with(level + 1, Writes::new);
         }
         self.branches[level].push((place.state_key(), branch.encode()));
-        self.cache.keep(hash, Page::Branch(branch));
+        self.cache.insert(hash, Page::Branch(branch));
         hash
     }
 
     /// Caches a bucket. Its values are the only part that is stored.
-    fn keep_bucket(&self, bucket: Box<Bucket>) -> Hash {
+    fn cache_bucket(&self, bucket: Box<Bucket>) -> Hash {
         let hash = *bucket.hash();
-        self.cache.keep(hash, Page::Bucket(bucket));
+        self.cache.insert(hash, Page::Bucket(bucket));
         hash
     }
 }

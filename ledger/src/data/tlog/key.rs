@@ -15,7 +15,7 @@ use crate::crypto::ed25519;
 /// Bytes of a public key for ML-DSA-44.
 const ML_DSA_KEY: usize = 1312;
 /// The most bytes of a name: its length is signed as one byte.
-const MOST_NAME: usize = 255;
+const MAX_NAME: usize = 255;
 
 /// The types of signatures in a signed note: what stands before the key where its id is made.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -109,7 +109,7 @@ impl FromStr for NamedKey {
             Some([6, key @ ..]) => (KeyType::MlDsaCosigner, key),
             _ => return Err(format!("\"{text}\" {usage}, of type 1, 4 or 6")),
         };
-        let (length, sound) = match kind {
+        let (length, valid) = match kind {
             KeyType::MlDsaCosigner => (ML_DSA_KEY, true),
             KeyType::Log | KeyType::Cosigner => (32, ed25519::public_key(key).is_some()),
         };
@@ -121,8 +121,8 @@ impl FromStr for NamedKey {
             kind,
             key: Bytes::copy_from_slice(key),
         };
-        let named = (1..=MOST_NAME).contains(&name.len()) && !name.contains(char::is_whitespace);
-        if !named || hex::encode(read.id()) != id || !sound {
+        let named = (1..=MAX_NAME).contains(&name.len()) && !name.contains(char::is_whitespace);
+        if !named || hex::encode(read.id()) != id || !valid {
             return Err(format!(
                 "\"{text}\" was copied wrongly: name, id and key do not belong together"
             ));

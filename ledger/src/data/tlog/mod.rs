@@ -191,9 +191,9 @@ pub fn signers<'a>(
         };
         let (as_log, as_cosigner) = (of(&log), of(&cosigner));
         let is_signed = |signature: &Vec<u8>| log.verifies(text.as_bytes(), signature);
-        let sound = as_log.iter().all(is_signed)
+        let valid = as_log.iter().all(is_signed)
             && (as_cosigner.is_empty() || head.cosigned_by(&cosigner, lines).is_some());
-        if !sound || as_log.len() > 1 || as_cosigner.len() > 1 {
+        if !valid || as_log.len() > 1 || as_cosigner.len() > 1 {
             return None;
         }
         if as_log.len() + as_cosigner.len() == 2 {

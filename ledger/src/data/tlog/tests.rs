@@ -88,10 +88,10 @@ fn a_members_lines_hold_for_its_own_tree_head_alone() {
     let (log, _) = lines.split_once('\n').unwrap();
     assert_eq!(signers(&head, log, members), Some(vec![]), "half of it");
     // A line that is nobody's is passed over, one that only names a member's key is not.
-    let strange = format!("{lines}— example.com/w1 AAAAAAAA\n");
-    assert_eq!(signers(&head, &strange, members), Some(vec![member]));
-    let bent = lines.replace(&lines[lines.len() - 9..lines.len() - 5], "AAAA");
-    assert_eq!(signers(&head, &bent, members), None);
+    let unknown_signer = format!("{lines}— example.com/w1 AAAAAAAA\n");
+    assert_eq!(signers(&head, &unknown_signer, members), Some(vec![member]));
+    let tampered = lines.replace(&lines[lines.len() - 9..lines.len() - 5], "AAAA");
+    assert_eq!(signers(&head, &tampered, members), None);
     assert_eq!(signers(&head, &lines.repeat(2), members), None);
     for unreadable in [
         note.replace('\n', "\r\n"),

@@ -123,12 +123,12 @@ pub fn genesis_block(chain: &Chain) -> Result<Applied, ApplyError> {
     let caches = empty.caches();
     let mut ctx = Ctx::new(chain, created_at_ms, 0, &mut overlay, Hash::ZERO, caches);
     for author in &chain.genesis.authors {
-        signers::found(&mut ctx, author);
+        signers::register_new(&mut ctx, author);
     }
     for mandate in &chain.genesis.mandates {
         code::put_mandate(&mut ctx, mandate);
     }
-    members::found(&mut ctx);
+    members::init_from_genesis(&mut ctx);
     let changes = ctx.into_map_changes();
     let (map_root, pages) = map::update(&nothing, caches.map, &Hash::ZERO, changes)?;
     let members_hash = chain::members_hash(&chain.members);
@@ -149,7 +149,7 @@ pub fn genesis_block(chain: &Chain) -> Result<Applied, ApplyError> {
         checkpoint: true,
         raft_index: 0,
     };
-    Ok(close(
+    Ok(finish_block(
         (overlay, pages),
         None,
         header,
@@ -232,12 +232,12 @@ pub fn apply(
         }
         // Entries after a membership change leave no trace and can be submitted again: the change's
         // block is the last of its epoch.
-        if members::changed_here(&ctx)? {
+        if members::changed_in_block(&ctx)? {
             break;
         }
     }
     let membership = members::in_force(&ctx)?;
-    let changed = members::changed_here(&ctx)?;
+    let changed = members::changed_in_block(&ctx)?;
     let next_members_hash = if changed {
         chain::members_hash(&members::set_of(&ctx, membership.epoch)?)
     } else {
@@ -278,7 +278,7 @@ pub fn apply(
         certificate: certificate.map(|known| known.to_proto()),
         ..v1::Proposal::default()
     };
-    Ok(close(
+    Ok(finish_block(
         (overlay, pages),
         Some(&parent),
         header,
@@ -288,7 +288,7 @@ pub fn apply(
 }
 
 /// Writes the block and the tip, in addition to the changes of its entries and of the map.
-fn close(
+fn finish_block(
     (mut overlay, pages): (Overlay<'_>, Writes),
     parent: Option<&Tip>,
     header: v1::Header,
@@ -415,7 +415,7 @@ pub fn drop_reason(
     entry: &Admitted,
     now_ms: u64,
 ) -> Result<Option<RejectReason>, StateError> {
-    let dry_run = ahead(chain, state, entry, now_ms, |ctx, authenticated| {
+    let dry_run = in_next_block(chain, state, entry, now_ms, |ctx, authenticated| {
         if depends_on_approvals(entry) {
             decide(ctx, authenticated)
         } else {
@@ -439,16 +439,16 @@ pub fn dry_run(
     now_ms: u64,
 ) -> Result<DryRun, StateError> {
     let bulk = kinds::of(entry.envelope.kind()).filter(|kind| kind.bulk);
-    ahead(chain, state, entry, now_ms, |ctx, entry| match bulk {
-        Some(kind) => Ok(rule::in_lifetime(ctx, entry.envelope)
+    in_next_block(chain, state, entry, now_ms, |ctx, entry| match bulk {
+        Some(kind) => Ok(rule::check_lifetime(ctx, entry.envelope)
             .map_err(Rejection::from)
-            .and_then(|()| rule::format(ctx, entry, kind))),
+            .and_then(|()| rule::check_format(ctx, entry, kind))),
         None => decide(ctx, entry),
     })
 }
 
 /// The result of `decide` for the entry in a hypothetical next block.
-fn ahead(
+fn in_next_block(
     chain: &Chain,
     state: &dyn StateRead,
     entry: &Admitted,
@@ -475,7 +475,7 @@ fn ahead(
     let mut ctx = ctx.with_kinds(kinds::is_erasable).into_dry_run();
     ctx.leaf_index = tip.header.tree_size;
     ctx.rules_version = upgrade::at(&ctx, height, tip.header.rules_version)?;
-    let decided = match known_in(ctx.rules_version, entry) {
+    let decided = match check_known_in(ctx.rules_version, entry) {
         Err(too_early) => Err(too_early),
         Ok(()) => match authenticated(&ctx, entry)? {
             Ok(entry) => decide(&mut ctx, &entry)?,
@@ -489,7 +489,7 @@ fn ahead(
 }
 
 /// Checks that this edition of the rules knows the entry's kind and all of its fields.
-fn known_in(edition: u32, entry: &Admitted) -> Decided {
+fn check_known_in(edition: u32, entry: &Admitted) -> Decided {
     // The newest edition knows all that this program knows.
     if edition >= NEWEST_RULES {
         return Ok(());
@@ -627,7 +627,7 @@ fn authenticated<'a>(
 
 /// Decides about an entry by the rule of its kind.
 fn decide(ctx: &mut Ctx<'_, '_>, entry: &AuthenticatedEntry<'_>) -> Result<Decided, StateError> {
-    match rule::in_lifetime(ctx, entry.envelope) {
+    match rule::check_lifetime(ctx, entry.envelope) {
         Ok(()) => kinds::apply(ctx, entry),
         Err(reason) => Ok(Err(reason.into())),
     }

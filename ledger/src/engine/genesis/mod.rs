@@ -17,7 +17,7 @@ use crate::crypto::bls;
 use crate::data::admission::MAX_SIGNATURES;
 use crate::data::chain;
 use crate::data::chain::{Chain, NEWEST_RULES};
-use crate::data::policy::{self, PolicyError, Unsound, is_name, place, sound};
+use crate::data::policy::{self, InvalidField, PolicyError, check_field, is_name, place};
 use crate::encoding::canonical::{self, CanonicalError};
 use crate::runtime::signers;
 
@@ -60,8 +60,8 @@ pub enum GenesisError {
     Policy(#[from] PolicyError),
 }
 
-impl From<Unsound> for GenesisError {
-    fn from(Unsound { place, problem }: Unsound) -> GenesisError {
+impl From<InvalidField> for GenesisError {
+    fn from(InvalidField { place, problem }: InvalidField) -> GenesisError {
         GenesisError::Field { place, problem }
     }
 }
@@ -76,7 +76,7 @@ impl Chain {
         if !(1..=NEWEST_RULES).contains(&genesis.rules_version) {
             return Err(GenesisError::RulesVersion(genesis.rules_version));
         }
-        sound(
+        check_field(
             is_name(&genesis.name) && genesis.created_at_ms > 0,
             || "name or created_at_ms".to_owned(),
             "must be set",
@@ -100,14 +100,14 @@ impl Chain {
 
 fn check_members(genesis: &v1::Genesis) -> Result<v1::MemberSet, GenesisError> {
     let set = genesis.members.clone().unwrap_or_default();
-    sound(set.epoch == 0, || "members.epoch".to_owned(), "must be 0")?;
+    check_field(set.epoch == 0, || "members.epoch".to_owned(), "must be 0")?;
     policy::check_fields(&set)?;
     for member in &set.members {
         // A governance key must belong to a registered author with the name of the member.
         let registered = genesis.authors.iter().any(|author| {
             author.public_key == member.office_key && author.name == member.institution
         });
-        sound(
+        check_field(
             member.office_key.is_empty() || registered,
             || place(member, "office_key"),
             "is no registered author's with the name of the institution",
@@ -123,27 +123,27 @@ fn check_limits(genesis: &v1::Genesis) -> Result<v1::Limits, GenesisError> {
         let place = format!("limits.{field}");
         move || place
     };
-    sound(
+    check_field(
         (MIN_ENTRY_BYTES..=MAX_ENTRY_BYTES).contains(&limits.max_entry_bytes),
         at("max_entry_bytes"),
         "must be from 4 KiB to 3 MiB",
     )?;
-    sound(
+    check_field(
         (limits.max_entry_bytes..=MAX_BLOCK_BYTES).contains(&limits.max_block_bytes),
         at("max_block_bytes"),
         "must be at least max_entry_bytes and at most 16 MiB",
     )?;
-    sound(
+    check_field(
         limits.max_block_entries > 0,
         at("max_block_entries"),
         "must be set",
     )?;
-    sound(
+    check_field(
         limits.max_entry_lifetime_ms > 0,
         at("max_entry_lifetime_ms"),
         "must be set",
     )?;
-    sound(
+    check_field(
         limits.checkpoint_every_blocks > 0 && limits.checkpoint_every_ms > 0,
         at("checkpoint_every_blocks and limits.checkpoint_every_ms"),
         "must be set",
@@ -151,7 +151,7 @@ fn check_limits(genesis: &v1::Genesis) -> Result<v1::Limits, GenesisError> {
     Ok(limits)
 }
 
-fn check_authors(genesis: &v1::Genesis) -> Result<(), Unsound> {
+fn check_authors(genesis: &v1::Genesis) -> Result<(), InvalidField> {
     let authors = &genesis.authors;
     // Contributors of lotteries are identified by name, so each seed key must have exactly one.
     let members = genesis.members.iter().flat_map(|set| &set.members);
@@ -159,27 +159,27 @@ fn check_authors(genesis: &v1::Genesis) -> Result<(), Unsound> {
     for author in authors {
         let at = |field: &str| format!("author {}: {field}", author.name);
         if let Some((field, problem)) = signers::problem(author) {
-            sound(false, || at(field), problem)?;
+            check_field(false, || at(field), problem)?;
         }
-        sound(
+        check_field(
             bls::is_absent_or_proven(&author.seed_key, &author.seed_key_proof),
             || at("seed_key"),
             "is no BLS key with a proof of possession",
         )?;
-        sound(
+        check_field(
             author.seed_key.is_empty() || seed_keys.insert(&author.seed_key),
             || at("seed_key"),
             "is a member's or another author's too",
         )?;
     }
-    sound(
+    check_field(
         authors.is_sorted_by(|a, b| a.public_key < b.public_key),
         || "authors".to_owned(),
         "must ascend by public_key, each once",
     )
 }
 
-fn check_mandates(genesis: &v1::Genesis) -> Result<(), Unsound> {
+fn check_mandates(genesis: &v1::Genesis) -> Result<(), InvalidField> {
     let mandates = &genesis.mandates;
     for mandate in mandates {
         let at = |field: &str| format!("mandate for {}: {field}", mandate.region);
@@ -187,23 +187,23 @@ fn check_mandates(genesis: &v1::Genesis) -> Result<(), Unsound> {
             let mut authors = genesis.authors.iter();
             authors.find(|a| a.public_key == key).map(|a| a.role())
         };
-        sound(
+        check_field(
             role_of(&mandate.authority) == Some(Role::Authority),
             || at("authority"),
             "is no author with the role authority",
         )?;
         if let Some((field, problem)) = mandate_problem(mandate) {
-            sound(false, || at(field), problem)?;
+            check_field(false, || at(field), problem)?;
         }
     }
-    sound(
+    check_field(
         mandates.is_sorted_by(|a, b| (&a.authority, &a.region) < (&b.authority, &b.region)),
         || "mandates".to_owned(),
         "must ascend by authority and region",
     )
 }
 
-fn check_mandate_policy(genesis: &v1::Genesis) -> Result<(), Unsound> {
+fn check_mandate_policy(genesis: &v1::Genesis) -> Result<(), InvalidField> {
     let Some(policy) = &genesis.mandate_policy else {
         return Ok(());
     };
@@ -212,28 +212,28 @@ fn check_mandate_policy(genesis: &v1::Genesis) -> Result<(), Unsound> {
         let author = genesis.authors.iter().find(|a| a.public_key == key);
         author.is_some_and(|author| author.role() != Role::Authority)
     };
-    sound(
+    check_field(
         (1..=MAX_SIGNATURES).contains(&granters.len())
             && granters.is_sorted_by(|a, b| a < b)
             && granters.iter().all(may_grant),
         || "mandate_policy.granters".to_owned(),
         "must ascend and be authors of another role than authority",
     )?;
-    sound(
+    check_field(
         (1..=granters.len() as u64).contains(&u64::from(policy.required)),
         || "mandate_policy.required".to_owned(),
         "must be from 1 to the number of granters",
     )
 }
 
-fn check_beacons(beacons: &[v1::BeaconChain]) -> Result<(), Unsound> {
+fn check_beacons(beacons: &[v1::BeaconChain]) -> Result<(), InvalidField> {
     for beacon in beacons {
         if let Some((field, problem)) = beacon::problem(beacon) {
-            sound(false, || format!("beacon {}: {field}", beacon.id), problem)?;
+            check_field(false, || format!("beacon {}: {field}", beacon.id), problem)?;
         }
     }
     let ids: BTreeSet<&str> = beacons.iter().map(|beacon| &beacon.id[..]).collect();
-    sound(
+    check_field(
         beacons.len() <= MAX_BEACONS
             && beacons.is_sorted_by(|a, b| a.public_key < b.public_key)
             && ids.len() == beacons.len(),

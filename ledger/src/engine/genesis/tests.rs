@@ -43,7 +43,7 @@ fn seeded(member: &mut v1::Member, n: u8) {
 }
 
 #[test]
-fn a_sound_genesis_makes_a_chain_with_and_without_seed_keys() {
+fn a_valid_genesis_makes_a_chain_with_and_without_seed_keys() {
     let plain = chain();
     assert_eq!(plain.id, chain::id_of(&plain.bytes));
     assert_eq!(plain.bytes, canonical::encode(&genesis()));

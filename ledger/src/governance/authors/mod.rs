@@ -12,7 +12,7 @@ use crate::data::state::StateError;
 use crate::encoding::canonical;
 use crate::governance::members;
 use crate::runtime::ctx::Ctx;
-use crate::runtime::rejection::{RuleError, field, require};
+use crate::runtime::rejection::{RuleError, require, require_field};
 use crate::runtime::rule::{AuthenticatedEntry, Kind, kind};
 use crate::runtime::{allowance, signers};
 
@@ -29,7 +29,7 @@ fn register(
 ) -> Result<(), RuleError> {
     members::signed_by_members(ctx, entry)?;
     if let Some((name, problem)) = signers::problem(&author) {
-        field(false, format_args!("{name}: {problem}"))?;
+        require_field(false, format_args!("{name}: {problem}"))?;
     }
     let free = signers::is_free(ctx, &author.public_key)?;
     require(free, RejectReason::AuthorKeyTaken)?;
@@ -39,12 +39,12 @@ fn register(
         let mut holders = members.iter().filter(|m| m.seed_key == author.seed_key);
         let one_name = holders.all(|member| member.institution == author.name);
         require(!known && one_name, RejectReason::AuthorKeyTaken)?;
-        ctx.work(allowance::PAIRING)?;
+        ctx.charge_work(allowance::PAIRING)?;
     }
     let proven = bls::is_absent_or_proven(&author.seed_key, &author.seed_key_proof);
-    field(proven, "seed_key: a BLS key with a proof of possession")?;
+    require_field(proven, "seed_key: a BLS key with a proof of possession")?;
 
-    signers::found(ctx, &author);
+    signers::register_new(ctx, &author);
     Ok(())
 }
 
@@ -56,8 +56,8 @@ fn rekey(
     members::signed_by_members(ctx, entry)?;
     let author = ctx.author(&given.author)?;
     let author = author.ok_or(RejectReason::AuthorUnknown)?;
-    let sound = ed25519::public_key(&given.public_key).is_some();
-    field(sound, "public_key: a sound Ed25519 key")?;
+    let valid = ed25519::public_key(&given.public_key).is_some();
+    require_field(valid, "public_key: a sound Ed25519 key")?;
     let free = signers::is_free(ctx, &given.public_key)?;
     require(free, RejectReason::AuthorKeyTaken)?;
 

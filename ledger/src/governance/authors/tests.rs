@@ -63,7 +63,7 @@ fn revoke(ledger: &mut Ledger, id: u8) -> Result<u64, RejectReason> {
 }
 
 /// Whether an entry that is signed with these keys is recorded.
-fn is_heard(ledger: &mut Ledger, author: u8, n: u64) -> bool {
+fn is_accepted(ledger: &mut Ledger, author: u8, n: u64) -> bool {
     let draft = ledger.evidence_draft(n);
     let entry = ledger.compose(draft, author, &[]);
     let block = ledger.block(vec![entry]);
@@ -74,12 +74,12 @@ fn is_heard(ledger: &mut Ledger, author: u8, n: u64) -> bool {
 #[test]
 fn an_author_comes_gets_another_key_and_loses_it() {
     let mut ledger = ledger();
-    assert!(!is_heard(&mut ledger, STRANGER, 1));
+    assert!(!is_accepted(&mut ledger, STRANGER, 1));
     register(&mut ledger, &station()).unwrap();
-    assert!(is_heard(&mut ledger, STRANGER, 2));
+    assert!(is_accepted(&mut ledger, STRANGER, 2));
     rekey(&mut ledger, STRANGER, NEW).unwrap();
-    assert!(!is_heard(&mut ledger, STRANGER, 3));
-    assert!(is_heard(&mut ledger, NEW, 4));
+    assert!(!is_accepted(&mut ledger, STRANGER, 3));
+    assert!(is_accepted(&mut ledger, NEW, 4));
     let signed: v1::EvidenceState = ledger
         .map(
             crate::apps::evidence::NAMESPACE,
@@ -88,12 +88,12 @@ fn an_author_comes_gets_another_key_and_loses_it() {
         .unwrap();
     assert_eq!(signed.author, public(STRANGER));
     revoke(&mut ledger, STRANGER).unwrap();
-    assert!(!is_heard(&mut ledger, NEW, 5));
+    assert!(!is_accepted(&mut ledger, NEW, 5));
     assert_eq!(revoke(&mut ledger, STRANGER), Err(R::AuthorRevoked));
     // It is found, and gets a key again.
     rekey(&mut ledger, STRANGER, NEW + 1).unwrap();
-    assert!(is_heard(&mut ledger, NEW + 1, 6));
-    assert!(!is_heard(&mut ledger, NEW, 7));
+    assert!(is_accepted(&mut ledger, NEW + 1, 6));
+    assert!(!is_accepted(&mut ledger, NEW, 7));
 }
 
 #[test]

@@ -36,14 +36,14 @@ fn corrupt(detail: &str) -> StateError {
 }
 
 /// Writes the member set of the genesis.
-pub(crate) fn found(ctx: &mut Ctx<'_, '_>) {
+pub(crate) fn init_from_genesis(ctx: &mut Ctx<'_, '_>) {
     let chain = ctx.chain;
-    suppose(ctx, &chain.members);
+    assume(ctx, &chain.members);
 }
 
 /// Writes `set` as the members in force, without a change that leads to it. Replays of single
 /// entries begin in the middle of a ledger.
-pub(crate) fn suppose(ctx: &mut Ctx<'_, '_>, set: &v1::MemberSet) {
+pub(crate) fn assume(ctx: &mut Ctx<'_, '_>, set: &v1::MemberSet) {
     let highest = set.members.last().map_or(0, |member| member.raft_id);
     let state = v1::MembershipState {
         epoch: set.epoch,
@@ -82,7 +82,7 @@ pub(crate) fn current_set(ctx: &Ctx<'_, '_>) -> Result<v1::MemberSet, StateError
 }
 
 /// Whether this block has a change of members.
-pub(crate) fn changed_here(ctx: &Ctx<'_, '_>) -> Result<bool, StateError> {
+pub(crate) fn changed_in_block(ctx: &Ctx<'_, '_>) -> Result<bool, StateError> {
     Ok(in_force(ctx)?.changed_at_height == ctx.height)
 }
 
@@ -185,7 +185,7 @@ fn change(
         Some(next.epoch) == old.epoch.checked_add(1),
         RejectReason::MembershipStaleEpoch,
     )?;
-    hand_out_ids(&mut state, &old, &mut next)?;
+    assign_raft_ids(&mut state, &old, &mut next)?;
     require(
         (&next.members, &next.policy) != (&old.members, &old.policy),
         RejectReason::MembershipUnchanged,
@@ -197,7 +197,7 @@ fn change(
     Ok(())
 }
 
-/// Rejects restarts in ordinary blocks: only [`go_on`] applies one. A dry run reports errors in it.
+/// Rejects restarts in ordinary blocks: only [`apply_restart`] applies one. A dry run reports errors in it.
 fn restart(
     ctx: &mut Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
@@ -205,11 +205,11 @@ fn restart(
 ) -> Result<(), RuleError> {
     signed_by_members(ctx, entry)?;
     require(ctx.is_dry_run(), RejectReason::MembershipNoRestart)?;
-    go_on(ctx, &restart.next_members.unwrap_or_default())
+    apply_restart(ctx, &restart.next_members.unwrap_or_default())
 }
 
 /// Applies a restart: these members certify from this block on.
-pub(crate) fn go_on(ctx: &mut Ctx<'_, '_>, next: &v1::MemberSet) -> Result<(), RuleError> {
+pub(crate) fn apply_restart(ctx: &mut Ctx<'_, '_>, next: &v1::MemberSet) -> Result<(), RuleError> {
     let mut state = in_force(ctx)?;
     require(
         Some(next.epoch) == state.epoch.checked_add(1),
@@ -232,8 +232,8 @@ pub(crate) fn go_on(ctx: &mut Ctx<'_, '_>, next: &v1::MemberSet) -> Result<(), R
 
 /// Checks that the new members can certify, and that no key has another owner or purpose.
 fn check(ctx: &mut Ctx<'_, '_>, next: &v1::MemberSet) -> Result<(), RuleError> {
-    let sound = !next.members.is_empty() && next.members.len() <= policy::MAX_MEMBERS;
-    require(sound, RejectReason::MembershipUnsound)?;
+    let valid = !next.members.is_empty() && next.members.len() <= policy::MAX_MEMBERS;
+    require(valid, RejectReason::MembershipUnsound)?;
     policy::check_fields(next)
         .map_err(|error| Rejection::new(RejectReason::MembershipUnsound, error))?;
     policy::check(next).map_err(|error| Rejection::new(RejectReason::MembershipPolicy, error))?;
@@ -271,7 +271,7 @@ fn begin(
                 role: member.role,
                 ..Default::default()
             };
-            signers::found(ctx, &author);
+            signers::init_from_genesis(ctx, &author);
         }
     }
     state.epoch = next.epoch;
@@ -305,7 +305,7 @@ pub(crate) fn signed_by_members(
         let signed_ids: Vec<u64> = signers.iter().map(|member| member.raft_id).collect();
         let others = set.members.iter();
         let others = others.filter(|member| !signed_ids.contains(&member.raft_id));
-        ctx.awaits(Awaited {
+        ctx.report_missing_approval(Awaited {
             whose: format!(
                 "{threshold} members' offices, from {roles} roles, of whom {signed} signed"
             ),
@@ -320,7 +320,7 @@ pub(crate) fn signed_by_members(
 
 /// Assigns numbers. Remaining members come first, in their order and unchanged; new ones come last
 /// and get the next numbers.
-fn hand_out_ids(
+fn assign_raft_ids(
     state: &mut v1::MembershipState,
     old: &v1::MemberSet,
     next: &mut v1::MemberSet,

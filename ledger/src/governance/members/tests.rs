@@ -96,7 +96,7 @@ fn change_and_carry(ledger: &mut Ledger, set: &v1::MemberSet) -> Applied {
 }
 
 #[test]
-fn a_change_ends_its_block_its_epoch_and_leaves_no_trace_of_what_stands_behind() {
+fn a_change_ends_its_block_and_its_epoch_and_later_entries_leave_no_trace() {
     let mut ledger = ledger();
     let mut set = next(&ledger);
     join(&mut set, 105);
@@ -353,7 +353,7 @@ fn a_lost_node_is_replaced_under_a_fresh_number_and_its_keys_never_name_another(
 }
 
 #[test]
-fn a_removed_members_office_has_no_say_and_its_old_entries_stand() {
+fn a_removed_members_office_has_no_vote_and_its_old_entries_stay_valid() {
     let mut ledger = ledger();
     let entry = ledger.evidence_draft(1);
     let entry = ledger.compose(entry, OFFICES[3], &[]);

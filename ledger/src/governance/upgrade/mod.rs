@@ -74,7 +74,7 @@ impl RulesSchedule {
 
 /// A ledger that goes on by a restart keeps its rules: a change that has not begun is dropped. It may be why
 /// the members stopped.
-pub(crate) fn keep(ctx: &mut Ctx<'_, '_>, rules_version: u32) -> Result<(), StateError> {
+pub(crate) fn cancel_pending(ctx: &mut Ctx<'_, '_>, rules_version: u32) -> Result<(), StateError> {
     let newest: Option<v1::RulesChange> = ctx.map_message(NAMESPACE, &[])?;
     if newest.is_some_and(|change| change.from_height >= ctx.height) {
         let dropped = v1::RulesChange {

@@ -128,8 +128,8 @@ fn a_field_of_a_later_edition_is_unknown_to_an_earlier_one() {
     let too_early = Some(RejectReason::EditionTooEarly);
     let held_back = crate::engine::apply::drop_reason(chain, state, &admitted, ledger.now);
     assert_eq!(held_back.unwrap(), too_early);
-    let told = crate::engine::apply::dry_run(chain, state, &admitted, ledger.now);
-    let rejection = told.unwrap().rejection.unwrap();
+    let result = crate::engine::apply::dry_run(chain, state, &admitted, ledger.now);
+    let rejection = result.unwrap().rejection.unwrap();
     assert_eq!(rejection.detail, "the ledger uses edition 2; this needs 3");
     // A node of an earlier version may still propose it.
     let applied = ledger.block(vec![open]);

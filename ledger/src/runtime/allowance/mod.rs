@@ -27,7 +27,7 @@ pub const MAX_RECORDED: u64 = 1 << 30;
 pub const MAX_REJECTED: u64 = 64 << 20;
 /// Bytes that nodes store for an entry besides itself: its outcome, by block and by id, and its
 /// leaf.
-const BESIDE: u64 = 256;
+const ENTRY_OVERHEAD: u64 = 256;
 
 // Computing is counted in bytes, ten per microsecond. So in one hour, an author can use two minutes
 // of each node's processor, and seven seconds with rejected entries.
@@ -65,9 +65,9 @@ pub(crate) fn count(
     rejected: bool,
 ) -> Result<(), StateError> {
     let mut spent = hour_of(ctx, author)?;
-    spent.recorded += weight + BESIDE;
+    spent.recorded += weight + ENTRY_OVERHEAD;
     if rejected {
-        spent.rejected += weight + BESIDE;
+        spent.rejected += weight + ENTRY_OVERHEAD;
     }
     ctx.map_put(NAMESPACE, author, canonical::encode(&spent));
     Ok(())

@@ -32,10 +32,10 @@ fn an_author_fills_no_disk_with_what_is_rejected() {
     let mut ledger = Ledger::new();
     // The end of an hour is far.
     ledger.now = START.next_multiple_of(HOUR_MS);
-    let (mut kept, mut handed_in, mut recorded) = (0, 0, 0);
-    while handed_in < 2 * MAX_REJECTED {
+    let (mut kept, mut submitted, mut recorded) = (0, 0, 0);
+    while submitted < 2 * MAX_REJECTED {
         let entries: Vec<_> = (0..8).map(|_| junk(&ledger, HEALTH)).collect();
-        handed_in += 8 * u64::from(MAX_ENTRY_BYTES);
+        submitted += 8 * u64::from(MAX_ENTRY_BYTES);
         let applied = ledger.block(entries);
         kept += written(&applied);
         recorded += applied.outcomes.len();
@@ -53,22 +53,25 @@ fn an_author_fills_no_disk_with_what_is_rejected() {
         ledger.compose(document(1), HEALTH, &[]),
         ledger.compose(document(2), OTHER_HEALTH, &[]),
     );
-    let look = |ledger: &Ledger, now| {
+    let dry_run_reason = |ledger: &Ledger, now| {
         let admitted = admission::admit(&ledger.chain, good.clone()).unwrap();
         apply::drop_reason(&ledger.chain, &ledger.state, &admitted, now).unwrap()
     };
     let now = ledger.now;
-    assert_eq!(look(&ledger, now), Some(RejectReason::AllowanceSpent));
+    assert_eq!(
+        dry_run_reason(&ledger, now),
+        Some(RejectReason::AllowanceSpent)
+    );
     let applied = ledger.block(vec![good.clone(), others]);
     assert_eq!((applied.outcomes.len(), applied.dropped.len()), (1, 1));
     assert_eq!(applied.dropped[0].entry_id, id(&good));
     assert!(has_document(&ledger, 2) && !has_document(&ledger, 1));
 
     let next = now.next_multiple_of(HOUR_MS);
-    assert_eq!(look(&ledger, next), None);
+    assert_eq!(dry_run_reason(&ledger, next), None);
     ledger.now = next;
     let mut late = ledger.evidence_draft(1);
-    late.not_after_ms = next + PATIENCE;
+    late.not_after_ms = next + ENTRY_TTL;
     let late = ledger.compose(late, HEALTH, &[]);
     assert_eq!(ledger.submit(late), Ok(1));
     let spent = hour(&ledger, HEALTH);
@@ -82,7 +85,7 @@ fn nor_with_what_is_accepted() {
     assert_eq!(ledger.submit(entry), Ok(0));
     let spent = hour(&ledger, NOTARY);
     assert!(
-        (BESIDE..BESIDE + 600).contains(&spent.recorded),
+        (ENTRY_OVERHEAD..ENTRY_OVERHEAD + 600).contains(&spent.recorded),
         "{spent:?}"
     );
     assert_eq!(spent.rejected, 0);
@@ -106,9 +109,9 @@ fn nobody_spends_anothers_hour() {
     assert!(ledger.submit(rejected.clone()).is_err());
     let spent = hour(&ledger, HEALTH);
     let rule = v1::RegionRule::default();
-    let lonely = ledger.draft(EntryKind::RegionRule, &[], &rule);
-    let lonely = ledger.compose(lonely, GOVERNMENT, &[]);
-    let applied = ledger.block(vec![rejected.clone(), rejected, lonely]);
+    let unapproved = ledger.draft(EntryKind::RegionRule, &[], &rule);
+    let unapproved = ledger.compose(unapproved, GOVERNMENT, &[]);
+    let applied = ledger.block(vec![rejected.clone(), rejected, unapproved]);
     assert!(applied.outcomes.is_empty());
     assert_eq!(hour(&ledger, HEALTH), spent);
     assert_eq!(

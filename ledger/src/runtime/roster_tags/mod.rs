@@ -5,7 +5,7 @@
 //! the cache read the records and get the same result.
 //!
 //! Records, big-endian, under the leaf of the lottery's opening (8): `segment (4)` → the first
-//! [`KEPT`] bytes of the tags of [`SEGMENT`] rows, by serial. The last segment may be shorter and
+//! [`PREFIX_LEN`] bytes of the tags of [`SEGMENT`] rows, by serial. The last segment may be shorter and
 //! is written again as it fills.
 
 mod table;
@@ -19,7 +19,7 @@ use crate::crypto::hash::Hash;
 use crate::data::keyspace;
 use crate::data::state::{Overlay, StateError, StateRead};
 pub(crate) use table::Tags;
-use table::{Front, KEPT, Seeds, slots_for};
+use table::{PREFIX_LEN, Prefix, Seeds, slots_for};
 
 /// The most rows of one lottery. Serials fit into 4 bytes.
 pub const MAX_LOTTERY_ROWS: u32 = 4_000_000;
@@ -30,7 +30,7 @@ const SEGMENT: u64 = 128;
 const SEGMENTS_PER_READ: usize = 256;
 /// The most slots in memory, for the tables of all rosters together: enough for the largest roster,
 /// or about 86 MB with the tags.
-const MOST_SLOTS: usize = slots_for(MAX_LOTTERY_ROWS as usize);
+const MAX_SLOTS: usize = slots_for(MAX_LOTTERY_ROWS as usize);
 
 /// The cache of the tags of open rosters.
 #[derive(Debug)]
@@ -67,7 +67,7 @@ impl RosterTagCache {
         let mut rosters = self.lock();
         rosters.push((root, tags));
         let mut sum: usize = rosters.iter().map(|(_, tags)| tags.slots()).sum();
-        while sum > MOST_SLOTS {
+        while sum > MAX_SLOTS {
             sum -= rosters.remove(0).1.slots();
         }
     }
@@ -106,7 +106,7 @@ impl Roster<'_> {
     }
 
     fn read(&self, state: &dyn StateRead, seeds: &Seeds) -> Result<Tags, StateError> {
-        let mut tags = Tags::with_room(*seeds, self.rows as usize);
+        let mut tags = Tags::with_capacity(*seeds, self.rows as usize);
         let mut rows = 0;
         let prefix = self.key(&[]);
         while rows < self.rows {
@@ -119,7 +119,7 @@ impl Roster<'_> {
                 let all = (rows..).zip(segment.iter().copied());
                 let fronts = all
                     .filter(|(serial, _)| takes_part(serial))
-                    .map(|(_, tag)| Front(tag));
+                    .map(|(_, tag)| Prefix(tag));
                 if !tags.add(fronts, self.rows as usize) {
                     return Err(corrupt("a tag stands there twice"));
                 }
@@ -138,7 +138,7 @@ impl Roster<'_> {
         state: &mut Overlay<'_>,
         tags: impl Iterator<Item = [u8; 32]>,
     ) -> Result<(), StateError> {
-        let segment_bytes = SEGMENT as usize * KEPT;
+        let segment_bytes = SEGMENT as usize * PREFIX_LEN;
         let mut segment = self.rows / SEGMENT;
         let mut bytes = match self.rows % SEGMENT {
             0 => Vec::with_capacity(segment_bytes),
@@ -150,7 +150,7 @@ impl Roster<'_> {
             }
         };
         for tag in tags {
-            bytes.extend_from_slice(&Front::of(&tag).0);
+            bytes.extend_from_slice(&Prefix::of(&tag).0);
             if bytes.len() >= segment_bytes {
                 let full = mem::replace(&mut bytes, Vec::with_capacity(segment_bytes));
                 state.put(self.segment_key(segment), full);
@@ -164,7 +164,7 @@ impl Roster<'_> {
     }
 }
 
-fn tags_of(segment: &Bytes) -> Result<&[[u8; KEPT]], StateError> {
+fn tags_of(segment: &Bytes) -> Result<&[[u8; PREFIX_LEN]], StateError> {
     match segment.as_chunks() {
         (tags, []) => Ok(tags),
         _ => Err(corrupt("not a list of tags")),
@@ -281,8 +281,8 @@ mod tests {
         assert!(filling.add(&rosters, &numbers));
         let (roster, state) = (filling.roster, filling.state);
         let first = state.get(&roster.segment_key(0)).unwrap().unwrap();
-        let twice = [&first[..], &first[..KEPT]].concat();
-        let damages = [&b"short"[..], &first[KEPT..], &twice, &[]];
+        let twice = [&first[..], &first[..PREFIX_LEN]].concat();
+        let damages = [&b"short"[..], &first[PREFIX_LEN..], &twice, &[]];
         for (segment, damage) in (0..3).flat_map(|at| damages.map(|damage| (at, damage))) {
             let mut damaged = state.clone();
             let damage = Bytes::copy_from_slice(damage);
@@ -307,7 +307,7 @@ mod tests {
     fn no_more_memory_is_kept_than_one_large_roster_takes() {
         let rosters = RosterTagCache::new(&[1; 32]);
         let of = |count: u32| {
-            let mut tags = Tags::with_room(rosters.seeds, 0);
+            let mut tags = Tags::with_capacity(rosters.seeds, 0);
             assert!(tags.add_chunk((0..count).map(u64::from).map(tag), MAX_LOTTERY_ROWS));
             tags
         };
@@ -316,9 +316,9 @@ mod tests {
             rosters.iter().map(|(root, _)| root.0[0]).collect()
         };
         let large = || of(MAX_LOTTERY_ROWS / 2);
-        assert_eq!(large().slots() * 2, MOST_SLOTS);
-        assert_eq!(of(4_096).slots() * 128, MOST_SLOTS, "a little ahead");
-        assert_eq!(of(100_000).slots() * 8, MOST_SLOTS, "and no further");
+        assert_eq!(large().slots() * 2, MAX_SLOTS);
+        assert_eq!(of(4_096).slots() * 128, MAX_SLOTS, "a little ahead");
+        assert_eq!(of(100_000).slots() * 8, MAX_SLOTS, "and no further");
         rosters.keep(Hash([1; 32]), of(10));
         rosters.keep(Hash([2; 32]), large());
         assert_eq!(kept(), [1, 2]);

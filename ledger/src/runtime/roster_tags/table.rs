@@ -10,9 +10,9 @@ use super::MAX_LOTTERY_ROWS;
 /// The number of bytes of a tag that are stored and compared; this is part of the rules. In the
 /// largest roster, two different tags agree in them by chance once in 10^11 rosters. A registrar
 /// who creates such a pair on purpose only gets its own chunk rejected.
-pub(super) const KEPT: usize = 10;
+pub(super) const PREFIX_LEN: usize = 10;
 /// The number of lookups that are started together.
-const AT_ONCE: usize = 64;
+const LOOKUP_BATCH: usize = 64;
 /// Growth factor of a full table. Growing inserts all tags again, so it should be rare. The size is
 /// limited by what the whole roster needs, and by [`SLOTS_AHEAD`].
 const GROWTH: usize = 8;
@@ -21,18 +21,18 @@ const SLOTS_AHEAD: usize = slots_for(MAX_LOTTERY_ROWS as usize) / 8;
 
 /// The stored part of a tag.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Front(pub(super) [u8; KEPT]);
+pub(super) struct Prefix(pub(super) [u8; PREFIX_LEN]);
 
-impl Front {
-    pub(super) fn of(tag: &[u8; 32]) -> Front {
-        Front(*tag.first_chunk().expect("a tag is longer"))
+impl Prefix {
+    pub(super) fn of(tag: &[u8; 32]) -> Prefix {
+        Prefix(*tag.first_chunk().expect("a tag is longer"))
     }
 }
 
 /// The tags of one roster.
 #[derive(Debug)]
 pub(crate) struct Tags {
-    fronts: Vec<Front>,
+    fronts: Vec<Prefix>,
     /// The hash table, with open addressing and linear probing. Its size is a power of two, and at
     /// least three eighths of the slots are empty.
     slots: Vec<Slot>,
@@ -41,13 +41,13 @@ pub(crate) struct Tags {
 
 impl Tags {
     /// None yet, with room for so many.
-    pub(super) fn with_room(seeds: Seeds, rows: usize) -> Tags {
+    pub(super) fn with_capacity(seeds: Seeds, rows: usize) -> Tags {
         let mut tags = Tags {
             fronts: Vec::new(),
             slots: Vec::new(),
             seeds,
         };
-        tags.make_room(rows, rows);
+        tags.reserve(rows, rows);
         tags
     }
 
@@ -63,15 +63,15 @@ impl Tags {
     /// Adds a chunk's tags to a roster that may have `most` rows. Returns `false` and adds nothing
     /// if a tag is a duplicate.
     pub(crate) fn add_chunk(&mut self, tags: impl Iterator<Item = [u8; 32]>, most: u32) -> bool {
-        self.add(tags.map(|tag| Front::of(&tag)), most as usize)
+        self.add(tags.map(|tag| Prefix::of(&tag)), most as usize)
     }
 
-    pub(super) fn add(&mut self, fronts: impl Iterator<Item = Front>, most: usize) -> bool {
+    pub(super) fn add(&mut self, fronts: impl Iterator<Item = Prefix>, most: usize) -> bool {
         let held = self.len();
-        let fronts: Vec<Front> = fronts.collect();
-        self.make_room(fronts.len(), most);
-        for fronts in fronts.chunks(AT_ONCE) {
-            let mut hashes = [0; AT_ONCE];
+        let fronts: Vec<Prefix> = fronts.collect();
+        self.reserve(fronts.len(), most);
+        for fronts in fronts.chunks(LOOKUP_BATCH) {
+            let mut hashes = [0; LOOKUP_BATCH];
             let mut touched = 0;
             for (hash, front) in hashes.iter_mut().zip(fronts) {
                 *hash = self.seeds.hash(front);
@@ -80,8 +80,8 @@ impl Tags {
             // Forces all reads to begin before the first result is used.
             black_box(touched);
             for (hash, front) in hashes.iter().zip(fronts) {
-                let Some(place) = self.empty_place(*hash, front) else {
-                    self.take_back(held);
+                let Some(place) = self.free_slot(*hash, front) else {
+                    self.roll_back(held);
                     return false;
                 };
                 self.fronts.push(*front);
@@ -92,7 +92,7 @@ impl Tags {
     }
 
     /// The free slot for `front`, or `None` if it is already there.
-    fn empty_place(&self, hash: u64, front: &Front) -> Option<usize> {
+    fn free_slot(&self, hash: u64, front: &Prefix) -> Option<usize> {
         let holds =
             |slot: Slot, at: usize| slot == Slot::new(hash, at) && self.fronts[at - 1] == *front;
         let place = self.find(hash, |slot| slot.tag().is_none_or(|at| holds(slot, at)));
@@ -101,7 +101,7 @@ impl Tags {
 
     /// Removes the tags that were added after the first `held`, in reverse order, so that emptying
     /// their slots breaks no probe sequence.
-    fn take_back(&mut self, held: usize) {
+    fn roll_back(&mut self, held: usize) {
         for at in (held + 1..=self.len()).rev() {
             let hash = self.seeds.hash(&self.fronts[at - 1]);
             let place = self.find(hash, |slot| slot == Slot::new(hash, at));
@@ -111,7 +111,7 @@ impl Tags {
     }
 
     /// Room for so many more, of `most` that there may be.
-    fn make_room(&mut self, more: usize, most: usize) {
+    fn reserve(&mut self, more: usize, most: usize) {
         let tags = self.len() + more;
         if tags * 8 <= self.slots.len() * 5 && !self.slots.is_empty() {
             return;
@@ -143,7 +143,7 @@ impl Tags {
 
 /// The slots of a table with room for so many tags.
 pub(super) const fn slots_for(tags: usize) -> usize {
-    (tags * 8 / 5 + AT_ONCE).next_power_of_two()
+    (tags * 8 / 5 + LOOKUP_BATCH).next_power_of_two()
 }
 
 /// Which tag is here, from 1, and the upper bits of its hash; 0 where none is.
@@ -179,9 +179,9 @@ impl Seeds {
         Seeds([word(0), word(8)])
     }
 
-    fn hash(&self, front: &Front) -> u64 {
+    fn hash(&self, front: &Prefix) -> u64 {
         let mut bytes = [0; 16];
-        bytes[..KEPT].copy_from_slice(&front.0);
+        bytes[..PREFIX_LEN].copy_from_slice(&front.0);
         let number = u128::from_le_bytes(bytes);
         let high = (number >> u64::BITS) as u64 ^ self.0[0];
         let low = number as u64 ^ self.0[1];

@@ -403,7 +403,7 @@ fn read_pass(given: &Value) -> Value {
         ..GatePolicy::default()
     };
     let mut proves = Value::Null;
-    let mut judge = |shown: &Value| {
+    let mut verdict_of = |shown: &Value| {
         let mut gate = Gate::new(trust.clone(), policy.clone());
         let (now_ms, id_card) = (number(&shown["now_ms"]), shown["id_card"].as_str());
         let (proven, verdict) = match gate.judge(text(&given["text"]), now_ms, id_card) {
@@ -426,7 +426,7 @@ fn read_pass(given: &Value) -> Value {
         verdict
     };
     let shown = given["shown"].as_array().unwrap().iter();
-    let verdicts: Vec<&str> = shown.map(&mut judge).collect();
+    let verdicts: Vec<&str> = shown.map(&mut verdict_of).collect();
     json!({
         "verdicts": verdicts,
         "proves": proves,
@@ -465,7 +465,7 @@ fn equivocations() -> Value {
 fn read_equivocations(given: &Value) -> Value {
     let file = text(&given["file"]).as_bytes();
     let (_, proven) = equivocation::verify_file(&hash(&given["chain_id"]), file).unwrap();
-    let told = proven.iter().map(|proven| {
+    let described = proven.iter().map(|proven| {
         json!({
             "institution": proven.member.institution,
             "cosign_key": hex::encode(&proven.member.cosign_key),
@@ -474,7 +474,7 @@ fn read_equivocations(given: &Value) -> Value {
             "cosigned_at_ms": proven.cosigned_at_ms,
         })
     });
-    told.collect()
+    described.collect()
 }
 
 /// Two facts, of which one is settled, and a third that was being written when the power failed.
@@ -495,7 +495,7 @@ fn journal() -> Value {
         })
     };
     let leaf_index = ledger.submit(entries[0].clone()).unwrap();
-    let said = [
+    let content = [
         fact(&entries[0]),
         fact(&entries[1]),
         Said::HandedIn(v1::IntakeHandedIn {
@@ -511,8 +511,8 @@ fn journal() -> Value {
         }),
         fact(&entries[2]),
     ];
-    for (said, at_ms) in said.into_iter().zip(ledger.now..) {
-        file.extend(journal.add(&station, at_ms, said).unwrap());
+    for (content, at_ms) in content.into_iter().zip(ledger.now..) {
+        file.extend(journal.add(&station, at_ms, content).unwrap());
     }
     file.truncate(file.len() - 10);
     json!({"file": hex::encode(file)})

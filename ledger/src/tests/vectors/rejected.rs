@@ -297,9 +297,9 @@ fn verifiers_reject_every_changed_file() {
         let original = original(kind);
         assert_eq!(verdict(kind, &original), "accepted", "{kind}");
         for case in json[kind].as_array().unwrap() {
-            let said = verdict(kind, &edited(&original, case));
-            assert_eq!(said, case["verdict"], "{case}");
-            assert_ne!(said, "accepted", "{case}");
+            let actual = verdict(kind, &edited(&original, case));
+            assert_eq!(actual, case["verdict"], "{case}");
+            assert_ne!(actual, "accepted", "{case}");
         }
     }
 }

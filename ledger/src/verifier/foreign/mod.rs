@@ -31,7 +31,7 @@ use crate::governance::epochs::Epochs;
 use crate::governance::members;
 
 /// Pairs in one read. Entries with bodies then take a few megabytes.
-const PORTION: usize = 256;
+const READ_BATCH: usize = 256;
 /// Leaves added to the tree at a time.
 const LEAVES: usize = 4096;
 /// A full tile: 16 hashes.
@@ -287,7 +287,7 @@ struct Cursor<'a> {
     state: &'a dyn StateRead,
     record: u8,
     from: Option<Vec<u8>>,
-    portion: std::vec::IntoIter<(Bytes, Bytes)>,
+    batch: std::vec::IntoIter<(Bytes, Bytes)>,
 }
 
 impl<'a> Cursor<'a> {
@@ -296,23 +296,23 @@ impl<'a> Cursor<'a> {
             state,
             record,
             from: Some(vec![record]),
-            portion: Vec::new().into_iter(),
+            batch: Vec::new().into_iter(),
         }
     }
 
     fn next(&mut self) -> Result<Option<(Bytes, Bytes)>, StateError> {
-        if self.portion.len() == 0
+        if self.batch.len() == 0
             && let Some(from) = self.from.take()
         {
-            let portion = self.state.scan(&[self.record], &from, PORTION)?;
-            if portion.len() == PORTION
-                && let Some((last, _)) = portion.last()
+            let batch = self.state.scan(&[self.record], &from, READ_BATCH)?;
+            if batch.len() == READ_BATCH
+                && let Some((last, _)) = batch.last()
             {
                 self.from = Some([last, &[0][..]].concat());
             }
-            self.portion = portion.into_iter();
+            self.batch = batch.into_iter();
         }
-        Ok(self.portion.next())
+        Ok(self.batch.next())
     }
 
     /// Returns the next record, which must have this key.

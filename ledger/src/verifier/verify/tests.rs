@@ -47,12 +47,12 @@ fn flips(bytes: &[u8]) -> impl Iterator<Item = (usize, Vec<u8>)> {
 
 /// Every flipped bit and every cut of `good`, decoded as gRPC does and as a file is read: none may
 /// be `believed`, unless it decodes to the very message; how many did.
-fn nothing_else_is_believed<M>(good: &M, believed: impl Fn(&M) -> bool) -> usize
+fn no_mutation_verifies<M>(good: &M, verifies: impl Fn(&M) -> bool) -> usize
 where
     M: Message + Default + PartialEq + Described,
 {
     let bytes = canonical::encode(good);
-    assert!(believed(good));
+    assert!(verifies(good));
     let mut identical = 0;
     for (bit, flipped) in flips(&bytes) {
         let Ok(message) = M::decode(&flipped[..]) else {
@@ -62,12 +62,12 @@ where
             identical += 1;
             assert!(canonical::decode::<M>(&flipped).is_err(), "bit {bit}");
         } else {
-            assert!(!believed(&message), "bit {bit}");
+            assert!(!verifies(&message), "bit {bit}");
         }
     }
     for len in 0..bytes.len() {
         if let Ok(message) = M::decode(&bytes[..len]) {
-            assert!(!believed(&message), "cut at {len}");
+            assert!(!verifies(&message), "cut at {len}");
         }
     }
     identical
@@ -78,8 +78,8 @@ fn no_bit_of_a_receipt_can_change() {
     let mut ledger = ledger();
     let checkpoint = ledger.checkpoint(JUST_ENOUGH);
     let receipt = ledger.receipt(LEAF, checkpoint);
-    let believed = |r: &v1::Receipt| super::receipt(&ledger.chain, r, None).is_ok();
-    assert_eq!(nothing_else_is_believed(&receipt, believed), 0);
+    let verifies = |r: &v1::Receipt| super::receipt(&ledger.chain, r, None).is_ok();
+    assert_eq!(no_mutation_verifies(&receipt, verifies), 0);
 }
 
 #[test]
@@ -87,8 +87,8 @@ fn no_bit_of_a_certificate_can_change() {
     let mut ledger = ledger();
     let checkpoint = ledger.checkpoint(JUST_ENOUGH);
     let (id, members) = (&ledger.chain.id, &ledger.chain.members);
-    let believed = |c: &v1::Checkpoint| checkpoint::certify(id, members, c).is_ok();
-    assert_eq!(nothing_else_is_believed(&checkpoint, believed), 0);
+    let verifies = |c: &v1::Checkpoint| checkpoint::certify(id, members, c).is_ok();
+    assert_eq!(no_mutation_verifies(&checkpoint, verifies), 0);
 }
 
 /// Keys whose map proofs are of every kind: a value, another leaf, an empty terminal.
@@ -112,7 +112,7 @@ fn no_bit_of_a_map_receipt_can_change() {
     for receipt in one_of_each_kind(&mut ledger) {
         let good = map_receipt(&ledger.chain, &receipt).unwrap();
         // Whoever asked for one key does not take an answer about another.
-        let believed = |changed: &v1::MapReceipt| {
+        let verifies = |changed: &v1::MapReceipt| {
             let Ok(verified) = map_receipt(&ledger.chain, changed) else {
                 return false;
             };
@@ -123,26 +123,26 @@ fn no_bit_of_a_map_receipt_can_change() {
             assert_eq!(verified.value, held);
             asked
         };
-        assert_eq!(nothing_else_is_believed(&receipt, believed), 0);
+        assert_eq!(no_mutation_verifies(&receipt, verifies), 0);
     }
 }
 
 /// What a proof file says, if anything.
 #[derive(Debug, PartialEq)]
-enum Said {
+enum Statement {
     Entry(Box<VerifiedEntry>),
     Value(Box<VerifiedValue>),
 }
 
-fn read(pinned: &Hash, bytes: &[u8]) -> Option<Said> {
+fn read(pinned: &Hash, bytes: &[u8]) -> Option<Statement> {
     let (chain, file) = read_file(pinned, bytes).ok()?;
     if let Some(proof) = &file.receipt {
         let body = (!file.body.is_empty()).then_some(&file.body[..]);
         let entry = receipt(&chain, proof, body).ok()?;
-        return Some(Said::Entry(Box::new(entry)));
+        return Some(Statement::Entry(Box::new(entry)));
     }
     let value = map_receipt(&chain, file.map_receipt.as_ref()?).ok()?;
-    Some(Said::Value(Box::new(value)))
+    Some(Statement::Value(Box::new(value)))
 }
 
 /// One of a receipt with everybody's cosignature, one of an absence.
@@ -176,17 +176,19 @@ fn no_bit_of_a_proof_file_can_change_and_none_can_be_missing() {
         let bytes = canonical::encode(&file);
         let written = |bytes: &[u8]| pem::encode(&pem::Pem::new(FILE_LABEL, bytes)).into_bytes();
         let read = |bytes: &[u8]| read(&pinned, &written(bytes));
-        let said = read(&bytes).unwrap();
+        let statement = read(&bytes).unwrap();
         for (bit, flipped) in flips(&bytes) {
-            match (read(&flipped), &said) {
+            match (read(&flipped), &statement) {
                 (None, _) => {}
                 // The absence of another key: true, and not what was asked.
-                (Some(Said::Value(other)), Said::Value(asked)) if other.key != asked.key => {
+                (Some(Statement::Value(other)), Statement::Value(asked))
+                    if other.key != asked.key =>
+                {
                     let key = map::map_key(&other.namespace, &other.key);
                     assert_eq!(map::get(&ledger.state, &key), Ok(None));
                     assert_eq!(other.value, None);
                 }
-                (Some(Said::Value(other)), Said::Value(asked)) => {
+                (Some(Statement::Value(other)), Statement::Value(asked)) => {
                     assert_ne!(other.namespace, asked.namespace, "bit {bit}");
                     assert_eq!(other.value, None);
                 }
@@ -266,7 +268,7 @@ fn a_proof_file_holds_one_proof_from_the_pinned_genesis() {
 }
 
 #[test]
-fn a_quorum_that_is_not_met_is_told_apart_from_a_lie() {
+fn a_quorum_that_is_not_met_is_distinguished_from_a_forgery() {
     let mut ledger = ledger();
     let few = ledger.checkpoint(&[1, 2]);
     let receipt = ledger.receipt(LEAF, few.clone());

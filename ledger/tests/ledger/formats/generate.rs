@@ -363,11 +363,11 @@ fn code_json() -> Value {
         ([0x21; 32], 1, RejectReason::CodeStaleSequence),
         ([0x22; 32], 300, RejectReason::CodeUnknown),
     ];
-    let told = |(code, sequence): ([u8; 32], u64)| json!({"code": hexed(code), "expected_sequence": sequence});
-    let told: Vec<Value> = changes.map(told).into();
+    let change_json = |(code, sequence): ([u8; 32], u64)| json!({"code": hexed(code), "expected_sequence": sequence});
+    let changes_json: Vec<Value> = changes.map(change_json).into();
     let effective: Vec<Value> = [999, 1_000, 4_999, 5_000, 8_999, 9_000].map(at).into();
     json!({
-        "changes": told,
+        "changes": changes_json,
         "changes_root": code::changes_root(changes).to_string(),
         "state": hexed(canonical::encode(&state)),
         "effective": effective,
@@ -425,7 +425,7 @@ fn history_json() -> Value {
         previous: history::link(&second).to_bytes(),
         ..ordered
     };
-    let told = |replaced: &v1::ReplacedState, of_chunk: &[u8]| {
+    let replaced_json = |replaced: &v1::ReplacedState, of_chunk: &[u8]| {
         json!({
             "state": hexed(&replaced.state), "blind": hexed(&replaced.blind),
             "blind_of_chunk": hexed(of_chunk), "hash": history::link(replaced).to_string(),
@@ -433,7 +433,7 @@ fn history_json() -> Value {
     };
     json!({
         "code": hexed(code), "state": hexed(canonical::encode(&released)),
-        "earlier": [told(&second, &[]), told(&first, &of_chunk)],
+        "earlier": [replaced_json(&second, &[]), replaced_json(&first, &of_chunk)],
     })
 }
 

@@ -205,7 +205,7 @@ fn domains_and_their_framing_are_the_published_ones() {
     assert_eq!(header.hash_parts(&parts), hash(&json["parts"]["hash"]));
 }
 
-fn judge(name: &str, bytes: &[u8]) -> Result<Bytes, CanonicalError> {
+fn reencode(name: &str, bytes: &[u8]) -> Result<Bytes, CanonicalError> {
     fn again<M: Message + Default + Described>(bytes: &[u8]) -> Result<Bytes, CanonicalError> {
         canonical::decode::<M>(bytes).map(|message| canonical::encode(&message))
     }
@@ -225,12 +225,12 @@ fn canonical_bytes_are_taken_and_others_rejected_for_the_reason_stated() {
     for v in list(&json["accepted"]) {
         let bytes = bytes(&v["bytes"]);
         assert_eq!(
-            judge(v["message"].as_str().unwrap(), &bytes),
+            reencode(v["message"].as_str().unwrap(), &bytes),
             Ok(bytes.into())
         );
     }
     for v in list(&json["rejected"]) {
-        let error = judge(v["message"].as_str().unwrap(), &bytes(&v["bytes"])).unwrap_err();
+        let error = reencode(v["message"].as_str().unwrap(), &bytes(&v["bytes"])).unwrap_err();
         let reason = match error.problem {
             Problem::Truncated => "truncated",
             Problem::Varint => "varint",
@@ -249,7 +249,7 @@ fn canonical_bytes_are_taken_and_others_rejected_for_the_reason_stated() {
 }
 
 #[test]
-fn keys_are_judged_as_stated() {
+fn keys_have_the_stated_verdicts() {
     for v in list(&vectors()["ed25519"]["keys"]) {
         let valid = ed25519::public_key(&bytes(&v["key"])).is_some();
         assert_eq!(v["valid"], valid, "{v}");
@@ -438,7 +438,7 @@ fn applying_the_proposal_gives_the_stated_header() {
 }
 
 #[test]
-fn certificates_are_judged_as_stated() {
+fn certificates_have_the_stated_verdicts() {
     let json = vectors();
     let (v, chain) = (&json["certificate"], chain(&json));
     let header_hash = hash(&json["header"]["hash"]);

@@ -369,13 +369,13 @@ impl Ledger {
     fn envelope<'a>(&self, bytes: &'a [u8]) -> Result<Fields<'a>, Rejected> {
         let envelope = walk(ENVELOPE, bytes)?;
         let lengths = [(1, 32), (3, 32), (4, 16), (7, 32)];
-        let sound = lengths
+        let valid = lengths
             .iter()
             .all(|(field, len)| envelope.bytes(*field).len() == *len)
             && [2, 5, 6].iter().all(|field| envelope.number(*field) != 0)
             && matches!(envelope.bytes(9).len(), 0 | 32)
             && envelope.bytes(1) == self.chain_id;
-        reject_unless(sound, "the envelope")?;
+        reject_unless(valid, "the envelope")?;
         Ok(envelope)
     }
 
@@ -477,19 +477,19 @@ fn the_published_receipts_verify_from_the_document_alone() {
 }
 
 #[test]
-fn the_published_certificates_are_judged_from_the_document_alone() {
+fn the_published_certificates_are_verified_from_the_document_alone() {
     let json = vectors();
     let ledger = ledger(&json);
     let v = &json["certificate"];
-    let judge = |bytes: &[u8]| {
+    let check_checkpoint = |bytes: &[u8]| {
         let checkpoint = walk(CHECKPOINT, bytes)?;
         let genesis = walk(GENESIS, &ledger.genesis)?;
         ledger.certified(genesis.bytes(4), &checkpoint).map(drop)
     };
-    assert_eq!(judge(&hex(&v["checkpoint"])), Ok(()));
-    assert_eq!(judge(&hex(&v["all_four"]["checkpoint"])), Ok(()));
+    assert_eq!(check_checkpoint(&hex(&v["checkpoint"])), Ok(()));
+    assert_eq!(check_checkpoint(&hex(&v["all_four"]["checkpoint"])), Ok(()));
     for v in v["rejected"].as_array().unwrap() {
-        assert!(judge(&hex(&v["checkpoint"])).is_err(), "{v}");
+        assert!(check_checkpoint(&hex(&v["checkpoint"])).is_err(), "{v}");
     }
 }
 

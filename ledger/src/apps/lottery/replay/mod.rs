@@ -41,7 +41,7 @@ use crate::encoding::canonical;
 use crate::governance::epochs::Epochs;
 use crate::governance::members;
 use crate::runtime::ctx::{Caches, Ctx};
-use crate::runtime::rejection::{Decided, Rejection, decided};
+use crate::runtime::rejection::{Decided, Rejection, split_outcome};
 use crate::runtime::rule::{self, AuthenticatedEntry};
 use crate::runtime::signers;
 use moments::Moment;
@@ -81,7 +81,7 @@ pub enum ReplayError {
     Rejected {
         /// The entry's index in the log.
         leaf_index: u64,
-        /// Why.
+        /// The reason and its details.
         rejection: Rejection,
     },
     /// The certified times say that an entry was recorded before an earlier one.
@@ -126,7 +126,7 @@ impl<'a> Record<'a> {
                 tickets: self.state.tickets,
                 ..found.clone()
             };
-            same(&stated, &found)
+            compare(&stated, &found)
         })
     }
 
@@ -140,7 +140,7 @@ impl<'a> Record<'a> {
                 if let Some((opening, moment)) = registration.first().zip(moments.first()) {
                     replay.enter(opening, *moment)?;
                 }
-                replay.suppose_roster(registration)?;
+                replay.assume_roster(registration)?;
                 entered = registration.len();
             }
             let all = self.entries.iter().zip(moments);
@@ -151,9 +151,9 @@ impl<'a> Record<'a> {
             for stated in self.voided {
                 let key = attempt_key(self.id, stated.attempt);
                 let found = replay.ctx.map_message(ATTEMPT_NAMESPACE, &key)?;
-                same(stated, &found.unwrap_or_default())?;
+                compare(stated, &found.unwrap_or_default())?;
             }
-            same(self.state, &replay.lottery()?)
+            compare(self.state, &replay.lottery()?)
         })
     }
 
@@ -173,7 +173,7 @@ impl<'a> Record<'a> {
         let mut ctx = Ctx::new(self.chain, 0, 0, &mut state, Hash::ZERO, caches);
         ctx.rules_version = self.rules_version;
         for author in self.authors {
-            signers::found(&mut ctx, author);
+            signers::register_new(&mut ctx, author);
         }
         act(&mut Replay {
             record: self,
@@ -211,7 +211,7 @@ impl Replay<'_, '_, '_> {
     }
 
     /// Sets the certified roster, with what a draw reads of its `entries`.
-    fn suppose_roster(&mut self, entries: &[Recorded]) -> Result<(), ReplayError> {
+    fn assume_roster(&mut self, entries: &[Recorded]) -> Result<(), ReplayError> {
         let (id, stated) = (self.record.id, self.record.state);
         let lottery = v1::LotteryState {
             rows: stated.rows,
@@ -238,8 +238,8 @@ impl Replay<'_, '_, '_> {
     fn enter(&mut self, entry: &Recorded, moment: Moment) -> Result<(), ReplayError> {
         let leaf_index = entry.leaf_index;
         self.ctx.leaf_index = leaf_index;
-        self.suppose_members(leaf_index);
-        self.suppose_documents(entry)?;
+        self.assume_members(leaf_index);
+        self.assume_documents(entry)?;
         let times = match moment.known_ms {
             Some(known) => [known; 2],
             None => {
@@ -266,7 +266,7 @@ impl Replay<'_, '_, '_> {
     fn apply(&mut self, entry: &Recorded, now_ms: u64) -> Result<Decided, StateError> {
         self.show_close(now_ms)?;
         self.ctx.timestamp_ms = now_ms;
-        if let Err(reason) = rule::in_lifetime(&self.ctx, &entry.envelope) {
+        if let Err(reason) = rule::check_lifetime(&self.ctx, &entry.envelope) {
             return Ok(Err(reason.into()));
         }
         for signer in entry.approvals.iter().chain([&entry.author]) {
@@ -285,7 +285,7 @@ impl Replay<'_, '_, '_> {
             author: entry.author.clone(),
             approvals: entry.approvals.clone(),
         };
-        decided((row.rule)(&mut self.ctx, &signed))
+        split_outcome((row.rule)(&mut self.ctx, &signed))
     }
 
     /// The earliest time from `since_ms` on at which the rules can accept an entry: the end of the
@@ -390,17 +390,17 @@ impl Replay<'_, '_, '_> {
     }
 
     /// Puts the members in force who were so at this leaf.
-    fn suppose_members(&mut self, leaf_index: u64) {
+    fn assume_members(&mut self, leaf_index: u64) {
         let set = self.record.epochs.at_leaf(leaf_index);
         if self.epoch != Some(set.epoch) {
             self.epoch = Some(set.epoch);
-            members::suppose(&mut self.ctx, set);
+            members::assume(&mut self.ctx, set);
         }
     }
 
     /// Supplies what a record does not contain: the cited document, and authors who only
     /// contribute.
-    fn suppose_documents(&mut self, entry: &Recorded) -> Result<(), StateError> {
+    fn assume_documents(&mut self, entry: &Recorded) -> Result<(), StateError> {
         let document = entry.act.document();
         if !document.is_empty() {
             let state = v1::EvidenceState {
@@ -425,7 +425,7 @@ impl Replay<'_, '_, '_> {
                     seed_key: key.clone(),
                     ..Default::default()
                 };
-                signers::found(&mut self.ctx, &author);
+                signers::register_new(&mut self.ctx, &author);
             }
         }
         Ok(())
@@ -433,7 +433,7 @@ impl Replay<'_, '_, '_> {
 }
 
 /// Compares a certified state with the replayed one.
-fn same(stated: &v1::LotteryState, found: &v1::LotteryState) -> Result<(), ReplayError> {
+fn compare(stated: &v1::LotteryState, found: &v1::LotteryState) -> Result<(), ReplayError> {
     let (one, other) = (canonical::encode(stated), canonical::encode(found));
     match canonical::first_difference::<v1::LotteryState>(&one, &other) {
         None => Ok(()),

@@ -15,8 +15,8 @@ use std::ops::Range;
 use cairn_proto::v1::{self, ChoiceResult, LotteryStage, PlaceStatus, RejectReason};
 
 use super::{
-    RuleError, attempt, documented, explain, field, lottery_of, office, places, rules_of, save,
-    second_institution, stage,
+    RuleError, lottery_of, places, require_attempt, require_author, require_document,
+    require_field, require_second_institution, require_stage, require_with, rules_of, save,
 };
 use crate::apps::lottery::places::is_contestable;
 use crate::apps::lottery::rows::RowName;
@@ -45,25 +45,25 @@ pub(super) fn choose(
 ) -> Result<(), RuleError> {
     let (id, lottery) = lottery_of(ctx, &given.lottery_id)?;
     let rules = rules_of(&lottery)?;
-    office(ctx, entry, &rules.notary)?;
-    second_institution(ctx, entry, rules)?;
-    stage(&lottery, LotteryStage::Certified)?;
-    attempt(&lottery, given.attempt)?;
-    explain(
+    require_author(ctx, entry, &rules.notary)?;
+    require_second_institution(ctx, entry, rules)?;
+    require_stage(&lottery, LotteryStage::Certified)?;
+    require_attempt(&lottery, given.attempt)?;
+    require_with(
         lottery.rules_version >= 4,
         RejectReason::ChoiceNotPossible,
         "the lottery was opened before edition 4 of the rules",
     )?;
-    field(
+    require_field(
         (1..=MAX_CHOICES).contains(&given.choices.len()),
         format_args!("choices: 1 to {MAX_CHOICES}"),
     )?;
     for choice in &given.choices {
         check(choice, lottery.rows)?;
     }
-    documented(ctx, &given.document_hash)?;
+    require_document(ctx, &given.document_hash)?;
     let lookups = given.choices.len() * (1 + rules.tiers.len());
-    ctx.work(allowance::PLACE * lookups as u64)?;
+    ctx.charge_work(allowance::PLACE * lookups as u64)?;
 
     let mut choosing = Choosing {
         id,
@@ -89,9 +89,11 @@ pub(super) fn choose(
 }
 
 fn check(choice: &v1::UnitChoice, rows: u64) -> Result<(), Rejection> {
-    field(choice.serial < rows, "serial: one of the roster")?;
+    require_field(choice.serial < rows, "serial: one of the roster")?;
     let named = match choice.result() {
-        ChoiceResult::Unspecified => return field(false, "result: chosen, renounced or absent"),
+        ChoiceResult::Unspecified => {
+            return require_field(false, "result: chosen, renounced or absent");
+        }
         ChoiceResult::Chosen => {
             (1..=MAX_UNIT).contains(&choice.unit.len())
                 && !choice.unit.starts_with(is_blank)
@@ -101,7 +103,7 @@ fn check(choice: &v1::UnitChoice, rows: u64) -> Result<(), Rejection> {
         }
         ChoiceResult::Renounced | ChoiceResult::Absent => choice.unit.is_empty(),
     };
-    field(
+    require_field(
         named,
         format_args!(
             "unit: 1 to {MAX_UNIT} visible bytes for a choice, and nothing for other results"
@@ -129,18 +131,18 @@ impl Choosing {
         let row = RowName::of(&self.lottery, serial);
         let mut place = self.place(ctx, serial)?;
         let has_prize = self.has_prize(ctx, serial, &place)?;
-        explain(
+        require_with(
             has_prize,
             RejectReason::ChoiceNotPossible,
             format_args!("{row} has no prize, or has it no more"),
         )?;
         if choice.result() == ChoiceResult::Renounced {
             self.places
-                .insert(serial, places::moved(ctx, PlaceStatus::Renounced));
+                .insert(serial, places::new_state(ctx, PlaceStatus::Renounced));
             return Ok(());
         }
         let is_absent = choice.result() == ChoiceResult::Absent;
-        explain(
+        require_with(
             place.unit.is_empty() || !is_absent,
             RejectReason::ChoiceNotPossible,
             format_args!("{row} has chosen {}", place.unit),

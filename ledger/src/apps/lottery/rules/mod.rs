@@ -24,7 +24,9 @@ use crate::crypto::hash::Hash;
 use crate::data::state::StateError;
 use crate::encoding::{canonical, duration};
 use crate::runtime::ctx::{Awaited, Ctx};
-use crate::runtime::rejection::{Decided, Rejection, RuleError, explain, field, require};
+use crate::runtime::rejection::{
+    Decided, Rejection, RuleError, require, require_field, require_with,
+};
 use crate::runtime::rule::AuthenticatedEntry;
 use crate::runtime::rule::{Kind, kind, no_approvals};
 
@@ -121,7 +123,7 @@ fn rules_of(lottery: &v1::LotteryState) -> Result<&v1::LotteryOpen, StateError> 
 }
 
 /// Checks that the entry's author is this institution of the lottery.
-fn office(
+fn require_author(
     ctx: &Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
     office: &Bytes,
@@ -134,7 +136,7 @@ fn office(
 }
 
 /// Checks that this institution approved, and nobody else.
-fn approved_by(
+fn require_approval(
     ctx: &mut Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
     office: &Bytes,
@@ -142,7 +144,7 @@ fn approved_by(
     let given = &entry.approvals;
     let approved = given.contains(office);
     if !approved {
-        ctx.awaits(Awaited {
+        ctx.report_missing_approval(Awaited {
             whose: ctx.name_of(office)?,
             authors: vec![office.clone()],
             count: 1,
@@ -155,7 +157,7 @@ fn approved_by(
 
 /// Checks that one more party of the lottery approved, and that it is of another institution than
 /// the notary.
-fn second_institution(
+fn require_second_institution(
     ctx: &mut Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
     rules: &v1::LotteryOpen,
@@ -176,7 +178,7 @@ fn second_institution(
                 authors.push(id.clone());
             }
         }
-        return Ok(ctx.awaits(Awaited {
+        return Ok(ctx.report_missing_approval(Awaited {
             whose,
             authors,
             count: 1,
@@ -192,39 +194,39 @@ fn second_institution(
 }
 
 /// How long it is until `until_ms`, in words.
-fn left(ctx: &Ctx<'_, '_>, until_ms: u64) -> String {
+fn time_left(ctx: &Ctx<'_, '_>, until_ms: u64) -> String {
     duration::label(until_ms.saturating_sub(ctx.timestamp_ms))
 }
 
-fn no_tier(lottery: &v1::LotteryState) -> Rejection {
+fn unknown_tier(lottery: &v1::LotteryState) -> Rejection {
     let tiers = lottery.results.len();
     let wanted = format_args!("tier: from 0, and the lottery has {tiers}");
     Rejection::new(RejectReason::FieldOutOfRange, wanted)
 }
 
 /// Checks that the document is recorded as evidence, so that everybody can ask for what is cited.
-fn documented(ctx: &Ctx<'_, '_>, hash: &[u8]) -> Result<(), RuleError> {
+fn require_document(ctx: &Ctx<'_, '_>, hash: &[u8]) -> Result<(), RuleError> {
     let recorded = ctx.map_get(evidence::NAMESPACE, hash)?.is_some();
     require(recorded, RejectReason::DocumentNotRecorded)?;
     Ok(())
 }
 
-fn stage(lottery: &v1::LotteryState, wanted: LotteryStage) -> Decided {
-    stage_is_one_of(lottery, &[wanted])
+fn require_stage(lottery: &v1::LotteryState, wanted: LotteryStage) -> Decided {
+    require_stage_in(lottery, &[wanted])
 }
 
-fn stage_is_one_of(lottery: &v1::LotteryState, wanted: &[LotteryStage]) -> Decided {
+fn require_stage_in(lottery: &v1::LotteryState, wanted: &[LotteryStage]) -> Decided {
     let stage = lottery.stage();
     let detail = format_args!("it is {stage:?}, and has to be one of {wanted:?}");
-    explain(
+    require_with(
         wanted.contains(&stage),
         RejectReason::LotteryWrongStage,
         detail,
     )
 }
 
-fn attempt(lottery: &v1::LotteryState, attempt: u32) -> Decided {
-    explain(
+fn require_attempt(lottery: &v1::LotteryState, attempt: u32) -> Decided {
+    require_with(
         lottery.attempt == attempt,
         RejectReason::LotteryWrongAttempt,
         format_args!("it is in attempt {}", lottery.attempt),
@@ -233,7 +235,7 @@ fn attempt(lottery: &v1::LotteryState, attempt: u32) -> Decided {
 
 /// Rejects what only serves the result of an attempt, if that attempt can only be voided. Lotteries opened
 /// before edition 3 still take it.
-fn not_tainted(lottery: &v1::LotteryState) -> Result<(), RejectReason> {
+fn require_untainted(lottery: &v1::LotteryState) -> Result<(), RejectReason> {
     let only_void = lottery.tainted && lottery.rules_version >= 3;
     require(!only_void, RejectReason::AttemptTainted)
 }

@@ -15,8 +15,9 @@
 use cairn_proto::v1::{self, LotteryStage, PlaceStatus, RejectReason, RulingDecision};
 
 use super::{
-    RuleError, attempt, documented, explain, field, left, lottery_of, no_approvals, office, places,
-    require, rules_of, save, second_institution, stage_is_one_of, standing,
+    RuleError, lottery_of, no_approvals, places, require, require_attempt, require_author,
+    require_document, require_field, require_second_institution, require_stage_in, require_with,
+    rules_of, save, standing, time_left,
 };
 use crate::apps::lottery::OBJECTION_NAMESPACE;
 use crate::apps::lottery::places::{is_contestable, response_deadline, response_period_is_over};
@@ -45,15 +46,15 @@ pub(super) fn object(
 ) -> Result<(), RuleError> {
     let (id, mut lottery) = lottery_of(ctx, &given.lottery_id)?;
     let rules = rules_of(&lottery)?;
-    office(ctx, entry, &rules.notary)?;
+    require_author(ctx, entry, &rules.notary)?;
     no_approvals(entry)?;
-    stage_is_one_of(&lottery, &CONTESTABLE)?;
-    attempt(&lottery, given.attempt)?;
-    let sound = given.serials.len() <= MAX_OBJECTION_ROWS
+    require_stage_in(&lottery, &CONTESTABLE)?;
+    require_attempt(&lottery, given.attempt)?;
+    let valid = given.serials.len() <= MAX_OBJECTION_ROWS
         && given.serials.is_sorted_by(|a, b| a < b)
         && given.serials.iter().all(|serial| *serial < lottery.rows);
-    field(
-        sound,
+    require_field(
+        valid,
         format_args!("serials: at most {MAX_OBJECTION_ROWS} of the roster, ascending"),
     )?;
     let late = match lottery.stage() {
@@ -65,10 +66,10 @@ pub(super) fn object(
         _ => false,
     };
     require(!late, RejectReason::ObjectionLate)?;
-    documented(ctx, &given.document_hash)?;
-    standing::has_room(ctx, &id, &lottery, given.serials.len())?;
+    require_document(ctx, &given.document_hash)?;
+    standing::require_room(ctx, &id, &lottery, given.serials.len())?;
 
-    ctx.work(allowance::PLACE * given.serials.len() as u64)?;
+    ctx.charge_work(allowance::PLACE * given.serials.len() as u64)?;
     for serial in &given.serials {
         let mut place = places::place(ctx, &id, lottery.attempt, *serial)?;
         if places::contest(&mut place, ctx.timestamp_ms, ctx.leaf_index) {
@@ -99,12 +100,12 @@ pub(super) fn rule(
 ) -> Result<(), RuleError> {
     let (id, mut lottery) = lottery_of(ctx, &given.lottery_id)?;
     let rules = rules_of(&lottery)?;
-    office(ctx, entry, &rules.notary)?;
-    second_institution(ctx, entry, rules)?;
-    stage_is_one_of(&lottery, &CONTESTABLE)?;
-    attempt(&lottery, given.attempt)?;
+    require_author(ctx, entry, &rules.notary)?;
+    require_second_institution(ctx, entry, rules)?;
+    require_stage_in(&lottery, &CONTESTABLE)?;
+    require_attempt(&lottery, given.attempt)?;
     let decided = given.decision() != RulingDecision::Unspecified;
-    field(decided, "decision: upheld or dismissed")?;
+    require_field(decided, "decision: upheld or dismissed")?;
     let found = ctx.map_message(OBJECTION_NAMESPACE, &given.objection)?;
     let mut objection: v1::ObjectionState = found.ok_or(RejectReason::ObjectionUnknown)?;
     // From edition 3 on, every open objection is one of the current attempt.
@@ -120,19 +121,19 @@ pub(super) fn rule(
     let upheld = given.decision() == RulingDecision::Upheld;
     let period_is_over = response_period_is_over(&lottery, &objection, ctx.timestamp_ms);
     let until = response_deadline(&lottery, objection.since_ms);
-    explain(
+    require_with(
         period_is_over || !upheld,
         RejectReason::RulingEarly,
         match lottery.completed_at_ms {
             0 if !objection.serials.is_empty() => {
                 "it begins when the results are published".to_owned()
             }
-            _ => format!("it ends in {}", left(ctx, until)),
+            _ => format!("it ends in {}", time_left(ctx, until)),
         },
     )?;
-    documented(ctx, &given.document_hash)?;
+    require_document(ctx, &given.document_hash)?;
 
-    ctx.work(allowance::PLACE * objection.serials.len() as u64)?;
+    ctx.charge_work(allowance::PLACE * objection.serials.len() as u64)?;
     lottery.tainted |= upheld && objection.serials.is_empty();
     for serial in &objection.serials {
         settle(ctx, &id, lottery.attempt, *serial, upheld)?;
@@ -141,7 +142,7 @@ pub(super) fn rule(
     objection.ruling_leaf_index = ctx.leaf_index;
     let value = canonical::encode(&objection);
     ctx.map_put(OBJECTION_NAMESPACE, &given.objection, value);
-    standing::ruled(ctx, &id, &lottery, &given.objection, &objection)?;
+    standing::remove_if_settled(ctx, &id, &lottery, &given.objection, &objection)?;
     // This objection was open, so the number is at least 1.
     lottery.objections_open -= 1;
     save(ctx, &id, &lottery);
@@ -161,7 +162,7 @@ fn settle(
         return Ok(());
     }
     if upheld {
-        place = places::moved(ctx, PlaceStatus::Struck);
+        place = places::new_state(ctx, PlaceStatus::Struck);
     } else {
         place.objections_open -= 1;
         if place.objections_open == 0 {

@@ -6,7 +6,8 @@ use std::ops::RangeInclusive;
 use cairn_proto::v1::{self, LotteryStage, RejectReason, Role, SeedProfile};
 
 use super::{
-    MAX_DICE, Rejection, RuleError, approved_by, author, field, has_role, load, require, save,
+    MAX_DICE, Rejection, RuleError, author, has_role, load, require, require_approval,
+    require_field, save,
 };
 use crate::apps::lottery::beacon;
 use crate::apps::lottery::identity::IdentityRule;
@@ -55,7 +56,7 @@ pub(super) fn open(
         RejectReason::RoleNotAllowed,
     )?;
     check_rules(&rules).map_err(|error| Rejection::new(RejectReason::FieldOutOfRange, error))?;
-    field(
+    require_field(
         IdentityRule::named(&rules.identity_rule)
             .is_some_and(|rule| ctx.rules_version >= rule.since_rules_version()),
         "identity_rule: one that this version of the ledger's rules has: \"resident-id\" or \"text\"",
@@ -64,11 +65,11 @@ pub(super) fn open(
     let registrar = registered(ctx, &rules.registrar, Role::Registrar)?;
     let institute = registered(ctx, &rules.institute, Role::Institute)?;
     // Otherwise nobody could decide about an objection (`objections`).
-    field(
+    require_field(
         [&registrar.name, &institute.name] != [&notary.name; 2],
         "registrar, institute: one of them of another institution than the notary",
     )?;
-    approved_by(ctx, entry, &rules.notary)?;
+    require_approval(ctx, entry, &rules.notary)?;
     require(
         rules.beacon.is_empty() || beacon::named(ctx.chain, &rules.beacon).is_some(),
         RejectReason::BeaconUnknown,
@@ -78,7 +79,7 @@ pub(super) fn open(
         let registered = is_registered(ctx, &set, contributor)?;
         require(registered, RejectReason::ContributorUnknown)?;
     }
-    field(
+    require_field(
         has_outside_member(&rules, &set, &[&author.name, &notary.name]),
         "contributors: one of them a member that is neither the organiser nor the notary",
     )?;

@@ -8,8 +8,8 @@
 use cairn_proto::v1::{self, LotteryStage, PlaceStatus, RejectReason};
 
 use super::{
-    RuleError, attempt, explain, field, left, lottery_of, no_approvals, no_tier, not_tainted,
-    require, rules_of, save, stage_is_one_of,
+    RuleError, lottery_of, no_approvals, require, require_attempt, require_field, require_stage_in,
+    require_untainted, require_with, rules_of, save, time_left, unknown_tier,
 };
 use crate::apps::lottery::places::{
     WaitingListWalk, is_contestable, is_free, list_end, reached, redeemable_until,
@@ -52,7 +52,7 @@ pub(super) fn put(
 }
 
 /// The new state of a prize, changed by the current entry.
-pub(super) fn moved(ctx: &Ctx<'_, '_>, status: PlaceStatus) -> v1::PlaceState {
+pub(super) fn new_state(ctx: &Ctx<'_, '_>, status: PlaceStatus) -> v1::PlaceState {
     v1::PlaceState {
         status: status as i32,
         since_ms: ctx.timestamp_ms,
@@ -121,42 +121,45 @@ pub(super) fn promote(
     let (id, mut lottery) = lottery_of(ctx, &given.lottery_id)?;
     let rules = rules_of(&lottery)?;
     no_approvals(entry)?;
-    stage_is_one_of(&lottery, &[LotteryStage::Complete, LotteryStage::Certified])?;
-    attempt(&lottery, given.attempt)?;
-    not_tainted(&lottery)?;
+    require_stage_in(&lottery, &[LotteryStage::Complete, LotteryStage::Certified])?;
+    require_attempt(&lottery, given.attempt)?;
+    require_untainted(&lottery)?;
     let tier = usize::try_from(given.tier).unwrap_or(usize::MAX);
     let (Some(terms), Some(result)) = (rules.tiers.get(tier), lottery.results.get(tier)) else {
-        return Err(no_tier(&lottery).into());
+        return Err(unknown_tier(&lottery).into());
     };
     let list = rounds::list_of(rules, given.tier);
-    field(
+    require_field(
         list == given.tier,
         format_args!("tier: {list}, whose waiting list gets the prizes of this one"),
     )?;
-    let sound = (1..=MAX_PROMOTED).contains(&given.vacated.len())
+    let valid = (1..=MAX_PROMOTED).contains(&given.vacated.len())
         && given.vacated.is_sorted_by(|a, b| a < b);
-    field(
-        sound,
+    require_field(
+        valid,
         format_args!("vacated: 1 to {MAX_PROMOTED} serials, ascending"),
     )?;
     let first_waiting = reached(result);
     let served: Vec<u32> = (0..=given.tier)
         .filter(|tier| rounds::list_of(rules, *tier) == given.tier)
         .collect();
-    ctx.work(allowance::PLACE * (given.vacated.len() * served.len()) as u64)?;
+    ctx.charge_work(allowance::PLACE * (given.vacated.len() * served.len()) as u64)?;
     for serial in &given.vacated {
         let rank = last_rank(ctx, &id, &lottery, *serial, &served)?;
         let place = place(ctx, &id, lottery.attempt, *serial)?;
         let row = RowName::of(&lottery, *serial);
-        explain(
+        require_with(
             rank.is_some_and(|(result, rank)| rank < reached(result)),
             RejectReason::PromotionNotFree,
             format_args!("{row} has no prize of this tier"),
         )?;
-        explain(
+        require_with(
             is_free(&lottery, &place, ctx.timestamp_ms),
             RejectReason::PromotionNotFree,
-            format_args!("that of {row} is {}", standing(ctx, &lottery, &place)),
+            format_args!(
+                "that of {row} is {}",
+                describe_status(ctx, &lottery, &place)
+            ),
         )?;
     }
     let ranks = first_waiting..list_end(terms, result);
@@ -167,7 +170,7 @@ pub(super) fn promote(
         RejectReason::PromotionMismatch,
     )?;
 
-    let vacated = moved(ctx, PlaceStatus::Vacated);
+    let vacated = new_state(ctx, PlaceStatus::Vacated);
     // Struck rows on the waiting list are skipped permanently: their prizes cannot become free
     // again.
     for serial in given.vacated.iter().chain(&walk.passed_over) {
@@ -191,12 +194,16 @@ pub(super) fn promote(
 }
 
 /// Why a prize is not free, in words.
-fn standing(ctx: &Ctx<'_, '_>, lottery: &v1::LotteryState, place: &v1::PlaceState) -> String {
+fn describe_status(
+    ctx: &Ctx<'_, '_>,
+    lottery: &v1::LotteryState,
+    place: &v1::PlaceState,
+) -> String {
     match place.status() {
         PlaceStatus::Vacated => "given to the next already".to_owned(),
         PlaceStatus::Redeemed => "redeemed".to_owned(),
         _ => match redeemable_until(lottery, place) {
-            Some(until) => format!("held for another {}", left(ctx, until)),
+            Some(until) => format!("held for another {}", time_left(ctx, until)),
             None => "held; only an objection that is upheld takes it".to_owned(),
         },
     }

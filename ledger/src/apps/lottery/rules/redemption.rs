@@ -8,8 +8,8 @@
 use cairn_proto::v1::{self, LotteryStage, PlaceStatus, RejectReason, Role};
 
 use super::{
-    Rejection, RuleError, attempt, author, has_role, lottery_of, no_approvals, places, require,
-    rules_of, stage,
+    Rejection, RuleError, author, has_role, lottery_of, no_approvals, places, require,
+    require_attempt, require_stage, rules_of,
 };
 use crate::apps::lottery::places::redeemable_until;
 use crate::apps::lottery::{holder, recompute, rounds};
@@ -29,7 +29,7 @@ pub const SIGNATURE_AHEAD_MS: u64 = 15_000;
 /// Whether a redemption code can be used at a given time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Freshness {
-    /// It can.
+    /// It was signed recently enough.
     Fresh,
     /// It was signed this many milliseconds ago: too long.
     Expired(u64),
@@ -59,8 +59,8 @@ pub(super) fn redeem(
         RejectReason::RoleNotAllowed,
     )?;
     no_approvals(entry)?;
-    stage(&lottery, LotteryStage::Certified)?;
-    attempt(&lottery, given.attempt)?;
+    require_stage(&lottery, LotteryStage::Certified)?;
+    require_attempt(&lottery, given.attempt)?;
     check_row(&given, &lottery)?;
     let place = held_place(ctx, &id, &lottery, &given)?;
     let until = redeemable_until(&lottery, &place);
@@ -85,7 +85,7 @@ pub(super) fn redeem(
         RejectReason::RedemptionCodeExpired,
     )?;
 
-    let mut redeemed = places::moved(ctx, PlaceStatus::Redeemed);
+    let mut redeemed = places::new_state(ctx, PlaceStatus::Redeemed);
     redeemed.shop = entry.author.clone();
     places::put(ctx, &id, lottery.attempt, given.serial, &redeemed);
     Ok(())

@@ -3,8 +3,9 @@
 use cairn_proto::v1::{self, LotteryStage, RejectReason};
 
 use super::{
-    RuleError, attempt, documented, explain, left, lottery_of, no_approvals, no_tier, not_tainted,
-    office, require, rules_of, save, stage,
+    RuleError, lottery_of, no_approvals, require, require_attempt, require_author,
+    require_document, require_stage, require_untainted, require_with, rules_of, save, time_left,
+    unknown_tier,
 };
 use crate::apps::lottery::places::objections_until;
 use crate::apps::lottery::publication::{self, public_ranks};
@@ -52,15 +53,15 @@ pub(super) fn batch(
 ) -> Result<(), RuleError> {
     let (id, mut lottery) = lottery_of(ctx, &given.lottery_id)?;
     let rules = rules_of(&lottery)?;
-    office(ctx, entry, &rules.institute)?;
+    require_author(ctx, entry, &rules.institute)?;
     no_approvals(entry)?;
-    stage(&lottery, LotteryStage::Drawing)?;
-    attempt(&lottery, given.attempt)?;
-    not_tainted(&lottery)?;
+    require_stage(&lottery, LotteryStage::Drawing)?;
+    require_attempt(&lottery, given.attempt)?;
+    require_untainted(&lottery)?;
     let per_batch = u64::from(rules.rows_per_batch);
     let tier = usize::try_from(given.tier).unwrap_or(usize::MAX);
     let result = lottery.results.get(tier);
-    let result = result.ok_or_else(|| no_tier(&lottery))?;
+    let result = result.ok_or_else(|| unknown_tier(&lottery))?;
     let ranks = public_ranks(rules, result);
     let first = u64::from(given.batch) * per_batch;
     require(
@@ -114,25 +115,25 @@ pub(super) fn certify(
     given: v1::LotteryCertify,
 ) -> Result<(), RuleError> {
     let (id, mut lottery) = lottery_of(ctx, &given.lottery_id)?;
-    office(ctx, entry, &rules_of(&lottery)?.notary)?;
+    require_author(ctx, entry, &rules_of(&lottery)?.notary)?;
     no_approvals(entry)?;
-    stage(&lottery, LotteryStage::Complete)?;
-    attempt(&lottery, given.attempt)?;
+    require_stage(&lottery, LotteryStage::Complete)?;
+    require_attempt(&lottery, given.attempt)?;
     require(!rules_of(&lottery)?.test_draw, RejectReason::TestDraw)?;
     require(!lottery.tainted, RejectReason::AttemptTainted)?;
     let waiting = lottery.objections_open;
-    explain(
+    require_with(
         waiting == 0,
         RejectReason::ObjectionsOpen,
         format_args!("{waiting} wait for a ruling"),
     )?;
     let until = objections_until(&lottery).unwrap_or(0);
-    explain(
+    require_with(
         ctx.timestamp_ms > until,
         RejectReason::ObjectionsOpen,
-        format_args!("the window ends in {}", left(ctx, until)),
+        format_args!("the window ends in {}", time_left(ctx, until)),
     )?;
-    documented(ctx, &given.document_hash)?;
+    require_document(ctx, &given.document_hash)?;
 
     lottery.certified_at_ms = ctx.timestamp_ms;
     lottery.document_hash = given.document_hash;

@@ -9,9 +9,9 @@
 use cairn_proto::v1::{self, LotteryStage, RejectReason};
 
 use super::{
-    Rejection, RuleError, approved_by, attempt, documented, explain, field, forget_contributing,
-    lottery_of, no_approvals, not_tainted, office, require, rules_of, save, second_institution,
-    seeding, stage,
+    Rejection, RuleError, forget_contributing, lottery_of, no_approvals, require, require_approval,
+    require_attempt, require_author, require_document, require_field, require_second_institution,
+    require_stage, require_untainted, require_with, rules_of, save, seeding,
 };
 use crate::apps::lottery::notice::is_correctable;
 use crate::apps::lottery::roster::{Columns, drawn_root};
@@ -39,9 +39,9 @@ pub(super) fn chunk(
 ) -> Result<(), RuleError> {
     let (id, mut lottery) = lottery_of(ctx, &chunk.lottery_id)?;
     let rules = rules_of(&lottery)?;
-    office(ctx, entry, &rules.registrar)?;
+    require_author(ctx, entry, &rules.registrar)?;
     no_approvals(entry)?;
-    stage(&lottery, LotteryStage::Open)?;
+    require_stage(&lottery, LotteryStage::Open)?;
     let columns = Columns::of(&chunk, rules.tiers.len())
         .map_err(|error| Rejection::new(RejectReason::FieldOutOfRange, error))?;
     let first = lottery.rows;
@@ -56,7 +56,7 @@ pub(super) fn chunk(
         RejectReason::RosterFull,
     )?;
     if rankings > 1 {
-        ctx.work((rankings - 1) * entry.body.len() as u64)?;
+        ctx.charge_work((rankings - 1) * entry.body.len() as u64)?;
     }
     let roster = roster_of(&lottery);
     let mut tags = ctx.rosters.take(ctx.state, &roster)?;
@@ -85,20 +85,20 @@ pub(super) fn freeze(
 ) -> Result<(), RuleError> {
     let (id, mut lottery) = lottery_of(ctx, &freeze.lottery_id)?;
     let rules = rules_of(&lottery)?;
-    office(ctx, entry, &rules.registrar)?;
-    approved_by(ctx, entry, &rules.notary)?;
-    stage(&lottery, LotteryStage::Open)?;
+    require_author(ctx, entry, &rules.registrar)?;
+    require_approval(ctx, entry, &rules.notary)?;
+    require_stage(&lottery, LotteryStage::Open)?;
     // Without entrants the draw would never complete.
-    field(freeze.count > 0, "count: at least 1")?;
+    require_field(freeze.count > 0, "count: at least 1")?;
     require(
         freeze.count == lottery.rows && freeze.roster_root == lottery.roster_root,
         RejectReason::RosterMismatch,
     )?;
     let are_left = taking_part(&lottery) > 0;
-    field(are_left, "count: at least 1 more than were removed")?;
+    require_field(are_left, "count: at least 1 more than were removed")?;
     let with_dice = rules.with_dice;
     if !with_dice {
-        seeding::room_to_contribute(ctx, rules)?;
+        seeding::require_contributing_slot(ctx, rules)?;
     }
     ctx.rosters.forget(&roster_of(&lottery).root);
 
@@ -121,10 +121,10 @@ pub(super) fn correct(
 ) -> Result<(), RuleError> {
     let (id, mut lottery) = lottery_of(ctx, &given.lottery_id)?;
     let rules = rules_of(&lottery)?;
-    office(ctx, entry, &rules.notary)?;
-    second_institution(ctx, entry, rules)?;
-    attempt(&lottery, given.attempt)?;
-    explain(
+    require_author(ctx, entry, &rules.notary)?;
+    require_second_institution(ctx, entry, rules)?;
+    require_attempt(&lottery, given.attempt)?;
+    require_with(
         is_correctable(&lottery, ctx.timestamp_ms),
         RejectReason::RosterFinal,
         match rules.notice_ms {
@@ -132,20 +132,20 @@ pub(super) fn correct(
             _ => "the seed has begun",
         },
     )?;
-    not_tainted(&lottery)?;
-    explain(
+    require_untainted(&lottery)?;
+    require_with(
         lottery.corrections.len() < MAX_CORRECTIONS,
         RejectReason::RosterFinal,
         format_args!("it was corrected {MAX_CORRECTIONS} times, and no more are allowed"),
     )?;
     let removed = &given.removed;
-    let sound = lottery.removed.len() + removed.len() <= MAX_REMOVED
+    let valid = lottery.removed.len() + removed.len() <= MAX_REMOVED
         && removed.is_sorted_by(|a, b| a < b)
         && removed
             .iter()
             .all(|serial| *serial < lottery.rows && takes_part(&lottery, *serial));
-    field(
-        sound,
+    require_field(
+        valid,
         format_args!(
             "removed: rows of the roster, ascending, that were not removed before; at most \
              {MAX_REMOVED} in all corrections"
@@ -153,14 +153,14 @@ pub(super) fn correct(
     )?;
     // An open roster takes rows without a correction.
     let changes = !removed.is_empty() || lottery.stage() != LotteryStage::Open;
-    field(
+    require_field(
         changes,
         "removed: at least one row, because the roster is open",
     )?;
     let not_seen = removed.iter().all(|serial| *serial >= lottery.seen_rows);
     require(not_seen, RejectReason::RosterSeen)?;
-    documented(ctx, &given.document_hash)?;
-    ctx.work(allowance::PLACE * removed.len() as u64)?;
+    require_document(ctx, &given.document_hash)?;
+    ctx.charge_work(allowance::PLACE * removed.len() as u64)?;
 
     ctx.rosters.forget(&roster_of(&lottery).root);
     let row = canonical::encode(&v1::RemovedRow {

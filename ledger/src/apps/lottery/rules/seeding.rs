@@ -10,8 +10,9 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, LotteryStage, RejectReason, SeedProfile};
 
 use super::{
-    Decided, RuleError, attempt, contributing, documented, explain, field, left, load, lottery_of,
-    no_approvals, not_tainted, office, require, results, rules_of, save, save_contributing, stage,
+    Decided, RuleError, contributing, load, lottery_of, no_approvals, require, require_attempt,
+    require_author, require_document, require_field, require_stage, require_untainted,
+    require_with, results, rules_of, save, save_contributing, time_left,
 };
 use crate::apps::lottery::close::{self, Shown};
 use crate::apps::lottery::notice::notice_until;
@@ -35,15 +36,15 @@ pub(super) fn dice(
     roll: v1::DiceRoll,
 ) -> Result<(), RuleError> {
     let (id, mut lottery) = lottery_of(ctx, &roll.lottery_id)?;
-    office(ctx, entry, &rules_of(&lottery)?.notary)?;
+    require_author(ctx, entry, &rules_of(&lottery)?.notary)?;
     no_approvals(entry)?;
-    stage(&lottery, LotteryStage::Frozen)?;
-    attempt(&lottery, roll.attempt)?;
-    not_tainted(&lottery)?;
+    require_stage(&lottery, LotteryStage::Frozen)?;
+    require_attempt(&lottery, roll.attempt)?;
+    require_untainted(&lottery)?;
     check_digits(&lottery, &roll)?;
-    after_notice(ctx, &lottery)?;
-    room_to_contribute(ctx, rules_of(&lottery)?)?;
-    documented(ctx, &roll.evidence_hash)?;
+    require_notice_over(ctx, &lottery)?;
+    require_contributing_slot(ctx, rules_of(&lottery)?)?;
+    require_document(ctx, &roll.evidence_hash)?;
 
     lottery.dice = roll.digits;
     lottery.callers = roll.callers;
@@ -53,46 +54,49 @@ pub(super) fn dice(
 fn check_digits(lottery: &v1::LotteryState, roll: &v1::DiceRoll) -> Result<(), RuleError> {
     let representatives = rules_of(lottery)?.representatives;
     if representatives == 0 {
-        let sound = (1..=MAX_DICE).contains(&roll.digits.len())
+        let valid = (1..=MAX_DICE).contains(&roll.digits.len())
             && roll.digits.iter().all(|digit| (1..=6).contains(digit));
-        field(
-            sound,
+        require_field(
+            valid,
             format_args!("digits: of 1 to {MAX_DICE} dice, each 1 to 6"),
         )?;
-        return Ok(field(roll.callers.is_empty(), "callers: none for dice")?);
+        return Ok(require_field(
+            roll.callers.is_empty(),
+            "callers: none for dice",
+        )?);
     }
     // Fewer people than that may have applied.
     let representatives = taking_part(lottery).min(representatives.into()) as usize;
-    let sound = roll.digits.len() == representatives && roll.digits.iter().all(|digit| *digit <= 9);
-    field(
-        sound,
+    let valid = roll.digits.len() == representatives && roll.digits.iter().all(|digit| *digit <= 9);
+    require_field(
+        valid,
         format_args!("digits: {representatives}, each 0 to 9, by the lottery's rules"),
     )?;
     let distinct: BTreeSet<&u64> = roll.callers.iter().collect();
     let may_call = |serial: &u64| *serial < lottery.rows && takes_part(lottery, *serial);
-    let sound = roll.callers.len() == representatives
+    let valid = roll.callers.len() == representatives
         && distinct.len() == representatives
         && roll.callers.iter().all(may_call);
-    field(
-        sound,
+    require_field(
+        valid,
         format_args!("callers: {representatives} different applicants of the roster"),
     )?;
     Ok(())
 }
 
 /// Checks that the roster has been public for as long as the rules say.
-fn after_notice(ctx: &Ctx<'_, '_>, lottery: &v1::LotteryState) -> Decided {
+fn require_notice_over(ctx: &Ctx<'_, '_>, lottery: &v1::LotteryState) -> Decided {
     let until = notice_until(lottery).unwrap_or(0);
-    explain(
+    require_with(
         ctx.timestamp_ms >= until,
         RejectReason::NoticePeriod,
-        format_args!("the notice period ends in {}", left(ctx, until)),
+        format_args!("the notice period ends in {}", time_left(ctx, until)),
     )
 }
 
 /// Checks that the list of lotteries that wait for a certificate is not full, if this one will be
 /// on it.
-pub(super) fn room_to_contribute(
+pub(super) fn require_contributing_slot(
     ctx: &Ctx<'_, '_>,
     rules: &v1::LotteryOpen,
 ) -> Result<(), RuleError> {
@@ -142,10 +146,10 @@ pub(super) fn contribution(
 ) -> Result<(), RuleError> {
     let (id, mut lottery) = lottery_of(ctx, &given.lottery_id)?;
     no_approvals(entry)?;
-    stage(&lottery, LotteryStage::Contributing)?;
-    attempt(&lottery, given.attempt)?;
-    not_tainted(&lottery)?;
-    after_notice(ctx, &lottery)?;
+    require_stage(&lottery, LotteryStage::Contributing)?;
+    require_attempt(&lottery, given.attempt)?;
+    require_untainted(&lottery)?;
+    require_notice_over(ctx, &lottery)?;
     let rules = rules_of(&lottery)?;
     let closed = rules.seed_profile() == SeedProfile::Closed;
     require(
@@ -161,7 +165,7 @@ pub(super) fn contribution(
         before.iter().all(|c| c.seed_key != given.seed_key),
         RejectReason::ContributionTwice,
     )?;
-    ctx.work(allowance::PAIRING)?;
+    ctx.charge_work(allowance::PAIRING)?;
     let root = recompute::drawn_root_of(&lottery)?;
     let message =
         seed::contribution_message(&recompute::frozen(&ctx.chain.id, &id, &lottery, &root));
@@ -229,9 +233,9 @@ pub(super) fn beacon_round(
 ) -> Result<(), RuleError> {
     let (id, mut lottery) = lottery_of(ctx, &given.lottery_id)?;
     no_approvals(entry)?;
-    stage(&lottery, LotteryStage::Contributing)?;
+    require_stage(&lottery, LotteryStage::Contributing)?;
     // Also of a tainted attempt: it cannot be voided while the round is pending.
-    attempt(&lottery, given.attempt)?;
+    require_attempt(&lottery, given.attempt)?;
     require(
         given.round == lottery.beacon_round,
         RejectReason::BeaconWrongRound,
@@ -240,7 +244,7 @@ pub(super) fn beacon_round(
         lottery.close_certified && ctx.timestamp_ms > lottery.contributions_close_ms,
         RejectReason::BeaconCloseNotCertified,
     )?;
-    ctx.work(allowance::PAIRING)?;
+    ctx.charge_work(allowance::PAIRING)?;
     // A closed lottery has no certified close, so this lottery has a beacon.
     let chain = recompute::beacon_of(ctx.chain, rules_of(&lottery)?)?;
     let randomness = beacon::verify_round(chain, given.round, &given.signature)

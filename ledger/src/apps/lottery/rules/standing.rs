@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 use cairn_proto::v1::{self, LotteryStage, PlaceStatus, RejectReason, RulingDecision};
 
-use super::{RuleError, explain, places};
+use super::{RuleError, places, require_with};
 use crate::apps::lottery::{OBJECTION_NAMESPACE, STANDING_NAMESPACE};
 use crate::crypto::hash::Hash;
 use crate::data::state::StateError;
@@ -36,18 +36,18 @@ fn save(ctx: &mut Ctx<'_, '_>, id: &Hash, mut list: v1::StandingObjections) {
 }
 
 /// Whether objections are listed now.
-fn lists(lottery: &v1::LotteryState) -> bool {
+fn is_listing(lottery: &v1::LotteryState) -> bool {
     lottery.rules_version >= 3 && lottery.stage() != LotteryStage::Certified
 }
 
 /// Checks that the list takes one more objection, which names `rows` rows.
-pub(super) fn has_room(
+pub(super) fn require_room(
     ctx: &Ctx<'_, '_>,
     id: &Hash,
     lottery: &v1::LotteryState,
     rows: usize,
 ) -> Result<(), RuleError> {
-    if !lists(lottery) {
+    if !is_listing(lottery) {
         return Ok(());
     }
     let list = list(ctx, id)?;
@@ -55,7 +55,7 @@ pub(super) fn has_room(
     // Objections that were upheld against single rows stay on the list. The last place is for an
     // objection to the attempt as a whole, so that this always remains possible.
     let most = MAX_STANDING - usize::from(rows > 0);
-    explain(
+    require_with(
         count < most && listed + rows as u64 <= MAX_STANDING_ROWS,
         RejectReason::ObjectionsTooMany,
         format_args!(
@@ -73,7 +73,7 @@ pub(super) fn add(
     objection: &Hash,
     rows: usize,
 ) -> Result<(), StateError> {
-    if lists(lottery) {
+    if is_listing(lottery) {
         let mut list = list(ctx, id)?;
         list.objections.push(objection.to_bytes());
         list.rows += rows as u64;
@@ -83,7 +83,7 @@ pub(super) fn add(
 }
 
 /// Removes an objection that was decided, unless it was upheld against single rows.
-pub(super) fn ruled(
+pub(super) fn remove_if_settled(
     ctx: &mut Ctx<'_, '_>,
     id: &Hash,
     lottery: &v1::LotteryState,
@@ -91,7 +91,7 @@ pub(super) fn ruled(
     state: &v1::ObjectionState,
 ) -> Result<(), StateError> {
     let holds = state.decision() == RulingDecision::Upheld && !state.serials.is_empty();
-    if holds || !lists(lottery) {
+    if holds || !is_listing(lottery) {
         return Ok(());
     }
     let mut list = list(ctx, id)?;
@@ -103,7 +103,7 @@ pub(super) fn ruled(
 
 /// Takes the listed objections over into the attempt `next`, which begins with the current entry: counts
 /// the open ones, notes them on the rows' prizes, and strikes the rows that were struck.
-pub(super) fn take_over(
+pub(super) fn carry_over(
     ctx: &mut Ctx<'_, '_>,
     id: &Hash,
     list: &v1::StandingObjections,
@@ -124,7 +124,7 @@ pub(super) fn take_over(
         for serial in &objection.serials {
             let place = rows.entry(*serial).or_default();
             if upheld {
-                *place = places::moved(ctx, PlaceStatus::Struck);
+                *place = places::new_state(ctx, PlaceStatus::Struck);
             } else {
                 places::contest(place, objection.since_ms, ctx.leaf_index);
             }

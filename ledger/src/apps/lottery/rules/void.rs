@@ -10,8 +10,9 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, LotteryStage, RejectReason, SeedProfile};
 
 use super::{
-    RuleError, attempt, contributing, documented, explain, field, forget_contributing, lottery_of,
-    open, require, rules_of, save, seeding, stage_is_one_of, standing,
+    RuleError, contributing, forget_contributing, lottery_of, open, require, require_attempt,
+    require_document, require_field, require_stage_in, require_with, rules_of, save, seeding,
+    standing,
 };
 use crate::apps::lottery::{ATTEMPT_NAMESPACE, attempt_key, close, recompute};
 use crate::crypto::hash::Hash;
@@ -40,33 +41,33 @@ pub(super) fn void(
 ) -> Result<(), RuleError> {
     let (id, mut lottery) = lottery_of(ctx, &given.lottery_id)?;
     members::signed_by_members(ctx, entry)?;
-    stage_is_one_of(&lottery, &UNDER_WAY)?;
-    attempt(&lottery, given.attempt)?;
-    field(
+    require_stage_in(&lottery, &UNDER_WAY)?;
+    require_attempt(&lottery, given.attempt)?;
+    require_field(
         (1..=MAX_REASON).contains(&given.reason.len()),
         format_args!("reason: 1 to {MAX_REASON} bytes"),
     )?;
-    field(
+    require_field(
         matches!(given.evidence_hash.len(), 0 | 32),
         "evidence_hash: of 32 bytes, or absent",
     )?;
-    field(
+    require_field(
         given.absentees.is_sorted_by(|a, b| a < b),
         "absentees: ascending, each once",
     )?;
     let missed = close_was_missed(ctx, &id, &lottery)?;
-    explain(
+    require_with(
         missed || !round_is_pending(ctx, &lottery)?,
         RejectReason::VoidRoundPending,
         format_args!("it is round {}", lottery.beacon_round),
     )?;
-    absent(&lottery, &given.absentees, ctx.timestamp_ms)?;
+    check_absentees(&lottery, &given.absentees, ctx.timestamp_ms)?;
     // If the close was missed, the chain itself proves the reason.
     if !(missed && given.evidence_hash.is_empty()) {
-        documented(ctx, &given.evidence_hash)?;
+        require_document(ctx, &given.evidence_hash)?;
     }
     let standing = standing::list(ctx, &id)?;
-    ctx.work(allowance::PLACE * standing.rows)?;
+    ctx.charge_work(allowance::PLACE * standing.rows)?;
 
     forget_contributing(ctx, &id)?;
     lottery.voids.push(v1::AttemptVoid {
@@ -109,7 +110,11 @@ fn round_is_pending(ctx: &Ctx<'_, '_>, lottery: &v1::LotteryState) -> Result<boo
 }
 
 /// Checks that a void may name these contributors as absent, and that each is awaited.
-fn absent(lottery: &v1::LotteryState, named: &[Bytes], now_ms: u64) -> Result<(), RuleError> {
+fn check_absentees(
+    lottery: &v1::LotteryState,
+    named: &[Bytes],
+    now_ms: u64,
+) -> Result<(), RuleError> {
     if named.is_empty() {
         return Ok(());
     }
@@ -177,7 +182,7 @@ fn next_attempt(
         seen_rows,
         ..Default::default()
     };
-    standing::take_over(ctx, id, standing, &mut next)?;
+    standing::carry_over(ctx, id, standing, &mut next)?;
     if with_dice {
         save(ctx, id, &next);
         return Ok(());

@@ -17,7 +17,7 @@ use crate::data::{chain, map};
 use crate::governance::epochs::{self, EpochError, Epochs, RestartError};
 use crate::governance::{members, upgrade};
 use crate::runtime::ctx::{Ctx, EmptyCaches};
-use crate::runtime::rejection::decided;
+use crate::runtime::rejection::split_outcome;
 use crate::runtime::signers;
 
 /// Why a restart is rejected.
@@ -107,10 +107,10 @@ pub fn restart(
     members::note_certificate(&mut ctx, &certified)?;
     let changes = members::changes_after(ctx.state, 0, usize::MAX)?;
     Epochs::follow(chain, &changes)?.extend(&change)?;
-    decided(members::go_on(&mut ctx, &next))?
+    split_outcome(members::apply_restart(&mut ctx, &next))?
         .map_err(|rejection| NoRestart::Rejected(rejection.reason))?;
     members::put_change(&mut ctx, next.epoch, &change);
-    upgrade::keep(&mut ctx, parent.header.rules_version)?;
+    upgrade::cancel_pending(&mut ctx, parent.header.rules_version)?;
 
     let changes = ctx.into_map_changes();
     let (map_root, pages) = map::update(state, caches.map, &root, changes)?;

@@ -264,9 +264,9 @@ fn no_bit_of_a_restart_can_change() {
         flipped[bit / 8] ^= 1 << (bit % 8);
         if let Ok(change) = v1::EpochChange::decode(&flipped[..]) {
             let mut epochs = genesis.clone();
-            let still = epochs.extend(&change).is_ok();
+            let accepted = epochs.extend(&change).is_ok();
             // A cosignature's time is its signer's word, and signed.
-            assert!(!still, "bit {bit}");
+            assert!(!accepted, "bit {bit}");
         }
     }
 }
@@ -291,7 +291,7 @@ fn a_gate_follows_a_restart_and_is_not_led_back() {
     let before = trust(&[], &lost.base);
     let mut abandoned = lost.ledger.clone();
     abandoned.block(vec![]);
-    let astray = trust(&[], &abandoned.checkpoint(&[0, 1, 2]));
+    let forked = trust(&[], &abandoned.checkpoint(&[0, 1, 2]));
 
     let offices = [OFFICES[0], OFFICES[1], OFFICES[3]];
     let entry = lost.agreed(&offices);
@@ -303,9 +303,9 @@ fn a_gate_follows_a_restart_and_is_not_led_back() {
     let changes = members::changes_after(&lost.ledger.state, 0, 9).unwrap();
     let today = trust(&changes, &certified(&lost.ledger, &newest, &NEW[..3]));
     assert!(before.updated(&today).is_ok());
-    let fork = astray.updated(&today).unwrap_err();
+    let fork = forked.updated(&today).unwrap_err();
     assert!(matches!(fork, UpdateError::Fork { .. }), "{fork}");
-    assert!(today.updated(&astray).is_err());
+    assert!(today.updated(&forked).is_err());
 }
 
 #[test]

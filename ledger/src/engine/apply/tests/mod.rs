@@ -129,7 +129,7 @@ fn a_leader_that_holds_an_entry_back_makes_it_expire() {
     let mut ledger = Ledger::new();
     let entry = ledger.evidence(1);
     let mut proposal = ledger.proposal(vec![entry]);
-    proposal.timestamp_ms = ledger.now + PATIENCE + 1;
+    proposal.timestamp_ms = ledger.now + ENTRY_TTL + 1;
     let applied = ledger.run(&proposal);
     assert_eq!(applied.outcomes[0].rejected(), RejectReason::Expired);
     assert!(!has_document(&ledger, 1));
@@ -494,8 +494,8 @@ fn a_dry_run_names_the_field_and_whose_approval_is_missing() {
     assert!(rejection.detail.contains("contact"), "{rejection:?}");
     assert_eq!(outside.awaited.len(), 1);
     order.operator = String::new();
-    let unsound = run(ledger.draft(EntryKind::StatusOrder, &[], &order), &[HEALTH]);
-    let rejection = unsound.rejection.unwrap();
+    let invalid = run(ledger.draft(EntryKind::StatusOrder, &[], &order), &[HEALTH]);
+    let rejection = invalid.rejection.unwrap();
     assert!(rejection.detail.starts_with("operator: "), "{rejection:?}");
 }
 

@@ -47,7 +47,7 @@ pub enum Rejection {
         "the gate's clock is {} behind the ledger: set the clock", duration::label(*.behind_ms)
     )]
     ClockBehind {
-        /// How far.
+        /// How far the clock is behind, in milliseconds.
         behind_ms: u64,
     },
     /// Other regions are not asked for here.
@@ -59,7 +59,7 @@ pub enum Rejection {
         duration::label(*.age_ms), duration::label(*.max_age_ms)
     )]
     TooOld {
-        /// How old.
+        /// The pass's age in milliseconds.
         age_ms: u64,
         /// What is allowed.
         max_age_ms: u64,

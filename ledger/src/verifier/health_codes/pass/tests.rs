@@ -63,16 +63,16 @@ fn no_flipped_bit_is_read() {
 fn no_bit_can_change_even_under_a_hash_that_fits_but_the_mark_of_paper() {
     let (pass, mut gate) = pass_and_gate();
     let bytes = pass.to_bytes();
-    let mut believed = Vec::new();
+    let mut accepted_bits = Vec::new();
     for bit in 0..(bytes.len() - 4) * 8 {
         let mut flipped = bytes.to_vec();
         flipped[bit / 8] ^= 1 << (bit % 8);
         if accepted(&mut gate, &text_of(&sealed(&flipped))) {
-            believed.push(bit);
+            accepted_bits.push(bit);
         }
     }
     // The lowest bit of the second byte.
-    assert_eq!(believed, [8]);
+    assert_eq!(accepted_bits, [8]);
     assert!(accepted(&mut gate, &pass.to_text()));
 }
 
@@ -109,7 +109,7 @@ fn nothing_shorter_or_longer_is_read() {
 }
 
 #[test]
-fn what_is_no_pass_is_told_from_a_damaged_and_from_a_newer_one() {
+fn other_text_is_distinguished_from_a_damaged_and_from_a_newer_pass() {
     let (pass, _) = pass_and_gate();
     let text = pass.to_text();
     let newer = [&[VERSION + 1], &pass.to_bytes()[1..]].concat();

@@ -49,23 +49,23 @@ pub enum TrustError {
     Genesis {
         /// Which ledger, from 0.
         at: usize,
-        /// Why not.
+        /// The cause.
         error: GenesisError,
     },
     /// Members that do not follow from the genesis.
     #[error("the trust file, ledger {chain_id}: {error}")]
     Members {
-        /// Which ledger.
+        /// The ledger's chain id.
         chain_id: Hash,
-        /// Why not.
+        /// The cause.
         error: EpochError,
     },
     /// The newest checkpoint is not certified.
     #[error("the trust file, ledger {chain_id}, newest checkpoint: {error}")]
     Certificate {
-        /// Which ledger.
+        /// The ledger's chain id.
         chain_id: Hash,
-        /// Why not.
+        /// The cause.
         error: CertifyError,
     },
     /// Certified headers that cannot be of one history.
@@ -74,7 +74,7 @@ pub enum TrustError {
          each other; keep the file: it is evidence of a fork"
     )]
     Fork {
-        /// Which ledger.
+        /// The ledger's chain id.
         chain_id: Hash,
         /// A height.
         first: u64,

@@ -133,7 +133,7 @@ fn an_end_lies_within_a_bound_of_what_the_members_signed() {
 }
 
 #[test]
-fn ledgers_have_one_order_and_stand_once() {
+fn ledgers_are_sorted_and_unique() {
     let (mut a, mut b, mut c) = (City::new("a"), City::new("b"), City::new("c"));
     let [a, b, c] = [&mut a, &mut b, &mut c].map(|city| {
         let checkpoint = city.checkpoint(NOW);
@@ -297,13 +297,13 @@ fn an_update_takes_nothing_away() {
     let checkpoint = a.checkpoint(NOW + 2 * DAY);
     let own = a.trusted(&checkpoint);
     for ledgers in [vec![own.clone(), theirs[0].clone()], vec![own.clone()]] {
-        let handed = Trust::of(file(ledgers, NOW)).unwrap();
-        let updated = ours.updated(&handed).unwrap();
+        let incoming = Trust::of(file(ledgers, NOW)).unwrap();
+        let updated = ours.updated(&incoming).unwrap();
         let known = updated.file();
         assert_eq!(known.ledgers, [own.clone(), theirs[1].clone()]);
         assert_eq!(known.rejections, ours.file().rejections);
         assert_eq!(known.not_after_ms, ours.not_after_ms());
-        let again = updated.updated(&handed).map(|_| ());
+        let again = updated.updated(&incoming).map(|_| ());
         assert_eq!(again, Err(UpdateError::NothingNew));
     }
 }

@@ -41,7 +41,7 @@ pub enum UpdateError {
         "a fork of the ledger {chain_id}: block {found} of the file handed over contradicts block {known} of the one here; keep both files as evidence, and use neither before the institutions have answered"
     )]
     Fork {
-        /// Which ledger.
+        /// The ledger's chain id.
         chain_id: Hash,
         /// In the file handed over.
         found: u64,
@@ -64,7 +64,7 @@ impl Trust {
                 own: own.chain.id,
             });
         }
-        agree(own, found)?;
+        check_same_history(own, found)?;
         let (own_height, found_height) = (height(own), height(found));
         if found_height < own_height {
             return Err(UpdateError::Older {
@@ -90,16 +90,16 @@ impl Trust {
             trust.ledgers.iter().cloned().zip(files).collect()
         };
         let mut all = with_file(self);
-        for (found, mut handed) in with_file(newer) {
+        for (found, mut incoming) in with_file(newer) {
             let known = all.iter_mut().find(|(l, _)| l.chain.id == found.chain.id);
             let Some((known, file)) = known else {
-                all.push((found, handed));
+                all.push((found, incoming));
                 continue;
             };
-            agree(known, &found)?;
+            check_same_history(known, &found)?;
             if height(&found) >= height(known) {
-                keep_changes(file, &mut handed);
-                *file = handed;
+                keep_changes(file, &mut incoming);
+                *file = incoming;
             }
         }
         all[1..].sort_by_key(|(ledger, _)| ledger.chain.id);
@@ -120,13 +120,13 @@ fn height(ledger: &TrustedLedger) -> u64 {
 
 /// Keeps the certificates of ended epochs as first seen. Somebody with the keys of former members
 /// could make new ones with a later time.
-fn keep_changes(known: &v1::TrustedLedger, handed: &mut v1::TrustedLedger) {
-    let pairs = known.epoch_changes.iter().zip(&mut handed.epoch_changes);
-    pairs.for_each(|(known, handed)| handed.clone_from(known));
+fn keep_changes(known: &v1::TrustedLedger, incoming: &mut v1::TrustedLedger) {
+    let pairs = known.epoch_changes.iter().zip(&mut incoming.epoch_changes);
+    pairs.for_each(|(known, incoming)| incoming.clone_from(known));
 }
 
 /// That two states of one ledger may be of one history.
-fn agree(known: &TrustedLedger, found: &TrustedLedger) -> Result<(), UpdateError> {
+fn check_same_history(known: &TrustedLedger, found: &TrustedLedger) -> Result<(), UpdateError> {
     let chain_id = known.chain.id;
     // Where both know an epoch, they know the same members of it.
     let both = known.epochs.newest().epoch.min(found.epochs.newest().epoch);

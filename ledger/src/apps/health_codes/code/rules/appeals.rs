@@ -9,7 +9,7 @@ use cairn_proto::v1::{self, RejectReason};
 
 use super::check_ins::decode;
 use super::regions::rule_of;
-use super::{Rejection, RuleError, field, hash_field, hash_or_none, no_approvals, require};
+use super::{Rejection, RuleError, hash_field, hash_or_none, no_approvals, require, require_field};
 use crate::apps::health_codes::code::{
     APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE,
 };
@@ -64,7 +64,7 @@ pub(super) fn decide(
     no_approvals(entry)?;
     let correcting = &given.correcting_order_id;
     hash_field("reasons_commitment", &given.reasons_commitment)?;
-    field(
+    require_field(
         hash_or_none(correcting) && (given.granted || correcting.is_empty()),
         "correcting_order_id: 32 bytes where the appeal is granted, or absent",
     )?;

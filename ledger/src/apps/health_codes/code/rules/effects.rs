@@ -108,7 +108,7 @@ pub fn changeable(
     }
 }
 
-fn judge(
+fn check_change(
     region: &str,
     change: &Change<'_>,
     present: Option<&Bytes>,
@@ -127,7 +127,7 @@ fn blind(chunk: &v1::StatusChunk, code: &[u8; 32]) -> Bytes {
 }
 
 /// The effect of the order with `state` if `last` is its last chunk.
-pub(super) fn of_order(
+pub(super) fn compute(
     entries: &dyn StateRead,
     read: impl Fn(&[Hash]) -> Result<Vec<Option<Bytes>>, StateError>,
     state: &v1::OrderState,
@@ -148,7 +148,7 @@ pub(super) fn of_order(
     let mut rejected = Vec::new();
     for (at, value) in codes(&changes, read)? {
         let change = &changes[at];
-        let before = match judge(&order.region, change, value.as_ref())? {
+        let before = match check_change(&order.region, change, value.as_ref())? {
             Ok(before) => before,
             Err(why) => {
                 rejected.push((at, why));
@@ -211,7 +211,7 @@ pub fn first_rejected(
     let mut first: Option<(usize, Rejected)> = None;
     for (at, value) in codes(&changes, |keys| map::get_many(state, keys))? {
         if first.is_none_or(|(earlier, _)| at < earlier) {
-            let rejected = judge(region, &changes[at], value.as_ref())?.err();
+            let rejected = check_change(region, &changes[at], value.as_ref())?.err();
             first = rejected.map(|why| (at, why)).or(first);
         }
     }

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, EntryKind, RejectReason, Visibility};
 
 use super::mandates::signed_by_granters;
-use super::{RuleError, field, require, text_field};
+use super::{RuleError, require, require_field, text_field};
 use crate::apps::health_codes::code::{ERASED_NAMESPACE, ORDER_NAMESPACE};
 use crate::crypto::hash::Hash;
 use crate::data::records;
@@ -27,12 +27,12 @@ pub(super) fn erase(
 ) -> Result<(), RuleError> {
     signed_by_granters(ctx, entry)?;
     let (ids, rest) = given.entry_ids.as_chunks::<32>();
-    field(
+    require_field(
         rest.is_empty() && (1..=MAX_ERASED).contains(&ids.len()) && ids.is_sorted_by(|a, b| a < b),
         format_args!("entry_ids: 1 to {MAX_ERASED} of 32 bytes each, ascending"),
     )?;
     text_field("legal_basis", &given.legal_basis)?;
-    ctx.work(allowance::RECORD * ids.len() as u64)?;
+    ctx.charge_work(allowance::RECORD * ids.len() as u64)?;
     let mut erased = Vec::with_capacity(ids.len());
     for id in ids {
         let found = records::recorded(ctx.state, &Hash(*id), ctx.height)?;

@@ -4,7 +4,7 @@
 use bytes::Bytes;
 use cairn_proto::v1::{self, ActKind, CodeStatus, RejectReason};
 
-use super::{RuleError, codes_of, field, keys_of, mandate, no_approvals, require};
+use super::{RuleError, codes_of, keys_of, mandate, no_approvals, require, require_field};
 use crate::apps::health_codes::code::acts;
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
@@ -19,9 +19,9 @@ pub(super) fn issue(
     no_approvals(entry)?;
     let codes = codes_of(&issue.codes)?;
     let holders = issue.holders.len();
-    let lasts = issue.valid_until_ms > ctx.timestamp_ms;
-    field(lasts, "valid_until_ms: later than now")?;
-    field(
+    let is_future = issue.valid_until_ms > ctx.timestamp_ms;
+    require_field(is_future, "valid_until_ms: later than now")?;
+    require_field(
         holders == 0 || holders == issue.codes.len(),
         "holders: 32 bytes for each code, or none at all",
     )?;

@@ -3,7 +3,7 @@
 
 use cairn_proto::v1::{self, ActKind, CodeStatus, RejectReason, Role};
 
-use super::{RuleError, field, in_force, require};
+use super::{RuleError, in_force, require, require_field};
 use crate::apps::health_codes::code::{MANDATE_NAMESPACE, acts, mandate_key};
 use crate::encoding::canonical;
 use crate::runtime::ctx::{Awaited, Ctx};
@@ -55,7 +55,7 @@ pub(super) fn signed_by_granters(ctx: &mut Ctx<'_, '_>, entry: &AuthenticatedEnt
             count: required.saturating_sub(signers as u32),
             ..Awaited::default()
         };
-        ctx.awaits(approval)?;
+        ctx.report_missing_approval(approval)?;
     }
     Ok(())
 }
@@ -67,12 +67,12 @@ pub(super) fn grant(
 ) -> Result<(), RuleError> {
     signed_by_granters(ctx, entry)?;
     let holder = ctx.author(&mandate.authority)?;
-    field(
+    require_field(
         holder.is_some_and(|author| author.role() == Role::Authority),
         "authority: the id of an author with that role",
     )?;
     if let Some((name, problem)) = problem(&mandate) {
-        field(false, format_args!("{name}: {problem}"))?;
+        require_field(false, format_args!("{name}: {problem}"))?;
     }
     put(ctx, mandate, false)
 }

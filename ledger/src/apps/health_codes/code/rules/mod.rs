@@ -22,7 +22,9 @@ use crate::crypto::hash::Hash;
 use crate::data::map;
 use crate::data::state::StateError;
 use crate::runtime::ctx::Ctx;
-use crate::runtime::rejection::{Decided, Rejection, RuleError, explain, field, require};
+use crate::runtime::rejection::{
+    Decided, Rejection, RuleError, require, require_field, require_with,
+};
 use crate::runtime::rule::AuthenticatedEntry;
 use crate::runtime::rule::{Kind, kind, no_approvals};
 
@@ -94,11 +96,11 @@ fn mandate(
 /// Parses the codes of an entry: 32 bytes each, strictly ascending, at most [`MAX_CHUNK_CODES`].
 fn codes_of(bytes: &[u8]) -> Result<&[[u8; 32]], Rejection> {
     let (codes, rest) = bytes.as_chunks::<32>();
-    let sound = rest.is_empty()
+    let valid = rest.is_empty()
         && (1..=MAX_CHUNK_CODES).contains(&codes.len())
         && codes.is_sorted_by(|a, b| a < b);
-    field(
-        sound,
+    require_field(
+        valid,
         format_args!("codes: 1 to {MAX_CHUNK_CODES} of 32 bytes each, ascending"),
     )?;
     Ok(codes)
@@ -116,12 +118,12 @@ fn text(text: &str) -> bool {
 
 /// Rejects the field `name` if the text is empty or too long.
 fn text_field(name: &str, given: &str) -> Decided {
-    field(text(given), format_args!("{name}: 1 to {MAX_TEXT} bytes"))
+    require_field(text(given), format_args!("{name}: 1 to {MAX_TEXT} bytes"))
 }
 
 /// Rejects the field `name` unless it has the length of a hash.
 fn hash_field(name: &str, given: &[u8]) -> Decided {
-    field(given.len() == 32, format_args!("{name}: 32 bytes"))
+    require_field(given.len() == 32, format_args!("{name}: 32 bytes"))
 }
 
 /// Whether the field is absent or has the length of a hash.

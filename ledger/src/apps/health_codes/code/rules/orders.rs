@@ -13,8 +13,8 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, ActKind, CodeStatus, OrderMode, RejectReason, Role};
 
 use super::{
-    RuleError, codes_of, effects, explain, field, hash_field, hash_or_none, in_force, mandate,
-    no_approvals, order_of, require, text_field,
+    RuleError, codes_of, effects, hash_field, hash_or_none, in_force, mandate, no_approvals,
+    order_of, require, require_field, require_with, text_field,
 };
 use crate::apps::health_codes::code::{DAY_MS, ORDER_NAMESPACE, acts};
 use crate::crypto::hash::Hash;
@@ -40,8 +40,8 @@ pub(super) fn order(
     check_order(&order)?;
     // Checked before any rule that depends on time: a copy without its approval must not use up the
     // entry id.
-    approved(ctx, entry, &mandate)?;
-    within_mandate(&order, &mandate, ctx.timestamp_ms)?;
+    check_approval(ctx, entry, &mandate)?;
+    check_mandate(&order, &mandate, ctx.timestamp_ms)?;
     if !order.corrects.is_empty() {
         let found: Option<v1::OrderState> = ctx.map_message(ORDER_NAMESPACE, &order.corrects)?;
         let corrected = found.and_then(|state| state.order);
@@ -78,26 +78,26 @@ fn check_order(order: &v1::StatusOrder) -> Decided {
     text_field("operator", &order.operator)?;
     text_field("rule_version", &order.rule_version)?;
     let has_status = order.status() != CodeStatus::Unspecified;
-    field(has_status, "status: one has to be named")?;
+    require_field(has_status, "status: one has to be named")?;
     let has_mode = order.mode() != OrderMode::Unspecified;
-    field(has_mode, "mode: one has to be named")?;
-    field(
+    require_field(has_mode, "mode: one has to be named")?;
+    require_field(
         (order.lapses_at_ms == 0) == (order.on_lapse() == CodeStatus::Unspecified),
         "lapses_at_ms, on_lapse: both or neither",
     )?;
     hash_field("evidence_commitment", &order.evidence_commitment)?;
-    field(
+    require_field(
         (1..=MAX_ORDER_CODES).contains(&order.count),
         format_args!("count: 1 to {MAX_ORDER_CODES}"),
     )?;
     hash_field("changes_root", &order.changes_root)?;
     let corrects = hash_or_none(&order.corrects);
-    field(corrects, "corrects: 32 bytes, or absent")
+    require_field(corrects, "corrects: 32 bytes, or absent")
 }
 
-fn within_mandate(order: &v1::StatusOrder, mandate: &v1::Mandate, now_ms: u64) -> Decided {
+fn check_mandate(order: &v1::StatusOrder, mandate: &v1::Mandate, now_ms: u64) -> Decided {
     let covers = |holds: bool, limit: fmt::Arguments<'_>| {
-        explain(holds, RejectReason::OutsideMandate, limit)
+        require_with(holds, RejectReason::OutsideMandate, limit)
     };
     covers(
         mandate.reasons.contains(&order.reason),
@@ -142,7 +142,7 @@ fn within_mandate(order: &v1::StatusOrder, mandate: &v1::Mandate, now_ms: u64) -
 
 /// Checks that exactly one author with the role required by the mandate approved, or nobody if the
 /// mandate requires no approval.
-fn approved(
+fn check_approval(
     ctx: &mut Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
     mandate: &v1::Mandate,
@@ -158,7 +158,7 @@ fn approved(
     }
     if !fitting {
         let role = mandate.approver_role();
-        ctx.awaits(Awaited {
+        ctx.report_missing_approval(Awaited {
             whose: format!("an author with the role {role:?}"),
             role,
             count: 1,
@@ -183,12 +183,12 @@ pub(super) fn chunk(
     no_approvals(entry)?;
     require(!state.applied, RejectReason::OrderComplete)?;
     let codes = codes_of(&chunk.codes)?;
-    field(
+    require_field(
         codes.len() == chunk.expected_sequences.len(),
         "expected_sequences: one for each code",
     )?;
     hash_field("blind", &chunk.blind)?;
-    field(
+    require_field(
         state.chunk_leaves.len() < MAX_ORDER_CHUNKS,
         format_args!("codes: so many that an order has at most {MAX_ORDER_CHUNKS} chunks"),
     )?;
@@ -198,17 +198,17 @@ pub(super) fn chunk(
         RejectReason::OrderChunkOutOfOrder,
     )?;
     let order = order_of(&state)?;
-    still_within_mandate(ctx, &state, order)?;
+    recheck_mandate(ctx, &state, order)?;
     let received = u64::from(state.received) + codes.len() as u64;
     require(
         received <= u64::from(order.count),
         RejectReason::OrderMismatch,
     )?;
     let effects = if received == u64::from(order.count) {
-        ctx.work(allowance::CODE * received)?;
+        ctx.charge_work(allowance::CODE * received)?;
         let read = |keys: &[Hash]| ctx.map_get_many(keys);
         let now = ctx.timestamp_ms;
-        Some(effects::of_order(ctx.state, read, &state, &chunk, now)?)
+        Some(effects::compute(ctx.state, read, &state, &chunk, now)?)
     } else {
         None
     };
@@ -245,14 +245,14 @@ pub(super) fn chunk(
 
 /// Checks that the mandate is still valid and that the order's status has not lapsed before it
 /// takes effect.
-fn still_within_mandate(
+fn recheck_mandate(
     ctx: &Ctx<'_, '_>,
     state: &v1::OrderState,
     order: &v1::StatusOrder,
 ) -> Result<(), RuleError> {
     let mandate = in_force(ctx, &state.authority, &order.region)?;
     let mandate = mandate.ok_or(RejectReason::OutsideMandate)?;
-    within_mandate(order, &mandate, ctx.timestamp_ms)?;
+    check_mandate(order, &mandate, ctx.timestamp_ms)?;
     let lapsed = order.lapses_at_ms != 0 && order.lapses_at_ms <= ctx.timestamp_ms;
     Ok(require(!lapsed, RejectReason::OutsideMandate)?)
 }

@@ -6,7 +6,8 @@
 use cairn_proto::v1::{self, CodeStatus, RejectReason};
 
 use super::{
-    MAX_TEXT, RuleError, field, hash_field, mandate, no_approvals, require, text, text_field,
+    MAX_TEXT, RuleError, hash_field, mandate, no_approvals, require, require_field, text,
+    text_field,
 };
 use crate::apps::health_codes::code::{
     ORDER_NAMESPACE, ORDER_REJECTION_NAMESPACE, RECOGNITION_NAMESPACE, order_rejection_key,
@@ -26,24 +27,24 @@ pub(super) fn recognise(
 ) -> Result<(), RuleError> {
     mandate(ctx, entry, &given.region)?;
     no_approvals(entry)?;
-    field(
+    require_field(
         (1..=MAX_REGIONS).contains(&given.regions.len())
             && given.regions.iter().all(|region| text(region))
             && given.regions.is_sorted_by(|a, b| a < b),
         format_args!("regions: 1 to {MAX_REGIONS}, ascending, of 1 to {MAX_TEXT} bytes each"),
     )?;
-    field(
+    require_field(
         !given.statuses.is_empty()
             && given.statuses.is_sorted_by(|a, b| a < b)
             && !given.statuses.contains(&(CodeStatus::Unspecified as i32)),
         "statuses: at least one, ascending",
     )?;
-    field(
+    require_field(
         given.genesis_hash.len() == 32 && given.genesis_hash != ctx.chain.id.0[..],
         "genesis_hash: 32 bytes, of another ledger than this one",
     )?;
-    let lasts = given.not_after_ms > ctx.timestamp_ms;
-    field(lasts, "not_after_ms: later than now")?;
+    let is_future = given.not_after_ms > ctx.timestamp_ms;
+    require_field(is_future, "not_after_ms: later than now")?;
     put(ctx, entry, given, false);
     Ok(())
 }
@@ -95,7 +96,7 @@ pub(super) fn reject_order(
         let order = order.and_then(|state| state.order);
         let order = order.ok_or(RejectReason::OrderUnknown)?;
         // Errors in an order of the own region are corrected or appealed against.
-        field(
+        require_field(
             order.region != given.region,
             "region: another than the order's",
         )?;

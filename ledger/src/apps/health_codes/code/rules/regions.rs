@@ -4,7 +4,7 @@
 use cairn_proto::v1::{self, CodeStatus, RejectReason, Role};
 
 use super::mandates::signed_by_granters;
-use super::{RuleError, field, text_field};
+use super::{RuleError, require_field, text_field};
 use crate::apps::health_codes::code::REGION_RULE_NAMESPACE;
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
@@ -38,7 +38,7 @@ pub(super) fn set(
 fn check(rule: &v1::RegionRule) -> Decided {
     text_field("region", &rule.region)?;
     let by_others = rule.appeals_role() != Role::Authority;
-    field(by_others, "appeals_role: another than authority")?;
+    require_field(by_others, "appeals_role: another than authority")?;
     let silent = v1::RegionRule {
         region: rule.region.clone(),
         paper_validity_ms: rule.paper_validity_ms,
@@ -48,28 +48,28 @@ fn check(rule: &v1::RegionRule) -> Decided {
     if *rule == silent {
         return Ok(());
     }
-    field(
+    require_field(
         (1..=MAX_CHECK_INS).contains(&rule.check_ins),
         format_args!("check_ins: 1 to {MAX_CHECK_INS}, or nothing of how check-ins release"),
     )?;
-    field(
+    require_field(
         rule.day_offset_minutes < DAY_MINUTES,
         format_args!("day_offset_minutes: below {DAY_MINUTES}"),
     )?;
-    field(
+    require_field(
         (1..=MAX_STATIONS).contains(&rule.stations.len())
             && rule.stations.iter().all(|station| station.len() == 32)
             && rule.stations.is_sorted_by(|a, b| a < b),
         format_args!("stations: 1 to {MAX_STATIONS} of 32 bytes each, ascending"),
     )?;
     let unspecified = CodeStatus::Unspecified as i32;
-    field(
+    require_field(
         !rule.release_from.is_empty()
             && rule.release_from.is_sorted_by(|a, b| a < b)
             && !rule.release_from.contains(&unspecified),
         "release_from: at least one, ascending",
     )?;
-    field(
+    require_field(
         !rule.release_from.contains(&rule.release_to) && rule.release_to != unspecified,
         "release_to: none of release_from",
     )

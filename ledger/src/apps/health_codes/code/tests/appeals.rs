@@ -96,7 +96,7 @@ fn a_decision_names_an_order_that_cites_the_one_appealed_against() {
         );
         assert_eq!(rejected, Err(RejectReason::CorrectionUnknown));
     }
-    for unsound in [
+    for invalid in [
         decision(false, &appealed, &correcting.0),
         decision(true, &appealed, &correcting.0[1..]),
         v1::Decision {
@@ -104,7 +104,7 @@ fn a_decision_names_an_order_that_cites_the_one_appealed_against() {
             ..decision(true, &appealed, &[])
         },
     ] {
-        let rejected = decide(&mut ledger, GOVERNMENT, &unsound);
+        let rejected = decide(&mut ledger, GOVERNMENT, &invalid);
         assert_eq!(rejected, Err(RejectReason::FieldOutOfRange));
     }
     let unknown = decide(&mut ledger, GOVERNMENT, &decision(true, &order, &[]));
@@ -135,7 +135,7 @@ fn an_appeal_is_against_an_order_in_effect_for_a_code_of_its_region() {
     let submit = |ledger: &mut Ledger, body: &v1::Appeal, subject: &[u8]| {
         signed(ledger, EntryKind::Appeal, subject, body, &[NOTARY])
     };
-    for unsound in [
+    for invalid in [
         v1::Appeal {
             code: Bytes::new(),
             ..appeal_body(&order, 10)
@@ -145,13 +145,13 @@ fn an_appeal_is_against_an_order_in_effect_for_a_code_of_its_region() {
             ..appeal_body(&order, 10)
         },
     ] {
-        let rejected = submit(&mut ledger, &unsound, &order.0);
+        let rejected = submit(&mut ledger, &invalid, &order.0);
         assert_eq!(rejected, Err(RejectReason::FieldOutOfRange));
     }
     let elsewhere = submit(&mut ledger, &appeal_body(&order, 10), &pending.0);
     assert_eq!(elsewhere, Err(RejectReason::SubjectMismatch));
     let body = appeal_body(&order, 10);
-    let approved = judged(
+    let approved = rule_outcome(
         &ledger,
         EntryKind::Appeal,
         &order.0,

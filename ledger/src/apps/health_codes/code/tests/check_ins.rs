@@ -184,7 +184,7 @@ fn a_check_in_is_a_stations_in_time_and_of_codes_of_the_region() {
     }
     let subject = signed(&mut ledger, EntryKind::CheckIn, &[1; 32], &good, &[STATION]);
     assert_eq!(subject, Err(RejectReason::SubjectMismatch));
-    let approved = judged(&ledger, EntryKind::CheckIn, &[], &good, &[STATION, NOTARY]);
+    let approved = rule_outcome(&ledger, EntryKind::CheckIn, &[], &good, &[STATION, NOTARY]);
     assert_eq!(approved, Err(RejectReason::ApprovalUnexpected));
     for (body, reason) in [
         (
@@ -231,7 +231,7 @@ fn a_check_in_is_a_stations_in_time_and_of_codes_of_the_region() {
 #[test]
 fn a_regions_rule_is_set_by_granters_and_must_be_one_that_can_work() {
     let mut ledger = Ledger::new();
-    let unsound: [&dyn Fn(&mut v1::RegionRule); 12] = [
+    let invalid: [&dyn Fn(&mut v1::RegionRule); 12] = [
         &|r| r.region.clear(),
         &|r| r.check_ins = 0,
         &|r| r.check_ins = 367,
@@ -245,13 +245,14 @@ fn a_regions_rule_is_set_by_granters_and_must_be_one_that_can_work() {
         &|r| r.stations = vec![public(STATION), public(STATION)],
         &|r| r.appeals_role = Role::Authority as i32,
     ];
-    for (case, change) in unsound.into_iter().enumerate() {
+    for (case, change) in invalid.into_iter().enumerate() {
         let mut rule = seven_days();
         change(&mut rule);
         let rejected = set_rule(&mut ledger, &rule);
         assert_eq!(rejected, Err(RejectReason::FieldOutOfRange), "case {case}");
     }
-    let by = |signers: &[u8]| judged(&ledger, EntryKind::RegionRule, &[], &seven_days(), signers);
+    let by =
+        |signers: &[u8]| rule_outcome(&ledger, EntryKind::RegionRule, &[], &seven_days(), signers);
     assert_eq!(by(&[NOTARY]), Err(RejectReason::ApprovalMissing));
     assert_eq!(
         by(&[AUTHORITY, NOTARY]),

@@ -6,8 +6,8 @@ use super::*;
 /// Codes 10 to 19 with one that was changed before, one of another region and one unknown.
 fn mixed(ledger: &mut Ledger) -> Changes {
     let touched = each(&codes(12..13), 1);
-    let quick = order(ledger, OTHER_AUTHORITY, &touched);
-    let draft = chunk_draft(ledger, &quick, 0, &touched);
+    let earlier_order = order(ledger, OTHER_AUTHORITY, &touched);
+    let draft = chunk_draft(ledger, &earlier_order, 0, &touched);
     let entry = ledger.compose(draft, OTHER_AUTHORITY, &[]);
     ledger.submit(entry).unwrap();
     issue(ledger, REGION, &codes(40..41)).unwrap();

@@ -41,7 +41,7 @@ fn half_done() -> (Ledger, Hash, Hash, Changes) {
 }
 
 #[test]
-fn an_erased_body_is_gone_and_every_proof_stands() {
+fn an_erased_body_is_gone_and_every_proof_stays_valid() {
     let (mut ledger, order, chunk, changes) = half_done();
     super::chunk(&mut ledger, &order, 2, &changes[2..]).unwrap();
     let outcome = apply::entry_outcome(&ledger.state, &chunk)
@@ -163,7 +163,7 @@ fn an_erasure_is_ordered_by_granters_on_a_legal_basis() {
     let (document, recorded) = restricted(&mut ledger, draft, NOTARY);
     recorded.unwrap();
     let body = erasure(&[document]);
-    let by = |signers: &[u8]| judged(&ledger, EntryKind::BodyErasure, &[], &body, signers);
+    let by = |signers: &[u8]| rule_outcome(&ledger, EntryKind::BodyErasure, &[], &body, signers);
     assert_eq!(by(&[NOTARY]), Err(RejectReason::ApprovalMissing));
     assert_eq!(
         by(&[AUTHORITY, NOTARY]),

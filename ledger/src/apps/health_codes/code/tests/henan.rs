@@ -91,7 +91,7 @@ fn without_the_mandate_or_the_health_office_nobody_turns_red() {
             RejectReason::ApprovalUnexpected,
         ),
     ] {
-        let found = judged(&ledger, EntryKind::StatusOrder, &[], &body, by);
+        let found = rule_outcome(&ledger, EntryKind::StatusOrder, &[], &body, by);
         assert_eq!(found, Err(reason));
         let draft = ledger.draft(EntryKind::StatusOrder, &[], &body);
         let entry = ledger.compose(draft, by[0], &by[1..]);
@@ -143,9 +143,9 @@ fn with_both_it_is_recorded_seen_counted_refusable_and_corrected_without_a_trace
             .all(|act| act.codes == PEOPLE && act.reason == "contact")
     );
     let kept: v1::OrderState = ledger.map(ORDER_NAMESPACE, order.as_bytes()).unwrap();
-    let ground = kept.order.clone().unwrap();
-    assert_eq!(ground.evidence_commitment, hash::plain(&[]).0[..]);
-    assert_eq!(ground.operator, "desk 7");
+    let recorded_order = kept.order.clone().unwrap();
+    assert_eq!(recorded_order.evidence_commitment, hash::plain(&[]).0[..]);
+    assert_eq!(recorded_order.operator, "desk 7");
 
     // Visible: one day stands out, and the counters in the map are those that the acts make.
     let counters = tally(&acts);

@@ -95,7 +95,7 @@ fn with_approvers(ledger: &Ledger, region: &str, approvers: &[u8]) -> Result<(),
     body.lapses_at_ms = ledger.now + 1_000;
     body.on_lapse = CodeStatus::Green as i32;
     let signers = [&[AUTHORITY], approvers].concat();
-    judged(ledger, EntryKind::StatusOrder, &[], &body, &signers)
+    rule_outcome(ledger, EntryKind::StatusOrder, &[], &body, &signers)
 }
 
 #[test]
@@ -229,7 +229,7 @@ fn a_mandate_changes_only_with_enough_granters_and_for_a_registered_authority() 
     let mut ledger = Ledger::new();
     let (mandate, subject) = (new_mandate(), public(OTHER_AUTHORITY));
     let by = |ledger: &Ledger, signers: &[u8]| {
-        judged(ledger, EntryKind::MandateGrant, &subject, &mandate, signers)
+        rule_outcome(ledger, EntryKind::MandateGrant, &subject, &mandate, signers)
     };
     let wrong = Err(RejectReason::MandateWrongGranter);
     let unexpected = Err(RejectReason::ApprovalUnexpected);
@@ -245,7 +245,7 @@ fn a_mandate_changes_only_with_enough_granters_and_for_a_registered_authority() 
     ] {
         assert_eq!(by(&ledger, signers), expected, "{signers:?}");
     }
-    let unsound: [&dyn Fn(&mut v1::Mandate); 7] = [
+    let invalid: [&dyn Fn(&mut v1::Mandate); 7] = [
         &|m| m.authority = public(HEALTH),
         &|m| m.authority = public(STRANGER),
         &|m| m.region.clear(),
@@ -254,7 +254,7 @@ fn a_mandate_changes_only_with_enough_granters_and_for_a_registered_authority() 
         &|m| m.statuses = vec![0, 1],
         &|m| m.approver_role = Role::Authority as i32,
     ];
-    for (case, change) in unsound.into_iter().enumerate() {
+    for (case, change) in invalid.into_iter().enumerate() {
         let mut changed = new_mandate();
         change(&mut changed);
         let rejected = grant(&mut ledger, &changed);

@@ -80,7 +80,7 @@ pub(super) fn signed(
 }
 
 /// What the rule says about an entry, where a block would keep no trace of it.
-pub(super) fn judged(
+pub(super) fn rule_outcome(
     ledger: &Ledger,
     kind: EntryKind,
     subject: &[u8],

@@ -98,14 +98,14 @@ fn an_order_expects_the_sequence_at_the_time_of_its_last_chunk() {
     let slow = order(&mut ledger, AUTHORITY, &first);
     chunk(&mut ledger, &slow, 0, &first[..1]).unwrap();
     // Meanwhile another authority changes one of the two.
-    let quick = order(&mut ledger, OTHER_AUTHORITY, &second);
-    let draft = chunk_draft(&ledger, &quick, 0, &second);
+    let earlier_order = order(&mut ledger, OTHER_AUTHORITY, &second);
+    let draft = chunk_draft(&ledger, &earlier_order, 0, &second);
     let theirs = ledger.compose(draft, OTHER_AUTHORITY, &[]);
     ledger.submit(theirs).unwrap();
     let late = chunk(&mut ledger, &slow, 1, &first[1..]);
     assert_eq!(late, Err(RejectReason::CodeStaleSequence));
     assert_eq!(changed(&ledger), 2);
-    assert_eq!(state(&ledger, 11).unwrap().order_id, quick.0[..]);
+    assert_eq!(state(&ledger, 11).unwrap().order_id, earlier_order.0[..]);
 }
 
 #[test]

@@ -53,7 +53,7 @@ fn the_states_of_a_code_lead_from_the_certified_one_to_its_issue() {
     let ledger = eventful();
     let (current, earlier) = shown(&ledger);
     let all = history::verify(&current, &earlier).unwrap();
-    let told: Vec<_> = all
+    let actual: Vec<_> = all
         .iter()
         .map(|state| (state.sequence, state.status(), state.released_at_leaf > 0))
         .collect();
@@ -65,7 +65,7 @@ fn the_states_of_a_code_lead_from_the_certified_one_to_its_issue() {
         (4, yellow, false),
         (5, yellow, false),
     ];
-    assert_eq!(told, expected);
+    assert_eq!(actual, expected);
     assert_eq!(all.last(), Some(&current));
     let blinded: Vec<bool> = earlier.iter().map(|one| !one.blind.is_empty()).collect();
     assert_eq!(

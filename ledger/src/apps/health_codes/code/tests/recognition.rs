@@ -84,7 +84,7 @@ fn only_an_authority_of_the_region_recognises_and_only_what_makes_sense() {
     let rejected = recognise(&mut ledger, OTHER_AUTHORITY, &elsewhere);
     assert_eq!(rejected, Err(RejectReason::OutsideMandate));
     let own = ledger.chain.id.to_bytes();
-    let unsound: [&dyn Fn(&mut v1::Recognition); 8] = [
+    let invalid: [&dyn Fn(&mut v1::Recognition); 8] = [
         &|r| r.genesis_hash = own.clone(),
         &|r| r.regions.clear(),
         &|r| r.regions.swap(0, 1),
@@ -94,7 +94,7 @@ fn only_an_authority_of_the_region_recognises_and_only_what_makes_sense() {
         &|r| r.statuses = vec![0],
         &|r| r.not_after_ms = START,
     ];
-    for (case, change) in unsound.into_iter().enumerate() {
+    for (case, change) in invalid.into_iter().enumerate() {
         let mut body = good.clone();
         change(&mut body);
         let rejected = recognise(&mut ledger, AUTHORITY, &body);

@@ -128,7 +128,7 @@ fn a_log_whose_times_or_leaves_go_back_is_no_nodes() {
         timestamp_ms,
         ..Default::default()
     };
-    for (second, sound) in [
+    for (second, valid) in [
         (act(6, 100), true),
         (act(6, 99), false),
         (act(5, 101), false),
@@ -147,7 +147,7 @@ fn a_log_whose_times_or_leaves_go_back_is_no_nodes() {
             root: TreeHash::Blake3.root_of(&leaves).to_bytes(),
         };
         let found = verify_window(&log, 1_000, 0, 1_000, &shown).map(<[_]>::len);
-        let expected = if sound {
+        let expected = if valid {
             Ok(2)
         } else {
             Err(WindowError::Backwards(1))

@@ -53,9 +53,9 @@ fn grinding_tags_or_serials_only_changes_what_contributors_sign() {
     // contributors and beacon will make of any of them is not known yet.
     let mut messages = Vec::new();
     for n in 0..8 {
-        let mut ground = rows(0..9);
-        ground[4].tag = hash::plain(&[n]).0;
-        messages.push(signed(&ground));
+        let mut manipulated = rows(0..9);
+        manipulated[4].tag = hash::plain(&[n]).0;
+        messages.push(signed(&manipulated));
         let mut moved = rows(0..9);
         moved.rotate_left(1 + usize::from(n));
         messages.push(signed(&moved));

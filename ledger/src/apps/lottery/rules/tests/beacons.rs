@@ -51,7 +51,7 @@ fn closed_before(round: u64) -> (Ledger, Hash) {
     (ledger, id)
 }
 
-fn hand_in(id: &Hash, round: u64) -> Admitted {
+fn round_entry(id: &Hash, round: u64) -> Admitted {
     let body = v1::BeaconRound {
         signature: published(),
         ..round_body(id, round)
@@ -63,17 +63,17 @@ fn hand_in(id: &Hash, round: u64) -> Admitted {
 fn quicknets_own_round_draws_the_lottery_that_waited_for_it_and_no_later_one() {
     let (mut ledger, id) = closed_before(ROUND);
     assert_eq!(ledger.lottery(&id).beacon_round, ROUND);
-    ledger.accept(&hand_in(&id, ROUND));
+    ledger.accept(&round_entry(&id, ROUND));
     let lottery = ledger.lottery(&id);
     recompute(&ledger.chain, &id, &lottery, rows(0..ROWS)).unwrap();
 
     let (mut ledger, id) = closed_before(ROUND + 1);
-    ledger.reject(&hand_in(&id, ROUND), RejectReason::BeaconWrongRound);
-    ledger.reject(&hand_in(&id, ROUND + 1), RejectReason::BeaconInvalid);
+    ledger.reject(&round_entry(&id, ROUND), RejectReason::BeaconWrongRound);
+    ledger.reject(&round_entry(&id, ROUND + 1), RejectReason::BeaconInvalid);
 }
 
 #[test]
-fn a_genuine_key_with_a_false_start_opens_no_lottery_and_stands_in_no_genesis() {
+fn a_genuine_key_with_a_false_start_is_rejected_in_lotteries_and_in_a_genesis() {
     // With these a lottery of START would pin a round that is public since three months.
     let close_s = (START + WINDOW + MARGIN) / 1_000;
     let false_start = v1::BeaconChain {

@@ -386,7 +386,7 @@ fn a_roster_grows_without_gaps_or_duplicates() {
 }
 
 #[test]
-fn the_same_tag_may_stand_in_two_lotteries() {
+fn the_same_tag_may_occur_in_two_lotteries() {
     let (mut ledger, first) = opened(&rules());
     let mut other = rules();
     other.title = "Houses".to_owned();

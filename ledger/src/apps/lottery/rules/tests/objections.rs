@@ -53,7 +53,7 @@ fn place(ledger: &Ledger, id: &Hash, serial: u64) -> v1::PlaceState {
 }
 
 /// Complete, with a window for objections.
-fn heard() -> (Ledger, Hash) {
+fn with_objection_window() -> (Ledger, Hash) {
     let mut with_window = rules();
     with_window.objection_window_ms = HEARING;
     completed(&with_window)
@@ -62,7 +62,7 @@ fn heard() -> (Ledger, Hash) {
 #[test]
 fn nothing_is_certified_while_objections_may_come_or_wait() {
     use RejectReason as R;
-    let (mut ledger, id) = heard();
+    let (mut ledger, id) = with_objection_window();
     let until = ledger.lottery(&id).completed_at_ms + HEARING;
     ledger.reject(&certify(&id), R::ObjectionsOpen);
     ledger.now = until;
@@ -113,7 +113,7 @@ fn nobody_is_struck_before_places_can_be_seen() {
 #[test]
 fn an_objection_is_ruled_on_once_by_the_notary() {
     use RejectReason as R;
-    let (mut ledger, id) = heard();
+    let (mut ledger, id) = with_objection_window();
     let about = objection(&id, vec![3, 7]);
     ledger.reject(&ruling(&id, &about, Upheld), R::ObjectionUnknown);
     let by = |author| {
@@ -149,7 +149,7 @@ fn an_objection_is_ruled_on_once_by_the_notary() {
 #[test]
 fn no_office_takes_a_place_alone() {
     use RejectReason as R;
-    let (mut ledger, id) = heard();
+    let (mut ledger, id) = with_objection_window();
     ledger.now += HEARING + 1;
     ledger.accept(&certify(&id));
     let winner = ranking_slice(&ledger.state, &id, 1, 0, 0, 1).unwrap()[0];
@@ -194,7 +194,7 @@ fn no_office_takes_a_place_alone() {
 #[test]
 fn nobody_loses_a_place_unheard_and_who_is_contested_sees_it() {
     use RejectReason as R;
-    let (mut ledger, id) = heard();
+    let (mut ledger, id) = with_objection_window();
     ledger.now += HEARING + 1;
     ledger.accept(&certify(&id));
     // What is certified stands as a whole.
@@ -237,10 +237,10 @@ fn no_document_is_cited_that_is_not_recorded() {
         reason,
     );
     let (mut ledger, id) = complete();
-    let mut said = objection_body(&id, vec![3]);
-    said.document_hash = unknown();
+    let mut undocumented = objection_body(&id, vec![3]);
+    undocumented.document_hash = unknown();
     ledger.reject(
-        &entry(EntryKind::Objection, NOTARY, &[], &id.0, &said),
+        &entry(EntryKind::Objection, NOTARY, &[], &id.0, &undocumented),
         reason,
     );
     let about = objection(&id, vec![3]);
@@ -262,7 +262,7 @@ fn no_document_is_cited_that_is_not_recorded() {
 #[test]
 fn an_attempt_that_an_objection_has_felled_is_never_certified() {
     use RejectReason as R;
-    let (mut ledger, id) = heard();
+    let (mut ledger, id) = with_objection_window();
     let about = objection(&id, vec![]);
     ledger.accept(&about);
     ledger.now += HEARING + 1;

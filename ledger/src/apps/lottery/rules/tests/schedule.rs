@@ -244,7 +244,7 @@ impl Walk {
         let lottery = self.ledger.lottery(&self.id);
         let attempt = lottery.attempt;
         let wait = waits_for(&self.ledger.chain, &lottery, &self.moment()).unwrap();
-        let said = format!("{wait:?}");
+        let context = format!("{wait:?}");
         let entry = match wait {
             Wait::Nothing => return,
             Wait::Registration => freeze(&self.id, &lottery.roster_root, lottery.rows),
@@ -258,7 +258,7 @@ impl Walk {
             Wait::Draw => self.round(&lottery),
             Wait::Results { .. } => self.batch(&lottery).unwrap(),
             Wait::Rulings { .. } => {
-                assert_eq!(self.rule(attempt, false), Some(Ok(())), "{said}");
+                assert_eq!(self.rule(attempt, false), Some(Ok(())), "{context}");
                 return;
             }
             Wait::Certificate => self.certify(attempt),
@@ -271,7 +271,7 @@ impl Walk {
                 return;
             }
         };
-        assert_eq!(self.block(Some(&entry)), Ok(()), "{said}");
+        assert_eq!(self.block(Some(&entry)), Ok(()), "{context}");
     }
 
     pub(super) fn step(&mut self, op: &Op) {

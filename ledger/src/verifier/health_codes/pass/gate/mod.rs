@@ -121,11 +121,11 @@ pub struct Gate {
     trust: Trust,
     policy: GatePolicy,
     /// Verified certificates, in the order of the trust file's ledgers.
-    met: Vec<Met>,
+    cached: Vec<LedgerCache>,
 }
 
 #[derive(Debug, Clone, Default)]
-struct Met {
+struct LedgerCache {
     cache: MapCache,
     /// A time that has certainly passed, according to the members' clocks.
     past_ms: u64,
@@ -134,12 +134,12 @@ struct Met {
 impl Gate {
     /// Creates a gate with an empty cache.
     pub fn new(trust: Trust, policy: GatePolicy) -> Gate {
-        let met = trust.ledgers().iter().map(|ledger| Met {
+        let cached = trust.ledgers().iter().map(|ledger| LedgerCache {
             cache: MapCache::default(),
             past_ms: ledger.newest().latest_as_of_ms(),
         });
         Gate {
-            met: met.collect(),
+            cached: cached.collect(),
             trust,
             policy,
         }
@@ -179,11 +179,13 @@ impl Gate {
         let implied = map::implied_root(&key, &pass.proof);
         let (map_root, _) = implied.map_err(|error| Rejection::NotAState(error.to_string()))?;
         let tolerance_ms = self.policy.clock_tolerance_ms;
-        let met = &mut self.met[at];
-        let certified = met.cache.certify(ledger, pass, &map_root, tolerance_ms)?;
-        met.past_ms = met.past_ms.max(certified.latest_as_of_ms);
+        let cached = &mut self.cached[at];
+        let certified = cached
+            .cache
+            .certify(ledger, pass, &map_root, tolerance_ms)?;
+        cached.past_ms = cached.past_ms.max(certified.latest_as_of_ms);
         // The own ledger's time counts for all passes, that of other ledgers only for their own.
-        let past_ms = met.past_ms.max(self.met[0].past_ms);
+        let past_ms = cached.past_ms.max(self.cached[0].past_ms);
         if past_ms > now_ms.saturating_add(tolerance_ms) {
             let behind_ms = past_ms - now_ms;
             return Err(Rejection::ClockBehind { behind_ms });

@@ -11,7 +11,7 @@ fn too_few_cosignatures_do_not_count() {
     let mut pass = city.pass_of(green(), NOW);
     pass.cosigned.pop();
     assert!(matches!(
-        why(&mut gate, &pass, NOW),
+        rejection_of(&mut gate, &pass, NOW),
         Rejection::Uncertified(UncertifiedError::QuorumNotMet(_))
     ));
 }
@@ -29,7 +29,7 @@ fn cosignatures_of_strangers_do_not_count() {
     later.cosigned[0].at_ms += 1;
     for pass in [moved, nobodys, later] {
         assert!(matches!(
-            why(&mut gate, &pass, NOW),
+            rejection_of(&mut gate, &pass, NOW),
             Rejection::Uncertified(UncertifiedError::Forged(_))
         ));
     }
@@ -55,11 +55,11 @@ fn members_that_left_certify_nothing_behind_their_end() {
     let mut leaked = before.clone();
     leaked.height = end;
     let forged = leaked.pass_of(green(), NOW);
-    assert_eq!(why(&mut gate, &forged, NOW), removed);
+    assert_eq!(rejection_of(&mut gate, &forged, NOW), removed);
     let header = before.clone().header(NOW - HOUR / 2);
     let signers: Vec<_> = MEMBERS.iter().map(|key| (*key, NOW)).collect();
     let renewed = before.pass(&code_of(3), &before.certify(&header, &signers));
-    assert_eq!(why(&mut gate, &renewed, NOW), removed);
+    assert_eq!(rejection_of(&mut gate, &renewed, NOW), removed);
 
     // An old key in the name of the new epoch is a stranger's.
     let header = city.header(NOW);
@@ -69,7 +69,7 @@ fn members_that_left_certify_nothing_behind_their_end() {
         cosigned.signature = made.signature[..].try_into().unwrap();
     }
     assert!(matches!(
-        why(&mut gate, &pass, NOW),
+        rejection_of(&mut gate, &pass, NOW),
         Rejection::Uncertified(UncertifiedError::Forged(_))
     ));
 }
@@ -92,13 +92,13 @@ fn a_pass_of_members_that_the_trust_file_does_not_know_asks_for_a_newer_one() {
     city.rotate(0, 120, NOW - HOUR);
     let pass = city.pass_of(green(), NOW);
     assert_eq!(
-        why(&mut gate, &pass, NOW),
+        rejection_of(&mut gate, &pass, NOW),
         Rejection::Uncertified(UncertifiedError::UnknownEpoch { epoch: 1, known: 0 })
     );
 }
 
 #[test]
-fn a_forked_chain_is_told_where_it_can_be() {
+fn a_fork_is_detected_where_possible() {
     let mut city = City::new("a");
     let mut other = city.clone();
     let trust = city.trust(NOW - DAY);
@@ -108,24 +108,24 @@ fn a_forked_chain_is_told_where_it_can_be() {
 
     // Another block of the height that the trust file pins.
     let pass = other.pass_of(green(), NOW);
-    assert_eq!(why(&mut gate, &pass, NOW), forked(known));
+    assert_eq!(rejection_of(&mut gate, &pass, NOW), forked(known));
     // A lower one that is younger, and a higher one that is older.
     other.height = known - 50;
     let pass = other.pass_of(green(), NOW);
-    assert_eq!(why(&mut gate, &pass, NOW), forked(known - 49));
+    assert_eq!(rejection_of(&mut gate, &pass, NOW), forked(known - 49));
     other.height = known;
     let pass = other.pass_of(green(), NOW - 2 * DAY);
-    assert_eq!(why(&mut gate, &pass, NOW), forked(known + 1));
+    assert_eq!(rejection_of(&mut gate, &pass, NOW), forked(known + 1));
     // Two blocks of one height, neither of them pinned: the second is rejected.
     let ours = city.pass_of(green(), NOW);
     other.height = known;
     let theirs = other.pass_of(of_status(CodeStatus::Yellow), NOW);
     passes(&mut gate, &ours, NOW);
-    let met = Rejection::Uncertified(UncertifiedError::Forked {
+    let forked_error = Rejection::Uncertified(UncertifiedError::Forked {
         height: known + 1,
         known: known + 1,
     });
-    assert_eq!(why(&mut gate, &theirs, NOW), met);
+    assert_eq!(rejection_of(&mut gate, &theirs, NOW), forked_error);
     passes(&mut gate, &ours, NOW);
 }
 
@@ -133,14 +133,14 @@ fn a_forked_chain_is_told_where_it_can_be() {
 fn a_clock_a_day_behind_is_noticed_and_one_a_day_ahead_lets_nobody_through() {
     let (_, mut gate, pass) = shown(green());
     let behind = Rejection::ClockBehind { behind_ms: DAY };
-    assert_eq!(why(&mut gate, &pass, NOW - DAY), behind);
+    assert_eq!(rejection_of(&mut gate, &pass, NOW - DAY), behind);
     // It is not asked how a pass looks by a clock that is known to be wrong.
     let mut city = City::new("a");
     city.height -= 1;
     let stale = city.pass_of(green(), NOW - DAY);
-    assert_eq!(why(&mut gate, &stale, NOW - DAY), behind);
+    assert_eq!(rejection_of(&mut gate, &stale, NOW - DAY), behind);
     assert!(matches!(
-        why(&mut gate, &pass, NOW + DAY),
+        rejection_of(&mut gate, &pass, NOW + DAY),
         Rejection::TooOld { age_ms: DAY, .. }
     ));
 }
@@ -152,7 +152,7 @@ fn a_clock_before_the_trust_file_was_made_is_noticed() {
     let trust = city.trust(NOW);
     let mut gate = Gate::new(trust, exact());
     assert_eq!(
-        why(&mut gate, &pass, NOW - DAY),
+        rejection_of(&mut gate, &pass, NOW - DAY),
         Rejection::ClockBehind { behind_ms: DAY }
     );
 }
@@ -166,7 +166,7 @@ fn clocks_may_lie_apart_as_far_as_the_policy_says() {
     assert_eq!(passes(&mut gate, &pass, NOW - tolerance).age_ms, 0);
     let behind_ms = tolerance + 1;
     assert_eq!(
-        why(&mut gate, &pass, NOW - behind_ms),
+        rejection_of(&mut gate, &pass, NOW - behind_ms),
         Rejection::ClockBehind { behind_ms }
     );
 }
@@ -178,7 +178,7 @@ fn what_another_ledger_says_about_the_time_counts_for_its_own_passes_only() {
     let (mut b, mut gate) = two_cities(|b| recognises(b, REGION));
     let ahead = b.pass_of(green(), NOW + DAY);
     assert_eq!(
-        why(&mut gate, &ahead, NOW),
+        rejection_of(&mut gate, &ahead, NOW),
         Rejection::ClockBehind { behind_ms: DAY }
     );
     a.height += 10;
@@ -196,7 +196,7 @@ fn what_the_members_certified_must_be_the_state_of_a_code() {
     pass.proof.sibling_bitmap = Default::default();
     pass.proof.siblings.clear();
     assert!(matches!(
-        why(&mut gate, &pass, NOW),
+        rejection_of(&mut gate, &pass, NOW),
         Rejection::Uncertified(UncertifiedError::Forged(_))
     ));
 }
@@ -219,7 +219,7 @@ fn certificates_that_were_met_are_bounded_and_do_not_change_verdicts() {
     let mut edited = all[9].clone();
     edited.cosigned[0].at_ms += 1;
     assert!(matches!(
-        why(&mut gate, &edited, NOW + MINUTE),
+        rejection_of(&mut gate, &edited, NOW + MINUTE),
         Rejection::Uncertified(UncertifiedError::Forged(_))
     ));
 }

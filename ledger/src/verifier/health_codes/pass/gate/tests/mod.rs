@@ -29,7 +29,7 @@ fn with(policy: GatePolicy, gate: Gate) -> Gate {
 }
 
 /// Why the pass does not let through.
-fn why(gate: &mut Gate, pass: &Pass, now_ms: u64) -> Rejection {
+fn rejection_of(gate: &mut Gate, pass: &Pass, now_ms: u64) -> Rejection {
     match gate.judge(&pass.to_text(), now_ms, None) {
         Verdict::Rejected { why, .. } => why,
         accepted => panic!("{accepted:?}"),
@@ -59,7 +59,7 @@ fn of_status(status: CodeStatus) -> v1::CodeState {
 }
 
 #[test]
-fn a_green_pass_lets_through_and_says_what_it_proves() {
+fn a_green_pass_is_accepted_with_what_it_proves() {
     let (city, mut gate, pass) = shown(green());
     let proven = passes(&mut gate, &pass, NOW + MINUTE);
     assert_eq!((proven.chain_id, proven.code), (city.chain.id, code_of(0)));
@@ -73,7 +73,10 @@ fn a_green_pass_lets_through_and_says_what_it_proves() {
 fn statuses_that_the_policy_does_not_accept_are_rejected() {
     for status in [CodeStatus::Yellow, CodeStatus::Red] {
         let (_, mut gate, pass) = shown(of_status(status));
-        assert_eq!(why(&mut gate, &pass, NOW), Rejection::Status(status));
+        assert_eq!(
+            rejection_of(&mut gate, &pass, NOW),
+            Rejection::Status(status)
+        );
         let mut open = exact();
         open.accept.push(status);
         passes(&mut with(open, gate), &pass, NOW);
@@ -94,10 +97,10 @@ fn a_status_that_lapsed_counts_as_what_it_lapsed_to() {
         at_ms: lapses_at_ms,
         shows: CodeStatus::Yellow,
     };
-    assert_eq!(why(&mut gate, &pass, lapses_at_ms), lapsed);
+    assert_eq!(rejection_of(&mut gate, &pass, lapses_at_ms), lapsed);
     let (_, mut gate, pass) = shown(to(CodeStatus::Yellow, CodeStatus::Green));
     let status = Rejection::Status(CodeStatus::Yellow);
-    assert_eq!(why(&mut gate, &pass, lapses_at_ms - 1), status);
+    assert_eq!(rejection_of(&mut gate, &pass, lapses_at_ms - 1), status);
     passes(&mut gate, &pass, lapses_at_ms);
 }
 
@@ -110,11 +113,11 @@ fn a_code_counts_inside_its_validity_only() {
         ..green()
     });
     let early = Rejection::NotYetValid { from_ms };
-    assert_eq!(why(&mut gate, &pass, from_ms - 1), early);
+    assert_eq!(rejection_of(&mut gate, &pass, from_ms - 1), early);
     passes(&mut gate, &pass, from_ms);
     passes(&mut gate, &pass, until_ms - 1);
     let late = Rejection::Expired { until_ms };
-    assert_eq!(why(&mut gate, &pass, until_ms), late);
+    assert_eq!(rejection_of(&mut gate, &pass, until_ms), late);
 }
 
 #[test]
@@ -144,22 +147,22 @@ fn a_clock_a_minute_off_rejects_nobody_at_any_time_that_it_compares() {
         ..gate.policy.clone()
     };
     let pass = b.pass_of(green(), NOW);
-    for (tolerance_ms, lets_through) in [(0, false), (2 * MINUTE, true)] {
+    for (tolerance_ms, is_accepted) in [(0, false), (2 * MINUTE, true)] {
         let policy = GatePolicy {
             clock_tolerance_ms: tolerance_ms,
             ..policy.clone()
         };
         let mut gate = with(policy, gate.clone());
         let verdict = gate.judge(&pass.to_text(), NOW + HOUR + MINUTE, None);
-        assert_eq!(matches!(verdict, Verdict::Accepted(_)), lets_through);
+        assert_eq!(matches!(verdict, Verdict::Accepted(_)), is_accepted);
     }
     let (_, gate, pass) = shown(green());
-    let patient = GatePolicy {
+    let lenient = GatePolicy {
         max_age_ms: 366 * DAY,
         ..GatePolicy::default()
     };
     let end_ms = gate.trust.not_after_ms();
-    passes(&mut with(patient, gate), &pass, end_ms + MINUTE);
+    passes(&mut with(lenient, gate), &pass, end_ms + MINUTE);
 }
 
 #[test]
@@ -170,7 +173,7 @@ fn a_pass_older_than_the_policy_allows_is_rejected() {
         age_ms: HOUR + 1,
         max_age_ms: HOUR,
     };
-    assert_eq!(why(&mut gate, &pass, NOW + HOUR + 1), old);
+    assert_eq!(rejection_of(&mut gate, &pass, NOW + HOUR + 1), old);
 }
 
 #[test]
@@ -179,7 +182,7 @@ fn paper_has_its_own_time_where_the_policy_gives_it() {
     let paper = pass.clone().on_paper();
     let mut plain = with(exact(), gate.clone());
     assert!(matches!(
-        why(&mut plain, &paper, NOW + DAY),
+        rejection_of(&mut plain, &paper, NOW + DAY),
         Rejection::TooOld { .. }
     ));
     let policy = GatePolicy {
@@ -192,7 +195,7 @@ fn paper_has_its_own_time_where_the_policy_gives_it() {
     let mut gate = with(policy, gate);
     // Whoever prints gets more time, and so has to show an ID card.
     assert_eq!(
-        why(&mut gate, &paper, NOW + DAY),
+        rejection_of(&mut gate, &paper, NOW + DAY),
         Rejection::IdCard(IdCardError::NotGiven)
     );
     let text = paper.with_salt(SALT).to_text();
@@ -204,7 +207,7 @@ fn paper_has_its_own_time_where_the_policy_gives_it() {
     let verdict = gate.judge(&text, NOW + 7 * DAY + 1, Some(ID_CARD));
     assert!(matches!(verdict, Verdict::Rejected { .. }));
     assert!(matches!(
-        why(&mut gate, &pass, NOW + DAY),
+        rejection_of(&mut gate, &pass, NOW + DAY),
         Rejection::TooOld { .. }
     ));
 }
@@ -253,7 +256,7 @@ fn regions_count_as_the_policy_says() {
         ..exact()
     };
     passes(&mut with(only(REGION), gate.clone()), &pass, NOW);
-    let other = why(&mut with(only("330100"), gate), &pass, NOW);
+    let other = rejection_of(&mut with(only("330100"), gate), &pass, NOW);
     assert_eq!(other, Rejection::Region(REGION.to_owned()));
 }
 
@@ -283,19 +286,19 @@ fn another_ledgers_pass_counts_only_if_recognised_there_and_then() {
     let (mut b, mut gate) = two_cities(|_| exact());
     let pass = b.pass_of(green(), NOW);
     let other = Rejection::OtherLedger(pass.chain_tag);
-    assert_eq!(why(&mut gate, &pass, NOW), other);
+    assert_eq!(rejection_of(&mut gate, &pass, NOW), other);
     // One that the trust file does not even know.
     let mut c = City::new("c");
     let foreign = c.pass_of(green(), NOW);
     let other = Rejection::OtherLedger(foreign.chain_tag);
-    assert_eq!(why(&mut gate, &foreign, NOW), other);
+    assert_eq!(rejection_of(&mut gate, &foreign, NOW), other);
 
     let (mut b, mut gate) = two_cities(|b| recognises(b, REGION));
     let pass = b.pass_of(green(), NOW);
     assert_eq!(passes(&mut gate, &pass, NOW).chain_id, b.chain.id);
     let fresh = b.pass_of(green(), NOW + HOUR);
     assert_eq!(
-        why(&mut gate, &fresh, NOW + HOUR),
+        rejection_of(&mut gate, &fresh, NOW + HOUR),
         Rejection::RecognitionEnded {
             chain_id: b.chain.id,
             until_ms: NOW + HOUR
@@ -304,7 +307,7 @@ fn another_ledgers_pass_counts_only_if_recognised_there_and_then() {
     let (mut b, mut gate) = two_cities(|b| recognises(b, "330100"));
     let pass = b.pass_of(green(), NOW);
     assert_eq!(
-        why(&mut gate, &pass, NOW),
+        rejection_of(&mut gate, &pass, NOW),
         Rejection::Region(REGION.to_owned())
     );
 }
@@ -315,7 +318,10 @@ fn a_recognised_ledger_whose_members_are_not_in_the_trust_file_is_named() {
     let trust = a.trust(NOW - DAY);
     let mut gate = Gate::new(trust, recognises(&b, REGION));
     let pass = b.pass_of(green(), NOW);
-    assert_eq!(why(&mut gate, &pass, NOW), Rejection::NoMembers(b.chain.id));
+    assert_eq!(
+        rejection_of(&mut gate, &pass, NOW),
+        Rejection::NoMembers(b.chain.id)
+    );
 }
 
 #[test]
@@ -324,7 +330,7 @@ fn a_pass_that_claims_another_ledger_is_forged() {
     let mut pass = b.pass_of(green(), NOW);
     pass.chain_tag = gate.trust.own().tag();
     assert!(matches!(
-        why(&mut gate, &pass, NOW),
+        rejection_of(&mut gate, &pass, NOW),
         Rejection::Uncertified(UncertifiedError::Forged(_))
     ));
 }
@@ -338,7 +344,7 @@ fn an_expired_trust_file_lets_nobody_through() {
     let pass = city.pass_of(green(), not_after_ms - 1);
     passes(&mut gate, &pass, not_after_ms - 1);
     let expired = Rejection::TrustExpired { not_after_ms };
-    assert_eq!(why(&mut gate, &pass, not_after_ms), expired);
+    assert_eq!(rejection_of(&mut gate, &pass, not_after_ms), expired);
 }
 
 #[test]
@@ -353,14 +359,17 @@ fn an_order_that_a_region_rejects_stops_nobody_where_the_policy_follows_that_reg
     let trust = Trust::of(trusted).unwrap();
     let mut gate = Gate::new(trust, exact());
     let red = city.pass_of(of_status(CodeStatus::Red), NOW);
-    assert_eq!(why(&mut gate, &red, NOW), Rejection::OrderRejected(order));
+    assert_eq!(
+        rejection_of(&mut gate, &red, NOW),
+        Rejection::OrderRejected(order)
+    );
     let follows = |region: &str| GatePolicy {
         rejections_of: vec![region.to_owned()],
         ..exact()
     };
     let mut elsewhere = with(follows("330100"), gate.clone());
     assert_eq!(
-        why(&mut elsewhere, &red, NOW),
+        rejection_of(&mut elsewhere, &red, NOW),
         Rejection::OrderRejected(order)
     );
     let mut gate = with(follows("440300"), gate);
@@ -374,7 +383,7 @@ fn an_order_that_a_region_rejects_stops_nobody_where_the_policy_follows_that_reg
         NOW + 1,
     );
     let red = Rejection::Status(CodeStatus::Red);
-    assert_eq!(why(&mut gate, &others, NOW + 1), red);
+    assert_eq!(rejection_of(&mut gate, &others, NOW + 1), red);
 }
 
 #[test]
