@@ -6,6 +6,11 @@
 //! digits are read as well. [`write::message`] always has numbers, texts and lists, also empty ones.
 //!
 //! There is no network here, and no clock: the same functions run in nodes, in Python and in browsers.
+//!
+//! - Messages: [`read`] encodes them from JSON, [`write`](mod@write) shows them as JSON.
+//! - Proofs: [`proof`] verifies a proof file and shows what it proves.
+//! - Single values: [`words`] for enums and kinds of entries, [`duration`] for times, [`peer_id`] for
+//!   peer ids.
 
 pub mod duration;
 pub mod peer_id;

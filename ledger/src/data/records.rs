@@ -1,5 +1,5 @@
 //! The records that blocks write into the state, and functions to read them: tip, blocks, entries,
-//! outcomes.
+//! outcomes, and the inclusion proofs of entries.
 
 use std::ops::Range;
 

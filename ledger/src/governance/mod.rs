@@ -8,4 +8,5 @@
 pub mod authors;
 pub mod epochs;
 pub mod members;
+#[doc(alias("edition", "rules version"))]
 pub mod upgrade;

@@ -7,6 +7,7 @@
 //! - `allowance`: the hourly quotas of authors.
 //! - `roster_tags`: finds duplicates in rosters. Only lotteries use it, but `ctx` holds its cache.
 
+#[doc(alias("quota"))]
 pub mod allowance;
 pub(crate) mod ctx;
 pub(crate) mod rejection;

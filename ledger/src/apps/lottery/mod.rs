@@ -12,14 +12,22 @@
 //! in the rules. Only contributions in blocks with a time up to T1 count. The beacon's round is
 //! accepted only once the chain contains a certificate that shows the close in time.
 //!
-//! Modules: [`identity`] normalises identities, [`roster`] defines rows, [`rows`] names them, [`seed`]
-//! and [`beacon`] make the seed, [`close`] ends the contributions to it, [`draw`] computes the ranking
-//! of a tier, [`rounds`] leads through several tiers, and [`publication`] defines which ranks are
-//! published. [`holder`] and [`redemption_code`] define how prizes are redeemed, [`places`] which prizes
-//! are free and for whom, and [`unit`](mod@unit) how flats are named. [`rules`] has the rules of
-//! entries, [`index`] what nodes store, [`prove`] creates proofs, [`check`] and [`recompute`] verify
-//! them. [`replay`] applies the rules again to the [`recorded`] entries of a lottery. [`schedule`]
-//! says what a lottery waits for, [`standing`] what an applicant has, [`journey`] how it came to that.
+//! Modules, in the order of a lottery:
+//!
+//! - Roster: [`identity`] normalises identities, [`roster`] defines rows, [`rows`] names them, and
+//!   `notice` defines the period for corrections.
+//! - Seed: [`seed`] makes it, [`close`] ends the contributions to it, and [`beacon`] verifies the
+//!   beacon's round.
+//! - Draw: [`draw`] computes the ranking of a tier, [`rounds`] leads through several tiers, and
+//!   [`publication`] defines which ranks are published.
+//! - Prizes: [`places`] defines which are free and for whom, [`holder`] and [`redemption_code`] how
+//!   they are redeemed, and [`unit`](mod@unit) how flats are named.
+//! - On a node: [`rules`] has the rules of entries, [`index`] what nodes store, and [`prove`] creates
+//!   applicants' proofs.
+//! - Verification: [`check`] verifies an applicant's proof, [`recompute`] repeats the draw, and
+//!   [`replay`] applies the rules again to the [`recorded`] entries.
+//! - Status: [`schedule`] says what a lottery waits for, [`standing`] what an applicant has, and
+//!   [`journey`] how it came to that.
 //!
 //! Limits: no draw can show that the roster names the right people. In the closed profile, the last
 //! contributor knows the seed before contributing, and can withhold its contribution instead. That
@@ -32,6 +40,7 @@ pub mod draw;
 pub mod holder;
 pub mod identity;
 pub mod index;
+#[doc(alias("history"))]
 pub mod journey;
 mod notice;
 pub mod places;
@@ -47,6 +56,7 @@ pub mod rows;
 pub mod rules;
 pub mod schedule;
 pub mod seed;
+#[doc(alias("result"))]
 pub mod standing;
 pub mod unit;
 

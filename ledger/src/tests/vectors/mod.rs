@@ -49,6 +49,7 @@ fn committed() -> Value {
 
 fn vectors() -> Value {
     let mut vectors = json!({
+        // The path differs from this file's: the text is part of the released vectors.
         "source": "Made by ledger/src/vectors.rs and explained in docs/formats.md. Files are text, \
                    or hexadecimal where they are bytes. The keys are public: never use them.",
     });
