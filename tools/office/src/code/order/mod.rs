@@ -26,7 +26,7 @@ use cairn_client::single;
 use cairn_client::submit::{accepted, draft, sign_entry};
 use cairn_client::system;
 use cairn_ledger::canonical;
-use cairn_ledger::code::{Cause, DAY_MS, changes_root};
+use cairn_ledger::code::{DAY_MS, changes_root};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, EntryState, Visibility, WaitFor};

@@ -147,7 +147,7 @@ impl Cohort {
     /// Reports rows that probably name nobody, and people who are probably in the list twice with
     /// different spellings. Leaves out the first `settled` rows, which are registered, and the lines
     /// that somebody `confirmed`.
-    #[doc(alias = "warnings")]
+    #[doc(alias = "report_suspicious_rows")]
     pub fn note_doubts(
         &self,
         rule: IdentityRule,

@@ -29,7 +29,7 @@ const BUFFER: usize = 1 << 18;
 
 /// The lottery that a file belongs to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(alias = "TagFileHeader")]
+#[doc(alias = "LotteryRef")]
 pub struct Of {
     /// The chain id.
     pub chain_id: Hash,
