@@ -9,7 +9,7 @@ use wasm_bindgen::prelude::*;
 use crate::certificate::Certificate;
 use crate::error::Rejected;
 use crate::ledger::Ledger;
-use crate::text::{hash, shown};
+use crate::text::{escape, hash};
 
 /// One thing that an authority did.
 #[wasm_bindgen(getter_with_clone)]
@@ -76,23 +76,23 @@ impl Ledger {
     }
 
     /// What `authority` did since `from_ms`.
-    pub fn acts(&self, authority: &str, from_ms: f64, answer: &[u8]) -> Result<Acts, JsError> {
+    pub fn acts(&self, authority: &str, from_ms: f64, response: &[u8]) -> Result<Acts, JsError> {
         let authority = hash("the authority's id", authority)?;
-        let answer = v1::ListOrdersResponse::decode(answer).map_err(Rejected::new)?;
-        let receipt = answer.log.unwrap_or_default();
+        let response = v1::ListOrdersResponse::decode(response).map_err(Rejected::new)?;
+        let receipt = response.log.unwrap_or_default();
         let value = self.value_of(receipt, ACTS_OF_NAMESPACE, &authority.0)?;
         let log = match &value.value {
             Some(bytes) => canonical::decode(bytes)?,
             None => acts::nothing(),
         };
-        let range = answer.range.unwrap_or_default();
+        let range = response.range.unwrap_or_default();
         let as_of_ms = value.checkpoint.header().timestamp_ms;
         // Those of the checkpoint's own block too.
         let to_ms = as_of_ms.saturating_add(1);
         let until_ms = acts::shown_until(&log, to_ms, &range);
-        let whole = acts::verify_window(&log, as_of_ms, from_ms as u64, until_ms, &range)?;
+        let verified = acts::verify_window(&log, as_of_ms, from_ms as u64, until_ms, &range)?;
         Ok(Acts {
-            acts: whole.iter().map(told).collect(),
+            acts: verified.iter().map(to_act).collect(),
             until_ms: until_ms as f64,
             more: until_ms < to_ms,
             certificate: Certificate::of(&value.checkpoint),
@@ -100,16 +100,16 @@ impl Ledger {
     }
 }
 
-fn told(act: &v1::AuthorityAct) -> Act {
+fn to_act(act: &v1::AuthorityAct) -> Act {
     let kind = act.kind().as_str_name();
     let kind = kind.strip_prefix("ACT_KIND_").unwrap_or(kind);
     Act {
         kind: kind.to_ascii_lowercase().replace('_', " "),
         time_ms: act.timestamp_ms as f64,
         leaf: act.leaf_index as f64,
-        region: shown(&act.region),
+        region: escape(&act.region),
         order: hex::encode(&act.order_id),
-        reason: shown(&act.reason),
+        reason: escape(&act.reason),
         codes: act.codes,
         rejected: act.rejected,
     }

@@ -3,7 +3,7 @@
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use wasm_bindgen::prelude::*;
 
-use crate::text::shown;
+use crate::text::escape;
 
 /// The certificate of a result.
 #[wasm_bindgen(getter_with_clone)]
@@ -34,7 +34,7 @@ impl Certificate {
             height: header.height as f64,
             as_of_ms: checkpoint.latest_as_of_ms() as f64,
             entries: header.tree_size as f64,
-            signers: signers.map(|member| shown(&member.institution)).collect(),
+            signers: signers.map(|member| escape(&member.institution)).collect(),
             hash: checkpoint.header_hash().to_string(),
         }
     }

@@ -42,8 +42,8 @@ impl Roster {
     }
 
     /// Takes the rows out of the next part of the chain. How many there are.
-    pub fn add(&mut self, answer: &[u8]) -> Result<f64, JsError> {
-        Ok(self.take(answer)? as f64)
+    pub fn add(&mut self, response: &[u8]) -> Result<f64, JsError> {
+        Ok(self.add_block(response)? as f64)
     }
 
     /// Compares the rows with the locked roster. Fails if any is missing or different: ask another node.
@@ -58,9 +58,9 @@ impl Roster {
 }
 
 impl Roster {
-    fn take(&mut self, answer: &[u8]) -> Result<usize, Rejected> {
-        let answer = v1::StreamBlocksResponse::decode(answer).map_err(Rejected::new)?;
-        let block = answer.block.unwrap_or_default();
+    fn add_block(&mut self, response: &[u8]) -> Result<usize, Rejected> {
+        let response = v1::StreamBlocksResponse::decode(response).map_err(Rejected::new)?;
+        let block = response.block.unwrap_or_default();
         let entries = block.proposal.unwrap_or_default().entries;
         let tiers = self.state.rules.as_ref().map_or(0, |r| r.tiers.len());
         for (entry, outcome) in entries.iter().zip(block.outcomes) {

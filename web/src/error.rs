@@ -13,7 +13,7 @@ impl std::fmt::Display for Rejected {
 impl std::error::Error for Rejected {}
 
 impl Rejected {
-    pub(crate) fn new(why: impl std::fmt::Display) -> Rejected {
-        Rejected(why.to_string())
+    pub(crate) fn new(reason: impl std::fmt::Display) -> Rejected {
+        Rejected(reason.to_string())
     }
 }

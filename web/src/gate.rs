@@ -11,7 +11,7 @@ use wasm_bindgen::prelude::*;
 
 use crate::error::Rejected;
 use crate::ledger::Ledger;
-use crate::text::shown;
+use crate::text::escape;
 
 /// How long a gate goes on without a node.
 const LIFETIME_MS: u64 = 30 * 86_400_000;
@@ -61,8 +61,8 @@ impl Gate {
         let trust = Trust::read(trust)?;
         let chain_id = trust.own().chain().id.to_string();
         if !pinned.is_empty() && chain_id != pinned {
-            let why = format!("the trust file is of the ledger {chain_id}, and not {pinned}");
-            return Err(Rejected(why).into());
+            let reason = format!("the trust file is of the ledger {chain_id}, and not {pinned}");
+            return Err(Rejected(reason).into());
         }
         let not_after_ms = trust.not_after_ms() as f64;
         let gate = gate::Gate::new(trust, GatePolicy::default());
@@ -93,27 +93,28 @@ impl Gate {
             .judge(text.trim(), now_ms as u64, id_card.as_deref())
         {
             gate::Verdict::Accepted(proven) => GateResult::of(None, Some(&proven)),
-            gate::Verdict::Rejected { why, proven } => {
-                GateResult::of(Some(&why), proven.as_deref())
-            }
+            gate::Verdict::Rejected {
+                why: reason,
+                proven,
+            } => GateResult::of(Some(&reason), proven.as_deref()),
         }
     }
 }
 
 impl GateResult {
-    fn of(why: Option<&Rejection>, proven: Option<&Proven>) -> GateResult {
+    fn of(reason: Option<&Rejection>, proven: Option<&Proven>) -> GateResult {
         let card = [IdCardError::NotGiven, IdCardError::Other].map(Rejection::IdCard);
         GateResult {
-            accepted: why.is_none(),
-            reason: why.map_or("", Rejection::reason).to_owned(),
-            message: why.map_or(String::new(), |why| shown(&why.to_string())),
+            accepted: reason.is_none(),
+            reason: reason.map_or("", Rejection::reason).to_owned(),
+            message: reason.map_or(String::new(), |reason| escape(&reason.to_string())),
             status: proven
                 .and_then(|proven| proven.effective)
                 .map_or("", name)
                 .to_owned(),
             age_ms: proven.map(|proven| proven.age_ms as f64),
-            region: proven.map_or(String::new(), |proven| shown(&proven.state.region)),
-            asks_for_card: why.is_some_and(|why| card.contains(why)),
+            region: proven.map_or(String::new(), |proven| escape(&proven.state.region)),
+            asks_for_card: reason.is_some_and(|reason| card.contains(reason)),
         }
     }
 }

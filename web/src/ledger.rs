@@ -16,7 +16,7 @@ use wasm_bindgen::prelude::*;
 
 use crate::certificate::Certificate;
 use crate::error::Rejected;
-use crate::text::{hash, shown};
+use crate::text::{escape, hash};
 
 /// A ledger that is pinned.
 #[wasm_bindgen]
@@ -33,9 +33,9 @@ impl Ledger {
     /// Creates it from the genesis in a node's answer, or from its stored bytes. `pinned` is the
     /// chain id that the user knows, or empty.
     #[wasm_bindgen(constructor)]
-    pub fn new(answer: &[u8], pinned: &str) -> Result<Ledger, JsError> {
-        let answer = v1::GetGenesisResponse::decode(answer).map_err(Rejected::new)?;
-        Ok(Ledger::of(&answer.genesis, pinned)?)
+    pub fn new(response: &[u8], pinned: &str) -> Result<Ledger, JsError> {
+        let response = v1::GetGenesisResponse::decode(response).map_err(Rejected::new)?;
+        Ok(Ledger::of(&response.genesis, pinned)?)
     }
 
     /// The chain id: 64 hex digits.
@@ -48,7 +48,7 @@ impl Ledger {
     #[wasm_bindgen(getter)]
     pub fn institutions(&self) -> Vec<String> {
         let members = self.pinned.epochs().newest().members.iter();
-        members.map(|member| shown(&member.institution)).collect()
+        members.map(|member| escape(&member.institution)).collect()
     }
 
     /// The last common block before a restart, or 0 if there was none.
@@ -60,24 +60,24 @@ impl Ledger {
 
     /// The request for the membership changes that are not known yet.
     #[wasm_bindgen(js_name = askNewer)]
-    pub fn ask_newer(&self) -> Vec<u8> {
+    pub fn epoch_changes_request(&self) -> Vec<u8> {
         self.pinned.ask_newer().encode_to_vec()
     }
 
     /// Verifies and adds the membership changes in a node's answer. Returns whether any was new.
-    pub fn learn(&mut self, answer: &[u8]) -> Result<bool, JsError> {
-        let answer = v1::GetEpochChangesResponse::decode(answer).map_err(Rejected::new)?;
-        Ok(self.pinned.learn(&answer)?)
+    pub fn learn(&mut self, response: &[u8]) -> Result<bool, JsError> {
+        let response = v1::GetEpochChangesResponse::decode(response).map_err(Rejected::new)?;
+        Ok(self.pinned.learn(&response)?)
     }
 
     /// The newest checkpoint of a node, asked for with the number of entries that were known before.
-    pub fn checkpoint(&mut self, answer: &[u8]) -> Result<Certificate, JsError> {
-        let answer = v1::GetCheckpointResponse::decode(answer).map_err(Rejected::new)?;
+    pub fn checkpoint(&mut self, response: &[u8]) -> Result<Certificate, JsError> {
+        let response = v1::GetCheckpointResponse::decode(response).map_err(Rejected::new)?;
         let certified = self
             .pinned
-            .certify(&answer.checkpoint.unwrap_or_default())?;
+            .certify(&response.checkpoint.unwrap_or_default())?;
         let certificate = Certificate::of(&certified);
-        self.goes_on(certified, &answer.consistency.unwrap_or_default())?;
+        self.advance_checkpoint(certified, &response.consistency.unwrap_or_default())?;
         Ok(certificate)
     }
 
@@ -106,7 +106,7 @@ impl Ledger {
     }
 
     /// Returns an error if the log of `next` contradicts the one seen before.
-    fn goes_on(
+    fn advance_checkpoint(
         &mut self,
         next: CertifiedCheckpoint,
         consistency: &v1::ConsistencyProof,
@@ -124,9 +124,9 @@ impl Ledger {
         let tree = TreeId::LEDGER.hash();
         let roots = (known.log_root(), next.log_root());
         tree.verify_consistency(size(known), roots.0, size(&next), roots.1, &path)
-            .map_err(|why| {
+            .map_err(|reason| {
                 Rejected(format!(
-                    "the log is not the one that was seen before: {why}"
+                    "the log is not the one that was seen before: {reason}"
                 ))
             })?;
         self.newest = Some(next);
@@ -136,12 +136,12 @@ impl Ledger {
     /// The verified value of the requested map key.
     pub(crate) fn map_value(
         &self,
-        answer: &[u8],
+        response: &[u8],
         namespace: &str,
         key: &[u8],
     ) -> Result<VerifiedValue, Rejected> {
-        let answer = v1::GetMapProofResponse::decode(answer).map_err(Rejected::new)?;
-        self.value_of(answer.receipt.unwrap_or_default(), namespace, key)
+        let response = v1::GetMapProofResponse::decode(response).map_err(Rejected::new)?;
+        self.value_of(response.receipt.unwrap_or_default(), namespace, key)
     }
 
     /// The same, from its receipt.

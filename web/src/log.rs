@@ -9,7 +9,7 @@ use wasm_bindgen::prelude::*;
 use crate::certificate::Certificate;
 use crate::error::Rejected;
 use crate::ledger::Ledger;
-use crate::text::shown;
+use crate::text::escape;
 
 /// An entry that is proven to be in the log.
 #[wasm_bindgen(getter_with_clone)]
@@ -47,12 +47,12 @@ pub struct Entry {
 #[wasm_bindgen]
 impl Ledger {
     /// The entry at `leaf`, by its receipt.
-    pub fn entry(&self, leaf: f64, answer: &[u8]) -> Result<Entry, JsError> {
-        let entry = verify::receipt(&self.chain, &self.receipt(answer)?, None)?;
+    pub fn entry(&self, leaf: f64, response: &[u8]) -> Result<Entry, JsError> {
+        let entry = verify::receipt(&self.chain, &self.receipt(response)?, None)?;
         if entry.leaf_index != leaf as u64 {
             return Err(Rejected::new("the node proved another entry").into());
         }
-        Ok(self.told_entry(&entry))
+        Ok(self.to_entry(&entry))
     }
 
     /// The file that proves an entry to anybody offline, of its receipt and of the entry as a node gives it: with its
@@ -60,25 +60,25 @@ impl Ledger {
     #[wasm_bindgen(js_name = proofFile)]
     pub fn proof_file(&self, receipt: &[u8], entry: &[u8]) -> Result<Vec<u8>, JsError> {
         let receipt = self.receipt(receipt)?;
-        let answer = v1::GetEntryResponse::decode(entry).map_err(Rejected::new)?;
-        let entry = answer.entry.unwrap_or_default().entry.unwrap_or_default();
-        let shown = (!entry.body.is_empty()).then_some(&entry.body[..]);
-        verify::receipt(&self.chain, &receipt, shown)?;
+        let response = v1::GetEntryResponse::decode(entry).map_err(Rejected::new)?;
+        let entry = response.entry.unwrap_or_default().entry.unwrap_or_default();
+        let body = (!entry.body.is_empty()).then_some(&entry.body[..]);
+        verify::receipt(&self.chain, &receipt, body)?;
         let file = verify::entry_file(&self.chain, receipt, entry.body);
         Ok(verify::write_file(&file).to_vec())
     }
 }
 
 impl Ledger {
-    fn receipt(&self, answer: &[u8]) -> Result<v1::Receipt, Rejected> {
-        let answer = v1::GetReceiptResponse::decode(answer).map_err(Rejected::new)?;
-        let mut receipt = answer.receipt.unwrap_or_default();
+    fn receipt(&self, response: &[u8]) -> Result<v1::Receipt, Rejected> {
+        let response = v1::GetReceiptResponse::decode(response).map_err(Rejected::new)?;
+        let mut receipt = response.receipt.unwrap_or_default();
         let checkpoint = receipt.checkpoint.as_ref();
         self.pinned.complete(&mut receipt.epoch_changes, checkpoint);
         Ok(receipt)
     }
 
-    fn told_entry(&self, entry: &VerifiedEntry) -> Entry {
+    fn to_entry(&self, entry: &VerifiedEntry) -> Entry {
         let envelope = &entry.envelope;
         let kind = envelope.kind().as_str_name();
         let kind = kind.strip_prefix("ENTRY_KIND_").unwrap_or(kind);
@@ -101,7 +101,7 @@ impl Ledger {
     pub(crate) fn name(&self, key: &Bytes) -> String {
         let mut authors = self.chain.genesis.authors.iter();
         match authors.find(|author| author.public_key == *key) {
-            Some(author) => shown(&author.name),
+            Some(author) => escape(&author.name),
             None => hex::encode(key.get(..8).unwrap_or(key)),
         }
     }
@@ -109,7 +109,7 @@ impl Ledger {
 
 /// The height of the block in which an entry is, as a node says: where to begin to read.
 #[wasm_bindgen(js_name = heightOf)]
-pub fn height_of(answer: &[u8]) -> Result<f64, JsError> {
-    let answer = v1::GetEntryResponse::decode(answer).map_err(Rejected::new)?;
-    Ok(answer.entry.unwrap_or_default().height as f64)
+pub fn height_of(response: &[u8]) -> Result<f64, JsError> {
+    let response = v1::GetEntryResponse::decode(response).map_err(Rejected::new)?;
+    Ok(response.entry.unwrap_or_default().height as f64)
 }

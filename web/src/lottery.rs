@@ -18,7 +18,7 @@ use crate::certificate::Certificate;
 use crate::error::Rejected;
 use crate::ledger::Ledger;
 use crate::preparation::Preparation;
-use crate::text::{hash, shown};
+use crate::text::{escape, hash};
 
 /// A lottery under a certificate.
 #[wasm_bindgen]
@@ -109,7 +109,7 @@ impl Lottery {
     #[wasm_bindgen(getter)]
     pub fn contact(&self) -> Option<String> {
         let contact = &self.rules.contact;
-        (!contact.is_empty()).then(|| shown(contact))
+        (!contact.is_empty()).then(|| escape(contact))
     }
 
     /// "open", "frozen", "contributing", "drawing", "complete", "certified" or "voided".
@@ -128,7 +128,7 @@ impl Lottery {
     #[wasm_bindgen(getter)]
     pub fn voids(&self) -> Vec<String> {
         let voids = self.state.voids.iter();
-        voids.map(|void| shown(&void.reason)).collect()
+        voids.map(|void| escape(&void.reason)).collect()
     }
 
     /// Rows of the list so far, also those that corrections removed.
@@ -178,7 +178,7 @@ impl Lottery {
         let given = |key: &[u8]| self.state.contributions.iter().find(|c| c.seed_key == key);
         close::expected(&self.rules, &self.state)
             .map(|contributor| Contributor {
-                name: shown(&contributor.institution),
+                name: escape(&contributor.institution),
                 given_at_ms: given(&contributor.seed_key).map(|c| c.timestamp_ms as f64),
             })
             .collect()
@@ -224,7 +224,7 @@ impl Lottery {
     /// The beacon's name; none where all contributors together make the seed.
     #[wasm_bindgen(getter, js_name = beaconName)]
     pub fn beacon_name(&self) -> Option<String> {
-        self.beacon.as_ref().map(|beacon| shown(&beacon.id))
+        self.beacon.as_ref().map(|beacon| escape(&beacon.id))
     }
 
     /// Whether somebody holds the beacon's key, and knows its rounds beforehand.
@@ -294,8 +294,8 @@ impl Lottery {
         let result = self.state.results.get(tier as usize);
         let published = |r: &v1::TierResult| publication::published_ranks(&self.rules, r);
         Tier {
-            name: terms(tier).map_or(String::new(), |terms| shown(&terms.name)),
-            next: next.map(|next| shown(&next.name)),
+            name: terms(tier).map_or(String::new(), |terms| escape(&terms.name)),
+            next: next.map(|next| escape(&next.name)),
             quota: terms(tier).map_or(0.0, |terms| terms.quota.into()),
             entrants: result.map_or(0.0, |r| r.entrants as f64),
             winners: result.map_or(0.0, |r| r.winners as f64),
@@ -327,7 +327,7 @@ impl Wait {
         let awaited = awaited.into_iter().flatten();
         Wait {
             what: what.to_owned(),
-            awaited: awaited.map(|c| shown(&c.institution)).collect(),
+            awaited: awaited.map(|c| escape(&c.institution)).collect(),
             until_ms: wait.until_ms().map(|at| at as f64),
             turns: match wait {
                 W::Choices { through, .. } => Some(*through as f64),
@@ -340,15 +340,15 @@ impl Wait {
 #[wasm_bindgen]
 impl Ledger {
     /// The lottery in a node's answer; none where the certified map proves that there is none.
-    pub fn lottery(&self, id: &str, answer: &[u8]) -> Result<Option<Lottery>, JsError> {
-        Ok(self.proven_lottery(id, answer)?)
+    pub fn lottery(&self, id: &str, response: &[u8]) -> Result<Option<Lottery>, JsError> {
+        Ok(self.proven_lottery(id, response)?)
     }
 }
 
 impl Ledger {
-    fn proven_lottery(&self, id: &str, answer: &[u8]) -> Result<Option<Lottery>, Rejected> {
+    fn proven_lottery(&self, id: &str, response: &[u8]) -> Result<Option<Lottery>, Rejected> {
         let id = hash("the lottery's id", id)?;
-        let proven = self.map_value(answer, NAMESPACE, id.as_bytes())?;
+        let proven = self.map_value(response, NAMESPACE, id.as_bytes())?;
         let Some(value) = &proven.value else {
             return Ok(None);
         };
@@ -371,32 +371,32 @@ impl Ledger {
 
 /// The ids in a node's list of lotteries, oldest first: a hint where to look, which proves nothing.
 #[wasm_bindgen(js_name = lotteryIds)]
-pub fn lottery_ids(answer: &[u8]) -> Result<Vec<String>, JsError> {
-    let answer = v1::ListLotteriesResponse::decode(answer).map_err(Rejected::new)?;
-    let lotteries = answer.lotteries.iter();
+pub fn lottery_ids(response: &[u8]) -> Result<Vec<String>, JsError> {
+    let response = v1::ListLotteriesResponse::decode(response).map_err(Rejected::new)?;
+    let lotteries = response.lotteries.iter();
     Ok(lotteries.map(|one| hex::encode(&one.lottery_id)).collect())
 }
 
 /// Their titles, in the same order and as unproven: to search in.
 #[wasm_bindgen(js_name = lotteryTitles)]
-pub fn lottery_titles(answer: &[u8]) -> Result<Vec<String>, JsError> {
-    let answer = v1::ListLotteriesResponse::decode(answer).map_err(Rejected::new)?;
-    let states = answer.lotteries.into_iter().map(|one| one.lottery);
+pub fn lottery_titles(response: &[u8]) -> Result<Vec<String>, JsError> {
+    let response = v1::ListLotteriesResponse::decode(response).map_err(Rejected::new)?;
+    let states = response.lotteries.into_iter().map(|one| one.lottery);
     let rules = states.map(|state| state.and_then(|state| state.rules).unwrap_or_default());
     Ok(rules.map(|rules| title(&rules)).collect())
 }
 
 /// Where the list goes on; empty: it ended.
 #[wasm_bindgen(js_name = moreLotteries)]
-pub fn more_lotteries(answer: &[u8]) -> Result<String, JsError> {
-    let answer = v1::ListLotteriesResponse::decode(answer).map_err(Rejected::new)?;
-    Ok(answer.next_page_token)
+pub fn more_lotteries(response: &[u8]) -> Result<String, JsError> {
+    let response = v1::ListLotteriesResponse::decode(response).map_err(Rejected::new)?;
+    Ok(response.next_page_token)
 }
 
 /// A lottery's title. That of a test draw begins with words in both languages, so that no list, window or
 /// photograph shows it as a real one.
 pub(crate) fn title(rules: &v1::LotteryOpen) -> String {
-    let title = shown(&rules.title);
+    let title = escape(&rules.title);
     match rules.test_draw {
         true => format!("测试摇号 TEST DRAW · {title}"),
         false => title,

@@ -26,7 +26,7 @@ use crate::error::Rejected;
 use crate::ledger::Ledger;
 use crate::lottery::{stage, title};
 use crate::preparation::Preparation;
-use crate::text::{hash, shown};
+use crate::text::{escape, hash};
 
 /// An applicant's receipt: it opens one row of the roster.
 #[wasm_bindgen]
@@ -231,15 +231,19 @@ pub struct Choice {
 impl Ledger {
     /// The result of the applicant with this receipt, from a node's answer. None where the row is
     /// proven, and the receipt is not its receipt. Fails where the answer proves nothing.
-    pub fn standing(&self, receipt: &Receipt, answer: &[u8]) -> Result<Option<Standing>, JsError> {
-        let answer = v1::GetApplicantProofResponse::decode(answer).map_err(Rejected::new)?;
-        let proof = answer.proof.unwrap_or_default();
+    pub fn standing(
+        &self,
+        receipt: &Receipt,
+        response: &[u8],
+    ) -> Result<Option<Standing>, JsError> {
+        let response = v1::GetApplicantProofResponse::decode(response).map_err(Rejected::new)?;
+        let proof = response.proof.unwrap_or_default();
         Ok(self.applicant(proof, Some(receipt))?)
     }
 
     /// The same, from the proof in the receipt's file, in hex digits.
     #[wasm_bindgen(js_name = standingThen)]
-    pub fn standing_then(
+    pub fn standing_from_proof(
         &self,
         receipt: &Receipt,
         proof: &str,
@@ -255,10 +259,10 @@ impl Ledger {
         &self,
         lottery: &str,
         serial: u32,
-        answer: &[u8],
+        response: &[u8],
     ) -> Result<Option<Standing>, JsError> {
-        let answer = v1::GetApplicantProofResponse::decode(answer).map_err(Rejected::new)?;
-        let proof = answer.proof.unwrap_or_default();
+        let response = v1::GetApplicantProofResponse::decode(response).map_err(Rejected::new)?;
+        let proof = response.proof.unwrap_or_default();
         if hash("the lottery's id", lottery)?.0[..] != proof.lottery_id
             || proof.serial != serial.into()
         {
@@ -308,11 +312,11 @@ impl Ledger {
         let prize = standing::prize(&checked, now_ms);
         let certificate = Certificate::of(&checkpoint);
         let opened = opening.is_some();
-        let standing = self.told(&proof, &checked, prize, opened, certificate)?;
+        let standing = self.to_standing(&proof, &checked, prize, opened, certificate)?;
         Ok(Some(standing))
     }
 
-    fn told(
+    fn to_standing(
         &self,
         proof: &v1::ApplicantProof,
         checked: &Checked,
@@ -352,7 +356,7 @@ impl Ledger {
             title: title(&rules),
             stage: stage(lottery.stage()),
             attempt: lottery.attempt,
-            tier: tier.map(|tier| shown(&tier.name)),
+            tier: tier.map(|tier| escape(&tier.name)),
             entrants: match result.entrants {
                 0 => taking_part(lottery) as f64,
                 entrants => entrants as f64,
@@ -373,7 +377,7 @@ impl Round {
     fn of(round: &journey::Round<'_>) -> Round {
         let rank = round.rank.filter(|_| round.is_drawn);
         Round {
-            name: shown(round.name),
+            name: escape(round.name),
             winners: round.prizes as f64,
             rank: rank.map(|rank| (rank + 1) as f64),
         }
@@ -385,7 +389,7 @@ impl Choice {
         Choice {
             position: choice.rank.map(|rank| (rank + 1) as f64),
             choosers: choice.of as f64,
-            unit: choice.unit.map(shown),
+            unit: choice.unit.map(escape),
             absent_at_ms: choice.absent_at_ms.map(|at| at as f64),
         }
     }

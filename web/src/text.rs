@@ -6,7 +6,7 @@ use cairn_ledger::visible;
 use crate::error::Rejected;
 
 /// Text from the ledger, for a person.
-pub(crate) fn shown(text: &str) -> String {
+pub(crate) fn escape(text: &str) -> String {
     visible::escape(text).into_owned()
 }
 

@@ -33,12 +33,16 @@ pub struct ResultsPage {
 impl ResultsPage {
     /// Reads a node's answer.
     #[wasm_bindgen(constructor)]
-    pub fn new(answer: &[u8]) -> Result<ResultsPage, JsError> {
-        let answer = v1::ListResultsResponse::decode(answer).map_err(Rejected::new)?;
+    pub fn new(response: &[u8]) -> Result<ResultsPage, JsError> {
+        let response = v1::ListResultsResponse::decode(response).map_err(Rejected::new)?;
         Ok(ResultsPage {
-            serials: answer.serials.iter().map(|serial| *serial as f64).collect(),
-            more: answer.next_page_token,
-            first_rank: answer.first_rank,
+            serials: response
+                .serials
+                .iter()
+                .map(|serial| *serial as f64)
+                .collect(),
+            more: response.next_page_token,
+            first_rank: response.first_rank,
         })
     }
 }
@@ -69,7 +73,7 @@ impl Ledger {
         page: &ResultsPage,
         ends: [&[u8]; 2],
     ) -> Result<(), Rejected> {
-        let [first, last] = ends.map(|answer| self.ranked(lottery, tier, answer));
+        let [first, last] = ends.map(|response| self.ranked(lottery, tier, response));
         let (first, last) = (first?, last?);
         if first.root != last.root || first.rank != page.first_rank {
             return Err(Rejected::new("the proofs are of other ranks than the list"));
@@ -91,9 +95,9 @@ impl Ledger {
     }
 
     /// The verified rank of one applicant.
-    fn ranked(&self, lottery: &Hash, tier: u32, answer: &[u8]) -> Result<Ranked, Rejected> {
-        let answer = v1::GetApplicantProofResponse::decode(answer).map_err(Rejected::new)?;
-        let mut proof = answer.proof.unwrap_or_default();
+    fn ranked(&self, lottery: &Hash, tier: u32, response: &[u8]) -> Result<Ranked, Rejected> {
+        let response = v1::GetApplicantProofResponse::decode(response).map_err(Rejected::new)?;
+        let mut proof = response.proof.unwrap_or_default();
         let checkpoint = proof.checkpoint.as_ref();
         self.pinned.complete(&mut proof.epoch_changes, checkpoint);
         let (checked, _) = verify::applicant(&self.chain, &proof, None).map_err(Rejected::new)?;

@@ -12,16 +12,16 @@ pub const OTHER_NODE: &str = "ask another node with --node";
 
 /// Says that `what`, such as "this list is", is as of this time.
 pub fn sentence(what: &str, as_of_ms: u64) -> String {
-    format!("{what} as of {}", told(as_of_ms, OTHER_NODE))
+    format!("{what} as of {}", describe(as_of_ms, OTHER_NODE))
 }
 
 /// A line of a table that says how old the answer is, and what to do about it. None if it is recent.
-pub fn as_of(as_of_ms: u64, what_to_do: &str) -> Option<(String, String)> {
+pub fn as_of(as_of_ms: u64, advice: &str) -> Option<(String, String)> {
     let is_old = is_old(as_of_ms, system::now_ms());
-    is_old.then(|| ("as of".to_owned(), told(as_of_ms, what_to_do)))
+    is_old.then(|| ("as of".to_owned(), describe(as_of_ms, advice)))
 }
 
-fn told(as_of_ms: u64, what_to_do: &str) -> String {
+fn describe(as_of_ms: u64, advice: &str) -> String {
     let time = timestamp(as_of_ms);
-    format!("{time}: what happened since is unknown; {what_to_do}")
+    format!("{time}: what happened since is unknown; {advice}")
 }

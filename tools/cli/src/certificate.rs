@@ -7,7 +7,7 @@ use serde::Serialize;
 use crate::output::{count, line, timestamp};
 
 /// What no checkpoint proves.
-pub const NOT_SHOWN: [&str; 4] = [
+pub const NOT_PROVEN: [&str; 4] = [
     "that recorded statements are true, only that they were recorded in this form, and by when",
     "that a ledger time is right: the leader sets it, and it may be behind",
     "that no submitted entry was left out: check the status of your own entries",
@@ -118,7 +118,7 @@ impl Certificate {
     }
 
     fn cosigners_label(&self) -> String {
-        let words = self.cosigners.iter().map(|cosigner| {
+        let labels = self.cosigners.iter().map(|cosigner| {
             let Cosigner {
                 institution,
                 role,
@@ -126,7 +126,7 @@ impl Certificate {
             } = cosigner;
             format!("{institution} ({role}) at {cosigned_at}")
         });
-        words.collect::<Vec<_>>().join("\n")
+        labels.collect::<Vec<_>>().join("\n")
     }
 }
 

@@ -39,7 +39,7 @@ pub struct Cli {
     pub global: Global,
     /// The subject of the command.
     #[command(subcommand)]
-    pub noun: Noun,
+    pub subject: Subject,
 }
 
 /// Looks up a variable of the environment.
@@ -67,7 +67,7 @@ fn without_empty_variables(command: clap::Command, variable: Variable<'_>) -> cl
 
 /// The subjects that have commands.
 #[derive(Debug, Subcommand)]
-pub enum Noun {
+pub enum Subject {
     /// Open the desk in the browser, where offices read, sign and hand on without commands
     #[command(after_help = "\
 Examples:
@@ -169,26 +169,26 @@ drafts. Genesis and nodes are needed once; the page asks for them, too.")]
     Audit(audit::Command),
 }
 
-impl Noun {
+impl Subject {
     /// Runs the command.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         match self {
-            Noun::Desk(args) => desk::run(global, args).await,
-            Noun::Key(command) => key::run(global, command).await,
-            Noun::Genesis(command) => genesis::run(global, command).await,
-            Noun::Entry(command) => entry::run(global, command).await,
-            Noun::Lottery(command) => lottery::run(global, command).await,
-            Noun::Code(command) => code::run(global, command).await,
-            Noun::Intake(command) => intake::run(global, command).await,
-            Noun::Pass(command) => pass::run(global, command).await,
-            Noun::Trust(command) => trust::run(global, command).await,
-            Noun::Evidence(command) => evidence::run(global, command).await,
-            Noun::Proof(command) => proof::run(global, command).await,
-            Noun::Checkpoint(command) => checkpoint::run(global, command).await,
-            Noun::Tlog(command) => tlog::run(global, command).await,
-            Noun::Member(command) => member::run(global, command).await,
-            Noun::Rules(command) => rules::run(global, command).await,
-            Noun::Audit(command) => audit::run(global, command).await,
+            Subject::Desk(args) => desk::run(global, args).await,
+            Subject::Key(command) => key::run(global, command).await,
+            Subject::Genesis(command) => genesis::run(global, command).await,
+            Subject::Entry(command) => entry::run(global, command).await,
+            Subject::Lottery(command) => lottery::run(global, command).await,
+            Subject::Code(command) => code::run(global, command).await,
+            Subject::Intake(command) => intake::run(global, command).await,
+            Subject::Pass(command) => pass::run(global, command).await,
+            Subject::Trust(command) => trust::run(global, command).await,
+            Subject::Evidence(command) => evidence::run(global, command).await,
+            Subject::Proof(command) => proof::run(global, command).await,
+            Subject::Checkpoint(command) => checkpoint::run(global, command).await,
+            Subject::Tlog(command) => tlog::run(global, command).await,
+            Subject::Member(command) => member::run(global, command).await,
+            Subject::Rules(command) => rules::run(global, command).await,
+            Subject::Audit(command) => audit::run(global, command).await,
         }
     }
 }
@@ -202,7 +202,7 @@ mod tests {
     use crate::global::Format;
 
     #[test]
-    fn the_command_line_is_sound() {
+    fn the_command_line_is_consistent() {
         Cli::command().debug_assert();
     }
 
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn shared_flags_stand_before_or_behind_the_noun() {
+    fn global_flags_are_accepted_before_or_after_the_subcommand() {
         let before = ["cairn", "-o", "json", "--node", "http://a:1,http://b:2"];
         let cli = Cli::try_parse_from(before.iter().chain(&["checkpoint", "show"])).unwrap();
         assert_eq!(cli.global.output, Format::Json);

@@ -22,7 +22,7 @@ pub fn code(failure: &Failure) -> u8 {
 
 /// The failure's message, with the flags or the command that help.
 pub fn message(failure: &Failure) -> String {
-    let (what, next) = match failure {
+    let (what, hint) = match failure {
         Failure::Caused { failure, cause } => {
             let what = match **failure {
                 Failure::Caused { .. } => message(failure),
@@ -31,15 +31,15 @@ pub fn message(failure: &Failure) -> String {
             (what, advice(cause))
         }
         Failure::Unknown(what) => {
-            let next = "name other nodes with --node, or wait longer with --timeout";
-            (what.clone(), Some(next.to_owned()))
+            let hint = "name other nodes with --node, or wait longer with --timeout";
+            (what.clone(), Some(hint.to_owned()))
         }
         failure => (failure.to_string(), None),
     };
-    match next {
+    match hint {
         // Behind a list, on a line of its own.
-        Some(next) if what.contains('\n') => format!("{what}\n{next}"),
-        Some(next) => format!("{what}; {next}"),
+        Some(hint) if what.contains('\n') => format!("{what}\n{hint}"),
+        Some(hint) => format!("{what}; {hint}"),
         None => what,
     }
 }
@@ -137,13 +137,13 @@ mod tests {
     #[test]
     fn each_cause_adds_its_advice() {
         let failure = Failure::NotFound("m".into()).because(Cause::NoLottery);
-        let told = message(&failure.because(Cause::OldAnswer(0)));
-        assert!(told.starts_with("m; list all lotteries"), "{told}");
-        assert!(told.contains("; this is as of 1970-01-01"), "{told}");
-        let told = message(&Failure::Unknown("m".into()));
+        let text = message(&failure.because(Cause::OldAnswer(0)));
+        assert!(text.starts_with("m; list all lotteries"), "{text}");
+        assert!(text.contains("; this is as of 1970-01-01"), "{text}");
+        let text = message(&Failure::Unknown("m".into()));
         assert!(
-            told.starts_with("m; ") && told.contains("--timeout"),
-            "{told}"
+            text.starts_with("m; ") && text.contains("--timeout"),
+            "{text}"
         );
     }
 }

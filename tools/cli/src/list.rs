@@ -51,7 +51,7 @@ pub fn names(
 }
 
 /// Parses words of which clap knows the possible ones.
-pub fn words<T: ValueEnum>(typed: &str) -> Result<List<T>, String> {
+pub fn enum_values<T: ValueEnum>(typed: &str) -> Result<List<T>, String> {
     let known = T::value_variants().iter();
     let known = known.filter_map(ValueEnum::to_possible_value);
     let known: Vec<String> = known.map(|value| value.get_name().to_owned()).collect();

@@ -32,12 +32,15 @@ fn main() -> ExitCode {
     let args = std::env::args_os().collect();
     let mut command = cli::command();
     let args = profile::complete(&command, args);
-    let args = args.unwrap_or_else(|wrong| {
+    let args = args.unwrap_or_else(|error| {
         let kind = clap::error::ErrorKind::ValueValidation;
-        command.error(kind, wrong).exit()
+        command.error(kind, error).exit()
     });
     let cli = Cli::from_arg_matches(&command.get_matches_from(args));
-    let Cli { mut global, noun } = cli.unwrap_or_else(|error| error.exit());
+    let Cli {
+        mut global,
+        subject,
+    } = cli.unwrap_or_else(|error| error.exit());
     global.split_nodes();
     if !global.quiet && global.output == Format::Table {
         nodes::show_waiting(|text| output::note(format_args!("note: {text}")));
@@ -48,7 +51,7 @@ fn main() -> ExitCode {
         .enable_all()
         .build()
         .map_err(|error| Failure::Failed(format!("cannot start: {error}")));
-    match runtime.and_then(|runtime| runtime.block_on(noun.run(&global))) {
+    match runtime.and_then(|runtime| runtime.block_on(subject.run(&global))) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             output::failure(&global, &failure);

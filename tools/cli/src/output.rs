@@ -26,7 +26,7 @@ pub use cairn_client::text::{count, entries, ledger_time, many, spoken, timestam
 
 /// Exit code if the reader closed the pipe: 128 + SIGPIPE, as in shells. Not 0, because a check may
 /// not have finished.
-const READER_GONE: i32 = 141;
+const EXIT_BROKEN_PIPE: i32 = 141;
 
 /// Buffer for lines, in bytes.
 const LINES_BUFFER: usize = 1 << 16;
@@ -84,8 +84,8 @@ pub fn qr(global: &Global, qr: &Qr, alone: bool) {
         let clear = if alone && terminal { CLEAR } else { "" };
         let size = Term::stdout().size_checked();
         let narrow = size.and_then(|(_, columns)| too_narrow(columns.into(), qr.columns()));
-        let shown = narrow.unwrap_or_else(|| qr.terminal(terminal));
-        emit(&format!("{clear}{shown}"));
+        let text = narrow.unwrap_or_else(|| qr.terminal(terminal));
+        emit(&format!("{clear}{text}"));
     }
 }
 
@@ -118,7 +118,7 @@ pub fn note_age(what: &str, as_of_ms: u64) {
 }
 
 /// Whether stdin and stderr are terminals, so that a question can be answered.
-pub fn is_answered() -> bool {
+pub fn is_interactive() -> bool {
     io::stdin().is_terminal() && io::stderr().is_terminal()
 }
 
@@ -189,18 +189,18 @@ fn json_text<T: Serialize + ?Sized>(value: &T) -> String {
         return text;
     }
     // Control characters occur only inside JSON strings, where the escape has the same meaning.
-    let mut shown = String::with_capacity(text.len() + 16);
+    let mut escaped = String::with_capacity(text.len() + 16);
     for character in text.chars() {
         if visible::is_hidden(character) {
             for unit in character.encode_utf16(&mut [0; 2]) {
                 // Writing to a string does not fail.
-                let _ = write!(shown, "\\u{unit:04x}");
+                let _ = write!(escaped, "\\u{unit:04x}");
             }
         } else {
-            shown.push(character);
+            escaped.push(character);
         }
     }
-    shown
+    escaped
 }
 
 /// Formats names and values in two columns. Further lines of a value are indented below its first.
@@ -220,10 +220,10 @@ fn pairs(lines: &[(String, String)]) -> String {
 
 /// Formats a table whose columns are as wide as their widest cell.
 fn columns(lines: &[Vec<String>]) -> String {
-    let shown = |cell: &String| visible::escape(cell).into_owned();
+    let escape = |cell: &String| visible::escape(cell).into_owned();
     let lines: Vec<Vec<String>> = lines
         .iter()
-        .map(|line| line.iter().map(shown).collect())
+        .map(|line| line.iter().map(escape).collect())
         .collect();
     let count = lines.iter().map(Vec::len).max().unwrap_or(0);
     let widest = |column: usize| {
@@ -255,7 +255,9 @@ fn emit(text: &str) {
 fn finish(written: io::Result<()>) {
     match written {
         Ok(()) => {}
-        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => std::process::exit(READER_GONE),
+        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => {
+            std::process::exit(EXIT_BROKEN_PIPE)
+        }
         Err(error) => {
             note(format_args!("error: cannot write the result: {error}"));
             std::process::exit(1);

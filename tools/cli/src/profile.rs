@@ -52,18 +52,18 @@ fn add(
     if let Some(unknown) = table.keys().find(|flag| !known.contains(*flag)) {
         return Err(format!("no command has the flag --{unknown}"));
     }
-    let (mut asked, mut given) = (command, matches);
+    let (mut subcommand, mut given) = (command, matches);
     let mut flags: Vec<&Arg> = command.get_arguments().collect();
     while let Some((name, inner)) = given.subcommand() {
-        let Some(next) = asked.find_subcommand(name) else {
+        let Some(next) = subcommand.find_subcommand(name) else {
             break;
         };
-        (asked, given) = (next, inner);
-        flags.extend(asked.get_arguments());
+        (subcommand, given) = (next, inner);
+        flags.extend(subcommand.get_arguments());
     }
     for (flag, value) in table {
         let arg = flags.iter().find(|arg| arg.get_long() == Some(&flag));
-        let Some(arg) = arg.filter(|arg| is_open(asked, given, arg)) else {
+        let Some(arg) = arg.filter(|arg| is_unset(subcommand, given, arg)) else {
             continue;
         };
         let is_file = arg.get_value_names().is_some_and(|names| {
@@ -95,8 +95,8 @@ fn add(
 }
 
 /// Whether `arg` was not given, and no conflicting flag either.
-fn is_open(command: &Command, given: &ArgMatches, arg: &Arg) -> bool {
-    let said = |id: &str| {
+fn is_unset(command: &Command, given: &ArgMatches, arg: &Arg) -> bool {
+    let is_set = |id: &str| {
         let source = given
             .try_contains_id(id)
             .ok()
@@ -107,14 +107,15 @@ fn is_open(command: &Command, given: &ArgMatches, arg: &Arg) -> bool {
         )
     };
     // clap lists a conflict at only one of the two flags.
-    let against = |one: &Arg, other: &Arg| {
+    let in_conflict = |one: &Arg, other: &Arg| {
         let conflicts = command.get_arg_conflicts_with(one);
         conflicts.iter().any(|arg| arg.get_id() == other.get_id())
     };
     let mut others = command
         .get_arguments()
-        .filter(|other| said(other.get_id().as_str()));
-    !said(arg.get_id().as_str()) && !others.any(|other| against(arg, other) || against(other, arg))
+        .filter(|other| is_set(other.get_id().as_str()));
+    !is_set(arg.get_id().as_str())
+        && !others.any(|other| in_conflict(arg, other) || in_conflict(other, arg))
 }
 
 /// Collects the long flags of a command and of its subcommands.
@@ -180,10 +181,10 @@ mod tests {
 
     #[test]
     fn a_flag_that_no_command_has_is_named() {
-        let wrong = completed("genisis = \"genesis.bin\"\n", "lottery list").unwrap_err();
+        let error = completed("genisis = \"genesis.bin\"\n", "lottery list").unwrap_err();
         assert!(
-            wrong.contains("no command has the flag --genisis"),
-            "{wrong}"
+            error.contains("no command has the flag --genisis"),
+            "{error}"
         );
     }
 }

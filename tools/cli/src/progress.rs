@@ -14,7 +14,7 @@ use crate::output;
 const TEMPLATE: &str = "{msg} {bar:30} {human_pos}/{human_len}  {per_sec}  {eta}";
 
 /// Jobs shorter than this show no progress.
-const WORTH_TELLING: Duration = Duration::from_secs(1);
+const MIN_REPORTED_DURATION: Duration = Duration::from_secs(1);
 
 /// The progress of a long job.
 #[derive(Debug)]
@@ -46,7 +46,7 @@ impl Bar {
     /// Sets the number of completed steps.
     pub fn set_position(&self, steps: u64) {
         self.bar.set_position(steps);
-        self.tell();
+        self.report_quarter();
     }
 
     /// Removes the bar.
@@ -55,14 +55,16 @@ impl Bar {
     }
 
     /// Prints a line for each quarter that was reached.
-    fn tell(&self) {
-        let Some(told) = &self.quarters else { return };
-        if self.bar.elapsed() < WORTH_TELLING {
+    fn report_quarter(&self) {
+        let Some(reported) = &self.quarters else {
+            return;
+        };
+        if self.bar.elapsed() < MIN_REPORTED_DURATION {
             return;
         }
         let (position, len) = (self.bar.position(), self.bar.length().unwrap_or(0));
         let quarter = quarter(position, len);
-        if quarter > told.fetch_max(quarter, Ordering::Relaxed) {
+        if quarter > reported.fetch_max(quarter, Ordering::Relaxed) {
             let (position, len) = (output::count(position), output::count(len));
             let (what, percent) = (self.bar.message(), quarter * 25);
             output::note(format_args!("{what}: {percent} %, {position} of {len}"));
@@ -75,8 +77,8 @@ impl Progress for Bar {
         self.bar.set_message(what);
         self.bar.set_position(0);
         self.bar.reset_elapsed();
-        if let Some(told) = &self.quarters {
-            told.store(0, Ordering::Relaxed);
+        if let Some(reported) = &self.quarters {
+            reported.store(0, Ordering::Relaxed);
         }
     }
 

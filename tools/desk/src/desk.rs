@@ -12,16 +12,16 @@ use cairn_client::settings::Tls;
 use cairn_office::language::Language;
 use maud::{Markup, html};
 
-use crate::error::Wrong;
-use crate::job_runner::Work;
+use crate::error::DeskError;
+use crate::job_runner::JobRunner;
 use crate::options::Options;
-use crate::store::folder::{self, Folder, Settings, failed};
+use crate::store::folder::{self, Folder, Settings, file_error};
 use crate::store::keys::{self, Keys};
-use crate::ui::messages::Words;
+use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, Tab};
 
 /// How long a page waits for a node. Steps wait longer.
-const PATIENCE: Duration = Duration::from_secs(8);
+const PAGE_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// The desk of one office.
 #[derive(Debug)]
@@ -29,7 +29,7 @@ pub struct Desk {
     /// The office's files.
     pub folder: Folder,
     /// Steps that run.
-    pub work: Work,
+    pub jobs: JobRunner,
     settings: Mutex<Settings>,
     session: tokio::sync::Mutex<Option<Arc<Session>>>,
     last_use: Mutex<Instant>,
@@ -37,11 +37,11 @@ pub struct Desk {
 
 /// What a request leads to.
 #[derive(Debug)]
-pub enum Answer {
+pub enum Reply {
     /// A page with this title.
     Page(String, Markup),
     /// Another page.
-    Go(String),
+    Redirect(String),
     /// A file to save: its name, its type and its content.
     File(String, &'static str, Vec<u8>),
 }
@@ -52,16 +52,16 @@ impl Desk {
         let mut settings = folder.settings()?;
         if let Some(genesis) = &options.genesis {
             read_genesis(genesis)?;
-            let bytes = std::fs::read(genesis).map_err(|error| failed(genesis, &error))?;
+            let bytes = std::fs::read(genesis).map_err(|error| file_error(genesis, &error))?;
             folder::write(&folder.genesis(), &bytes)?;
         }
         if !options.nodes.is_empty() {
             settings.nodes.clone_from(&options.nodes);
-            folder.keep(&settings)?;
+            folder.save_settings(&settings)?;
         }
         Ok(Desk {
             folder,
-            work: Work::default(),
+            jobs: JobRunner::default(),
             settings: Mutex::new(settings),
             session: tokio::sync::Mutex::default(),
             last_use: Mutex::new(Instant::now()),
@@ -74,30 +74,30 @@ impl Desk {
     }
 
     /// Changes the settings, and connects anew.
-    pub async fn change(&self, change: impl FnOnce(&mut Settings)) -> Result<(), Failure> {
+    pub async fn update_settings(&self, change: impl FnOnce(&mut Settings)) -> Result<(), Failure> {
         let mut settings = self.settings();
         change(&mut settings);
-        self.folder.keep(&settings)?;
+        self.folder.save_settings(&settings)?;
         *lock(&self.settings) = settings;
         *self.session.lock().await = None;
         Ok(())
     }
 
     /// Takes the browser's language, if nobody has chosen one.
-    pub async fn greet(&self, languages: Option<&HeaderValue>) {
+    pub async fn adopt_language(&self, languages: Option<&HeaderValue>) {
         let languages = languages.and_then(|value| value.to_str().ok());
         let first = languages.unwrap_or_default();
         if self.settings().language.is_empty() && !first.is_empty() {
             let language = if first.starts_with("zh") { "zh" } else { "en" };
             let _ = self
-                .change(|settings| language.clone_into(&mut settings.language))
+                .update_settings(|settings| language.clone_into(&mut settings.language))
                 .await;
         }
     }
 
     /// The texts in the user's language.
-    pub fn words(&self) -> Words {
-        Words(match lock(&self.settings).language.as_str() {
+    pub fn messages(&self) -> Messages {
+        Messages(match lock(&self.settings).language.as_str() {
             "en" => Language::English,
             _ => Language::Chinese,
         })
@@ -115,7 +115,7 @@ impl Desk {
             return Ok(session.clone());
         }
         let mut settings = self.connection()?;
-        settings.timeout = PATIENCE;
+        settings.timeout = PAGE_TIMEOUT;
         let session = Arc::new(connect(&settings).await?);
         *known = Some(session.clone());
         Ok(session)
@@ -139,46 +139,50 @@ impl Desk {
     }
 
     /// Notes that somebody uses the desk.
-    pub fn note_use(&self) {
+    pub fn touch(&self) {
         *lock(&self.last_use) = Instant::now();
     }
 
     /// Whether somebody used the desk within this time, or a step runs.
     pub fn is_used(&self, within: Duration) -> bool {
-        if self.work.is_busy() {
-            self.note_use();
+        if self.jobs.is_busy() {
+            self.touch();
         }
         lock(&self.last_use).elapsed() < within
     }
 
     /// Answers a request. A failure becomes a page that says what to do.
-    pub async fn answer(
+    pub async fn respond(
         &self,
         tab: Tab,
-        work: impl Future<Output = Result<Answer, Wrong>>,
+        handler: impl Future<Output = Result<Reply, DeskError>>,
     ) -> Response {
-        let w = self.words();
+        let msg = self.messages();
         if !self.is_set_up() && tab != Tab::Settings {
-            return go("/settings");
+            return redirect("/settings");
         }
-        let (status, title, body) = match work.await {
-            Ok(Answer::Page(title, body)) => (StatusCode::OK, title, body),
-            Ok(Answer::Go(address)) => return go(&address),
-            Ok(Answer::File(name, kind, content)) => return file(&name, kind, content),
-            Err(failed) => {
+        let (status, title, body) = match handler.await {
+            Ok(Reply::Page(title, body)) => (StatusCode::OK, title, body),
+            Ok(Reply::Redirect(address)) => return redirect(&address),
+            Ok(Reply::File(name, kind, content)) => return file(&name, kind, content),
+            Err(error) => {
                 // Perhaps the nodes were restarted with another address.
                 *self.session.lock().await = None;
-                let title = w.not_done();
+                let title = msg.not_done();
                 let body = html! {
                     h1 { (title) }
-                    (widgets::wrong(w, &failed))
-                    p.actions { a.button.second href="" data-back { (w.back()) } }
+                    (widgets::error_notice(msg, &error))
+                    p.actions { a.button.second href="" data-back { (msg.back()) } }
                 };
                 (StatusCode::UNPROCESSABLE_ENTITY, title, body)
             }
         };
         let office = self.name().await;
-        (status, Html(widgets::page(w, tab, &office, &title, &body))).into_response()
+        (
+            status,
+            Html(widgets::page(msg, tab, &office, &title, &body)),
+        )
+            .into_response()
     }
 
     /// The names of the office, as the ledger knows them. Empty if no node answers.
@@ -198,11 +202,11 @@ impl Desk {
 }
 
 /// The id in an address.
-pub fn id(text: &str) -> Result<cairn_ledger::hash::Hash, Wrong> {
-    session::parse_hash(text).map_err(|why| Wrong::Failed(Failure::Usage(why)))
+pub fn parse_id(text: &str) -> Result<cairn_ledger::hash::Hash, DeskError> {
+    session::parse_hash(text).map_err(|error| DeskError::Failed(Failure::Usage(error)))
 }
 
-fn go(address: &str) -> Response {
+fn redirect(address: &str) -> Response {
     (StatusCode::SEE_OTHER, [(header::LOCATION, address)]).into_response()
 }
 

@@ -8,35 +8,35 @@ use cairn_proto::{chinese, schema};
 
 /// Why a step was not taken.
 #[derive(Debug)]
-pub enum Wrong {
+pub enum DeskError {
     /// The desk's own explanation.
-    Told(Both),
+    Message(Both),
     /// A step of the office failed, or a node refused something.
     Failed(Failure),
 }
 
-impl From<Failure> for Wrong {
-    fn from(failure: Failure) -> Wrong {
-        Wrong::Failed(failure)
+impl From<Failure> for DeskError {
+    fn from(failure: Failure) -> DeskError {
+        DeskError::Failed(failure)
     }
 }
 
-impl Wrong {
+impl DeskError {
     /// An explanation in both languages.
-    pub fn told(zh: impl Into<String>, en: impl Into<String>) -> Wrong {
-        Wrong::Told(Both::of(zh, en))
+    pub fn message(zh: impl Into<String>, en: impl Into<String>) -> DeskError {
+        DeskError::Message(Both::of(zh, en))
     }
 
     /// An address names a step that does not exist.
-    pub fn no_step() -> Wrong {
-        Wrong::told("没有这一步。", "There is no such step.")
+    pub fn unknown_step() -> DeskError {
+        DeskError::message("没有这一步。", "There is no such step.")
     }
 
     /// The rules rejected an entry, or would do so.
-    pub fn rejected(reason: RejectReason, detail: &str) -> Wrong {
+    pub fn rejected(reason: RejectReason, detail: &str) -> DeskError {
         let name = reason.as_str_name();
         let name = name.trim_start_matches("REJECT_REASON_");
-        Wrong::Failed(Failure::Refused {
+        DeskError::Failed(Failure::Refused {
             reason: name.to_owned(),
             message: format!("{name} {detail}"),
         })
@@ -45,16 +45,16 @@ impl Wrong {
     /// What happened, in a sentence or two.
     pub fn headline(&self) -> Both {
         match self {
-            Wrong::Told(said) => said.clone(),
-            Wrong::Failed(failure) => headline(failure),
+            DeskError::Message(message) => message.clone(),
+            DeskError::Failed(failure) => headline(failure),
         }
     }
 
     /// Whether it is not known what happened, which is never a "no".
     pub fn is_unknown(&self) -> bool {
         match self {
-            Wrong::Told(_) => false,
-            Wrong::Failed(failure) => {
+            DeskError::Message(_) => false,
+            DeskError::Failed(failure) => {
                 matches!(failure.kind(), Failure::Unknown(_))
                     || matches!(failure.cause(), Some(Cause::Undecided(_) | Cause::NoNode))
             }
@@ -64,8 +64,8 @@ impl Wrong {
     /// The complete message, in English, if it says more than the headline.
     pub fn details(&self) -> Option<String> {
         match self {
-            Wrong::Told(_) => None,
-            Wrong::Failed(failure) => Some(failure.to_string()),
+            DeskError::Message(_) => None,
+            DeskError::Failed(failure) => Some(failure.to_string()),
         }
     }
 }
@@ -100,7 +100,7 @@ fn headline(failure: &Failure) -> Both {
         _ => {}
     }
     match failure.kind() {
-        Failure::Refused { reason, .. } => refused(reason),
+        Failure::Refused { reason, .. } => explain_refusal(reason),
         Failure::QuorumNotMet(_) => Both::of(
             "签名的机构不够，原因见下面。",
             "Too few institutions have signed. The reason is below.",
@@ -127,7 +127,7 @@ fn headline(failure: &Failure) -> Both {
 }
 
 /// The explanation of a reject reason, or of another reason that a node gave.
-fn refused(name: &str) -> Both {
+fn explain_refusal(name: &str) -> Both {
     match RejectReason::from_str_name(&format!("REJECT_REASON_{name}")) {
         Some(reason) => {
             let value = schema::REJECT_REASON.value(reason as i32);
@@ -147,20 +147,20 @@ mod tests {
 
     #[test]
     fn a_rejection_is_explained_in_both_languages() {
-        let refused = Wrong::from(Failure::Refused {
+        let refusal = DeskError::from(Failure::Refused {
             reason: "NOTICE_PERIOD".to_owned(),
             message: "too early".to_owned(),
         });
-        let Both { zh, en } = refused.headline();
+        let Both { zh, en } = refusal.headline();
         assert!(zh.contains("公示"), "{zh}");
         assert!(en.contains("public for as long"), "{en}");
-        assert_eq!(refused.details().as_deref(), Some("too early"));
-        assert!(!refused.is_unknown());
+        assert_eq!(refusal.details().as_deref(), Some("too early"));
+        assert!(!refusal.is_unknown());
     }
 
     #[test]
     fn silence_is_unknown() {
-        let silent = Wrong::from(Failure::Unknown("no answer".to_owned()));
+        let silent = DeskError::from(Failure::Unknown("no answer".to_owned()));
         assert!(silent.is_unknown());
         assert!(silent.headline().en.contains("nothing is known"));
     }

@@ -15,17 +15,17 @@ use cairn_client::progress::Progress;
 use cairn_office::language::Both;
 use tokio::sync::Notify;
 
-use crate::error::Wrong;
+use crate::error::DeskError;
 
 /// A step that runs, or that ended a short time ago.
 #[derive(Debug)]
 pub struct Job {
     /// What it does.
-    pub what: Both,
+    pub title: Both,
     done: AtomicU64,
     total: AtomicU64,
     notes: Mutex<Vec<String>>,
-    outcome: Mutex<Option<Result<Both, Wrong>>>,
+    outcome: Mutex<Option<Result<Both, DeskError>>>,
     ended: Notify,
     may_stop: AtomicBool,
     stop: Notify,
@@ -49,7 +49,7 @@ impl Job {
     }
 
     /// Reads the outcome, if it has ended: what was achieved, or the failure.
-    pub fn with_outcome<T>(&self, read: impl FnOnce(&Result<Both, Wrong>) -> T) -> Option<T> {
+    pub fn with_outcome<T>(&self, read: impl FnOnce(&Result<Both, DeskError>) -> T) -> Option<T> {
         lock(&self.outcome).as_ref().map(read)
     }
 
@@ -64,7 +64,7 @@ impl Job {
     }
 
     /// Waits for the end, but not longer than a person waits for a click.
-    pub async fn settle(&self) {
+    pub async fn wait_briefly(&self) {
         let ended = self.ended.notified();
         if self.is_running() {
             let _ = tokio::time::timeout(Duration::from_millis(2_500), ended).await;
@@ -85,12 +85,12 @@ impl Progress for Job {
 
 /// All steps, by place.
 #[derive(Debug, Default)]
-pub struct Work(Mutex<BTreeMap<String, Arc<Job>>>);
+pub struct JobRunner(Mutex<BTreeMap<String, Arc<Job>>>);
 
-impl Work {
+impl JobRunner {
     /// The last step at this place.
-    pub fn at(&self, place: &str) -> Option<Arc<Job>> {
-        lock(&self.0).get(place).cloned()
+    pub fn get(&self, key: &str) -> Option<Arc<Job>> {
+        lock(&self.0).get(key).cloned()
     }
 
     /// Whether any step runs.
@@ -99,18 +99,18 @@ impl Work {
     }
 
     /// Forgets how the last step at this place ended.
-    pub fn forget(&self, place: &str) {
-        lock(&self.0).retain(|at, job| at != place || job.is_running());
+    pub fn clear_outcome(&self, key: &str) {
+        lock(&self.0).retain(|at, job| at != key || job.is_running());
     }
 
     /// Fails if a step runs at this place.
-    pub fn check_free(&self, place: &str) -> Result<(), Wrong> {
-        check_free(&lock(&self.0), place)
+    pub fn ensure_idle(&self, key: &str) -> Result<(), DeskError> {
+        ensure_idle(&lock(&self.0), key)
     }
 
     /// Stops the step at this place, if it only waits.
-    pub fn stop(&self, place: &str) {
-        if let Some(job) = self.at(place).filter(|job| job.may_stop()) {
+    pub fn stop(&self, key: &str) {
+        if let Some(job) = self.get(key).filter(|job| job.may_stop()) {
             job.stop.notify_one();
         }
     }
@@ -118,17 +118,17 @@ impl Work {
     /// Starts a step. Fails if another one runs there.
     pub fn start<F>(
         &self,
-        place: &str,
-        what: Both,
+        key: &str,
+        title: Both,
         run: impl FnOnce(Arc<Job>) -> F + Send + 'static,
-    ) -> Result<Arc<Job>, Wrong>
+    ) -> Result<Arc<Job>, DeskError>
     where
-        F: Future<Output = Result<Both, Wrong>>,
+        F: Future<Output = Result<Both, DeskError>>,
     {
         let mut jobs = lock(&self.0);
-        check_free(&jobs, place)?;
+        ensure_idle(&jobs, key)?;
         let job = Arc::new(Job {
-            what,
+            title,
             done: AtomicU64::new(0),
             total: AtomicU64::new(0),
             notes: Mutex::default(),
@@ -137,7 +137,7 @@ impl Work {
             may_stop: AtomicBool::new(false),
             stop: Notify::new(),
         });
-        let ours = job.clone();
+        let running = job.clone();
         let started = thread::Builder::new().spawn(move || {
             let runtime = tokio::runtime::Builder::new_multi_thread()
                 .worker_threads(2)
@@ -146,27 +146,27 @@ impl Work {
             let outcome = match runtime {
                 Ok(runtime) => runtime.block_on(async {
                     tokio::select! {
-                        outcome = run(ours.clone()) => outcome,
-                        () = ours.stop.notified() => Ok(Both::of("已停止等待。", "It no longer waits.")),
+                        outcome = run(running.clone()) => outcome,
+                        () = running.stop.notified() => Ok(Both::of("已停止等待。", "It no longer waits.")),
                     }
                 }),
                 Err(error) => Err(Failure::Failed(format!("cannot start: {error}")).into()),
             };
-            *lock(&ours.outcome) = Some(outcome);
-            ours.ended.notify_waiters();
+            *lock(&running.outcome) = Some(outcome);
+            running.ended.notify_waiters();
         });
         started.map_err(|error| Failure::Failed(format!("cannot start: {error}")))?;
-        jobs.insert(place.to_owned(), job.clone());
+        jobs.insert(key.to_owned(), job.clone());
         Ok(job)
     }
 }
 
-fn check_free(jobs: &BTreeMap<String, Arc<Job>>, place: &str) -> Result<(), Wrong> {
-    match jobs.get(place).filter(|job| job.is_running()) {
+fn ensure_idle(jobs: &BTreeMap<String, Arc<Job>>, key: &str) -> Result<(), DeskError> {
+    match jobs.get(key).filter(|job| job.is_running()) {
         None => Ok(()),
-        Some(busy) => Err(Wrong::told(
-            format!("请等这一步完成：{}", busy.what.zh),
-            format!("Wait until this step has ended: {}", busy.what.en),
+        Some(busy) => Err(DeskError::message(
+            format!("请等这一步完成：{}", busy.title.zh),
+            format!("Wait until this step has ended: {}", busy.title.en),
         )),
     }
 }
@@ -181,28 +181,30 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn one_step_runs_at_a_place_and_its_end_is_kept() {
-        let work = Work::default();
-        fn said() -> Both {
+    async fn one_job_runs_per_key_and_its_outcome_is_kept() {
+        let runner = JobRunner::default();
+        fn message() -> Both {
             Both::of("做完了", "done")
         }
         let (go, wait) = tokio::sync::oneshot::channel::<()>();
         let slow = async move |job: Arc<Job>| {
             job.at(1, 2);
             let _ = wait.await;
-            Ok(said())
+            Ok(message())
         };
-        let job = work.start("a", said(), slow).unwrap();
-        assert!(work.is_busy());
-        let second = work.start("a", said(), async |_| Ok(said()));
+        let job = runner.start("a", message(), slow).unwrap();
+        assert!(runner.is_busy());
+        let second = runner.start("a", message(), async |_| Ok(message()));
         assert!(second.is_err());
-        let elsewhere = work.start("b", said(), async |_| Ok(said())).unwrap();
-        elsewhere.settle().await;
+        let elsewhere = runner
+            .start("b", message(), async |_| Ok(message()))
+            .unwrap();
+        elsewhere.wait_briefly().await;
         go.send(()).unwrap();
-        job.settle().await;
+        job.wait_briefly().await;
         assert_eq!(job.progress(), (1, 2));
         assert!(job.with_outcome(Result::is_ok).unwrap());
-        work.forget("a");
-        assert!(work.at("a").is_none() && work.at("b").is_some());
+        runner.clear_outcome("a");
+        assert!(runner.get("a").is_none() && runner.get("b").is_some());
     }
 }

@@ -39,13 +39,13 @@ pub async fn run(options: Options, open: impl Fn(&Path) + Send + Sync) -> Result
         .create(true)
         .truncate(false)
         .open(&lock)
-        .map_err(|error| folder::failed(&lock, &error))?;
+        .map_err(|error| folder::file_error(&lock, &error))?;
     if file.try_lock().is_err() {
         open(&folder.path().join("open.html"));
         return Ok(());
     }
     // Only now: a desk that runs already may be receiving a file.
-    folder.clear_arriving();
+    folder.clear_uploads();
     let desk = Arc::new(Desk::new(folder, &options)?);
     let listeners = access::listen().await;
     let listeners =
@@ -60,7 +60,7 @@ pub async fn run(options: Options, open: impl Fn(&Path) + Send + Sync) -> Result
     }
     lottery::jobs::resume_all(&desk);
     open(&page);
-    while desk.is_used(options.unused) {
+    while desk.is_used(options.idle_timeout) {
         tokio::time::sleep(Duration::from_millis(500)).await;
     }
     let _ = std::fs::remove_file(&page);

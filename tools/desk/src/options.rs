@@ -5,7 +5,7 @@ use std::time::Duration;
 
 /// Without a request for this time, nobody uses the desk: an open page asks every few seconds, or every
 /// minute if it is in the background.
-const UNUSED: Duration = Duration::from_secs(300);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// How the desk is started.
 #[derive(Debug)]
@@ -17,7 +17,7 @@ pub struct Options {
     /// Addresses of nodes, for the first start, or if they have changed.
     pub nodes: Vec<String>,
     /// How long it may be unused before it ends.
-    pub unused: Duration,
+    pub idle_timeout: Duration,
 }
 
 impl Options {
@@ -27,7 +27,7 @@ impl Options {
             folder,
             genesis: None,
             nodes: Vec::new(),
-            unused: UNUSED,
+            idle_timeout: IDLE_TIMEOUT,
         }
     }
 }

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::file;
 use cairn_client::history::{self, Relation};
-use cairn_client::session::{self, Patience, Session, ledger_client, passes};
+use cairn_client::session::{self, Patience, Session, is_retryable, ledger_client};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::{canonical, equivocation};
 use cairn_office::equivocations;
@@ -18,7 +18,7 @@ use clap::Subcommand;
 use serde::Serialize;
 use tonic::Status;
 
-use crate::certificate::{Certificate, NOT_SHOWN, list};
+use crate::certificate::{Certificate, NOT_PROVEN, list};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, entries, line};
@@ -78,7 +78,7 @@ async fn show(global: &Global, out: Option<&Path>, held: Option<&Path>) -> Resul
     }
     output::print(global, &Certificate::of(&checkpoint), |certificate| {
         let mut lines = certificate.lines();
-        lines.push(line("it does not show", list(&NOT_SHOWN)));
+        lines.push(line("it does not show", list(&NOT_PROVEN)));
         lines
     });
     Ok(())
@@ -115,22 +115,22 @@ async fn watch(global: &Global, count: Option<u64>) -> Result<(), Failure> {
     let mut last = None;
     let mut left = count.unwrap_or(u64::MAX);
     while left > 0 {
-        let answer = session.retry("following checkpoints", async |channel| {
+        let response = session.retry("following checkpoints", async |channel| {
             let request = v1::WatchCheckpointsRequest {};
             ledger_client(channel).watch_checkpoints(request).await
         });
-        let mut stream = answer.await?.into_inner();
-        let mut heard = false;
+        let mut stream = response.await?.into_inner();
+        let mut received = false;
         let ended = loop {
             let checkpoint = match stream.message().await {
                 Ok(Some(message)) => message.checkpoint.unwrap_or_default(),
                 Ok(None) => break Status::unavailable("the node ended the stream"),
-                Err(status) if passes(&status) => break status,
+                Err(status) if is_retryable(&status) => break status,
                 Err(status) => return Err(status.into()),
             };
-            heard = true;
+            received = true;
             if let Some(next) = newer(&session, last.as_ref(), &checkpoint).await? {
-                output::event(global, &Certificate::of(&next), told);
+                output::event(global, &Certificate::of(&next), event_line);
                 last = Some(next);
                 left -= 1;
             }
@@ -139,7 +139,7 @@ async fn watch(global: &Global, count: Option<u64>) -> Result<(), Failure> {
             }
         };
         // Reset the timeout only now: on an idle ledger, the node may have sent nothing for hours.
-        if heard {
+        if received {
             patience = Patience::new(session.timeout());
         }
         let what = "following checkpoints";
@@ -166,7 +166,7 @@ async fn newer(
     Ok((next.header().height > last.header().height).then_some(next))
 }
 
-fn told(certificate: &Certificate) -> String {
+fn event_line(certificate: &Certificate) -> String {
     let cosigners = certificate.cosigners.iter();
     let cosigners: Vec<_> = cosigners.map(|c| c.institution.as_str()).collect();
     format!(
@@ -215,11 +215,11 @@ struct Comparison {
     same_chain: bool,
     /// The height up to which all nodes agree.
     height: u64,
-    nodes: Vec<Seen>,
+    nodes: Vec<NodeCheckpoint>,
 }
 
 #[derive(Debug, Serialize)]
-struct Seen {
+struct NodeCheckpoint {
     node: String,
     height: u64,
     tree_size: u64,
@@ -249,21 +249,21 @@ async fn compare(global: &Global, evidence: Option<&Path>) -> Result<(), Failure
     };
     for (session, checkpoint) in others {
         if let Some(theirs) = history::contradicting(session, lowest).await? {
-            return Err(accused(session, evidence, lowest, &theirs));
+            return Err(report_fork(session, evidence, lowest, &theirs));
         }
         extends(session, lowest, checkpoint).await?;
     }
     let comparison = Comparison {
         same_chain: true,
         height: lowest.header().height,
-        nodes: seen.iter().map(Seen::of).collect(),
+        nodes: seen.iter().map(NodeCheckpoint::of).collect(),
     };
     output::print(global, &comparison, Comparison::table);
     Ok(())
 }
 
 /// Describes a fork, and writes the proofs of equivocation that it contains.
-fn accused(
+fn report_fork(
     session: &Session,
     file: Option<&Path>,
     a: &CertifiedCheckpoint,
@@ -275,7 +275,7 @@ fn accused(
         others.any(|other| other.cosign_key == signer.cosign_key)
     });
     let both: Vec<_> = both.map(|member| member.institution.clone()).collect();
-    let said = match file {
+    let evidence_note = match file {
         _ if proofs.is_empty() => "no member cosigned both".to_owned(),
         None => format!(
             "{} cosigned both; run it again with --evidence FILE to keep the proof",
@@ -291,13 +291,13 @@ fn accused(
             Err(failure) => format!("{} cosigned both, but {failure}", both.join(", ")),
         },
     };
-    fork(a, b).map(|message| format!("{message}. {said}"))
+    fork(a, b).map(|message| format!("{message}. {evidence_note}"))
 }
 
-impl Seen {
-    fn of((session, checkpoint): &(Session, CertifiedCheckpoint)) -> Seen {
+impl NodeCheckpoint {
+    fn of((session, checkpoint): &(Session, CertifiedCheckpoint)) -> NodeCheckpoint {
         let certificate = Certificate::of(checkpoint);
-        Seen {
+        NodeCheckpoint {
             node: session.node().to_owned(),
             height: certificate.height,
             tree_size: certificate.tree_size,

@@ -39,7 +39,7 @@ pub async fn run(global: &Global, args: Args) -> Result<(), Failure> {
         } else {
             Vec::new()
         },
-        unused: Duration::from_secs(args.unused * 60),
+        idle_timeout: Duration::from_secs(args.unused * 60),
         ..Options::new(folder)
     };
     let open = move |page: &Path| match args.no_browser {

@@ -65,11 +65,12 @@ struct Report {
     equivocations: Vec<EquivocationView>,
     /// Reasons why records of the node were skipped.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    passed_over: Vec<String>,
+    #[serde(rename = "passed_over")]
+    skipped: Vec<String>,
 }
 
 /// What a proof of equivocation does not prove.
-const NOT_SHOWN: &str = "whether the institution did it, lost its key, or ran its node from an old \
+const NOT_PROVEN: &str = "whether the institution did it, lost its key, or ran its node from an old \
                          copy; and which of the two headers belongs to the chain";
 
 impl Evidence {
@@ -91,7 +92,7 @@ async fn show(global: &Global, out: Option<&Path>) -> Result<(), Failure> {
     }
     let file = file.map(|path| path.display().to_string());
     let report = Report {
-        passed_over: listed.skipped,
+        skipped: listed.skipped,
         ..Report::of(&session.chain, file, &listed.proven)
     };
     output::print(global, &report, Report::table);
@@ -162,7 +163,7 @@ fn differences(a: &v1::Header, b: &v1::Header) -> Vec<&'static str> {
         ("whether it is a checkpoint", a.checkpoint != b.checkpoint),
     ];
     let differing = parts.into_iter().filter(|(_, differs)| *differs);
-    differing.map(|(words, _)| words).collect()
+    differing.map(|(names, _)| names).collect()
 }
 
 impl Report {
@@ -172,7 +173,7 @@ impl Report {
             ledger: chain.genesis.name.clone(),
             file,
             equivocations: proven.iter().map(EquivocationView::of).collect(),
-            passed_over: Vec::new(),
+            skipped: Vec::new(),
         }
     }
 
@@ -180,25 +181,25 @@ impl Report {
         let ledger = format!("{} ({})", self.ledger, self.chain_id);
         let mut lines = vec![line("ledger", ledger)];
         lines.extend(self.file.iter().map(|file| line("file", file)));
-        let passed_over = self.passed_over.iter();
-        lines.extend(passed_over.map(|why| line("passed over", format!("no proof: {why}"))));
+        let skipped = self.skipped.iter();
+        lines.extend(skipped.map(|why| line("passed over", format!("no proof: {why}"))));
         if self.equivocations.is_empty() {
             lines.push(line("result", "this node has no proof against any member"));
             return lines;
         }
-        for shown in &self.equivocations {
-            let (name, height) = (&shown.institution, count(shown.height));
-            let [a, b] = &shown.header_hashes;
-            let [at, then] = &shown.cosigned_at;
+        for view in &self.equivocations {
+            let (name, height) = (&view.institution, count(view.height));
+            let [a, b] = &view.header_hashes;
+            let [at, then] = &view.cosigned_at;
             let what = format!(
                 "the key of {name} (member {}) cosigned two blocks {height}:\n{a} at {at}\n{b} at \
                  {then}\nthey differ in {}",
-                shown.raft_id,
-                shown.differs_in.join(", ")
+                view.raft_id,
+                view.differs_in.join(", ")
             );
             lines.push(line("proven", what));
         }
-        lines.push(line("it does not show", NOT_SHOWN));
+        lines.push(line("it does not show", NOT_PROVEN));
         lines
     }
 }
@@ -208,7 +209,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_difference_is_said_label() {
+    fn differences_are_named() {
         let a = v1::Header::default();
         assert!(differences(&a, &a).is_empty());
         let b = v1::Header {
@@ -216,7 +217,7 @@ mod tests {
             map_root: vec![1].into(),
             ..v1::Header::default()
         };
-        let words = ["the recorded entries", "the state"];
-        assert_eq!(differences(&a, &b), words);
+        let names = ["the recorded entries", "the state"];
+        assert_eq!(differences(&a, &b), names);
     }
 }

@@ -100,7 +100,7 @@ pub enum Command {
 
 /// Parses a purpose; the help lists each one with its explanation.
 fn purposes() -> impl TypedValueParser<Value = Purpose> {
-    let told = Purpose::ALL.map(|purpose| {
+    let values = Purpose::ALL.map(|purpose| {
         PossibleValue::new(purpose.name()).help(match purpose {
             Purpose::Network => "Identifies a node to the other nodes",
             Purpose::Cosign => "Cosigns checkpoints",
@@ -109,7 +109,7 @@ fn purposes() -> impl TypedValueParser<Value = Purpose> {
             Purpose::Tag => "Turns identities into tags, which reveal duplicate applicants",
         })
     });
-    PossibleValuesParser::new(told).try_map(|name| name.parse())
+    PossibleValuesParser::new(values).try_map(|name| name.parse())
 }
 
 /// The public part of a key, as it is printed.

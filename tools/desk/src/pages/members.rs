@@ -14,29 +14,29 @@ use cairn_proto::v1::{self, EntryKind, Visibility};
 use maud::{Markup, html};
 use serde::Serialize;
 
-use crate::desk::{Answer, Desk};
-use crate::error::Wrong;
+use crate::desk::{Desk, Reply};
+use crate::error::DeskError;
 use crate::store::keys::{self, Author};
 use crate::store::{draft_store, folder};
 use crate::ui::form::Form;
-use crate::ui::messages::Words;
-use crate::ui::widgets::{self, Tab, field, passphrase, told};
+use crate::ui::messages::Messages;
+use crate::ui::widgets::{self, Tab, field, passphrase, untrusted};
 
 /// The members in a table: names, roles and addresses.
-pub fn table(w: Words, set: &v1::MemberSet) -> Markup {
+pub fn table(msg: Messages, set: &v1::MemberSet) -> Markup {
     html! {
         div.wide tabindex="0" {
             table {
-                thead { tr { th { (w.institution()) } th { (w.role()) } th { (w.node_address()) } } }
+                thead { tr { th { (msg.institution()) } th { (msg.role()) } th { (msg.node_address()) } } }
                 tbody { @for member in &set.members { tr {
-                    td { (told(&member.institution)) }
-                    td { (w.role_of(member.role())) }
-                    td { (told(&member.address)) }
+                    td { (untrusted(&member.institution)) }
+                    td { (msg.role_of(member.role())) }
+                    td { (untrusted(&member.address)) }
                 } } }
             }
         }
         @let policy = set.policy.unwrap_or_default();
-        p { (w.certified_by(policy.threshold, set.members.len(), policy.min_roles)) }
+        p { (msg.certified_by(policy.threshold, set.members.len(), policy.min_roles)) }
     }
 }
 
@@ -51,45 +51,45 @@ fn governance<'a>(own: &'a [Author], set: &v1::MemberSet) -> Option<&'a Author> 
 
 /// The members, and the form for a change.
 pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
-    let shown = async {
-        let w = desk.words();
+    let reply = async {
+        let msg = desk.messages();
         let session = desk.session().await?;
         let set = members::in_force(&session).await?;
         let own = keys::authors(&session, &desk.keys()).await?;
         let policy = set.policy.unwrap_or_default();
         let body = html! {
             div.page {
-                h1 { (w.members()) }
-                (table(w, &set))
+                h1 { (msg.members()) }
+                (table(msg, &set))
                 @if let Some(author) = governance(&own, &set) {
                     section.next {
-                        h2 { (w.change_members()) }
-                        p { (w.change_members_hint()) }
+                        h2 { (msg.change_members()) }
+                        p { (msg.change_members_hint()) }
                         (widgets::form("/members", &html! {
                             label.field.drop {
-                                span { (w.member_card()) }
+                                span { (msg.member_card()) }
                                 input name="card" type="file";
-                                small { (w.member_card_hint()) }
+                                small { (msg.member_card_hint()) }
                             }
-                            (field(&w.leaves(), "", &html! {
+                            (field(&msg.leaves(), "", &html! {
                                 select name="leaves" {
-                                    option value="" { (w.nobody()) }
-                                    @for member in &set.members { option value=(member.raft_id) { (told(&member.institution)) } }
+                                    option value="" { (msg.nobody()) }
+                                    @for member in &set.members { option value=(member.raft_id) { (untrusted(&member.institution)) } }
                                 }
                             }))
-                            (field(&w.threshold(), &w.threshold_hint(), &html! {
+                            (field(&msg.threshold(), &msg.threshold_hint(), &html! {
                                 input name="threshold" type="number" min="1" value=(policy.threshold) required;
                             }))
-                            (passphrase(w, &[&author.key]))
-                            button { (w.draft_entry()) }
+                            (passphrase(msg, &[&author.key]))
+                            button { (msg.draft_entry()) }
                         }))
                     }
-                } @else { p.hint { (w.only_members_change()) } }
+                } @else { p.hint { (msg.only_members_change()) } }
             }
         };
-        Ok(Answer::Page(w.members(), body))
+        Ok(Reply::Page(msg.members(), body))
     };
-    desk.answer(Tab::Settings, shown).await
+    desk.respond(Tab::Settings, reply).await
 }
 
 /// A plan as `cairn member propose` reads it.
@@ -106,21 +106,21 @@ struct Policy {
 
 /// Drafts a change.
 pub async fn draft(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
-    let drafted = async {
+    let reply = async {
         let form = Form::read(&desk.folder, parts).await?;
         let session = connect(&desk.connection()?).await?;
         let set = members::in_force(&session).await?;
         let own = keys::authors(&session, &desk.keys()).await?;
         let author = governance(&own, &set).ok_or_else(|| keys::no_key(Purpose::Author))?;
         let signer = author.key.signer(&form.passphrases())?;
-        let path = desk.folder.arriving().join("plan.toml");
+        let path = desk.folder.uploads().join("plan.toml");
         let plan = Plan {
             remove: form.number("leaves").into_iter().collect(),
             policy: Policy {
                 threshold: form.number("threshold").unwrap_or_default(),
             },
         };
-        let text = toml::to_string(&plan).map_err(|error| folder::failed(&path, &error))?;
+        let text = toml::to_string(&plan).map_err(|error| folder::file_error(&path, &error))?;
         folder::write(&path, text.as_bytes())?;
         let cards = form.files("card").iter().map(|card| card.path.clone());
         let change = Change {
@@ -129,7 +129,7 @@ pub async fn draft(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response 
         };
         let next = members::next(set.clone(), &change)?;
         if members::differences(&set, &next).is_empty() {
-            return Err(Wrong::told(
+            return Err(DeskError::message(
                 "没有任何变化。请选择加入或退出的机构。",
                 "This changes nothing. Choose who joins or leaves.",
             ));
@@ -140,30 +140,32 @@ pub async fn draft(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response 
         let kind = EntryKind::MembershipChange;
         let entry = entries::compose(&session, kind, Visibility::Public, body, &signer).await?;
         entries::approvals(&session, &entry).await?;
-        let draft = draft_store::keep(
+        let draft = draft_store::save(
             &desk.folder,
             &session.chain.id,
             entry,
-            &format!("{}.draft", desk.words().change_members()),
+            &format!("{}.draft", desk.messages().change_members()),
         )?;
-        Ok::<_, Wrong>(Answer::Go(format!("/draft/{draft}")))
+        Ok::<_, DeskError>(Reply::Redirect(format!("/draft/{draft}")))
     };
-    desk.answer(Tab::Settings, drafted).await
+    desk.respond(Tab::Settings, reply).await
 }
 
 /// The members before and after a change, and what differs.
-pub async fn explained(
-    w: Words,
+pub async fn explain_change(
+    msg: Messages,
     session: &cairn_client::session::Session,
     entry: &v1::SignedEntry,
 ) -> Result<(Vec<(String, Markup)>, Vec<String>), Failure> {
     let before = members::in_force(session).await?;
     let after = members::proposed(entry, &before)?;
     let changes = members::differences(&before, &after);
-    let changes = changes.into_iter().map(|told| told.told(w.0).to_owned());
+    let changes = changes
+        .into_iter()
+        .map(|change| change.told(msg.0).to_owned());
     let facts = vec![
-        (w.before(), table(w, &before)),
-        (w.after(), table(w, &after)),
+        (msg.before(), table(msg, &before)),
+        (msg.after(), table(msg, &after)),
     ];
     Ok((facts, changes.collect()))
 }

@@ -12,67 +12,67 @@ use cairn_keys::Purpose;
 use cairn_office::{key_file, token};
 use maud::{Markup, html};
 
-use crate::desk::{Answer, Desk};
-use crate::error::Wrong;
-use crate::store::folder::{self, failed};
+use crate::desk::{Desk, Reply};
+use crate::error::DeskError;
+use crate::store::folder::{self, file_error};
 use crate::store::keys;
 use crate::store::offices::{CardFile, cards, own_card};
 use crate::ui::form::Form;
-use crate::ui::messages::Words;
-use crate::ui::widgets::{self, Tab, facts, field, form, notice, told};
+use crate::ui::messages::Messages;
+use crate::ui::widgets::{self, Tab, facts, field, form, notice, untrusted};
 
 /// The settings.
 pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
-    let shown = async {
-        let w = desk.words();
+    let reply = async {
+        let msg = desk.messages();
         let settings = desk.settings();
         let ledger = match desk.is_set_up() {
-            true => Some(ledger(&desk, w).await),
+            true => Some(ledger(&desk, msg).await),
             false => None,
         };
         let body = html! {
             div.page {
-                h1 { (w.settings()) }
+                h1 { (msg.settings()) }
                 @match &ledger {
-                    None => { (notice("care", &html! { p { strong { (w.welcome()) } } })) }
+                    None => { (notice("care", &html! { p { strong { (msg.welcome()) } } })) }
                     Some(ledger) => { (ledger) }
                 }
                 section {
-                    h2 { (w.connection()) }
+                    h2 { (msg.connection()) }
                     (form("/settings", &html! {
-                        (field(&w.nodes(), &w.nodes_hint(), &html! {
+                        (field(&msg.nodes(), &msg.nodes_hint(), &html! {
                             input name="nodes" value=(settings.nodes.join(", ")) required;
                         }))
                         label.field.drop {
-                            span { (w.genesis()) }
+                            span { (msg.genesis()) }
                             input name="genesis" type="file" required[!desk.folder.genesis().exists()];
-                            small { (w.genesis_hint()) }
+                            small { (msg.genesis_hint()) }
                         }
-                        (field(&w.page_address(), &w.page_address_hint(), &html! {
+                        (field(&msg.page_address(), &msg.page_address_hint(), &html! {
                             input name="page" type="url" value=(settings.page) placeholder="https://notary.example:7401";
                         }))
-                        button { (w.save()) }
+                        button { (msg.save()) }
                     }))
                 }
                 section #telephones {
-                    h2 { (w.telephones()) }
+                    h2 { (msg.telephones()) }
                     (form("/settings", &html! {
                         input type="hidden" name="telephones" value="yes";
                         @for name in offices(&desk).await {
                             label.field {
-                                span { (told(&name)) }
+                                span { (untrusted(&name)) }
                                 input type="hidden" name="office" value=(name);
                                 input name="telephone" type="tel" value=(settings.telephones.get(&name).map_or("", String::as_str));
                             }
                         }
-                        button.second { (w.save()) }
+                        button.second { (msg.save()) }
                     }))
                 }
             }
         };
-        Ok(Answer::Page(w.settings(), body))
+        Ok(Reply::Page(msg.settings(), body))
     };
-    desk.answer(Tab::Settings, shown).await
+    desk.respond(Tab::Settings, reply).await
 }
 
 /// The names of the offices that one may have to call.
@@ -96,16 +96,16 @@ async fn offices(desk: &Desk) -> Vec<String> {
 }
 
 /// Which ledger it is, and the office's keys.
-async fn ledger(desk: &Desk, w: Words) -> Markup {
-    let known = desk.keys();
+async fn ledger(desk: &Desk, msg: Messages) -> Markup {
+    let own_keys = desk.keys();
     let found = async {
         let session = desk.session().await?;
-        let authors = keys::authors(&session, &known).await?;
+        let authors = keys::authors(&session, &own_keys).await?;
         Ok::<_, Failure>((session, authors))
     };
     let (session, authors) = match found.await {
         Ok(found) => found,
-        Err(failure) => return widgets::wrong(w, &failure.into()),
+        Err(failure) => return widgets::error_notice(msg, &failure.into()),
     };
     let members = session.chain.members.members.iter();
     let members: Vec<&str> = members.map(|member| member.institution.as_str()).collect();
@@ -113,99 +113,99 @@ async fn ledger(desk: &Desk, w: Words) -> Markup {
         let author = authors.iter().find(|author| author.key.public == public);
         author.map(|author| author.name.clone())
     };
-    let places = known
+    let all_keys = own_keys
         .of(Purpose::Author)
-        .chain(known.of(Purpose::Tag))
-        .chain(known.of(Purpose::Seed));
-    let has = |purpose| known.of(purpose).next().is_some();
+        .chain(own_keys.of(Purpose::Tag))
+        .chain(own_keys.of(Purpose::Seed));
+    let has = |purpose| own_keys.of(purpose).next().is_some();
     html! {
         section {
-            h2 { (w.ledger()) }
+            h2 { (msg.ledger()) }
             (facts(&[
-                (w.ledger_name(), told(&session.chain.genesis.name)),
-                (w.kept_by(), told(&members.join(&w.comma()))),
-                (w.ledger_number(), html! { span.code { (session.chain.id) } " " (w.compare_number()) }),
+                (msg.ledger_name(), untrusted(&session.chain.genesis.name)),
+                (msg.kept_by(), untrusted(&members.join(&msg.comma()))),
+                (msg.ledger_number(), html! { span.code { (session.chain.id) } " " (msg.compare_number()) }),
             ]))
         }
         section {
-            h2 { (w.keys()) }
+            h2 { (msg.keys()) }
             ul.signers {
-                @for key in places {
+                @for key in all_keys {
                     li {
-                        span { strong { (w.key_for(key.purpose)) } " " span.code { (key.path.file_name().unwrap_or_default().to_string_lossy()) } }
+                        span { strong { (msg.key_for(key.purpose)) } " " span.code { (key.path.file_name().unwrap_or_default().to_string_lossy()) } }
                         small {
-                            @if key.is_locked { (w.has_passphrase()) " · " }
+                            @if key.is_locked { (msg.has_passphrase()) " · " }
                             @if key.purpose == Purpose::Author {
                                 @match name_of(&key.public) {
-                                    Some(name) => { (w.registered_as()) " " strong { (told(&name)) } }
-                                    None => { (w.not_registered()) " " span.code { (hex::encode(&key.public)) } }
+                                    Some(name) => { (msg.registered_as()) " " strong { (untrusted(&name)) } }
+                                    None => { (msg.not_registered()) " " span.code { (hex::encode(&key.public)) } }
                                 }
                             }
                         }
                     }
                 }
             }
-            @for unfit in &known.unfit { (notice("no", &html! { p.code lang="en" { (told(unfit)) } })) }
+            @for error in &own_keys.errors { (notice("no", &html! { p.code lang="en" { (untrusted(error)) } })) }
             details {
-                summary { (w.use_token()) }
+                summary { (msg.use_token()) }
                 (form("/settings/token", &html! {
-                    (field(&w.token_module(), &w.token_module_hint(), &html! {
+                    (field(&msg.token_module(), &msg.token_module_hint(), &html! {
                         input name="module" required placeholder="/usr/lib/…/lib….so";
                     }))
-                    button.second { (w.find_keys()) }
+                    button.second { (msg.find_keys()) }
                 }))
             }
-            p.hint { (w.keys_are_in()) " " span.code { (told(&desk.folder.keys().display().to_string())) } }
+            p.hint { (msg.keys_are_in()) " " span.code { (untrusted(&desk.folder.keys().display().to_string())) } }
             @for purpose in [Purpose::Author, Purpose::Tag] {
                 @if !has(purpose) {
                     (form("/settings/key", &html! {
                         input type="hidden" name="purpose" value=(purpose.name());
-                        (field(&w.new_passphrase(), &w.new_passphrase_hint(), &html! {
+                        (field(&msg.new_passphrase(), &msg.new_passphrase_hint(), &html! {
                             input name="new-passphrase" type="password" autocomplete="new-password";
                         }))
-                        (field(&w.passphrase_again(), "", &html! {
+                        (field(&msg.passphrase_again(), "", &html! {
                             input name="passphrase-again" type="password" autocomplete="new-password";
                         }))
-                        button.second { (w.make_key(purpose)) }
+                        button.second { (msg.make_key(purpose)) }
                     }))
                 }
             }
         }
         ul.list {
-            li { a href="/members" { (w.members()) } }
-            li { a href="/health" { (w.node_health()) } }
+            li { a href="/members" { (msg.members()) } }
+            li { a href="/health" { (msg.node_health()) } }
         }
         section #offices {
-            h2 { (w.cards()) }
-            @if own_card(&known, &authors).is_some() {
-                p { (w.card_hint()) }
-                @if !has(Purpose::Tag) { (notice("care", &html! { p { (w.card_without_tag()) } })) }
-                p.actions { a.button.second href="/settings/card" download { (w.save_card()) } }
+            h2 { (msg.cards()) }
+            @if own_card(&own_keys, &authors).is_some() {
+                p { (msg.card_hint()) }
+                @if !has(Purpose::Tag) { (notice("care", &html! { p { (msg.card_without_tag()) } })) }
+                p.actions { a.button.second href="/settings/card" download { (msg.save_card()) } }
             }
             @let cards = cards(&desk.folder);
             @if !cards.is_empty() {
-                p { (w.cards_received()) }
-                ul { @for card in &cards { li { (told(&card.name)) } } }
+                p { (msg.cards_received()) }
+                ul { @for card in &cards { li { (untrusted(&card.name)) } } }
             }
         }
     }
 }
 
 /// Changes the settings.
-pub async fn keep(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
-    let kept = async {
+pub async fn save(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
+    let reply = async {
         let form = Form::read(&desk.folder, parts).await?;
         if let Some(genesis) = form.files("genesis").first() {
             read_genesis(&genesis.path).map_err(|_| {
-                Wrong::told(
+                DeskError::message(
                     "这不是创世文件。请向运维人员索取 genesis.bin。",
                     "This is no genesis file. Ask your operator for genesis.bin.",
                 )
             })?;
             let path = desk.folder.genesis();
-            fs::rename(&genesis.path, &path).map_err(|error| failed(&path, &error))?;
+            fs::rename(&genesis.path, &path).map_err(|error| file_error(&path, &error))?;
         }
-        desk.change(|settings| {
+        desk.update_settings(|settings| {
             if form.is_set("telephones") {
                 let numbers = form.all("office").iter().zip(form.all("telephone"));
                 settings.telephones = numbers.map(|(a, b)| (a.clone(), b.clone())).collect();
@@ -217,18 +217,18 @@ pub async fn keep(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
             }
         })
         .await?;
-        Ok(Answer::Go("/settings".to_owned()))
+        Ok(Reply::Redirect("/settings".to_owned()))
     };
-    desk.answer(Tab::Settings, kept).await
+    desk.respond(Tab::Settings, reply).await
 }
 
 /// Makes a key that the office lacks.
 pub async fn new_key(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
-    let made = async {
+    let reply = async {
         let form = Form::read(&desk.folder, parts).await?;
         let purpose: Purpose = form.text("purpose").parse().map_err(Failure::Usage)?;
         if form.text("new-passphrase") != form.text("passphrase-again") {
-            return Err(Wrong::told(
+            return Err(DeskError::message(
                 "两次输入的口令不同。还没有生成密钥。",
                 "The two passphrases differ. No key was made.",
             ));
@@ -238,43 +238,43 @@ pub async fn new_key(State(desk): State<Arc<Desk>>, parts: Multipart) -> Respons
             "" => key_file::create(purpose, &path)?,
             passphrase => key_file::create_locked(purpose, &path, passphrase)?,
         };
-        Ok(Answer::Go("/settings".to_owned()))
+        Ok(Reply::Redirect("/settings".to_owned()))
     };
-    desk.answer(Tab::Settings, made).await
+    desk.respond(Tab::Settings, reply).await
 }
 
 /// Finds the signing keys in USB tokens, and keeps where they are.
 pub async fn tokens(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
-    let found = async {
+    let reply = async {
         let form = Form::read(&desk.folder, parts).await?;
         let found = token::keys(Path::new(form.text("module")))?;
         if found.is_empty() {
-            return Err(Wrong::told(
+            return Err(DeskError::message(
                 "令牌里没有 Ed25519 密钥。请用令牌厂商的软件生成。只支持 SM2 的令牌还不能使用。",
                 "The token has no Ed25519 key. Make one with its manufacturer's software. Tokens with SM2 only cannot \
                  be used yet.",
             ));
         }
-        let known = desk.keys();
+        let own_keys = desk.keys();
         for found in found {
-            if known.with(Purpose::Author, &found.key.public).is_none() {
+            if own_keys.with(Purpose::Author, &found.key.public).is_none() {
                 let name = format!("token-{}.key", hex::encode(&found.key.public[..4]));
                 key_file::create_token(&desk.folder.keys().join(name), &found.key)?;
             }
         }
-        Ok(Answer::Go("/settings".to_owned()))
+        Ok(Reply::Redirect("/settings".to_owned()))
     };
-    desk.answer(Tab::Settings, found).await
+    desk.respond(Tab::Settings, reply).await
 }
 
 /// The office's card, for the organiser of a lottery.
 pub async fn card(State(desk): State<Arc<Desk>>) -> Response {
-    let made = async {
+    let reply = async {
         let session = desk.session().await?;
-        let known = desk.keys();
-        let authors = keys::authors(&session, &known).await?;
-        let card = own_card(&known, &authors).ok_or_else(|| {
-            Wrong::told(
+        let own_keys = desk.keys();
+        let authors = keys::authors(&session, &own_keys).await?;
+        let card = own_card(&own_keys, &authors).ok_or_else(|| {
+            DeskError::message(
                 "账本认识本单位的签名密钥之后，才能生成名片。",
                 "There is a card once the ledger knows your signing key.",
             )
@@ -284,25 +284,25 @@ pub async fn card(State(desk): State<Arc<Desk>>) -> Response {
             lottery_office: card,
         });
         let text = text.map_err(|error| Failure::Failed(error.to_string()))?;
-        Ok(Answer::File(name, "application/octet-stream", text.into()))
+        Ok(Reply::File(name, "application/octet-stream", text.into()))
     };
-    desk.answer(Tab::Settings, made).await
+    desk.respond(Tab::Settings, reply).await
 }
 
 /// Changes to the other language.
 pub async fn language(State(desk): State<Arc<Desk>>, headers: axum::http::HeaderMap) -> Response {
-    let changed = async {
-        let next = match desk.words().0 {
+    let reply = async {
+        let next = match desk.messages().0 {
             cairn_office::language::Language::Chinese => "en",
             cairn_office::language::Language::English => "zh",
         };
-        desk.change(|settings| next.clone_into(&mut settings.language))
+        desk.update_settings(|settings| next.clone_into(&mut settings.language))
             .await?;
         // Back to the page that asked for it, which is one of the desk's.
         let from = headers.get(axum::http::header::REFERER);
         let from = from.and_then(|from| from.to_str().ok()).unwrap_or_default();
         let path = from.splitn(4, '/').nth(3).unwrap_or_default();
-        Ok(Answer::Go(format!("/{path}")))
+        Ok(Reply::Redirect(format!("/{path}")))
     };
-    desk.answer(Tab::Settings, changed).await
+    desk.respond(Tab::Settings, reply).await
 }

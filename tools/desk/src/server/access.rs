@@ -22,7 +22,7 @@ use crate::store::folder;
 /// The cookie with the secret.
 const COOKIE: &str = "cairn_desk";
 /// How many ports are tried.
-const TRIES: usize = 50;
+const BIND_ATTEMPTS: usize = 50;
 
 /// What a request needs.
 #[derive(Debug)]
@@ -73,7 +73,7 @@ impl Access {
     pub fn enter(&self, headers: &HeaderMap, form: &[u8]) -> Result<String, Refused> {
         self.check_host(headers)?;
         let given = form.strip_prefix(b"secret=").unwrap_or_default();
-        match is_same(given, self.secret.as_bytes()) {
+        match constant_time_eq(given, self.secret.as_bytes()) {
             true => Ok(format!(
                 "{COOKIE}={}; HttpOnly; SameSite=Strict; Path=/",
                 self.secret
@@ -91,7 +91,7 @@ impl Access {
         let has_secret = cookies.any(|cookie| {
             let value = cookie.trim().strip_prefix(COOKIE);
             let value = value.and_then(|value| value.strip_prefix('='));
-            value.is_some_and(|value| is_same(value.as_bytes(), self.secret.as_bytes()))
+            value.is_some_and(|value| constant_time_eq(value.as_bytes(), self.secret.as_bytes()))
         });
         if !has_secret {
             return Err(Refused::Secret);
@@ -115,7 +115,7 @@ impl Access {
 }
 
 /// Compares without telling by the time how much is right.
-fn is_same(given: &[u8], wanted: &[u8]) -> bool {
+fn constant_time_eq(given: &[u8], wanted: &[u8]) -> bool {
     let differing = given
         .iter()
         .zip(wanted)
@@ -127,7 +127,7 @@ fn is_same(given: &[u8], wanted: &[u8]) -> bool {
 /// either, and another user could listen on the other one.
 pub async fn listen() -> std::io::Result<Vec<TcpListener>> {
     let mut last = None;
-    for _ in 0..TRIES {
+    for _ in 0..BIND_ATTEMPTS {
         let first = TcpListener::bind(SocketAddr::from((Ipv4Addr::LOCALHOST, 0))).await?;
         let port = first.local_addr()?.port();
         match TcpListener::bind(SocketAddr::from((Ipv6Addr::LOCALHOST, port))).await {

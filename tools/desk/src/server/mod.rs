@@ -19,33 +19,33 @@ use crate::pages::{codes, entry, health, inbox, lottery, members, settings};
 use access::{Access, Refused};
 
 /// What the browser loads from elsewhere: nothing.
-const POLICY: &str = "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; \
+const CSP: &str = "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; \
                       img-src 'self' data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
 /// All routes. Only `/enter` can be used without the secret.
 pub fn router(desk: Arc<Desk>, access: Arc<Access>) -> Router {
-    let inside = Router::new()
+    let routes = Router::new()
         .route("/", get(inbox::drafts::list).post(inbox::uploads::receive))
         .route("/draft/{id}", get(inbox::drafts::read))
-        .route("/draft/{id}/file", get(inbox::drafts::hand_on))
+        .route("/draft/{id}/file", get(inbox::drafts::download))
         .route("/draft/{id}/{action}", post(inbox::drafts::act))
         .route("/document/{hash}", get(inbox::uploads::document))
         .route("/entries", get(entry::list))
-        .route("/entry/{kind}", get(entry::blank).post(entry::draft))
+        .route("/entry/{kind}", get(entry::new_form).post(entry::draft))
         .route("/lotteries", get(lottery::overview::list))
         .route(
             "/lotteries/new",
-            get(lottery::rules::blank).post(lottery::rules::draft),
+            get(lottery::rules::new_form).post(lottery::rules::draft),
         )
         .route("/lottery/{id}", get(lottery::overview::show))
         .route("/lottery/{id}/file/{name}", get(lottery::overview::file))
-        .route("/lottery/{id}/{step}", post(lottery::steps::take))
+        .route("/lottery/{id}/{step}", post(lottery::steps::handle_step))
         .route("/codes", get(codes::show))
-        .route("/codes/{step}", post(codes::take))
+        .route("/codes/{step}", post(codes::handle_step))
         .route("/codes/file/{id}", get(codes::file))
         .route("/members", get(members::show).post(members::draft))
-        .route("/health", get(health::show).post(health::keep))
-        .route("/settings", get(settings::show).post(settings::keep))
+        .route("/health", get(health::show).post(health::save))
+        .route("/settings", get(settings::show).post(settings::save))
         .route("/settings/key", post(settings::new_key))
         .route("/settings/token", post(settings::tokens))
         .route("/settings/card", get(settings::card))
@@ -56,29 +56,29 @@ pub fn router(desk: Arc<Desk>, access: Arc<Access>) -> Router {
         // A recording of a draw can have gigabytes.
         .layer(DefaultBodyLimit::disable())
         .with_state(desk.clone());
-    let guard = middleware::from_fn_with_state((access.clone(), desk.clone()), guard);
+    let guard = middleware::from_fn_with_state((access.clone(), desk.clone()), require_access);
     Router::new()
-        .merge(inside.layer(guard))
+        .merge(routes.layer(guard))
         .merge(
             Router::new()
                 .route("/enter", post(enter))
                 .with_state((access, desk)),
         )
-        .layer(middleware::map_response(guarded))
+        .layer(middleware::map_response(add_security_headers))
 }
 
 /// Lets only the user's own browser in.
-async fn guard(
+async fn require_access(
     State((access, desk)): State<(Arc<Access>, Arc<Desk>)>,
     request: Request,
     next: Next,
 ) -> Response {
     match access.check(request.method(), request.headers()) {
         Ok(()) => {
-            desk.note_use();
+            desk.touch();
             next.run(request).await
         }
-        Err(refused) => turned_away(refused),
+        Err(refused) => forbidden(refused),
     }
 }
 
@@ -90,7 +90,8 @@ async fn enter(
 ) -> Response {
     let entered = access.enter(&headers, &form);
     if entered.is_ok() {
-        desk.greet(headers.get(header::ACCEPT_LANGUAGE)).await;
+        desk.adopt_language(headers.get(header::ACCEPT_LANGUAGE))
+            .await;
     }
     match entered {
         // The browser sends the cookie only with requests that begin on a page of this host.
@@ -99,28 +100,28 @@ async fn enter(
                         <meta http-equiv=\"refresh\" content=\"0;url=/\"><p><a href=\"/\">办事台 Desk</a></p>";
             ([(header::SET_COOKIE, cookie)], Html(page)).into_response()
         }
-        Err(refused) => turned_away(refused),
+        Err(refused) => forbidden(refused),
     }
 }
 
-fn turned_away(refused: Refused) -> Response {
-    let why = match refused {
+fn forbidden(refused: Refused) -> Response {
+    let reason = match refused {
         Refused::Host => "This is not the address of the desk.",
         Refused::Origin => "This did not come from the desk's own page.",
         Refused::Secret => "The desk can only be opened by the user who started it.",
     };
     let page = format!(
         "<!doctype html><html lang=\"zh-Hans\"><meta charset=\"utf-8\"><title>Cairn</title>\
-         <p>请从菜单重新打开办事台。</p><p lang=\"en\">{why} Open it from the menu, or with: cairn desk</p>"
+         <p>请从菜单重新打开办事台。</p><p lang=\"en\">{reason} Open it from the menu, or with: cairn desk</p>"
     );
     (StatusCode::FORBIDDEN, Html(page)).into_response()
 }
 
 /// Adds what protects a page in a browser.
-async fn guarded(mut response: Response) -> Response {
+async fn add_security_headers(mut response: Response) -> Response {
     let headers = response.headers_mut();
     for (name, value) in [
-        (header::CONTENT_SECURITY_POLICY, POLICY),
+        (header::CONTENT_SECURITY_POLICY, CSP),
         (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
         // Not `no-referrer`, with which browsers do not say where a form comes from.
         (header::REFERRER_POLICY, "same-origin"),

@@ -7,16 +7,16 @@ use cairn_client::failure::Failure;
 use cairn_ledger::hash::Hash;
 use cairn_office::evidence::document_hash;
 
-use crate::store::folder::{Folder, Upload, failed};
+use crate::store::folder::{Folder, Upload, file_error};
 
 /// Keeps a document under its name, and returns where it is.
-pub fn keep(folder: &Folder, upload: &Upload) -> Result<PathBuf, Failure> {
-    let place = folder
+pub fn save(folder: &Folder, upload: &Upload) -> Result<PathBuf, Failure> {
+    let dir = folder
         .documents()
         .join(document_hash(&upload.path)?.to_string());
-    fs::create_dir_all(&place).map_err(|error| failed(&place, &error))?;
-    let path = place.join(&upload.name);
-    fs::rename(&upload.path, &path).map_err(|error| failed(&path, &error))?;
+    fs::create_dir_all(&dir).map_err(|error| file_error(&dir, &error))?;
+    let path = dir.join(&upload.name);
+    fs::rename(&upload.path, &path).map_err(|error| file_error(&path, &error))?;
     Ok(path)
 }
 

@@ -14,23 +14,23 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 
-use crate::store::folder::{self, Folder, failed};
+use crate::store::folder::{self, Folder, file_error};
 
 /// A draft in the inbox.
 #[derive(Debug, Clone)]
-pub struct Item {
+pub struct StoredDraft {
     /// The id of the entry.
     pub id: Hash,
     /// The entry.
     pub entry: v1::SignedEntry,
     /// What the office knows about it.
-    pub about: About,
+    pub meta: DraftMeta,
 }
 
 /// What the office knows about a draft.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct About {
+pub struct DraftMeta {
     /// The name of the file in which it came, for the file that is handed on.
     pub file: String,
     /// When it came.
@@ -45,41 +45,44 @@ pub struct About {
     pub note: (String, String),
 }
 
-impl Item {
+impl StoredDraft {
     /// Reads the draft with this id.
-    pub fn read(folder: &Folder, id: &Hash) -> Result<Item, Failure> {
-        let entry = drafts::read(&place(folder, id))?;
+    pub fn read(folder: &Folder, id: &Hash) -> Result<StoredDraft, Failure> {
+        let entry = drafts::read(&draft_path(folder, id))?;
         if entry_id(&entry) != *id {
-            let message = format!("{} contains another draft", place(folder, id).display());
+            let message = format!(
+                "{} contains another draft",
+                draft_path(folder, id).display()
+            );
             return Err(Failure::Failed(message));
         }
-        let about = fs::read(notes(folder, id)).ok();
-        let about = about.and_then(|text| serde_json::from_slice(&text).ok());
-        Ok(Item {
+        let meta = fs::read(meta_path(folder, id)).ok();
+        let meta = meta.and_then(|text| serde_json::from_slice(&text).ok());
+        Ok(StoredDraft {
             id: *id,
             entry,
-            about: about.unwrap_or_default(),
+            meta: meta.unwrap_or_default(),
         })
     }
 
     /// Writes the draft and what is known about it.
     pub fn write(&self, folder: &Folder) -> Result<(), Failure> {
-        drafts::write(&place(folder, &self.id), &self.entry)?;
-        let path = notes(folder, &self.id);
-        let text = serde_json::to_vec(&self.about).map_err(|error| failed(&path, &error))?;
+        drafts::write(&draft_path(folder, &self.id), &self.entry)?;
+        let path = meta_path(folder, &self.id);
+        let text = serde_json::to_vec(&self.meta).map_err(|error| file_error(&path, &error))?;
         folder::write(&path, &text)
     }
 }
 
 /// Files the draft in the file at `path`, which came as `name`. Returns its id.
 pub fn add(folder: &Folder, chain_id: &Hash, path: &Path, name: &str) -> Result<Hash, Failure> {
-    let id = keep(folder, chain_id, drafts::read(path)?, name)?;
+    let id = save(folder, chain_id, drafts::read(path)?, name)?;
     let _ = fs::remove_file(path);
     Ok(id)
 }
 
 /// Files a draft under this name. Returns its id.
-pub fn keep(
+pub fn save(
     folder: &Folder,
     chain_id: &Hash,
     entry: v1::SignedEntry,
@@ -91,13 +94,13 @@ pub fn keep(
         return Err(Failure::Failed(message));
     }
     let id = entry_id(&entry);
-    let mut item = Item::read(folder, &id).unwrap_or(Item {
+    let mut item = StoredDraft::read(folder, &id).unwrap_or(StoredDraft {
         id,
         entry: entry.clone(),
-        about: About {
+        meta: DraftMeta {
             file: name.to_owned(),
             at_ms: system::now_ms(),
-            ..About::default()
+            ..DraftMeta::default()
         },
     });
     for signature in entry.signatures {
@@ -112,35 +115,37 @@ pub fn keep(
 }
 
 /// All drafts, the newest first.
-pub fn all(folder: &Folder) -> Vec<Item> {
+pub fn all(folder: &Folder) -> Vec<StoredDraft> {
     let files = fs::read_dir(folder.inbox()).into_iter().flatten().flatten();
     let ids = files.filter_map(|file| {
         let name = file.file_name().into_string().ok()?;
         parse_hash(name.strip_suffix(".draft")?).ok()
     });
-    let mut items: Vec<Item> = ids.filter_map(|id| Item::read(folder, &id).ok()).collect();
-    items.sort_by_key(|item| std::cmp::Reverse(item.about.at_ms));
+    let mut items: Vec<StoredDraft> = ids
+        .filter_map(|id| StoredDraft::read(folder, &id).ok())
+        .collect();
+    items.sort_by_key(|item| std::cmp::Reverse(item.meta.at_ms));
     items
 }
 
 /// Removes a draft from this desk.
 pub fn remove(folder: &Folder, id: &Hash) -> Result<(), Failure> {
-    let _ = fs::remove_file(notes(folder, id));
-    let path = place(folder, id);
-    fs::remove_file(&path).map_err(|error| failed(&path, &error))
+    let _ = fs::remove_file(meta_path(folder, id));
+    let path = draft_path(folder, id);
+    fs::remove_file(&path).map_err(|error| file_error(&path, &error))
 }
 
 /// A file for a draft that a step is about to write.
-pub fn outgoing(folder: &Folder) -> PathBuf {
+pub fn new_draft_path(folder: &Folder) -> PathBuf {
     let name = hex::encode(system::random::<8>());
-    folder.arriving().join(format!("{name}.draft"))
+    folder.uploads().join(format!("{name}.draft"))
 }
 
-fn place(folder: &Folder, id: &Hash) -> PathBuf {
+fn draft_path(folder: &Folder, id: &Hash) -> PathBuf {
     folder.inbox().join(format!("{id}.draft"))
 }
 
-fn notes(folder: &Folder, id: &Hash) -> PathBuf {
+fn meta_path(folder: &Folder, id: &Hash) -> PathBuf {
     folder.inbox().join(format!("{id}.json"))
 }
 
@@ -168,7 +173,7 @@ mod tests {
             body: Bytes::from_static(body),
         };
         let file = |entry: &v1::SignedEntry| {
-            let path = outgoing(&folder);
+            let path = new_draft_path(&folder);
             drafts::write(&path, entry).unwrap();
             path
         };
@@ -179,16 +184,16 @@ mod tests {
         assert_eq!(add(&folder, &chain, &file(&signed), "b.draft").unwrap(), id);
         // An older copy takes nothing away.
         add(&folder, &chain, &file(&first), "a.draft").unwrap();
-        let item = Item::read(&folder, &id).unwrap();
-        assert_eq!((item.entry, item.about.file.as_str()), (signed, "a.draft"));
+        let item = StoredDraft::read(&folder, &id).unwrap();
+        assert_eq!((item.entry, item.meta.file.as_str()), (signed, "a.draft"));
 
         let other = entry::compose(&chain, made(b"\x10\x02"), &key(1), &[]);
         let other = add(&folder, &chain, &file(&other), "a.draft").unwrap();
         assert_ne!(other, id);
         assert_eq!(all(&folder).len(), 2);
         // Somebody replaces the file that was read by another draft.
-        fs::copy(place(&folder, &other), place(&folder, &id)).unwrap();
-        let replaced = Item::read(&folder, &id).unwrap_err().to_string();
+        fs::copy(draft_path(&folder, &other), draft_path(&folder, &id)).unwrap();
+        let replaced = StoredDraft::read(&folder, &id).unwrap_err().to_string();
         assert!(replaced.contains("another draft"), "{replaced}");
         let elsewhere = add(&folder, &Hash([6; 32]), &file(&first), "a.draft").unwrap_err();
         assert!(

@@ -22,7 +22,7 @@ use cairn_office::private_file;
 use serde::{Deserialize, Serialize};
 
 /// The folders of an office's folder.
-const PARTS: [&str; 7] = [
+const SUBFOLDERS: [&str; 7] = [
     "keys",
     "offices",
     "inbox",
@@ -39,18 +39,18 @@ pub struct Folder(PathBuf);
 impl Folder {
     /// Opens the folder, and creates what it lacks.
     pub fn open(path: &Path) -> Result<Folder, Failure> {
-        let path = std::path::absolute(path).map_err(|error| failed(path, &error))?;
+        let path = std::path::absolute(path).map_err(|error| file_error(path, &error))?;
         let folder = Folder(path);
-        for part in PARTS {
+        for part in SUBFOLDERS {
             create(&folder.0.join(part))?;
         }
         Ok(folder)
     }
 
     /// Removes what an earlier run received and did not use.
-    pub fn clear_arriving(&self) {
-        let _ = fs::remove_dir_all(self.arriving());
-        let _ = create(&self.arriving());
+    pub fn clear_uploads(&self) {
+        let _ = fs::remove_dir_all(self.uploads());
+        let _ = create(&self.uploads());
     }
 
     /// The folder itself.
@@ -84,7 +84,7 @@ impl Folder {
     }
 
     /// Files that are being received.
-    pub fn arriving(&self) -> PathBuf {
+    pub fn uploads(&self) -> PathBuf {
         self.0.join("arriving")
     }
 
@@ -109,16 +109,16 @@ impl Folder {
     pub fn settings(&self) -> Result<Settings, Failure> {
         let path = self.0.join("desk.toml");
         match fs::read_to_string(&path) {
-            Ok(text) => toml::from_str(&text).map_err(|error| failed(&path, &error)),
+            Ok(text) => toml::from_str(&text).map_err(|error| file_error(&path, &error)),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Settings::default()),
-            Err(error) => Err(failed(&path, &error)),
+            Err(error) => Err(file_error(&path, &error)),
         }
     }
 
     /// Writes the settings.
-    pub fn keep(&self, settings: &Settings) -> Result<(), Failure> {
+    pub fn save_settings(&self, settings: &Settings) -> Result<(), Failure> {
         let path = self.0.join("desk.toml");
-        let text = toml::to_string(settings).map_err(|error| failed(&path, &error))?;
+        let text = toml::to_string(settings).map_err(|error| file_error(&path, &error))?;
         write(&path, text.as_bytes())
     }
 }
@@ -153,17 +153,17 @@ pub struct Settings {
 /// Writes a file that only this user can read.
 pub fn write(path: &Path, content: &[u8]) -> Result<(), Failure> {
     let written = private_file::write(path, |file| file.write_all(content));
-    written.map_err(|error| failed(path, &error))
+    written.map_err(|error| file_error(path, &error))
 }
 
 fn create(path: &Path) -> Result<(), Failure> {
     let made = cairn_platform::create_private_folder(path);
-    made.map_err(|error| failed(path, &error))
+    made.map_err(|error| file_error(path, &error))
 }
 
 /// The failure of a file.
-pub fn failed(path: &Path, why: &dyn std::fmt::Display) -> Failure {
-    Failure::Failed(format!("{}: {why}", path.display()))
+pub fn file_error(path: &Path, error: &dyn std::fmt::Display) -> Failure {
+    Failure::Failed(format!("{}: {error}", path.display()))
 }
 
 /// A title as a part of a file's name.

@@ -20,8 +20,8 @@ use cairn_proto::v1::Role;
 use ed25519_dalek::SigningKey;
 use zeroize::Zeroizing;
 
-use crate::error::Wrong;
-use crate::store::folder::{Folder, failed};
+use crate::error::DeskError;
+use crate::store::folder::{Folder, file_error};
 
 /// A key file of the office.
 #[derive(Debug, Clone)]
@@ -56,24 +56,24 @@ impl Key {
     }
 
     /// The secret, which a passphrase may protect.
-    pub fn secret(&self, typed: &Passphrases) -> Result<Secret, Wrong> {
+    pub fn secret(&self, passphrases: &Passphrases) -> Result<Secret, DeskError> {
         let locked = match key_file::open(&self.path)? {
             KeyFile::Open(_, secret) => return Ok(secret),
             KeyFile::Locked(locked) => locked,
             KeyFile::Token(_) => {
-                return Err(Wrong::told(
+                return Err(DeskError::message(
                     "令牌里的密钥不能用于这一步。",
                     "A key in a token cannot do this.",
                 ));
             }
         };
-        match typed.of(self.purpose) {
-            "" => Err(Wrong::told(
+        match passphrases.of(self.purpose) {
+            "" => Err(DeskError::message(
                 "这个密钥有口令。请输入口令，再试一次。",
                 "This key has a passphrase. Enter it, and try again.",
             )),
             passphrase => locked.unlock(passphrase).ok_or_else(|| {
-                Wrong::told(
+                DeskError::message(
                     "口令不对。请再输入一次。",
                     "The passphrase is wrong. Enter it again.",
                 )
@@ -82,17 +82,17 @@ impl Key {
     }
 
     /// The author key.
-    pub fn signer(&self, typed: &Passphrases) -> Result<Box<dyn Signer>, Wrong> {
+    pub fn signer(&self, passphrases: &Passphrases) -> Result<Box<dyn Signer>, DeskError> {
         Ok(match key_file::open(&self.path)? {
-            KeyFile::Token(key) => Box::new(Token::open(&key, typed.of(self.purpose))?),
-            _ => Box::new(SigningKey::from_bytes(&*self.secret(typed)?)),
+            KeyFile::Token(key) => Box::new(Token::open(&key, passphrases.of(self.purpose))?),
+            _ => Box::new(SigningKey::from_bytes(&*self.secret(passphrases)?)),
         })
     }
 
     /// The seed key.
-    pub fn seed(&self, typed: &Passphrases) -> Result<SeedSecret, Wrong> {
-        let secret = SeedSecret::from_bytes(&self.secret(typed)?[..]);
-        let secret = secret.map_err(|error| failed(&self.path, &error));
+    pub fn seed(&self, passphrases: &Passphrases) -> Result<SeedSecret, DeskError> {
+        let secret = SeedSecret::from_bytes(&self.secret(passphrases)?[..]);
+        let secret = secret.map_err(|error| file_error(&self.path, &error));
         Ok(secret?)
     }
 }
@@ -104,11 +104,11 @@ pub struct Passphrases(Vec<(Purpose, Zeroizing<String>)>);
 impl Passphrases {
     /// Collects them from the values of the fields that [`Passphrases::field`] names.
     pub fn from_fields<'a>(value_of: impl Fn(&str) -> &'a str) -> Passphrases {
-        let typed = Purpose::ALL.into_iter().map(|purpose| {
+        let passphrases = Purpose::ALL.into_iter().map(|purpose| {
             let value = value_of(&Passphrases::field(purpose));
             (purpose, Zeroizing::new(value.to_owned()))
         });
-        Passphrases(typed.filter(|(_, value)| !value.is_empty()).collect())
+        Passphrases(passphrases.filter(|(_, value)| !value.is_empty()).collect())
     }
 
     /// The name of the field for keys of this purpose.
@@ -117,8 +117,8 @@ impl Passphrases {
     }
 
     fn of(&self, purpose: Purpose) -> &str {
-        let typed = self.0.iter().find(|(of, _)| *of == purpose);
-        typed.map_or("", |(_, value)| value.as_str())
+        let passphrases = self.0.iter().find(|(of, _)| *of == purpose);
+        passphrases.map_or("", |(_, value)| value.as_str())
     }
 }
 
@@ -127,7 +127,7 @@ impl Passphrases {
 pub struct Keys {
     all: Vec<Key>,
     /// Files that cannot be used, with the reasons.
-    pub unfit: Vec<String>,
+    pub errors: Vec<String>,
 }
 
 impl Keys {
@@ -140,7 +140,7 @@ impl Keys {
         for path in files {
             match Key::read(path) {
                 Ok(key) => keys.all.push(key),
-                Err(failure) => keys.unfit.push(failure.to_string()),
+                Err(failure) => keys.errors.push(failure.to_string()),
             }
         }
         keys
@@ -186,8 +186,8 @@ pub async fn authors(session: &Session, keys: &Keys) -> Result<Vec<Author>, Fail
 }
 
 /// The failure if the office has no key for this purpose.
-pub fn no_key(purpose: Purpose) -> Wrong {
-    Wrong::told(
+pub fn no_key(purpose: Purpose) -> DeskError {
+    DeskError::message(
         format!("本单位还没有账本认识的密钥（{purpose}）。请看设置。"),
         format!("The ledger knows no {purpose} key of this office. See the settings."),
     )

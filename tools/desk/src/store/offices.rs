@@ -8,7 +8,7 @@ use cairn_keys::Purpose;
 use cairn_proto::v1::Role;
 use serde::{Deserialize, Serialize};
 
-use crate::error::Wrong;
+use crate::error::DeskError;
 use crate::store::folder::{self, Folder, Upload};
 use crate::store::keys::{Author, Keys};
 
@@ -38,7 +38,7 @@ pub struct CardFile {
 }
 
 /// Keeps the card in a file, if it is one.
-pub fn receive_card(folder: &Folder, file: &Upload) -> Result<bool, Wrong> {
+pub fn receive_card(folder: &Folder, file: &Upload) -> Result<bool, DeskError> {
     let is_small = fs::metadata(&file.path).is_ok_and(|meta| meta.len() <= MAX_CARD);
     let text = match is_small {
         true => fs::read_to_string(&file.path).unwrap_or_default(),
@@ -101,7 +101,7 @@ pub struct Office {
 
 impl Office {
     /// The authors of the genesis, and those whose cards are here.
-    pub async fn all(session: &Session, cards: &[Card]) -> Result<Vec<Office>, Wrong> {
+    pub async fn all(session: &Session, cards: &[Card]) -> Result<Vec<Office>, DeskError> {
         let genesis = session.chain.genesis.authors.iter();
         let mut offices: Vec<Office> = genesis
             .map(|author| Office {

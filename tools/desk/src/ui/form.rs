@@ -11,8 +11,8 @@ use cairn_client::system;
 use tokio::fs::File;
 use tokio::io::AsyncWriteExt as _;
 
-use crate::error::Wrong;
-use crate::store::folder::{Folder, Upload, failed};
+use crate::error::DeskError;
+use crate::store::folder::{Folder, Upload, file_error};
 use crate::store::keys::Passphrases;
 
 /// The longest field, in bytes.
@@ -32,15 +32,15 @@ pub struct Form {
 impl Form {
     /// Reads a form. Empty files are those that nobody chose.
     pub async fn read(folder: &Folder, mut parts: Multipart) -> Result<Form, Failure> {
-        let broken = |error: MultipartError| {
+        let incomplete = |error: MultipartError| {
             Failure::Failed(format!("the form did not arrive completely: {error}"))
         };
         let mut form = Form::default();
-        while let Some(mut part) = parts.next_field().await.map_err(broken)? {
+        while let Some(mut part) = parts.next_field().await.map_err(incomplete)? {
             let name = part.name().unwrap_or_default().to_owned();
-            let Some(file) = part.file_name().map(plain_name) else {
+            let Some(file) = part.file_name().map(sanitize_name) else {
                 let mut value = Vec::new();
-                while let Some(chunk) = part.chunk().await.map_err(broken)? {
+                while let Some(chunk) = part.chunk().await.map_err(incomplete)? {
                     value.extend_from_slice(&chunk);
                     if value.len() > MAX_FIELD {
                         let message = format!("the field {name} is too long");
@@ -59,10 +59,10 @@ impl Form {
                 continue;
             }
             // Under its own name, which messages about it have.
-            let place = folder.arriving().join(hex::encode(system::random::<8>()));
-            let path = place.join(&file);
-            let written = write(&place, &path, &mut part).await;
-            written.map_err(|error| failed(Path::new(&file), &error))?;
+            let dir = folder.uploads().join(hex::encode(system::random::<8>()));
+            let path = dir.join(&file);
+            let written = write(&dir, &path, &mut part).await;
+            written.map_err(|error| file_error(Path::new(&file), &error))?;
             let upload = Upload { name: file, path };
             form.files.entry(name).or_default().push(upload);
         }
@@ -86,7 +86,7 @@ impl Form {
     }
 
     /// A period in milliseconds, from a number and its unit. 0 if the number is left out.
-    pub fn period(&self, name: &str) -> Result<u64, Wrong> {
+    pub fn period(&self, name: &str) -> Result<u64, DeskError> {
         if self.text(name).is_empty() {
             return Ok(0);
         }
@@ -96,16 +96,17 @@ impl Form {
             .zip(unit)
             .map(|(amount, unit)| (amount * unit).round());
         let ms = ms.filter(|ms| (0.0..MAX_PERIOD).contains(ms));
-        let ms =
-            ms.ok_or_else(|| Wrong::told("有一个时间没有填对。", "A period is not a number."))?;
+        let ms = ms.ok_or_else(|| {
+            DeskError::message("有一个时间没有填对。", "A period is not a number.")
+        })?;
         #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
         Ok(ms as u64)
     }
 
     /// Whether there are fields whose names begin with this.
-    pub fn has_below(&self, beginning: &str) -> bool {
+    pub fn has_prefix(&self, prefix: &str) -> bool {
         let mut names = self.fields.keys().chain(self.files.keys());
-        names.any(|name| name.starts_with(beginning))
+        names.any(|name| name.starts_with(prefix))
     }
 
     /// The passphrases that were typed.
@@ -124,18 +125,18 @@ impl Form {
     }
 
     /// The file that was chosen in a field.
-    pub fn file(&self, name: &str) -> Result<&Upload, Wrong> {
+    pub fn file(&self, name: &str) -> Result<&Upload, DeskError> {
         let file = self.files(name).first();
-        file.ok_or_else(|| Wrong::told("请先选择文件。", "Choose a file first."))
+        file.ok_or_else(|| DeskError::message("请先选择文件。", "Choose a file first."))
     }
 }
 
 async fn write(
-    place: &Path,
+    dir: &Path,
     path: &Path,
     part: &mut axum::extract::multipart::Field<'_>,
 ) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
-    tokio::fs::create_dir(place).await?;
+    tokio::fs::create_dir(dir).await?;
     let mut file = File::from_std(cairn_platform::private_file().open(path)?);
     while let Some(chunk) = part.chunk().await? {
         file.write_all(&chunk).await?;
@@ -145,7 +146,7 @@ async fn write(
 }
 
 /// The last part of a path, without characters that no file name has.
-fn plain_name(name: &str) -> String {
+fn sanitize_name(name: &str) -> String {
     let last = name.rsplit(['/', '\\']).next().unwrap_or_default();
     let mut name: String = last.chars().filter(|c| !c.is_control()).collect();
     name.truncate(name.floor_char_boundary(MAX_NAME));
@@ -161,15 +162,15 @@ mod tests {
 
     #[test]
     fn a_file_keeps_its_name_and_leaves_its_folder() {
-        for (given, kept) in [
+        for (given, expected) in [
             ("名单.xlsx", "名单.xlsx"),
             ("C:\\Users\\a\\list.csv", "list.csv"),
             ("../../etc/passwd", "passwd"),
             ("..", ""),
             ("a\u{0}\nb", "ab"),
         ] {
-            assert_eq!(plain_name(given), kept, "{given:?}");
+            assert_eq!(sanitize_name(given), expected, "{given:?}");
         }
-        assert!(plain_name(&"单".repeat(100)).len() <= MAX_NAME);
+        assert!(sanitize_name(&"单".repeat(100)).len() <= MAX_NAME);
     }
 }

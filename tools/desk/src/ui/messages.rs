@@ -11,11 +11,11 @@ use cairn_proto::v1::{LotteryStage, Role};
 
 /// The desk's texts in the language of its user.
 #[derive(Debug, Clone, Copy)]
-pub struct Words(pub Language);
+pub struct Messages(pub Language);
 
-macro_rules! words {
+macro_rules! messages {
     ($($name:ident($($value:ident),*) $zh:literal $en:literal;)*) => {
-        impl Words {
+        impl Messages {
             $(
                 pub fn $name(self, $($value: impl Display),*) -> String {
                     match self.0 {
@@ -31,11 +31,11 @@ macro_rules! words {
     };
 }
 
-impl Words {
+impl Messages {
     /// The Chinese texts.
-    pub const CHINESE: Words = Words(Language::Chinese);
+    pub const CHINESE: Messages = Messages(Language::Chinese);
     /// The English texts.
-    pub const ENGLISH: Words = Words(Language::English);
+    pub const ENGLISH: Messages = Messages(Language::English);
 
     /// One of two texts that are not from here.
     pub fn pick<'a>(self, zh: &'a str, en: &'a str) -> &'a str {
@@ -104,7 +104,7 @@ impl Words {
     }
 }
 
-words! {
+messages! {
     // The frame.
     desk() "办事台" "Desk";
     only_here() "只在本机运行 · 名单和密钥不会上传" "Runs on this machine only · lists and keys stay here";
@@ -121,9 +121,9 @@ words! {
     working() "请稍候……" "Please wait…";
     may_close() "可以关闭页面，这一步会继续。" "You can close the page. This goes on.";
     not_done() "没有完成" "Not done";
-    desk_is_gone() "办事台已关闭。请从菜单重新打开。" "The desk has ended. Open it again from the menu.";
+    desk_has_ended() "办事台已关闭。请从菜单重新打开。" "The desk has ended. Open it again from the menu.";
     comma() "、" ", ";
-    stop() "。" ". ";
+    full_stop() "。" ". ";
     or() " 或 " " or ";
     drop_here() "点击选择，或把文件拖到这里。" "Choose a file, or drop it here.";
 
@@ -141,7 +141,7 @@ words! {
     can_be_submitted() "签名已齐，可以提交" "Everybody has signed; it can be submitted";
     is_recorded() "已记入账本" "Recorded";
     is_rejected() "被账本规则拒绝" "Rejected by the rules";
-    is_unfit() "不能使用" "Cannot be used";
+    is_invalid() "不能使用" "Cannot be used";
     is_not_possible_now() "现在还不能记入账本" "Not possible now";
     is_refused() "您没有签" "You refused it";
     is_expired() "已过期" "Expired";
@@ -168,11 +168,11 @@ words! {
     save_refusal() "保存不签说明" "Save the refusal";
     you_refused() "您没有签，原因：" "You refused to sign:";
     reconsider() "重新考虑" "Reconsider";
-    hand_on() "交给下一家单位" "Hand it on";
+    forward_draft() "交给下一家单位" "Hand it on";
     send_draft_to() "请把草稿发给" "Send the draft to";
     save_draft() "保存草稿" "Save the draft";
     try_again_later() "草稿没有失效，条件具备后可以继续。" "The draft stays valid, and you can go on when this has changed.";
-    remove_unfit() "请从收件箱移除这份草稿，再向起草单位索取一份。" "Remove this draft, and ask the office that drafted it for another one.";
+    remove_invalid() "请从收件箱移除这份草稿，再向起草单位索取一份。" "Remove this draft, and ask the office that drafted it for another one.";
     remove_draft() "移除草稿" "Remove the draft";
     expired_draft_again() "草稿已过期。请起草单位重新起草。" "The draft has expired. Ask for a new one.";
     recorded_as(entry) "已记入账本，第 {entry} 条。" "Recorded as entry {entry}.";
@@ -251,7 +251,7 @@ words! {
     yes() "是" "yes";
     no() "否" "no";
     not_chosen() "（未选择）" "(not chosen)";
-    so_many(number) "共 {number} 项" "{number} in all";
+    item_count(number) "共 {number} 项" "{number} in all";
     any_entry() "起草其他记录" "Draft any other entry";
     any_entry_hint() "每种记录都有表格。填好后先成为草稿，读过以后再签名和提交。" "There is a form for each kind. It becomes a draft first, which you read again before it is submitted.";
     one_more() "再加一项" "One more";
@@ -449,7 +449,7 @@ words! {
     no_socket() "这台电脑上没有找到节点。只有运行节点的单位需要这一页。" "No node was found on this machine. Only offices that run one need this page.";
     node_socket() "节点的管理套接字" "The operator's socket of the node";
     node_socket_hint() "节点设置中的 admin。" "The setting admin of the node.";
-    node_is_well() "节点没有报告问题。" "The node reports no problem.";
+    node_is_healthy() "节点没有报告问题。" "The node reports no problem.";
     version() "程序版本" "Version";
     blocks() "区块" "Blocks";
     certified_of(certified, applied) "{applied} 个，认证到第 {certified} 个" "{applied}, certified up to {certified}";
@@ -485,7 +485,7 @@ words! {
     rule_version() "本单位规定的版本" "Version of your own rules";
     draft_order() "起草命令" "Draft the order";
     my_tasks() "发放和命令" "Issued and ordered";
-    go_on() "继续" "Go on";
+    resume_task() "继续" "Go on";
     remove_task() "不再办理" "Drop it";
     order_awaits_approval() "等待批准。批准后点“继续”，名单上的码才会改变。" "It waits for the approval. Then choose \"Go on\": only that changes the codes.";
     interrupted() "还没有完成。" "It is not finished.";
@@ -558,7 +558,7 @@ mod tests {
         let is_chinese = |c: char| ('\u{4e00}'..='\u{9fff}').contains(&c);
         for (name, zh, en) in ALL {
             // Names of languages and punctuation.
-            if matches!(*name, "other_language" | "comma" | "stop") {
+            if matches!(*name, "other_language" | "comma" | "full_stop") {
                 continue;
             }
             assert!(zh.contains(is_chinese), "{name} is not in Chinese: {zh}");

@@ -8,12 +8,12 @@ use cairn_ledger::visible;
 use cairn_office::language::Language;
 use maud::{DOCTYPE, Markup, html};
 
-use crate::error::Wrong;
+use crate::error::DeskError;
 use crate::job_runner::Job;
 use crate::store::folder::Settings;
 use crate::store::keys::{Key, Passphrases};
 use crate::store::offices::Office;
-use crate::ui::messages::Words;
+use crate::ui::messages::Messages;
 
 /// Beijing's offset from UTC in milliseconds.
 const BEIJING_MS: u64 = 8 * 3_600_000;
@@ -35,16 +35,16 @@ pub enum Tab {
 }
 
 /// A complete page. `office` names the user's office, as far as it is known.
-pub fn page(w: Words, tab: Tab, office: &str, title: &str, body: &Markup) -> String {
-    let (lang, other) = match w.0 {
+pub fn page(msg: Messages, tab: Tab, office: &str, title: &str, body: &Markup) -> String {
+    let (lang, other) = match msg.0 {
         Language::Chinese => ("zh-Hans", "en"),
         Language::English => ("en", "zh-Hans"),
     };
     let tabs = [
-        (Tab::Inbox, "/", w.inbox()),
-        (Tab::Lotteries, "/lotteries", w.lotteries()),
-        (Tab::Codes, "/codes", w.codes()),
-        (Tab::Settings, "/settings", w.settings()),
+        (Tab::Inbox, "/", msg.inbox()),
+        (Tab::Lotteries, "/lotteries", msg.lotteries()),
+        (Tab::Codes, "/codes", msg.codes()),
+        (Tab::Settings, "/settings", msg.settings()),
     ];
     let html = html! {
         (DOCTYPE)
@@ -57,16 +57,16 @@ pub fn page(w: Words, tab: Tab, office: &str, title: &str, body: &Markup) -> Str
                 link rel="stylesheet" href="/desk.css";
                 script src="/desk.js" defer {}
             }
-            body data-gone=(w.desk_is_gone()) data-working=(w.working()) {
-                a.skip href="#main" { (w.skip()) }
+            body data-gone=(msg.desk_has_ended()) data-working=(msg.working()) {
+                a.skip href="#main" { (msg.skip()) }
                 header {
-                    p.brand { strong { (w.desk()) } @if !office.is_empty() { span { (told(office)) } } }
-                    p.local { (w.only_here()) }
+                    p.brand { strong { (msg.desk()) } @if !office.is_empty() { span { (untrusted(office)) } } }
+                    p.local { (msg.only_here()) }
                     form method="post" action="/language" enctype="multipart/form-data" {
-                        button.plain lang=(other) { (w.other_language()) }
+                        button.plain lang=(other) { (msg.other_language()) }
                     }
                 }
-                nav aria-label=(w.desk()) {
+                nav aria-label=(msg.desk()) {
                     @for (this, address, name) in &tabs {
                         a href=(address) aria-current=[(*this == tab).then_some("page")] { (name) }
                     }
@@ -79,12 +79,12 @@ pub fn page(w: Words, tab: Tab, office: &str, title: &str, body: &Markup) -> Str
 }
 
 /// Text that is not the desk's own.
-pub fn told(text: &str) -> Markup {
+pub fn untrusted(text: &str) -> Markup {
     html! { bdi { (visible::escape(text)) } }
 }
 
 /// The same within a sentence.
-pub fn told_plain(text: &str) -> String {
+pub fn untrusted_str(text: &str) -> String {
     visible::escape(text).into_owned()
 }
 
@@ -123,14 +123,14 @@ pub fn notice(kind: &str, body: &Markup) -> Markup {
 }
 
 /// Why a step was not taken.
-pub fn wrong(w: Words, wrong: &Wrong) -> Markup {
-    let kind = if wrong.is_unknown() { "unknown" } else { "no" };
+pub fn error_notice(msg: Messages, error: &DeskError) -> Markup {
+    let kind = if error.is_unknown() { "unknown" } else { "no" };
     notice(
         kind,
         &html! {
-            p { strong { (wrong.headline().told(w.0)) } }
-            @if let Some(details) = wrong.details() {
-                details open { summary { (w.details()) } pre lang="en" { (visible::escape_lines(&details)) } }
+            p { strong { (error.headline().told(msg.0)) } }
+            @if let Some(details) = error.details() {
+                details open { summary { (msg.details()) } pre lang="en" { (visible::escape_lines(&details)) } }
             }
         },
     )
@@ -153,14 +153,14 @@ pub fn field(label: &str, hint: &str, input: &Markup) -> Markup {
 }
 
 /// Inputs for a period, as a number and its unit ([`Form::period`](crate::ui::form::Form::period)).
-pub fn period(w: Words, name: &str, ms: u64) -> Markup {
+pub fn period(msg: Messages, name: &str, ms: u64) -> Markup {
     let fits = |unit: &&(u64, String)| ms.is_multiple_of(unit.0);
-    let units = w.units();
+    let units = msg.units();
     let chosen = units.iter().find(fits).map_or(1_000, |unit| unit.0);
     html! {
         span.period {
             input name=(name) type="number" min="0" step="any" value=(ms / chosen);
-            select name={ (name) "-unit" } aria-label=(w.unit()) {
+            select name={ (name) "-unit" } aria-label=(msg.unit()) {
                 @for (unit, label) in &units { option value=(unit) selected[*unit == chosen] { (label) } }
             }
         }
@@ -169,7 +169,7 @@ pub fn period(w: Words, name: &str, ms: u64) -> Markup {
 
 /// A time that somebody entered. Without scripts, the browser does not send the offset from UTC, and it is
 /// Beijing time.
-pub fn moment(typed: &str) -> String {
+pub fn with_utc_offset(typed: &str) -> String {
     let has_offset = typed.ends_with('Z');
     let seconds = if typed.len() == "2026-06-01T08:30".len() {
         ":00"
@@ -183,21 +183,21 @@ pub fn moment(typed: &str) -> String {
 }
 
 /// A field for a file, onto which one can be dropped.
-pub fn file(w: Words, name: &str, label: &str, hint: &str, accept: &str) -> Markup {
+pub fn file(msg: Messages, name: &str, label: &str, hint: &str, accept: &str) -> Markup {
     html! {
         label.field.drop {
             span { (label) }
             input name=(name) type="file" accept=[(!accept.is_empty()).then_some(accept)] required;
-            small { (w.drop_here()) @if !hint.is_empty() { " " (hint) } }
+            small { (msg.drop_here()) @if !hint.is_empty() { " " (hint) } }
         }
     }
 }
 
 /// Asks for the passphrases of those of these keys that have one.
-pub fn passphrase(w: Words, keys: &[&Key]) -> Markup {
+pub fn passphrase(msg: Messages, keys: &[&Key]) -> Markup {
     html! {
         @for key in keys.iter().filter(|key| key.is_locked) {
-            (field(&w.passphrase_of(w.key_for(key.purpose)), "", &html! {
+            (field(&msg.passphrase_of(msg.key_for(key.purpose)), "", &html! {
                 input name=(Passphrases::field(key.purpose)) type="password" autocomplete="off" required;
             }))
         }
@@ -205,31 +205,31 @@ pub fn passphrase(w: Words, keys: &[&Key]) -> Markup {
 }
 
 /// A step that runs, or how the last one ended, in a part of the page with this id.
-pub fn job(w: Words, id: &str, job: Option<&Job>) -> Markup {
+pub fn job(msg: Messages, id: &str, job: Option<&Job>) -> Markup {
     let Some(job) = job else {
         return html! { div id=(id) data-live {} };
     };
     let (done, total) = job.progress();
     let ended = job.with_outcome(|outcome| match outcome {
-        Ok(said) if said.en.is_empty() => html! {},
-        Ok(said) => notice("yes", &html! { p { strong { (said.told(w.0)) } } }),
-        Err(failed) => wrong(w, failed),
+        Ok(message) if message.en.is_empty() => html! {},
+        Ok(message) => notice("yes", &html! { p { strong { (message.told(msg.0)) } } }),
+        Err(error) => error_notice(msg, error),
     });
     html! {
         div id=(id) data-live data-busy[job.is_running()] {
             @if let Some(ended) = ended { (ended) } @else {
                 (notice("wait", &html! {
-                    p { strong { (job.what.told(w.0)) } }
+                    p { strong { (job.title.told(msg.0)) } }
                     @if total > 0 {
-                        progress max=(total) value=(done) aria-label=(job.what.told(w.0)) {}
+                        progress max=(total) value=(done) aria-label=(job.title.told(msg.0)) {}
                         p { (text::count(done)) " / " (text::count(total)) }
-                    } @else { progress aria-label=(job.what.told(w.0)) {} }
-                    p { (w.may_close()) }
+                    } @else { progress aria-label=(job.title.told(msg.0)) {} }
+                    p { (msg.may_close()) }
                 }))
             }
             @let notes = job.notes();
             @if !notes.is_empty() {
-                details { summary { (w.details()) }
+                details { summary { (msg.details()) }
                     @for note in &notes { pre lang="en" { (visible::escape_lines(note)) } }
                 }
             }
@@ -238,19 +238,23 @@ pub fn job(w: Words, id: &str, job: Option<&Job>) -> Markup {
 }
 
 /// An office's name and role, because an institution can have several authors.
-pub fn office_label(w: Words, office: &Office) -> String {
-    format!("{} · {}", told_plain(&office.name), w.role_of(office.role))
+pub fn office_label(msg: Messages, office: &Office) -> String {
+    format!(
+        "{} · {}",
+        untrusted_str(&office.name),
+        msg.role_of(office.role)
+    )
 }
 
 /// The name of an office that is awaited, with its telephone number.
-pub fn call(w: Words, settings: &Settings, name: &str) -> Markup {
+pub fn contact(msg: Messages, settings: &Settings, name: &str) -> Markup {
     let telephone = settings
         .telephones
         .get(name)
         .filter(|number| !number.is_empty());
     html! {
-        strong { (told(name)) }
-        @if let Some(number) = telephone { " " (w.telephone()) " " (told(number)) }
-        @else { " " a href="/settings#telephones" { (w.add_telephone()) } }
+        strong { (untrusted(name)) }
+        @if let Some(number) = telephone { " " (msg.telephone()) " " (untrusted(number)) }
+        @else { " " a href="/settings#telephones" { (msg.add_telephone()) } }
     }
 }

@@ -11,21 +11,21 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
 /// Sends a request, and returns the whole answer.
-async fn ask(port: &str, request: &str) -> String {
+async fn send(port: &str, request: &str) -> String {
     let mut stream = TcpStream::connect(format!("127.0.0.1:{port}"))
         .await
         .unwrap();
     stream.write_all(request.as_bytes()).await.unwrap();
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).await.unwrap();
-    answer
+    let mut response = String::new();
+    stream.read_to_string(&mut response).await.unwrap();
+    response
 }
 
 #[tokio::test]
 async fn only_this_users_browser_gets_in_and_an_unused_desk_ends() {
     let home = tempfile::tempdir().unwrap();
     let options = || Options {
-        unused: Duration::from_millis(1_500),
+        idle_timeout: Duration::from_millis(1_500),
         ..Options::new(home.path().join("Cairn"))
     };
     let opened = Arc::new(Mutex::new(Vec::<PathBuf>::new()));
@@ -58,10 +58,10 @@ async fn only_this_users_browser_gets_in_and_an_unused_desk_ends() {
     let enter = format!(
         "POST /enter HTTP/1.1\r\nHost: {host}\r\nContent-Length: {length}\r\nConnection: close\r\n\r\n{body}"
     );
-    let entered = ask(port, &enter).await;
+    let entered = send(port, &enter).await;
     assert!(entered.starts_with("HTTP/1.1 200"), "{entered}");
     let cookie = format!("Cookie: cairn_desk={secret}\r\n");
-    let inside = ask(port, &get(&host, &cookie)).await;
+    let inside = send(port, &get(&host, &cookie)).await;
     assert!(
         inside.starts_with("HTTP/1.1 303") && inside.contains("/settings"),
         "{inside}"
@@ -72,7 +72,7 @@ async fn only_this_users_browser_gets_in_and_an_unused_desk_ends() {
         (&format!("127.0.0.1:{port}"), cookie.as_str()),
         (&host, &format!("{cookie}Origin: http://evil.example\r\n")),
     ] {
-        let refused = ask(port, &get(host, more)).await;
+        let refused = send(port, &get(host, more)).await;
         assert!(
             refused.starts_with("HTTP/1.1 403"),
             "{host} {more}: {refused}"

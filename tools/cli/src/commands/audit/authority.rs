@@ -48,7 +48,7 @@ fn name(kind: ActKind) -> &'static str {
     }
 }
 
-fn shown(act: &v1::AuthorityAct) -> Act {
+fn view(act: &v1::AuthorityAct) -> Act {
     Act {
         ledger_time: timestamp(act.timestamp_ms),
         timestamp_ms: act.timestamp_ms,
@@ -90,20 +90,20 @@ impl Authority {
     /// Lists the acts, and the period for which the list is complete.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         let session = session::connect(&global.settings()?).await?;
-        let asked = self.period.asked(&session).await?;
+        let query = self.period.to_query(&session).await?;
         let Acts {
             acts,
             to_ms,
             height,
             as_of_ms,
-        } = acts::all(&session, &asked).await?;
+        } = acts::all(&session, &query).await?;
         for act in &acts {
-            output::event(global, &shown(act), line);
+            output::event(global, &view(act), line);
         }
         output::note(format_args!(
             "{} from {} to {}: all of them, by the checkpoint of block {height} of {}; days of {}",
             many(acts.len() as u64, "act"),
-            timestamp(asked.from_ms),
+            timestamp(query.from_ms),
             ledger_time(to_ms),
             ledger_time(as_of_ms),
             DAYS.label(to_ms)

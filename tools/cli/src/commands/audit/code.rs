@@ -46,7 +46,7 @@ struct Change {
     order: Option<String>,
     /// Details of the order, if it made this change.
     #[serde(flatten)]
-    said: Option<StatusChangeView>,
+    details: Option<StatusChangeView>,
 }
 
 /// Details of an order.
@@ -67,22 +67,22 @@ fn some_hex(bytes: &Bytes) -> Option<String> {
 
 impl StatusChangeView {
     fn of(order: &Order) -> StatusChangeView {
-        let said = order.state.order.clone().unwrap_or_default();
+        let details = order.state.order.clone().unwrap_or_default();
         StatusChangeView {
             authority_name: order.authority_name.clone(),
             authority: hex::encode(&order.state.authority),
-            corrects: some_hex(&said.corrects),
-            reason: said.reason,
-            operator: said.operator,
-            legal_basis: said.legal_basis,
-            rule_version: said.rule_version,
+            corrects: some_hex(&details.corrects),
+            reason: details.reason,
+            operator: details.operator,
+            legal_basis: details.legal_basis,
+            rule_version: details.rule_version,
         }
     }
 }
 
 /// Describes how a state of the code came about. `order` is the one that it names.
 fn change(state: &v1::CodeState, order: Option<&Order>) -> Change {
-    let (what, leaf_index, said) = match (Cause::of(state), order) {
+    let (what, leaf_index, details) = match (Cause::of(state), order) {
         (Cause::CheckIn { leaf_index, .. }, _) => ("released", Some(leaf_index), None),
         (Cause::Order(_), Some(order)) => {
             let leaf_index = order.state.chunk_leaves.last().copied();
@@ -102,39 +102,42 @@ fn change(state: &v1::CodeState, order: Option<&Order>) -> Change {
         on_lapse: label(state.on_lapse()),
         check_ins: state.check_ins,
         order: some_hex(&state.order_id),
-        said,
+        details,
     }
 }
 
 fn line(change: &Change) -> String {
-    let mut words = vec![change.what.to_owned()];
-    if let Some(said) = &change.said {
-        words[0] = format!("ordered: {}", said.reason);
-        words.push(format!("by {} ({})", said.authority_name, said.operator));
-        words.push(said.legal_basis.clone());
-        words.push(format!("rules {}", said.rule_version));
-        let corrects = said.corrects.as_ref();
-        words.extend(corrects.map(|order| format!("corrects order {order}")));
+    let mut parts = vec![change.what.to_owned()];
+    if let Some(details) = &change.details {
+        parts[0] = format!("ordered: {}", details.reason);
+        parts.push(format!(
+            "by {} ({})",
+            details.authority_name, details.operator
+        ));
+        parts.push(details.legal_basis.clone());
+        parts.push(format!("rules {}", details.rule_version));
+        let corrects = details.corrects.as_ref();
+        parts.extend(corrects.map(|order| format!("corrects order {order}")));
     }
-    words.extend(change.order.as_ref().map(|order| match change.said {
+    parts.extend(change.order.as_ref().map(|order| match change.details {
         Some(_) => format!("order {order}"),
         None => format!("from order {order}"),
     }));
-    words.push(match change.leaf_index {
+    parts.push(match change.leaf_index {
         Some(leaf) => format!("leaf {leaf}"),
         None => format!("for {}", change.region),
     });
     if change.lapses_at_ms > 0 {
         let (at, then) = (timestamp(change.lapses_at_ms), change.on_lapse);
-        words.push(format!("{then} from {at} on"));
+        parts.push(format!("{then} from {at} on"));
     }
     if change.check_ins > 0 {
-        words.push(many(change.check_ins.into(), "check-in"));
+        parts.push(many(change.check_ins.into(), "check-in"));
     }
     let (at, sequence, status) = (&change.ledger_time, change.sequence, change.status);
     format!(
         "{at} (ledger time)  {sequence:>3}  {status:<6}  {}",
-        words.join(", ")
+        parts.join(", ")
     )
 }
 
@@ -197,8 +200,8 @@ mod tests {
             region: "suzhou".to_owned(),
             ..Default::default()
         };
-        let said = line(&change(&issued, None));
-        assert!(said.contains("issued, for suzhou"), "{said}");
+        let text = line(&change(&issued, None));
+        assert!(text.contains("issued, for suzhou"), "{text}");
         let ordered = v1::CodeState {
             status: v1::CodeStatus::Yellow.into(),
             sequence: 2,
@@ -207,9 +210,9 @@ mod tests {
             check_ins: 3,
             ..issued
         };
-        let told = change(&ordered, Some(&order));
-        assert_eq!((told.leaf_index, told.status), (Some(12), "yellow"));
-        let said = line(&told);
+        let view = change(&ordered, Some(&order));
+        assert_eq!((view.leaf_index, view.status), (Some(12), "yellow"));
+        let text = line(&view);
         for part in [
             "ordered: contact",
             "by Health bureau (desk 7)",
@@ -219,9 +222,9 @@ mod tests {
             "leaf 12",
             "3 check-ins",
         ] {
-            assert!(said.contains(part), "{said}");
+            assert!(text.contains(part), "{text}");
         }
-        let json = serde_json::to_value(&told).unwrap();
+        let json = serde_json::to_value(&view).unwrap();
         assert_eq!(json["authority_name"], "Health bureau");
         let released = v1::CodeState {
             status: v1::CodeStatus::Green.into(),
@@ -229,7 +232,7 @@ mod tests {
             released_at_leaf: 77,
             ..ordered
         };
-        let said = line(&change(&released, Some(&order)));
-        assert!(said.contains("released") && said.contains("leaf 77") && !said.contains("desk"));
+        let text = line(&change(&released, Some(&order)));
+        assert!(text.contains("released") && text.contains("leaf 77") && !text.contains("desk"));
     }
 }

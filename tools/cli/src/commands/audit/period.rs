@@ -30,7 +30,7 @@ pub struct Period {
 
 impl Period {
     /// The authority, and the period in milliseconds since 1970.
-    pub async fn asked(&self, session: &Session) -> Result<Asked, Failure> {
+    pub async fn to_query(&self, session: &Session) -> Result<Asked, Failure> {
         Ok(Asked {
             authority: self.authority.id(session, Role::Authority).await?,
             from_ms: self.from.map_or(0, |from| DAYS.resolve(from)),

@@ -20,7 +20,7 @@ pub async fn run(
     bodies: Option<PathBuf>,
 ) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
-    let begun = Instant::now();
+    let started = Instant::now();
     let bar = progress::bar(global, 0, "replaying blocks");
     let replayed = replay::replay(&session, until, &Bodies::new(bodies), &bar).await?;
     bar.finish();
@@ -37,7 +37,7 @@ pub async fn run(
         certificates,
         height: blocks.saturating_sub(1),
         tree_size,
-        seconds: (begun.elapsed().as_secs_f64() * 1000.0).round() / 1000.0,
+        seconds: (started.elapsed().as_secs_f64() * 1000.0).round() / 1000.0,
     };
     output::print(global, &report, Report::table);
     Ok(())

@@ -63,13 +63,13 @@ impl Spikes {
     /// Prints the unusual days.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         let session = session::connect(&global.settings()?).await?;
-        let asked = self.period.asked(&session).await?;
-        let acts = acts::all(&session, &asked).await?;
+        let query = self.period.to_query(&session).await?;
+        let acts = acts::all(&session, &query).await?;
         let unusual = Unusual {
             times: self.times,
             least: self.least,
         };
-        let spikes::Spikes { found, days } = spikes::spikes(&acts, asked.from_ms, &DAYS, unusual);
+        let spikes::Spikes { found, days } = spikes::spikes(&acts, query.from_ms, &DAYS, unusual);
         let found: Vec<SpikeView> = found.iter().map(SpikeView::of).collect();
         let header = [
             "day",

@@ -11,7 +11,7 @@ use cairn_office::scanner::health_code;
 use cairn_proto::v1;
 use clap::{ArgGroup, Args};
 
-use super::values::BodyShown;
+use super::values::BodyVisibility;
 use crate::commands::lottery::facts::Facts;
 use crate::exit::Failure;
 use crate::global::Global;
@@ -33,7 +33,7 @@ pub struct Appeal {
     statement: PathBuf,
     /// Who may read the body of the entry; that an appeal exists is public in any case
     #[arg(long, value_enum, default_value = "restricted")]
-    visibility: BodyShown,
+    visibility: BodyVisibility,
 }
 
 /// Arguments of `cairn code decide`.

@@ -13,7 +13,7 @@ use cairn_office::key_file;
 use cairn_office::scanner::health_code;
 use clap::Args;
 
-use super::values::{BodyShown, parse_text};
+use super::values::{BodyVisibility, parse_text};
 use crate::commands::lottery::facts::Facts;
 use crate::exit::Failure;
 use crate::global::Global;
@@ -46,7 +46,7 @@ pub struct CheckIn {
     observed_at: Option<Moment>,
     /// Who may read the list of codes on the ledger
     #[arg(long, value_enum, default_value = "restricted")]
-    visibility: BodyShown,
+    visibility: BodyVisibility,
 }
 
 /// Records check-ins.

@@ -10,7 +10,7 @@ use cairn_office::key_file;
 use clap::Args;
 use serde::Serialize;
 
-use super::values::BodyShown;
+use super::values::BodyVisibility;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line};
@@ -48,7 +48,7 @@ pub struct Issue {
     out: PathBuf,
     /// Who may read the list of codes on the ledger
     #[arg(long, value_enum, default_value = "restricted")]
-    visibility: BodyShown,
+    visibility: BodyVisibility,
 }
 
 /// Issues codes.
@@ -88,8 +88,8 @@ fn people(args: &Issue) -> Result<People, Failure> {
     let numbers = codes_file::read_id_cards(path, column.unwrap_or(codes_file::ID_CARD))?;
     let holders = numbers.len() as u64;
     match args.count {
-        Some(asked) if asked != holders => Err(Failure::Usage(format!(
-            "--count is {asked}, but --holders has {holders} rows; omit --count"
+        Some(requested) if requested != holders => Err(Failure::Usage(format!(
+            "--count is {requested}, but --holders has {holders} rows; omit --count"
         ))),
         _ => Ok(People::Holders(numbers)),
     }

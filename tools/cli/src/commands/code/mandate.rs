@@ -46,26 +46,26 @@ pub async fn mandate(global: &Global, args: Mandate) -> Result<(), Failure> {
     let region = args.region;
     let session = session::connect(&global.settings()?).await?;
     let authority = args.authority.id(&session, v1::Role::Authority).await?;
-    let standing = mandate::mandate(&session, &authority, &region).await?;
-    let certificate = Certificate::of(&standing.checkpoint);
-    let state = standing.mandate.ok_or_else(|| {
+    let proven = mandate::mandate(&session, &authority, &region).await?;
+    let certificate = Certificate::of(&proven.checkpoint);
+    let state = proven.mandate.ok_or_else(|| {
         let message = format!("{authority} had no mandate for {region}; the map proves it");
-        Failure::NotFound(message).as_of(&standing.checkpoint)
+        Failure::NotFound(message).as_of(&proven.checkpoint)
     })?;
     let mandate = state.mandate.unwrap_or_default();
-    let rule = standing.rule;
-    let small = |text: String| text.to_lowercase();
-    let shown = MandateView {
+    let rule = proven.rule;
+    let lowercase = |text: String| text.to_lowercase();
+    let view = MandateView {
         authority: authority.to_string(),
         region,
         mandate: if state.revoked { "revoked" } else { "in force" },
         statuses: mandate
             .statuses()
-            .map(|status| small(format!("{status:?}")))
+            .map(|status| lowercase(format!("{status:?}")))
             .collect(),
         approver_role: match mandate.approver_role() {
             v1::Role::Unspecified => "nobody".to_owned(),
-            role => small(format!("{role:?}")),
+            role => lowercase(format!("{role:?}")),
         },
         reasons: mandate.reasons,
         max_duration_ms: mandate.max_duration_ms,
@@ -73,29 +73,28 @@ pub async fn mandate(global: &Global, args: Mandate) -> Result<(), Failure> {
         paper_validity_ms: rule.as_ref().map(|rule| rule.paper_validity_ms),
         latest_as_of: certificate.latest_as_of.clone(),
     };
-    output::print(global, &shown, |shown| {
-        let mut lines = vec![line("mandate", shown.mandate)];
+    output::print(global, &view, |view| {
+        let mut lines = vec![line("mandate", view.mandate)];
         lines.extend(as_of(certificate.latest_as_of_ms, OTHER_NODE));
         lines.extend([
-            line("region", &shown.region),
-            line("reasons", shown.reasons.join(", ")),
-            line("statuses", shown.statuses.join(", ")),
-            line("approved by", &shown.approver_role),
-            line("orders hold", longest(shown.max_duration_ms)),
+            line("region", &view.region),
+            line("reasons", view.reasons.join(", ")),
+            line("statuses", view.statuses.join(", ")),
+            line("approved by", &view.approver_role),
+            line("orders hold", max_duration_label(view.max_duration_ms)),
         ]);
         lines.extend(
-            shown
-                .check_ins
+            view.check_ins
                 .map(|n| line("released after", many(n.into(), "check-in"))),
         );
-        lines.push(line("latest as of", &shown.latest_as_of));
+        lines.push(line("latest as of", &view.latest_as_of));
         lines
     });
     Ok(())
 }
 
 /// The maximum duration of an order, in words.
-fn longest(ms: u64) -> String {
+fn max_duration_label(ms: u64) -> String {
     match ms {
         0 => "without limit".to_owned(),
         ms => format!("for at most {}", duration::show(ms)),

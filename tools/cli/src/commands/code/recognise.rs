@@ -44,7 +44,7 @@ pub struct Recognise {
     /// Recognised statuses, separated by commas: green, yellow, red
     #[arg(
         long,
-        value_parser = list::words::<Colour>,
+        value_parser = list::enum_values::<Colour>,
         required_unless_present = "revoke"
     )]
     statuses: Vec<List<Colour>>,

@@ -46,8 +46,8 @@ pub async fn run(global: &Global, args: Status) -> Result<(), Failure> {
     match &value.value {
         Some(bytes) => {
             let state = states::decode(args.code.as_bytes(), bytes)?;
-            let shown = StatusView::of(&args.code, &state, &value, proof_bytes);
-            output::print(global, &shown, |shown| shown.table(Cause::of(&state)));
+            let view = StatusView::of(&args.code, &state, &value, proof_bytes);
+            output::print(global, &view, |view| view.table(Cause::of(&state)));
             Ok(())
         }
         None => Err(states::never_issued(&args.code, &value.checkpoint)),

@@ -42,18 +42,18 @@ pub fn label(status: CodeStatus) -> &'static str {
 
 /// Who may read the body of an entry. Its envelope and proofs are always public.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(super) enum BodyShown {
+pub(super) enum BodyVisibility {
     /// Everybody
     Public,
     /// Auditors only
     Restricted,
 }
 
-impl From<BodyShown> for Visibility {
-    fn from(shown: BodyShown) -> Visibility {
-        match shown {
-            BodyShown::Public => Visibility::Public,
-            BodyShown::Restricted => Visibility::Restricted,
+impl From<BodyVisibility> for Visibility {
+    fn from(visibility: BodyVisibility) -> Visibility {
+        match visibility {
+            BodyVisibility::Public => Visibility::Public,
+            BodyVisibility::Restricted => Visibility::Restricted,
         }
     }
 }

@@ -46,7 +46,7 @@ pub struct Draft {
     #[command(flatten)]
     draft: Proposal,
     #[command(flatten)]
-    agreed: Agreed,
+    confirmation: Confirmation,
 }
 
 /// `cairn entry sign`
@@ -55,11 +55,11 @@ pub struct Sign {
     #[command(flatten)]
     approve: Approve,
     #[command(flatten)]
-    agreed: Agreed,
+    confirmation: Confirmation,
 }
 
 #[derive(Debug, Args)]
-struct Agreed {
+struct Confirmation {
     /// Sign without a confirmation; required in scripts
     #[arg(long)]
     yes: bool,
@@ -184,11 +184,15 @@ fn rows_label(serial: u64) -> String {
 }
 
 /// Shows the draft and asks for confirmation, unless --yes is given.
-fn ask(global: &Global, entry: &v1::SignedEntry, agreed: &Agreed) -> Result<(), Failure> {
-    if agreed.yes {
+fn confirm(
+    global: &Global,
+    entry: &v1::SignedEntry,
+    confirmation: &Confirmation,
+) -> Result<(), Failure> {
+    if confirmation.yes {
         return Ok(());
     }
-    if !output::is_answered() {
+    if !output::is_interactive() {
         let message = "not signed: there is no terminal for the confirmation; read the draft with cairn \
              entry show, and add --yes";
         return Err(Failure::Usage(message.to_owned()));
@@ -238,7 +242,7 @@ pub async fn draft(global: &Global, draft: &Draft) -> Result<(), Failure> {
         false => v1::Visibility::Public,
     };
     let entry = entries::compose(&session, kind.kind, visibility, body, &key).await?;
-    ask(global, &entry, &draft.agreed)?;
+    confirm(global, &entry, &draft.confirmation)?;
     write(global, &session, &entry, &draft.draft.out).await
 }
 
@@ -271,20 +275,20 @@ async fn write(
             out.display()
         ));
     }
-    let shown = DraftView {
+    let view = DraftView {
         awaits: Some(missing(written.approvals)),
         ..DraftView::of(global, entry)?
     };
-    output::print(global, &shown, DraftView::table);
+    output::print(global, &view, DraftView::table);
     Ok(())
 }
 
 /// Shows a draft.
 pub fn show(global: &Global, path: &Path) -> Result<(), Failure> {
-    told(global, &drafts::read(path)?)
+    print_draft(global, &drafts::read(path)?)
 }
 
-fn told(global: &Global, entry: &v1::SignedEntry) -> Result<(), Failure> {
+fn print_draft(global: &Global, entry: &v1::SignedEntry) -> Result<(), Failure> {
     output::print(global, &DraftView::of(global, entry)?, DraftView::table);
     Ok(())
 }
@@ -294,8 +298,8 @@ pub fn sign(global: &Global, sign: &Sign) -> Result<(), Failure> {
     let chain_id = pinned_chain_id(global)?;
     let entry = drafts::read(&sign.approve.draft)?;
     let key = key_file::author(&sign.approve.key)?;
-    ask(global, &entry, &sign.agreed)?;
-    told(
+    confirm(global, &entry, &sign.confirmation)?;
+    print_draft(
         global,
         &entries::approve(&chain_id, &sign.approve.draft, entry, &key)?,
     )
@@ -305,10 +309,10 @@ pub fn sign(global: &Global, sign: &Sign) -> Result<(), Failure> {
 pub async fn check(global: &Global, path: &Path) -> Result<(), Failure> {
     let entry = drafts::read(path)?;
     let session = session::connect(&global.settings()?).await?;
-    let shown = DraftView {
+    let view = DraftView {
         awaits: Some(missing(entries::approvals(&session, &entry).await?)),
         ..DraftView::of(global, &entry)?
     };
-    output::print(global, &shown, DraftView::table);
+    output::print(global, &view, DraftView::table);
     Ok(())
 }

@@ -181,9 +181,9 @@ impl EntryStatusView {
         lines.extend(self.height.map(|height| line("height", count(height))));
         lines.extend(self.leaf_index.map(|leaf| line("leaf", leaf)));
         let node = &self.node;
-        let word =
+        let source =
             format!("as reported by {node}; for a proof: cairn proof get entry ID --out FILE");
-        lines.push(line("source", word));
+        lines.push(line("source", source));
         lines
     }
 
@@ -201,19 +201,19 @@ impl EntryStatusView {
 
 async fn status(global: &Global, session: &Session, id: &Hash) -> Result<(), Failure> {
     let status = session.entry_status(id).await?;
-    let said = EntryStatusView::of(session, &status);
-    output::print(global, &said, EntryStatusView::table);
+    let view = EntryStatusView::of(session, &status);
+    output::print(global, &view, EntryStatusView::table);
     match status.state() {
         v1::EntryState::Committed | v1::EntryState::Certified => Ok(()),
         v1::EntryState::Rejected => {
-            let reason = said.reason.unwrap_or_default();
+            let reason = view.reason.unwrap_or_default();
             Err(Failure::Failed(format!(
                 "entry {id} was rejected by the rules: {reason}"
             )))
         }
         _ => Err(Failure::NotFound(format!(
             "entry {id} is not committed: {}",
-            said.state
+            view.state
         ))),
     }
 }
@@ -247,11 +247,11 @@ async fn submit(
     let mut note = |index: usize, _: &v1::EntryStatus| bar.set_position(index as u64 + 1);
     let statuses = session.submit_all(entries, wait, &mut note).await?;
     bar.finish();
-    let said: Vec<_> = statuses
+    let views: Vec<_> = statuses
         .iter()
         .map(|status| EntryStatusView::of(session, status))
         .collect();
     let header = ["entry", "state", "block", "leaf"];
-    output::rows(global, &said, &header, EntryStatusView::row);
+    output::rows(global, &views, &header, EntryStatusView::row);
     Ok(())
 }

@@ -106,7 +106,7 @@ pub fn kind_label(kind: v1::EntryKind) -> String {
 }
 
 #[derive(Debug, Serialize)]
-struct Got {
+struct RecordedEntryView {
     #[serde(flatten)]
     entry: EntryView,
     body_shown: bool,
@@ -120,7 +120,7 @@ struct Got {
     certificate: Certificate,
 }
 
-impl Got {
+impl RecordedEntryView {
     fn table(&self) -> Vec<(String, String)> {
         let mut lines = self.entry.table();
         let missing = self.missing.map(Failure::from);
@@ -157,7 +157,7 @@ pub async fn get(
     }
     let keys = verified.signers.iter().map(|(key, _)| key.clone());
     let names = Names::of(&session.chain, &authors::receipts(session, keys).await?)?;
-    let got = Got {
+    let view = RecordedEntryView {
         entry: EntryView::of(&names, &verified),
         body_shown,
         erased_by_leaf: missing.and_then(Missing::erased_by),
@@ -166,7 +166,7 @@ pub async fn get(
         ledger_time: timestamp(found.timestamp_ms),
         certificate: Certificate::of(&verified.checkpoint),
     };
-    output::print(global, &got, Got::table);
+    output::print(global, &view, RecordedEntryView::table);
     Ok(())
 }
 

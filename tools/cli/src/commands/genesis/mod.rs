@@ -119,7 +119,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
                 cards: card,
             };
             let chain = genesis::create(sources, &out)?;
-            output::print(global, &Brief::of(&chain, &out), Brief::table);
+            output::print(global, &Summary::of(&chain, &out), Summary::table);
             Ok(())
         }
         Command::Show { file } => {
@@ -132,7 +132,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
 }
 
 #[derive(Debug, Serialize)]
-struct Brief {
+struct Summary {
     chain_id: String,
     /// Digits to compare the chain id by telephone.
     spoken: String,
@@ -143,10 +143,10 @@ struct Brief {
     private_beacons: Vec<Beacon>,
 }
 
-impl Brief {
-    fn of(chain: &Chain, file: &Path) -> Brief {
+impl Summary {
+    fn of(chain: &Chain, file: &Path) -> Summary {
         let private = chain.genesis.beacons.iter().filter(|beacon| beacon.private);
-        Brief {
+        Summary {
             chain_id: chain.id.to_string(),
             spoken: output::spoken(&chain.id),
             file: file.display().to_string(),
@@ -185,8 +185,8 @@ fn check(global: &Global, file: &Path) -> Result<(), Failure> {
             )));
         }
     }
-    output::print(global, &Brief::of(&chain, file), |brief| {
-        let mut lines = brief.table();
+    output::print(global, &Summary::of(&chain, file), |summary| {
+        let mut lines = summary.table();
         lines.push(line("checked", "valid; a node can start with it"));
         lines
     });

@@ -88,11 +88,11 @@ impl Policy {
 
     pub(super) fn label(&self, members: usize) -> String {
         let (threshold, roles) = (self.threshold, many(self.min_roles.into(), "role"));
-        let words = format!("{threshold} of {members} members, from at least {roles}");
+        let text = format!("{threshold} of {members} members, from at least {roles}");
         if self.detect_only {
-            return format!("{words}; only detects forks: a single institution can make one");
+            return format!("{text}; only detects forks: a single institution can make one");
         }
-        words
+        text
     }
 }
 
@@ -159,8 +159,8 @@ impl GenesisView {
     }
 }
 
-fn joined<T>(values: &[T], words: impl Fn(&T) -> String) -> String {
-    values.iter().map(words).collect::<Vec<_>>().join("\n")
+fn joined<T>(values: &[T], label: impl Fn(&T) -> String) -> String {
+    values.iter().map(label).collect::<Vec<_>>().join("\n")
 }
 
 fn limits_label(limits: &Limits) -> String {

@@ -24,7 +24,7 @@ pub struct RecordView {
 }
 
 /// The name of a kind of record.
-fn what(kind: EntryKind) -> &'static str {
+fn kind_label(kind: EntryKind) -> &'static str {
     match kind {
         EntryKind::CodeIssue => "registration",
         EntryKind::CheckIn => "test",
@@ -32,21 +32,21 @@ fn what(kind: EntryKind) -> &'static str {
     }
 }
 
-fn shown(fact: &Fact) -> RecordView {
+fn view(fact: &Fact) -> RecordView {
     let state = match (&fact.settled, &fact.handed_in) {
         (Some(_), _) if is_accepted(fact) => "on the ledger".to_owned(),
         (Some(settled), _) => format!("rejected: {}", reject_reason(settled.reason())),
         (None, Some(_)) => "handed in".to_owned(),
         (None, None) => "waits".to_owned(),
     };
-    let taken = fact.settled.as_ref().filter(|_| is_accepted(fact));
+    let accepted = fact.settled.as_ref().filter(|_| is_accepted(fact));
     RecordView {
         record: fact.sequence,
         at_ms: fact.at_ms,
-        what: what(fact.fact.kind()),
+        what: kind_label(fact.fact.kind()),
         code: hex::encode(code_of(&fact.fact)),
         state,
-        leaf_index: taken.map(|settled| settled.leaf_index),
+        leaf_index: accepted.map(|settled| settled.leaf_index),
     }
 }
 
@@ -57,7 +57,7 @@ pub fn run(global: &Global, path: &Path, open: bool) -> Result<(), Failure> {
         .facts
         .iter()
         .filter(|fact| !open || !is_accepted(fact));
-    let facts: Vec<RecordView> = facts.map(shown).collect();
+    let facts: Vec<RecordView> = facts.map(view).collect();
     let header = ["record", "device's clock", "what", "code", "state"];
     output::rows(global, &facts, &header, |fact| {
         vec![

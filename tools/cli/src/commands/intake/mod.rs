@@ -121,7 +121,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
 }
 
 #[derive(Debug, Serialize)]
-struct Begun {
+struct JournalView {
     journal: String,
     chain_id: String,
     region: String,
@@ -132,16 +132,16 @@ impl Begin {
         let chain_id = pinned_chain_id(global)?;
         let station = key_file::signing_key(&self.key)?;
         JournalFile::create(&self.journal, &station, &chain_id, self.region.clone())?;
-        let begun = Begun {
+        let view = JournalView {
             journal: self.journal.display().to_string(),
             chain_id: chain_id.to_string(),
             region: self.region,
         };
-        output::print(global, &begun, |begun| {
+        output::print(global, &view, |view| {
             vec![
-                line("journal", &begun.journal),
-                line("ledger", &begun.chain_id),
-                line("region", &begun.region),
+                line("journal", &view.journal),
+                line("ledger", &view.chain_id),
+                line("region", &view.region),
             ]
         });
         Ok(())
@@ -150,13 +150,13 @@ impl Begin {
 
 /// A record that is on disk, as it is printed.
 #[derive(Debug, Serialize)]
-struct KeptView {
+struct RecordView {
     record: u64,
     code: String,
 }
 
 fn print(global: &Global, kept: Kept) {
-    let kept = KeptView {
+    let kept = RecordView {
         record: kept.record,
         code: kept.code.to_string(),
     };

@@ -49,11 +49,11 @@ pub struct Check {
 pub async fn run(global: &Global, args: Check) -> Result<(), Failure> {
     let started = Instant::now();
     let mut session = None;
-    let asked = asked(global, &args, &mut session).await?;
-    let proven = match offline_chain(global, &asked, args.online)? {
-        Some((chain, proof)) => asked.verify(&chain, proof, None)?,
+    let applicant = find_applicant(global, &args, &mut session).await?;
+    let proven = match offline_chain(global, &applicant, args.online)? {
+        Some((chain, proof)) => applicant.verify(&chain, proof, None)?,
         None => {
-            if asked.proof.is_some() && global.genesis.is_none() && !args.online {
+            if applicant.proof.is_some() && global.genesis.is_none() && !args.online {
                 output::note(format_args!(
                     "note: the receipt contains its proof; with --genesis FILE it can be checked \
                      without a node"
@@ -63,16 +63,16 @@ pub async fn run(global: &Global, args: Check) -> Result<(), Failure> {
                 Some(session) => session,
                 None => session::connect(&global.settings()?).await?,
             };
-            asked.ask(&session).await?
+            applicant.ask(&session).await?
         }
     };
-    let standing = Standing::of(&asked, &proven, started.elapsed(), system::now_ms());
+    let standing = Standing::of(&applicant, &proven, started.elapsed(), system::now_ms());
     output::print(global, &standing, Standing::table);
     Ok(())
 }
 
 /// The applicant to check. Only a number needs a node: `session` is then the connection to it.
-async fn asked(
+async fn find_applicant(
     global: &Global,
     args: &Check,
     session: &mut Option<Session>,
@@ -104,16 +104,16 @@ async fn asked(
 /// requested.
 fn offline_chain<'a>(
     global: &Global,
-    asked: &'a Asked,
+    applicant: &'a Asked,
     online: bool,
 ) -> Result<Option<(Chain, &'a v1::ApplicantProof)>, Failure> {
-    let (Some(proof), Some(path), false) = (&asked.proof, &global.genesis, online) else {
+    let (Some(proof), Some(path), false) = (&applicant.proof, &global.genesis, online) else {
         return Ok(None);
     };
     let chain = read_genesis(path)?;
     if global.chain_id.is_some() {
         pinned_chain_id(global)?;
     }
-    asked.expect_chain(&chain.id)?;
+    applicant.expect_chain(&chain.id)?;
     Ok(Some((chain, proof)))
 }

@@ -28,18 +28,18 @@ pub async fn run(global: &Global, args: Choices) -> Result<(), Failure> {
     let (lottery, choosers) = order_of_choice(&session, &args.id, &bar).await?;
     bar.finish();
     let turns = choosers.turns(&lottery.state);
-    let shown = choosers.rows.iter().zip(turns);
-    let shown = shown.map(|(row, turn)| {
+    let views = choosers.rows.iter().zip(turns);
+    let views = views.map(|(row, turn)| {
         let moved_up = Some(row.tier) != choosers.order;
         ChoiceView::of(&lottery, row, turn, moved_up)
     });
-    let shown: Vec<ChoiceView> = shown.collect::<Result<_, _>>()?;
+    let views: Vec<ChoiceView> = views.collect::<Result<_, _>>()?;
     if lottery.rules()?.test_draw {
         output::note(format_args!("note: {TEST_DRAW}"));
     }
     output::note_age("this list is", session.ledger_time_ms().await);
     let header = ["position", "number", "result", "unit"];
-    output::rows(global, &shown, &header, ChoiceView::cells);
+    output::rows(global, &views, &header, ChoiceView::cells);
     Ok(())
 }
 

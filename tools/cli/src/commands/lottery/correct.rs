@@ -64,7 +64,7 @@ pub async fn run(global: &Global, args: Correct) -> Result<(), Failure> {
 /// Who has to do what until the seed can begin.
 fn what_comes_next(draft: &str, removed: &[u64], notice: &str) -> String {
     let serials: Vec<String> = removed.iter().map(u64::to_string).collect();
-    let shown = match serials.is_empty() {
+    let content = match serials.is_empty() {
         true => "that nobody is removed".to_owned(),
         false => format!("serials, which count from 0: {}", serials.join(", ")),
     };
@@ -73,7 +73,7 @@ fn what_comes_next(draft: &str, removed: &[u64], notice: &str) -> String {
             "1. The registrar or the institute, whichever is of another institution than the notary, \
              signs: cairn entry sign {draft} --key KEY"
         ),
-        format!("   The draft shows {shown}."),
+        format!("   The draft shows {content}."),
         format!("2. One of them submits the draft: cairn entry submit {draft}"),
         "   The roster is then open again, and those who were removed no longer take part.".to_owned(),
         "3. The registrar registers the corrected list, with the same receipts: cairn lottery register"
@@ -91,13 +91,13 @@ mod tests {
     #[test]
     fn people_read_what_comes_next() {
         let next = what_comes_next("a.draft", &[17, 43], "3 d 0 h");
-        for told in [
+        for expected in [
             "entry sign a.draft",
             "count from 0: 17, 43.",
             "entry submit a.draft",
             "3 d 0 h",
         ] {
-            assert!(next.contains(told), "{next}");
+            assert!(next.contains(expected), "{next}");
         }
         assert!(what_comes_next("a.draft", &[], "").contains("nobody is removed"));
     }

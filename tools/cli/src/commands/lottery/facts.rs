@@ -78,22 +78,22 @@ impl Facts {
                 || (name == "serial" && has("number"))
         };
         let facts = self.0.iter().filter(|(name, _)| !is_repeated(name));
-        facts.map(|(name, value)| shown(name, value)).collect()
+        facts.map(|(name, value)| table_line(name, value)).collect()
     }
 }
 
 /// A fact, as a line of a table.
-fn shown(name: &str, value: &Value) -> (String, String) {
+fn table_line(name: &str, value: &Value) -> (String, String) {
     // 0: dice or digits come first.
     let close_ms = value.as_u64().filter(|ms| name == CLOSE_MS && *ms > 0);
     match close_ms {
         Some(ms) => output::line("contributions close", output::timestamp(ms)),
-        None => (name.replace('_', " "), told(value)),
+        None => (name.replace('_', " "), format_value(value)),
     }
 }
 
 /// The value, as people read it.
-fn told(value: &Value) -> String {
+fn format_value(value: &Value) -> String {
     match value {
         Value::String(text) => text.clone(),
         Value::Bool(true) => "yes".to_owned(),

@@ -60,13 +60,13 @@ impl JourneyView {
         let (journey, lottery) = (Journey::of(checked), &checked.lottery);
         let mut preparation = PreparationView::of(lottery, now_ms);
         let mut lines = std::mem::take(&mut preparation.lines);
-        lines.extend(way(&journey));
+        lines.extend(journey_lines(&journey));
         // Without a way that leads there, the verdict says enough about the certificate.
         let certified = (!lines.is_empty() && lottery.certified_at_ms > 0).then(|| {
             let document = hex::encode(&lottery.document_hash);
             let time = ledger_time(lottery.certified_at_ms);
-            let words = format!("at {time}, with the notarial document {document}");
-            lines.push(line("certified", words));
+            let text = format!("at {time}, with the notarial document {document}");
+            lines.push(line("certified", text));
             CertifiedView {
                 ledger_time: timestamp(lottery.certified_at_ms),
                 document_hash: document,
@@ -116,7 +116,7 @@ impl From<&Choice<'_>> for ChoiceView {
 }
 
 /// The rounds and the choice, as lines of a table.
-fn way(journey: &Journey<'_>) -> Vec<(String, String)> {
+fn journey_lines(journey: &Journey<'_>) -> Vec<(String, String)> {
     let rounds = journey.rounds.iter();
     let rounds = rounds.map(|round| line(&format!("round {}", round.tier + 1), round_label(round)));
     let choice = journey.choice.as_ref();
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn a_family_reads_its_whole_way() {
+    fn the_whole_journey_is_shown() {
         let view = JourneyView::of(&housed(), 9_000);
         let deed = "de".repeat(32);
         let certified =
@@ -242,13 +242,13 @@ mod tests {
         let mut checked = housed();
         checked.place.unit.clear();
         checked.lottery.results[2].chosen_through = 3;
-        let told = |checked: &Checked| choice_label(&Journey::of(checked).choice.unwrap());
-        assert!(told(&checked).ends_with("; 3 of them have had their turn"));
+        let label = |checked: &Checked| choice_label(&Journey::of(checked).choice.unwrap());
+        assert!(label(&checked).ends_with("; 3 of them have had their turn"));
         checked.place.absent_at_ms = 9_500;
-        assert!(told(&checked).ends_with("and can still choose"));
+        assert!(label(&checked).ends_with("and can still choose"));
         checked.verdict = Verdict::Promoted { rank: 70 };
         checked.choice_rank = None;
-        assert!(told(&checked).starts_with("after the 96 in the order of choice"));
+        assert!(label(&checked).starts_with("after the 96 in the order of choice"));
     }
 
     #[test]

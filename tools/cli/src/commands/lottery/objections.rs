@@ -102,10 +102,10 @@ pub async fn list(global: &Global, args: List) -> Result<(), Failure> {
     let listed = objections::list(&session, &args.id).await?;
     output::note_age("this list is", session.ledger_time_ms().await);
     let lottery = &listed.lottery.state;
-    let shown = listed.objections.into_iter();
-    let shown: Vec<ObjectionView> = shown.map(|o| ObjectionView::of(lottery, o)).collect();
+    let views = listed.objections.into_iter();
+    let views: Vec<ObjectionView> = views.map(|o| ObjectionView::of(lottery, o)).collect();
     let header = ["objection", "attempt", "leaf", "about", "decision"];
-    output::rows(global, &shown, &header, |o| {
+    output::rows(global, &views, &header, |o| {
         vec![
             o.objection.clone(),
             o.attempt.to_string(),
@@ -148,7 +148,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_an_objection_is_about_is_said_label() {
+    fn the_subject_of_an_objection_is_described() {
         let mut lottery = v1::LotteryState::default();
         assert_eq!(about(&lottery, &[]), "the attempt as a whole");
         assert_eq!(about(&lottery, &[4]), "serial 4");
@@ -159,7 +159,7 @@ mod tests {
             ..Default::default()
         });
         lottery.removed = vec![4];
-        let told = about(&lottery, &[4, 9]);
-        assert_eq!(told, "numbers 5, 10; removed from the list: number 5");
+        let text = about(&lottery, &[4, 9]);
+        assert_eq!(text, "numbers 5, 10; removed from the list: number 5");
     }
 }

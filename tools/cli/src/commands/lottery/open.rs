@@ -78,26 +78,26 @@ pub async fn run(global: &Global, args: Open) -> Result<(), Failure> {
         Some(path) => read_draft(path)?,
         None => compose(&session, &args).await?,
     };
-    let told = OpeningView::of(&session.chain, &rules, &entry)?;
+    let view = OpeningView::of(&session.chain, &rules, &entry)?;
     let Some(notary) = &args.notary_key else {
         if let Some(out) = &args.out {
             drafts::write_new(out, &entry)?;
         }
-        output::print(global, &told, OpeningView::table);
+        output::print(global, &view, OpeningView::table);
         return Ok(());
     };
     let key = key_file::author(notary)?;
     if args.draft.is_some() {
         // Stdout has only the result, also for scripts that read the table.
-        output::note_table(&told.table());
+        output::note_table(&view.table());
     }
-    if let Some(beacon) = told.beacon.as_ref().filter(|beacon| beacon.private) {
+    if let Some(beacon) = view.beacon.as_ref().filter(|beacon| beacon.private) {
         output::note(format_args!(
             "note: this lottery is drawn with the {}",
             beacon.whose()
         ));
     }
-    if told.test_draw {
+    if view.test_draw {
         output::note(format_args!("note: {TEST_DRAW}"));
     }
     if args.draft.is_some() {
@@ -110,13 +110,13 @@ pub async fn run(global: &Global, args: Open) -> Result<(), Failure> {
     };
     if let Some(rules) = args.rules.as_deref().filter(|_| is_decided) {
         // If it stays, the next run with equal rules finds this lottery, until the opening expires.
-        let _ = std::fs::remove_file(unfinished(rules));
+        let _ = std::fs::remove_file(pending_path(rules));
     }
     let opened = opened?;
     let facts = recorded(&session, &opened).await?;
     facts
         .with("title", rules.title)
-        .with("beacon", told.beacon_label())
+        .with("beacon", view.beacon_label())
         .print(global);
     Ok(())
 }
@@ -124,7 +124,7 @@ pub async fn run(global: &Global, args: Open) -> Result<(), Failure> {
 /// Asks the notary whether to sign the rules that were shown. Scripts rely on signing at once, so they
 /// are not asked.
 fn confirm(global: &Global) -> Result<(), Failure> {
-    let is_script = global.output != Format::Table || !output::is_answered();
+    let is_script = global.output != Format::Table || !output::is_interactive();
     match is_script || output::ask("Nobody can change these rules later. Sign them?") {
         true => Ok(()),
         false => Err(Failure::Failed("not signed".to_owned())),
@@ -147,18 +147,18 @@ async fn compose(
     let (kind, body) = (EntryKind::LotteryOpen, canonical::encode(&rules));
     let (chain, public) = (&session.chain, Visibility::Public);
     if args.nonce.is_none() && args.not_after_ms.is_none() {
-        let kept = unfinished(path);
+        let pending = pending_path(path);
         if let Some(entry) = args
             .notary_key
             .as_ref()
-            .and_then(|_| continued(&kept, &body, &organiser))
+            .and_then(|_| resume(&pending, &body, &organiser))
         {
             return Ok((entry, rules));
         }
         let entry = entries::compose(session, kind, public, body, &organiser).await?;
         if args.notary_key.is_some() {
             // In a folder that is read-only, an interrupted command cannot be continued.
-            let _ = drafts::write(&kept, &entry);
+            let _ = drafts::write(&pending, &entry);
         }
         return Ok((entry, rules));
     }
@@ -169,7 +169,7 @@ async fn compose(
 }
 
 /// The file with the opening whose result is not known yet.
-fn unfinished(rules: &Path) -> PathBuf {
+fn pending_path(rules: &Path) -> PathBuf {
     let mut name = rules.as_os_str().to_owned();
     name.push(".unfinished");
     name.into()
@@ -177,8 +177,8 @@ fn unfinished(rules: &Path) -> PathBuf {
 
 /// The opening that an interrupted run with the same rules and key has left, if it can still be
 /// recorded.
-fn continued(kept: &Path, rules: &[u8], organiser: &dyn Signer) -> Option<v1::SignedEntry> {
-    let entry = drafts::read(kept).ok()?;
+fn resume(pending: &Path, rules: &[u8], organiser: &dyn Signer) -> Option<v1::SignedEntry> {
+    let entry = drafts::read(pending).ok()?;
     let expires = drafts::envelope(&entry).ok()?.not_after_ms;
     let signer = organiser.public_key();
     let ours = entry.signatures.iter().any(|s| s.public_key == signer[..]);
@@ -439,7 +439,7 @@ mod tests {
         }
     }
 
-    fn told(view: &OpeningView, name: &str) -> Option<String> {
+    fn value_of(view: &OpeningView, name: &str) -> Option<String> {
         let mut lines = view.table().into_iter();
         lines.find(|line| line.0 == name).map(|line| line.1)
     }
@@ -462,24 +462,24 @@ mod tests {
             order_of_choice: true,
             ..view()
         };
-        for (name, words) in [
+        for (name, expected) in [
             ("dice", "digits from 0 to 9, called by 6 applicants"),
             ("notice period", "public for 3 d 0 h"),
             ("choice", "in an order that is drawn"),
             ("contributions", "within 1 min 0 s of the digits"),
         ] {
-            let line = told(&housing, name).unwrap_or_default();
-            assert!(line.contains(words), "{name}: {line}");
+            let line = value_of(&housing, name).unwrap_or_default();
+            assert!(line.contains(expected), "{name}: {line}");
         }
         let contributed = OpeningView {
             with_dice: false,
             representatives: 0,
             ..housing
         };
-        let line = told(&contributed, "contributions").unwrap_or_default();
+        let line = value_of(&contributed, "contributions").unwrap_or_default();
         assert!(line.ends_with("of the end of the notice period"), "{line}");
-        assert_eq!(told(&view(), "choice"), None);
-        assert_eq!(told(&view(), "dice"), Some("the notary's".to_owned()));
+        assert_eq!(value_of(&view(), "choice"), None);
+        assert_eq!(value_of(&view(), "dice"), Some("the notary's".to_owned()));
     }
 
     #[test]

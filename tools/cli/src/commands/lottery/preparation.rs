@@ -228,8 +228,8 @@ mod tests {
         for (stage, can_correct) in [(LotteryStage::Frozen, true), (LotteryStage::Voided, false)] {
             lottery.set_stage(stage);
             let early = PreparationView::of(&lottery, 5_000);
-            let told = early.lines[0].1.contains("it can be corrected");
-            assert_eq!(told, can_correct);
+            let offers_correction = early.lines[0].1.contains("it can be corrected");
+            assert_eq!(offers_correction, can_correct);
         }
     }
 

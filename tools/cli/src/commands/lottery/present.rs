@@ -69,12 +69,12 @@ pub async fn run(global: &Global, args: Present) -> Result<(), Failure> {
     loop {
         let signed_at_ms = args.signed_at_ms.unwrap_or_else(system::now_ms);
         let code = present(&file, &holder, &shop, attempt, signed_at_ms);
-        let shown = RedemptionCodeView::of(&file, &shop, (attempt, row), &code);
-        let qr = Qr::of(&shown.code);
+        let view = RedemptionCodeView::of(&file, &shop, (attempt, row), &code);
+        let qr = Qr::of(&view.code);
         let qr = qr.ok_or_else(|| Failure::Failed("too long for a QR code".to_owned()))?;
         write(args.png.as_deref(), || qr.png())?;
         write(args.svg.as_deref(), || qr.svg().into_bytes())?;
-        print(global, &args, &shown, &qr);
+        print(global, &args, &view, &qr);
         let Some(seconds) = args.every else {
             return Ok(());
         };
@@ -185,12 +185,12 @@ impl RedemptionCodeView {
     }
 }
 
-fn print(global: &Global, args: &Present, shown: &RedemptionCodeView, qr: &Qr) {
+fn print(global: &Global, args: &Present, view: &RedemptionCodeView, qr: &Qr) {
     // Replaces the previous code on the terminal.
     output::qr(global, qr, args.every.is_some());
-    output::event(global, shown, |shown| {
-        let (row, until) = (shown.row.name(), &shown.shown_until);
-        format!("{}\n{row}; to be scanned before {until}", shown.code)
+    output::event(global, view, |view| {
+        let (row, until) = (view.row.name(), &view.shown_until);
+        format!("{}\n{row}; to be scanned before {until}", view.code)
     });
 }
 

@@ -30,7 +30,7 @@ use crate::output::{self, count, line, many};
 use crate::progress;
 
 /// Number of winners in the order of choice that a table shows.
-const SHOWN: usize = 20;
+const MAX_SHOWN_WINNERS: usize = 20;
 
 /// The source of a lottery's record.
 #[derive(Debug, Args)]
@@ -46,21 +46,21 @@ pub struct Source {
 impl Source {
     /// Reads and verifies the record. Also returns when the computation began, after fetching.
     pub async fn read(&self, global: &Global) -> Result<(Chain, Record, Instant), Failure> {
-        let (chain, record, began) = match (&self.from, &self.id) {
+        let (chain, record, started) = match (&self.from, &self.id) {
             (Some(path), _) => {
-                let began = Instant::now();
+                let started = Instant::now();
                 let (chain, record) = record::read(&pinned_chain_id(global)?, path)?;
-                (chain, record, began)
+                (chain, record, started)
             }
             (None, Some(id)) => {
                 let session = session::connect(&global.settings()?).await?;
                 let bar = progress::bar(global, 0, "blocks");
                 let file = fetch(&session, id, &bar).await?;
                 bar.finish();
-                let began = Instant::now();
+                let started = Instant::now();
                 let record = Record::of(&session.chain, file)
                     .map_err(|failure| failure.during(session.node()))?;
-                (Chain::clone(&session.chain), record, began)
+                (Chain::clone(&session.chain), record, started)
             }
             (None, None) => {
                 return Err(Failure::Usage(
@@ -73,7 +73,7 @@ impl Source {
                 "the record is for lottery {}, not {id}",
                 record.lottery.id
             ))),
-            _ => Ok((chain, record, began)),
+            _ => Ok((chain, record, started)),
         }
     }
 }
@@ -237,15 +237,15 @@ impl Recomputed {
     }
 
     fn not_proven(&self) -> String {
-        let mut words = vec!["that the roster contains the right people"];
+        let mut caveats = vec!["that the roster contains the right people"];
         if self.beacon.as_ref().is_some_and(|beacon| beacon.private) {
-            words.push("that nobody knew the seed in advance: the beacon is private");
+            caveats.push("that nobody knew the seed in advance: the beacon is private");
         }
-        words.extend(self.preparation.not_proven());
+        caveats.extend(self.preparation.not_proven());
         if self.choices.is_some() {
-            words.push("that nobody else gave up a prize, or came later and chose");
+            caveats.push("that nobody else gave up a prize, or came later and chose");
         }
-        words.join("\n")
+        caveats.join("\n")
     }
 
     fn rows(&self) -> String {
@@ -338,10 +338,10 @@ impl Recomputed {
 
 /// The first winners in the order of choice, by the numbers that people see.
 fn order_label(order: &[RowView]) -> String {
-    let first = order.iter().take(SHOWN);
+    let first = order.iter().take(MAX_SHOWN_WINNERS);
     let first: Vec<String> = first.map(|row| count(row.name().value())).collect();
     let first = first.join("  ");
-    match order.len().saturating_sub(SHOWN) as u64 {
+    match order.len().saturating_sub(MAX_SHOWN_WINNERS) as u64 {
         _ if order.is_empty() => "the order is not published yet".to_owned(),
         0 => format!("in this order: {first}"),
         more => format!(
@@ -378,9 +378,9 @@ mod tests {
             winners,
             ..Default::default()
         };
-        let told = [8, 10].map(|winners| Round::of((&tier, &result(winners))).label());
-        assert_eq!(told[0], "everybody: 8 prizes, 24 entrants, 8 drawn");
+        let labels = [8, 10].map(|winners| Round::of((&tier, &result(winners))).label());
+        assert_eq!(labels[0], "everybody: 8 prizes, 24 entrants, 8 drawn");
         let left = "everybody: 8 prizes and 2 left from earlier rounds, 24 entrants, 10 drawn";
-        assert_eq!(told[1], left);
+        assert_eq!(labels[1], left);
     }
 }

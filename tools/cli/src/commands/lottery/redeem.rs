@@ -45,7 +45,7 @@ pub async fn run(global: &Global, args: Redeem) -> Result<(), Failure> {
     match (&args.code, &args.scan) {
         (Some(code), _) => {
             let done = redeem(&till, &redemption_code(code)).await?;
-            output::event(global, &Taken::from(done), Taken::label);
+            output::event(global, &RedemptionView::from(done), RedemptionView::label);
             Ok(())
         }
         (None, Some(path)) => scan(global, &till, path).await,
@@ -58,18 +58,18 @@ async fn scan(global: &Global, till: &Till, path: &Path) -> Result<(), Failure> 
     let mut scans = Scans::new(scanner::open(path).map_err(failed)?);
     while let Some(typed) = scans.next_text().map_err(failed)? {
         let code = redemption_code(&typed);
-        let taken = match redeem(till, &code).await {
-            Ok(done) => Taken::from(done),
-            Err(failure) => Taken::rejected(&code, &failure),
+        let view = match redeem(till, &code).await {
+            Ok(done) => RedemptionView::from(done),
+            Err(failure) => RedemptionView::rejected(&code, &failure),
         };
-        output::event(global, &taken, Taken::label);
+        output::event(global, &view, RedemptionView::label);
     }
     Ok(())
 }
 
 /// The result for one code, as it is printed.
 #[derive(Debug, Serialize)]
-struct Taken {
+struct RedemptionView {
     redeemed: bool,
     message: String,
     /// The stable name of the reason, if the code was rejected.
@@ -88,11 +88,11 @@ struct Taken {
     height: Option<u64>,
 }
 
-impl Taken {
-    fn rejected(text: &str, failure: &Failure) -> Taken {
+impl RedemptionView {
+    fn rejected(text: &str, failure: &Failure) -> RedemptionView {
         let reason = failure.refused_for().unwrap_or(failure.reason());
         let row = |serial| RowView::new(serial, RowName::Serial(serial));
-        Taken {
+        RedemptionView {
             redeemed: false,
             message: failure.to_string(),
             reason: Some(reason.to_owned()),
@@ -111,10 +111,10 @@ impl Taken {
     }
 }
 
-impl From<Redeemed> for Taken {
-    fn from(done: Redeemed) -> Taken {
+impl From<Redeemed> for RedemptionView {
+    fn from(done: Redeemed) -> RedemptionView {
         let (row, rank) = (done.row, count(done.rank + 1));
-        Taken {
+        RedemptionView {
             redeemed: true,
             message: format!(
                 "hand over the goods: {row}, rank {rank}; the redemption is certified, at leaf {}",
@@ -138,17 +138,17 @@ mod tests {
 
     #[test]
     fn a_rejected_code_has_the_reason_of_whoever_rejected_it() {
-        let here = Taken::rejected("V50", &Failure::from(Rejection::Expired(90)));
+        let here = RedemptionView::rejected("V50", &Failure::from(Rejection::Expired(90)));
         assert_eq!(here.reason.as_deref(), Some("REDEMPTION_CODE_EXPIRED"));
         assert!(!here.redeemed && here.row.is_none());
         let ledger = Failure::Refused {
             reason: "REDEMPTION_TWICE".to_owned(),
             message: "AS_OFTEN the ledger rejected it".to_owned(),
         };
-        let ledger = Taken::rejected("", &ledger.during("at the till"));
+        let ledger = RedemptionView::rejected("", &ledger.during("at the till"));
         assert_eq!(ledger.reason.as_deref(), Some("REDEMPTION_TWICE"));
         let lost = Failure::NotFound("no node answers".to_owned());
-        let lost = Taken::rejected("", &lost);
+        let lost = RedemptionView::rejected("", &lost);
         assert_eq!(lost.reason.as_deref(), Some("NOT_FOUND"));
     }
 }

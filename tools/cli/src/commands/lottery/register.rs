@@ -172,7 +172,7 @@ pub async fn run(global: &Global, args: Register) -> Result<(), Failure> {
 /// only said.
 fn confirm_first_tier(global: &Global, unclear: Failure) -> Result<(), Failure> {
     let everybody = "Without --tier-column, everybody is registered in the first tier";
-    if global.output != Format::Table || !output::is_answered() {
+    if global.output != Format::Table || !output::is_interactive() {
         output::note(format_args!("note: {unclear}. {everybody}"));
         return Ok(());
     }
@@ -212,10 +212,10 @@ impl Register {
 
 /// Reads the secret for salts and holder keys.
 fn read_salt_seed(path: &Path) -> Result<[u8; 32], Failure> {
-    let wrong =
+    let file_error =
         |what: &dyn std::fmt::Display| Failure::Failed(format!("{}: {what}", path.display()));
-    let text = std::fs::read_to_string(path).map_err(|error| wrong(&error))?;
+    let text = std::fs::read_to_string(path).map_err(|error| file_error(&error))?;
     let seed = parse_hash(text.trim_end());
     seed.map(|seed| seed.0)
-        .map_err(|what| wrong(&format!("the salts' seed {what}")))
+        .map_err(|what| file_error(&format!("the salts' seed {what}")))
 }

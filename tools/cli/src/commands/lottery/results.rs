@@ -38,8 +38,8 @@ pub async fn run(global: &Global, args: Results) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let ranking = read_ranking(&session, &args.id, args.attempt, args.tier).await?;
     let (result, mut serials) = (&ranking.result, ranking.serials);
-    let shown = args.ranks.unwrap_or(result.winners);
-    serials.truncate(usize::try_from(shown).unwrap_or(usize::MAX));
+    let limit = args.ranks.unwrap_or(result.winners);
+    serials.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
     let rules = ranking.lottery.rules()?;
     let view = RankingView {
         lottery_id: args.id.to_string(),

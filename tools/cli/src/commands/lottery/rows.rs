@@ -82,12 +82,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tier_and_tickets_are_told_where_people_check_them() {
+    fn tier_and_tickets_are_shown_where_people_check_them() {
         let tier = |name: &str| v1::Tier {
             name: name.to_owned(),
             ..Default::default()
         };
-        let told = |tiers: &[v1::Tier], notice_ms, cell| {
+        let label = |tiers: &[v1::Tier], notice_ms, cell| {
             let lottery = v1::LotteryState {
                 rules: Some(v1::LotteryOpen {
                     tiers: tiers.to_vec(),
@@ -99,15 +99,15 @@ mod tests {
             Listed::of(&lottery, cell).map(|listed| listed.label())
         };
         let tiers = [tier("no home yet"), tier("others")];
-        assert_eq!(told(&tiers[..1], 0, (0, 2)), None);
-        let alone = told(&tiers[..1], 1_000, (0, 1));
+        assert_eq!(label(&tiers[..1], 0, (0, 2)), None);
+        let alone = label(&tiers[..1], 1_000, (0, 1));
         assert_eq!(alone.as_deref(), Some("no home yet"));
-        let second = told(&tiers, 0, (1, 2));
+        let second = label(&tiers, 0, (1, 2));
         assert_eq!(second.as_deref(), Some("others, 2 tickets"));
     }
 
     #[test]
-    fn numbers_stand_beside_serials_if_people_see_them() {
+    fn numbers_accompany_serials_if_people_see_them() {
         for (first_number, one, several) in [
             (0, r#"{"serial":17}"#, r#"{"serials":[4,9]}"#),
             (

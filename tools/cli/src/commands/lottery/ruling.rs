@@ -89,7 +89,7 @@ pub async fn rule(global: &Global, args: Rule) -> Result<(), Failure> {
     let (file, about) = (args.out.display(), args.objection);
     let decided = decision_label(what.decision);
     let facts = Facts::default();
-    told(facts, &drafted.lottery, &drafted.objection, what.decision)
+    with_ruling(facts, &drafted.lottery, &drafted.objection, what.decision)
         .with("document_hash", drafted.document_hash.to_string())
         .with("draft", file.to_string())
         .with(
@@ -115,7 +115,7 @@ pub async fn countersign(global: &Global, args: Countersign) -> Result<(), Failu
     let ruled = ruling::countersign(&session, agreed, &second).await?;
     let (lottery, objection) = (&ruled.recorded.lottery, &ruled.objection);
     let facts = recorded(&session, &ruled.recorded).await?;
-    told(facts, lottery, objection, decision)
+    with_ruling(facts, lottery, objection, decision)
         .with(
             "what_follows",
             what_follows(decision, &objection.state.serials),
@@ -126,7 +126,12 @@ pub async fn countersign(global: &Global, args: Countersign) -> Result<(), Failu
     Ok(())
 }
 
-fn told(facts: Facts, lottery: &Proven, objection: &Objection, decision: RulingDecision) -> Facts {
+fn with_ruling(
+    facts: Facts,
+    lottery: &Proven,
+    objection: &Objection,
+    decision: RulingDecision,
+) -> Facts {
     facts
         .with("attempt", lottery.state.attempt)
         .with("objection", objection.id.to_string())
@@ -150,7 +155,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_ruling_brings_is_said_label() {
+    fn the_effect_of_a_ruling_is_described() {
         let upheld = |serials: &[u64]| what_follows(RulingDecision::Upheld, serials);
         assert!(upheld(&[]).contains("void"));
         assert!(upheld(&[4]).contains("promote"));

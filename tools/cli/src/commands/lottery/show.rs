@@ -47,11 +47,11 @@ pub async fn show(global: &Global, args: Show) -> Result<(), Failure> {
 pub async fn list(global: &Global) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let lotteries = list::list(&session).await?;
-    let shown = lotteries.iter().map(|l| LotteryView::of(&session.chain, l));
-    let shown: Vec<LotteryView> = shown.collect::<Result<_, _>>()?;
+    let views = lotteries.iter().map(|l| LotteryView::of(&session.chain, l));
+    let views: Vec<LotteryView> = views.collect::<Result<_, _>>()?;
     output::note_age("this list is", session.ledger_time_ms().await);
     let header = ["lottery", "stage", "rows", "winners", "title"];
-    output::rows(global, &shown, &header, |lottery| {
+    output::rows(global, &views, &header, |lottery| {
         let winners: u64 = lottery.tiers.iter().map(|tier| tier.winners).sum();
         let stage = match lottery.preparation.test_draw {
             true => format!("{} (test draw)", lottery.stage),
@@ -85,7 +85,7 @@ struct LotteryView {
     beacon: Option<Beacon>,
     attempt: u32,
     max_attempts: u32,
-    voids: Vec<ShownVoid>,
+    voids: Vec<VoidView>,
     open_leaf_index: u64,
     rows: u64,
     #[serde(skip)]
@@ -99,13 +99,13 @@ struct LotteryView {
     preparation: PreparationView,
     /// The digits, also if applicants called them.
     dice: String,
-    contributors: Vec<ShownContributor>,
+    contributors: Vec<ContributorView>,
     contributions_close_ms: u64,
     close_certified: bool,
     seed: String,
-    tiers: Vec<ShownTier>,
+    tiers: Vec<TierView>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    order_of_choice: Option<ShownOrder>,
+    order_of_choice: Option<OrderOfChoiceView>,
     full_ranking: bool,
     objections: u32,
     objections_open: u32,
@@ -123,7 +123,7 @@ struct LotteryView {
 }
 
 #[derive(Debug, Serialize)]
-struct ShownContributor {
+struct ContributorView {
     institution: String,
     contributed: bool,
     /// Whether the contributor was named as absent when an earlier attempt was voided.
@@ -132,7 +132,7 @@ struct ShownContributor {
 
 /// An attempt that members voided.
 #[derive(Debug, Serialize)]
-struct ShownVoid {
+struct VoidView {
     attempt: u32,
     reason: String,
     document_hash: String,
@@ -142,7 +142,7 @@ struct ShownVoid {
 }
 
 #[derive(Debug, Default, Serialize)]
-struct ShownTier {
+struct TierView {
     name: String,
     /// The later tier that rows enter if they are not drawn.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -164,7 +164,7 @@ struct ShownTier {
 
 /// The ranking in which the winners of all tiers choose.
 #[derive(Debug, Serialize)]
-struct ShownOrder {
+struct OrderOfChoiceView {
     /// Its index among the tiers' results.
     tier: u32,
     winners: u64,
@@ -196,7 +196,7 @@ impl LotteryView {
             beacon: lottery.told_beacon(),
             attempt: state.attempt,
             max_attempts: rules.max_attempts,
-            voids: state.voids.iter().map(ShownVoid::of).collect(),
+            voids: state.voids.iter().map(VoidView::of).collect(),
             open_leaf_index: state.open_leaf_index,
             rows: state.rows,
             removed: removed_label(state),
@@ -250,7 +250,7 @@ impl LotteryView {
         let notice = self.notice_ms.map(duration::label);
         lines.extend(notice.map(|notice| line("notice period", notice)));
         lines.extend(self.preparation.lines.iter().cloned());
-        lines.extend(self.voids.iter().map(ShownVoid::told));
+        lines.extend(self.voids.iter().map(VoidView::table_line));
         let mut known = |name: &str, value: String, is_known: bool| {
             if is_known {
                 lines.push(line(name, value));
@@ -308,7 +308,7 @@ impl LotteryView {
     }
 
     fn contributions(&self) -> String {
-        let shown = |c: &ShownContributor| {
+        let view = |c: &ContributorView| {
             let mark = match (c.contributed, c.dropped) {
                 (true, _) => "contributed",
                 (false, true) => "dropped, absent in an earlier attempt",
@@ -319,7 +319,7 @@ impl LotteryView {
         };
         self.contributors
             .iter()
-            .map(shown)
+            .map(view)
             .collect::<Vec<_>>()
             .join("\n")
     }
@@ -345,9 +345,9 @@ impl LotteryView {
     }
 }
 
-impl ShownVoid {
-    fn of(void: &v1::AttemptVoid) -> ShownVoid {
-        ShownVoid {
+impl VoidView {
+    fn of(void: &v1::AttemptVoid) -> VoidView {
+        VoidView {
             attempt: void.attempt,
             reason: void.reason.clone(),
             document_hash: hex::encode(&void.evidence_hash),
@@ -356,15 +356,15 @@ impl ShownVoid {
         }
     }
 
-    fn told(&self) -> (String, String) {
+    fn table_line(&self) -> (String, String) {
         let drawn = if self.drawn { "after" } else { "before" };
         let (reason, leaf) = (&self.reason, self.leaf_index);
-        let told = format!("voided {drawn} its draw, at leaf {leaf}: {reason}");
-        line(&format!("attempt {}", self.attempt), told)
+        let text = format!("voided {drawn} its draw, at leaf {leaf}: {reason}");
+        line(&format!("attempt {}", self.attempt), text)
     }
 }
 
-impl ShownOrder {
+impl OrderOfChoiceView {
     fn label(&self) -> String {
         if self.ranking_root.is_empty() {
             return "drawn among the winners of all tiers".to_owned();
@@ -380,7 +380,7 @@ impl ShownOrder {
     }
 }
 
-impl ShownTier {
+impl TierView {
     fn label(&self) -> String {
         if self.ranking_root.is_empty() {
             let quota = many(self.quota.into(), "prize");
@@ -428,21 +428,21 @@ pub fn prizes_label(quota: u32, winners: u64) -> String {
     }
 }
 
-fn contributors(rules: &v1::LotteryOpen, state: &v1::LotteryState) -> Vec<ShownContributor> {
+fn contributors(rules: &v1::LotteryOpen, state: &v1::LotteryState) -> Vec<ContributorView> {
     let contributed = |key: &[u8]| state.contributions.iter().any(|c| c.seed_key == key);
-    let shown = |c: &v1::Contributor| ShownContributor {
+    let view = |c: &v1::Contributor| ContributorView {
         institution: c.institution.clone(),
         contributed: contributed(&c.seed_key),
         dropped: state.dropped.contains(&c.seed_key),
     };
-    rules.contributors.iter().map(shown).collect()
+    rules.contributors.iter().map(view).collect()
 }
 
-fn order_of_choice(rules: &v1::LotteryOpen, state: &v1::LotteryState) -> Option<ShownOrder> {
+fn order_of_choice(rules: &v1::LotteryOpen, state: &v1::LotteryState) -> Option<OrderOfChoiceView> {
     let tier = choice_tier(rules)?;
     let result = state.results.get(tier as usize).cloned();
     let result = result.unwrap_or_default();
-    Some(ShownOrder {
+    Some(OrderOfChoiceView {
         tier,
         winners: result.winners,
         chosen_through: result.chosen_through,
@@ -452,12 +452,12 @@ fn order_of_choice(rules: &v1::LotteryOpen, state: &v1::LotteryState) -> Option<
     })
 }
 
-fn tiers(lottery: &Proven, rules: &v1::LotteryOpen) -> Vec<ShownTier> {
-    let shown = |(place, tier): (u32, &v1::Tier)| {
+fn tiers(lottery: &Proven, rules: &v1::LotteryOpen) -> Vec<TierView> {
+    let view = |(place, tier): (u32, &v1::Tier)| {
         let (name, quota) = (tier.name.clone(), tier.quota);
         let then = next_tier(rules, place).map(|next| ranking_label(rules, next).to_owned());
         let Some(result) = lottery.state.results.get(place as usize) else {
-            return ShownTier {
+            return TierView {
                 name,
                 then,
                 quota,
@@ -465,7 +465,7 @@ fn tiers(lottery: &Proven, rules: &v1::LotteryOpen) -> Vec<ShownTier> {
                 ..Default::default()
             };
         };
-        ShownTier {
+        TierView {
             name,
             then,
             quota,
@@ -481,7 +481,7 @@ fn tiers(lottery: &Proven, rules: &v1::LotteryOpen) -> Vec<ShownTier> {
             cutoff_number: RowName::of(&lottery.state, result.cutoff_serial).number(),
         }
     };
-    (0u32..).zip(&rules.tiers).map(shown).collect()
+    (0u32..).zip(&rules.tiers).map(view).collect()
 }
 
 #[cfg(test)]
@@ -490,7 +490,7 @@ mod tests {
 
     #[test]
     fn a_round_says_where_its_other_rows_went() {
-        let mut tier = ShownTier {
+        let mut tier = TierView {
             quota: 30,
             entrants: 41,
             winners: 30,
@@ -498,16 +498,16 @@ mod tests {
             ranking_root: "ab".to_owned(),
             ..Default::default()
         };
-        let told = tier.label();
+        let text = tier.label();
         assert!(
-            told.contains("30 drawn, 11 entered \"everybody\""),
-            "{told}"
+            text.contains("30 drawn, 11 entered \"everybody\""),
+            "{text}"
         );
         (tier.quota, tier.then) = (28, None);
-        let told = tier.label();
+        let text = tier.label();
         assert!(
-            told.starts_with("28 prizes and 2 left from earlier rounds"),
-            "{told}"
+            text.starts_with("28 prizes and 2 left from earlier rounds"),
+            "{text}"
         );
     }
 }

@@ -71,7 +71,7 @@ pub struct Standing {
 
 impl Standing {
     /// Converts a verified proof, as it is at `now_ms`.
-    pub fn of(asked: &Asked, proven: &Proven, took: Duration, now_ms: u64) -> Standing {
+    pub fn of(applicant: &Asked, proven: &Proven, took: Duration, now_ms: u64) -> Standing {
         let checked = &proven.checked;
         // A proof from a receipt may be old, and does not show what happened since.
         let real_ms = now_ms;
@@ -93,9 +93,9 @@ impl Standing {
         Standing {
             verdict: name(checked),
             label: label(checked, prize, real_ms),
-            lottery_id: asked.lottery_id.to_string(),
+            lottery_id: applicant.lottery_id.to_string(),
             attempt: checked.lottery.attempt,
-            row: RowView::of(&checked.lottery, asked.receipt.serial),
+            row: RowView::of(&checked.lottery, applicant.receipt.serial),
             listed: Listed::of(&checked.lottery, (checked.row.tier, checked.row.weight)),
             tier: checked.tier(),
             rank: checked.verdict.rank(),
@@ -115,7 +115,7 @@ impl Standing {
             stage: stage_label(checked.lottery.stage()),
             beacon: proven.beacon.clone(),
             proven: what_is_proven(checked, proven),
-            not_proven: what_is_not(checked, proven.beacon.as_ref(), &journey),
+            not_proven: what_is_not_proven(checked, proven.beacon.as_ref(), &journey),
             journey,
             node: proven.node.clone(),
             took_ms: took.as_secs_f64() * 1_000.0,
@@ -135,11 +135,11 @@ impl Standing {
             None => "all contributors together, without a beacon".to_owned(),
         };
         let mut lines = vec![line("verdict", &self.label)];
-        let what_to_do = match self.node {
+        let advice = match self.node {
             Some(_) => OTHER_NODE,
             None => "ask a node with --online",
         };
-        lines.extend(as_of(self.certificate.latest_as_of_ms, what_to_do));
+        lines.extend(as_of(self.certificate.latest_as_of_ms, advice));
         let name = self.row.name();
         lines.extend([
             line("lottery", &self.lottery_id),
@@ -193,7 +193,7 @@ fn label(checked: &Checked, prize: Option<Prize>, now_ms: u64) -> String {
         Some(tier) => format!("rank {rank} in tier {tier}"),
         None => format!("rank {rank}"),
     };
-    let words = match checked.verdict {
+    let text = match checked.verdict {
         Verdict::Won {
             batch, published, ..
         } => {
@@ -245,11 +245,11 @@ fn label(checked: &Checked, prize: Option<Prize>, now_ms: u64) -> String {
     };
     let next = prize.map(|prize| next_step(prize, now_ms));
     let next = next.unwrap_or_default();
-    let words = match is_test {
-        true => format!("test draw, which gives nobody a prize: {words}"),
-        false => words,
+    let text = match is_test {
+        true => format!("test draw, which gives nobody a prize: {text}"),
+        false => text,
     };
-    [words, next, defence(checked, now_ms)].concat()
+    [text, next, defence(checked, now_ms)].concat()
 }
 
 /// Why and when a row was removed, and what that means for its person.
@@ -326,42 +326,42 @@ fn what_is_proven(checked: &Checked, proven: &Proven) -> Vec<String> {
         LotteryStage::Open => "roster so far",
         _ => "frozen roster",
     };
-    let mut words = vec![format!(
+    let mut facts = vec![format!(
         "the salt opens this row, and the row is in the {roster} of {rows}"
     )];
     if let Verdict::Removed { .. } = checked.verdict {
-        words.push("a correction removed the row".to_owned());
+        facts.push("a correction removed the row".to_owned());
     } else if !checked.lottery.seed.is_empty() {
-        words.push("the ticket was computed again from the certified seed".to_owned());
-        words.push("the present state of the prize".to_owned());
+        facts.push("the ticket was computed again from the certified seed".to_owned());
+        facts.push("the present state of the prize".to_owned());
     }
     let height = count(proven.checkpoint.header().height);
-    words.push(format!(
+    facts.push(format!(
         "all of it under the certified map of block {height}"
     ));
-    words
+    facts
 }
 
-fn what_is_not(
+fn what_is_not_proven(
     checked: &Checked,
     beacon: Option<&Beacon>,
     journey: &JourneyView,
 ) -> Vec<&'static str> {
-    let mut words = vec!["that the roster contains the right people"];
+    let mut caveats = vec!["that the roster contains the right people"];
     if beacon.is_some_and(|beacon| beacon.private) {
-        words.push("that nobody knew the seed in advance: the beacon is private");
+        caveats.push("that nobody knew the seed in advance: the beacon is private");
     }
     if !checked.lottery.seed.is_empty() {
-        words.push("that everybody else's rank is right (cairn lottery recompute shows that)");
+        caveats.push("that everybody else's rank is right (cairn lottery recompute shows that)");
     }
     if checked.may_be_annulled() {
-        words.push(
+        caveats.push(
             "that no objection against the whole draw was upheld (cairn lottery show says so)",
         );
     }
-    words.extend(journey.not_proven());
-    words.push("changes after the time in latest as of");
-    words
+    caveats.extend(journey.not_proven());
+    caveats.push("changes after the time in latest as of");
+    caveats
 }
 
 #[cfg(test)]
@@ -403,12 +403,12 @@ mod tests {
         }
     }
 
-    fn words(checked: &Checked) -> String {
+    fn describe(checked: &Checked) -> String {
         label(checked, prize(checked, 2_000), 2_000)
     }
 
     #[test]
-    fn every_verdict_is_told_in_plain_words() {
+    fn every_verdict_is_described() {
         let won = Verdict::Won {
             rank: 1_233,
             batch: 1,
@@ -442,12 +442,12 @@ mod tests {
             ),
             (Verdict::Voided, "voided: nobody won"),
         ] {
-            let told = words(&checked(verdict, LotteryStage::Certified));
-            assert!(told.starts_with(expected), "{told}");
+            let text = describe(&checked(verdict, LotteryStage::Certified));
+            assert!(text.starts_with(expected), "{text}");
         }
         let stage = LotteryStage::Frozen;
-        let told = words(&checked(Verdict::NotDrawnYet { stage }, stage));
-        assert_eq!(told, "not drawn yet: the lottery is frozen, in attempt 1");
+        let text = describe(&checked(Verdict::NotDrawnYet { stage }, stage));
+        assert_eq!(text, "not drawn yet: the lottery is frozen, in attempt 1");
     }
 
     #[test]
@@ -458,17 +458,17 @@ mod tests {
             published: true,
         };
         let mut at = checked(won, LotteryStage::Complete);
-        assert!(words(&at).contains("the notary has not certified it yet"));
+        assert!(describe(&at).contains("the notary has not certified it yet"));
         at.lottery.rules.as_mut().unwrap().test_draw = true;
         for verdict in [won, Verdict::Promoted { rank: 7 }] {
             at.verdict = verdict;
-            let told = words(&at);
+            let text = describe(&at);
             assert!(
-                told.starts_with("test draw, which gives nobody a prize: "),
-                "{told}"
+                text.starts_with("test draw, which gives nobody a prize: "),
+                "{text}"
             );
             for real in ["won", "got a prize", "certified"] {
-                assert!(!told.contains(real), "{told}");
+                assert!(!text.contains(real), "{text}");
             }
             assert_eq!(name(&at), "test draw");
         }
@@ -484,13 +484,13 @@ mod tests {
             document_hash: vec![0xab; 32].into(),
             ..Default::default()
         });
-        let told = words(&at);
+        let text = describe(&at);
         for expected in [
             "1970-01-01T00:00:02",
             &"ab".repeat(32),
             "under another number",
         ] {
-            assert!(told.contains(expected), "{told}");
+            assert!(text.contains(expected), "{text}");
         }
         assert_eq!(name(&at), "removed");
     }
@@ -500,7 +500,7 @@ mod tests {
         let mut at = checked(Verdict::NotWon { rank: 7 }, LotteryStage::Certified);
         at.row.tier = 0;
         at.tiers = vec![0, 1];
-        assert!(words(&at).starts_with("not won: rank 8 in tier b"));
+        assert!(describe(&at).starts_with("not won: rank 8 in tier b"));
     }
 
     #[test]
@@ -513,27 +513,27 @@ mod tests {
         assert!(old.contains("too old to show whether it was"), "{old}");
         at.place.set_status(PlaceStatus::Redeemed);
         at.place.since_ms = 500;
-        assert!(words(&at).contains("; redeemed at 1970-01-01T00:00:00.500Z (ledger time)"));
+        assert!(describe(&at).contains("; redeemed at 1970-01-01T00:00:00.500Z (ledger time)"));
     }
 
     #[test]
     fn who_is_objected_to_reads_since_when_until_when_and_what_to_do() {
         let mut at = checked(Verdict::Promoted { rank: 7 }, LotteryStage::Certified);
-        assert!(!words(&at).contains("contested"));
+        assert!(!describe(&at).contains("contested"));
         at.place.objections_open = 1;
         at.place.contested_since_ms = 2_000;
         at.lottery.rules.as_mut().unwrap().objection_window_ms = 3_000;
-        let told = words(&at);
+        let text = describe(&at);
         for expected in [
             "since 1970-01-01T00:00:02",
             "before 1970-01-01T00:00:05",
             "give your evidence to the notary",
         ] {
-            assert!(told.contains(expected), "{told}");
+            assert!(text.contains(expected), "{text}");
         }
         // The time to respond has not begun, however old the objection is.
         at.lottery.set_stage(LotteryStage::Drawing);
-        let told = label(&at, None, 9_000);
-        assert!(told.contains("before all results are published"), "{told}");
+        let text = label(&at, None, 9_000);
+        assert!(text.contains("before all results are published"), "{text}");
     }
 }

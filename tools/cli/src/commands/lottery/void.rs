@@ -87,10 +87,10 @@ mod tests {
 
     #[test]
     fn who_voids_too_early_reads_what_makes_the_ledger_show_the_missed_close() {
-        let told = |now_ms| not_shown_yet(&Hash([7; 32]), 60_000, now_ms);
+        let message = |now_ms| not_shown_yet(&Hash([7; 32]), 60_000, now_ms);
         let command = "run: cairn lottery close 0707";
-        assert!(told(60_000).contains(&format!("To make them, {command}")));
+        assert!(message(60_000).contains(&format!("To make them, {command}")));
         let later = format!("after 1970-01-01T00:01:00.000Z, {command}");
-        assert!(told(59_999).contains(&later), "{}", told(59_999));
+        assert!(message(59_999).contains(&later), "{}", message(59_999));
     }
 }

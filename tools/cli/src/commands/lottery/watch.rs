@@ -58,7 +58,7 @@ struct Time {
 
 /// A lottery's state at one checkpoint.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-struct Seen {
+struct Observation {
     lottery_id: String,
     /// Height of the certified block.
     height: u64,
@@ -94,13 +94,13 @@ struct Seen {
     next: &'static str,
 }
 
-impl Seen {
-    fn of(lottery: &Proven, wait: &Wait<'_>, now_ms: u64) -> Result<Seen, Failure> {
+impl Observation {
+    fn of(lottery: &Proven, wait: &Wait<'_>, now_ms: u64) -> Result<Observation, Failure> {
         let (rules, state) = (lottery.rules()?, &lottery.state);
         let results = state.results.iter();
         let order = order_of_choice(state).map(|(_, order)| order);
         let header = lottery.checkpoint.header();
-        Ok(Seen {
+        Ok(Observation {
             lottery_id: lottery.id.to_string(),
             height: header.height,
             timestamp_ms: header.timestamp_ms,
@@ -133,72 +133,74 @@ impl Seen {
     }
 
     /// Compares everything except the checkpoint.
-    fn is_like(&self, other: &Seen) -> bool {
-        let at = |seen: &Seen| Seen {
+    fn same_state(&self, other: &Observation) -> bool {
+        let at = |observed: &Observation| Observation {
             height: 0,
             timestamp_ms: 0,
             latest_as_of_ms: 0,
-            ..seen.clone()
+            ..observed.clone()
         };
         at(self) == at(other)
     }
 
     /// Describes what changed since `before`.
-    fn told(&self, before: Option<&Seen>) -> String {
-        let mut told = Vec::new();
-        let changed = |of: fn(&Seen) -> u64| before.is_none_or(|before| of(before) != of(self));
+    fn describe_changes(&self, before: Option<&Observation>) -> String {
+        let mut changes = Vec::new();
+        let changed =
+            |of: fn(&Observation) -> u64| before.is_none_or(|before| of(before) != of(self));
         let new_stage = before.is_none_or(|before| before.stage != self.stage);
         let new_attempt = before.is_some_and(|before| before.attempt != self.attempt);
         if before.is_some_and(|before| before.voids != self.voids) {
-            told.push("an attempt was voided".to_owned());
+            changes.push("an attempt was voided".to_owned());
         }
         if new_attempt {
-            told.push(format!("attempt {} begins", self.attempt));
+            changes.push(format!("attempt {} begins", self.attempt));
         }
         let new_next = before.is_some_and(|before| before.next != self.next);
         if new_stage || new_attempt || new_next {
-            told.push(format!("{}: {}", self.stage, self.next));
+            changes.push(format!("{}: {}", self.stage, self.next));
         }
         match (before.is_some_and(|before| before.is_old), self.is_old) {
-            (false, true) => told.push(age::sentence("this is", self.latest_as_of_ms)),
-            (true, false) => told.push("there are new answers again".to_owned()),
+            (false, true) => changes.push(age::sentence("this is", self.latest_as_of_ms)),
+            (true, false) => changes.push("there are new answers again".to_owned()),
             _ => {}
         }
-        if changed(|seen| seen.rows) && self.rows > 0 {
-            told.push(many(self.rows, "row"));
+        if changed(|observed| observed.rows) && self.rows > 0 {
+            changes.push(many(self.rows, "row"));
         }
-        if changed(|seen| seen.contributions as u64) && self.contributions > 0 {
+        if changed(|observed| observed.contributions as u64) && self.contributions > 0 {
             let of = many(self.contributors as u64, "contribution");
-            told.push(format!("{} of {of}", self.contributions));
+            changes.push(format!("{} of {of}", self.contributions));
         }
-        if changed(|seen| seen.close_certified.into()) && self.close_certified {
-            told.push("the close is certified in time".to_owned());
+        if changed(|observed| observed.close_certified.into()) && self.close_certified {
+            changes.push("the close is certified in time".to_owned());
         }
-        if changed(|seen| seen.batches_published) && self.batches > 0 {
+        if changed(|observed| observed.batches_published) && self.batches > 0 {
             let of = many(self.batches, "batch");
-            told.push(format!("{} of {of}", count(self.batches_published)));
+            changes.push(format!("{} of {of}", count(self.batches_published)));
         }
-        let objected = changed(|seen| seen.objections.into());
-        if (objected || changed(|seen| seen.objections_open.into())) && self.objections > 0 {
+        let objected = changed(|observed| observed.objections.into());
+        if (objected || changed(|observed| observed.objections_open.into())) && self.objections > 0
+        {
             let all = many(self.objections.into(), "objection");
-            told.push(format!("{all}, {} without a ruling", self.objections_open));
+            changes.push(format!("{all}, {} without a ruling", self.objections_open));
         }
-        if changed(|seen| seen.promoted_through) && self.promoted_through > 0 {
-            told.push("the waiting list moved".to_owned());
+        if changed(|observed| observed.promoted_through) && self.promoted_through > 0 {
+            changes.push("the waiting list moved".to_owned());
         }
         let turns = self.chosen_through.zip(self.choosers);
-        if changed(|seen| seen.chosen_through.unwrap_or(0))
+        if changed(|observed| observed.chosen_through.unwrap_or(0))
             && let Some((through, of)) = turns.filter(|(through, _)| *through > 0)
         {
             let (through, of) = (count(through), many(of, "winner"));
-            told.push(format!("{through} of {of} had a turn to choose"));
+            changes.push(format!("{through} of {of} had a turn to choose"));
         }
         let (height, at) = (count(self.height), ledger_time(self.timestamp_ms));
-        let told = match told.is_empty() {
+        let text = match changes.is_empty() {
             true => self.stage.to_owned(),
-            false => told.join("; "),
+            false => changes.join("; "),
         };
-        format!("{at}  block {height}  {told}")
+        format!("{at}  block {height}  {text}")
     }
 }
 
@@ -275,7 +277,7 @@ fn clock(seconds: u64) -> String {
 struct Screen<'a> {
     global: &'a Global,
     chain: Arc<Chain>,
-    newest: Option<(Proven, Seen)>,
+    newest: Option<(Proven, Observation)>,
     /// The last line on a terminal. None elsewhere.
     line: Option<ProgressBar>,
 }
@@ -297,12 +299,16 @@ impl<'a> Screen<'a> {
         }
     }
 
-    fn show(&self, seen: &Seen) {
-        let before = self.newest.as_ref().map(|(_, seen)| seen);
-        if before.is_some_and(|before| before.is_like(seen)) {
+    fn show(&self, observed: &Observation) {
+        let before = self.newest.as_ref().map(|(_, observed)| observed);
+        if before.is_some_and(|before| before.same_state(observed)) {
             return;
         }
-        let print = || output::event(self.global, seen, |seen| seen.told(before));
+        let print = || {
+            output::event(self.global, observed, |observed| {
+                observed.describe_changes(before)
+            })
+        };
         match &self.line {
             Some(line) => line.suspend(print),
             None => print(),
@@ -314,9 +320,9 @@ impl Watcher for Screen<'_> {
     fn see(&mut self, lottery: Proven) -> Result<(), Failure> {
         let now_ms = system::now_ms();
         let wait = lottery.waits_for(&self.chain, now_ms)?;
-        let seen = Seen::of(&lottery, &wait, now_ms)?;
-        self.show(&seen);
-        self.newest = Some((lottery, seen));
+        let observed = Observation::of(&lottery, &wait, now_ms)?;
+        self.show(&observed);
+        self.newest = Some((lottery, observed));
         Ok(())
     }
 
@@ -324,8 +330,8 @@ impl Watcher for Screen<'_> {
         let Some((line, (lottery, _))) = self.line.as_ref().zip(self.newest.as_ref()) else {
             return;
         };
-        if let Ok(told) = countdown(&self.chain, lottery, system::now_ms()) {
-            line.set_message(told);
+        if let Ok(text) = countdown(&self.chain, lottery, system::now_ms()) {
+            line.set_message(text);
         }
         line.tick();
     }
@@ -343,8 +349,8 @@ impl Drop for Screen<'_> {
 mod tests {
     use super::*;
 
-    fn seen() -> Seen {
-        Seen {
+    fn observed() -> Observation {
+        Observation {
             lottery_id: "5c".repeat(32),
             height: 7,
             timestamp_ms: 0,
@@ -370,78 +376,78 @@ mod tests {
     }
 
     #[test]
-    fn only_what_changed_is_told() {
-        let before = seen();
-        let all = before.told(None);
+    fn only_what_changed_is_printed() {
+        let before = observed();
+        let all = before.describe_changes(None);
         assert!(all.contains("2,000 rows; 1 of 4 contributions"), "{all}");
-        let later = Seen {
+        let later = Observation {
             height: 9,
-            ..seen()
+            ..observed()
         };
-        assert!(later.is_like(&before));
-        let more = Seen {
+        assert!(later.same_state(&before));
+        let more = Observation {
             contributions: 2,
             close_certified: true,
             ..later
         };
-        let told = more.told(Some(&before));
-        let words = "block 9  2 of 4 contributions; the close is certified in time";
-        assert!(told.ends_with(words), "{told}");
+        let text = more.describe_changes(Some(&before));
+        let expected = "block 9  2 of 4 contributions; the close is certified in time";
+        assert!(text.ends_with(expected), "{text}");
     }
 
     #[test]
-    fn a_void_and_the_next_attempt_are_told() {
-        let next = Seen {
+    fn a_void_and_the_next_attempt_are_printed() {
+        let next = Observation {
             attempt: 2,
             voids: 1,
             contributions: 0,
-            ..seen()
+            ..observed()
         };
-        let told = next.told(Some(&seen()));
-        let words = "an attempt was voided; attempt 2 begins; contributing: they contribute";
-        assert!(told.ends_with(words), "{told}");
+        let text = next.describe_changes(Some(&observed()));
+        let expected = "an attempt was voided; attempt 2 begins; contributing: they contribute";
+        assert!(text.ends_with(expected), "{text}");
     }
 
     #[test]
-    fn what_changes_with_time_alone_is_told_too() {
-        let later = Seen {
+    fn what_changes_with_time_alone_is_printed_too() {
+        let later = Observation {
             next: "nobody contributes any more",
-            ..seen()
+            ..observed()
         };
-        assert!(!later.is_like(&seen()));
-        let told = later.told(Some(&seen()));
+        assert!(!later.same_state(&observed()));
+        let text = later.describe_changes(Some(&observed()));
         assert!(
-            told.ends_with("contributing: nobody contributes any more"),
-            "{told}"
+            text.ends_with("contributing: nobody contributes any more"),
+            "{text}"
         );
     }
 
     #[test]
     fn who_follows_a_housing_draw_reads_how_far_the_choice_is() {
-        let choosing = |chosen_through| Seen {
+        let choosing = |chosen_through| Observation {
             chosen_through: Some(chosen_through),
             choosers: Some(96),
-            ..seen()
+            ..observed()
         };
-        let told = choosing(5).told(Some(&choosing(4)));
+        let text = choosing(5).describe_changes(Some(&choosing(4)));
         assert!(
-            told.ends_with("5 of 96 winners had a turn to choose"),
-            "{told}"
+            text.ends_with("5 of 96 winners had a turn to choose"),
+            "{text}"
         );
     }
 
     #[test]
-    fn an_old_answer_is_told_once_with_its_time() {
-        let old = |latest_as_of_ms| Seen {
+    fn an_old_answer_is_reported_once_with_its_time() {
+        let old = |latest_as_of_ms| Observation {
             latest_as_of_ms,
             is_old: true,
-            ..seen()
+            ..observed()
         };
-        let told = old(1_000).told(Some(&seen()));
-        assert!(told.contains("this is as of 1970-01-01T00:00:01"), "{told}");
-        assert!(old(1_000).is_like(&old(2_000)));
-        let told = seen().told(Some(&old(1_000)));
-        assert!(told.ends_with("there are new answers again"), "{told}");
+        let text = old(1_000).describe_changes(Some(&observed()));
+        assert!(text.contains("this is as of 1970-01-01T00:00:01"), "{text}");
+        assert!(old(1_000).same_state(&old(2_000)));
+        let text = observed().describe_changes(Some(&old(1_000)));
+        assert!(text.ends_with("there are new answers again"), "{text}");
     }
 
     #[test]
@@ -450,12 +456,12 @@ mod tests {
             awaited: Vec::new(),
             until_ms: 90_000,
         };
-        let told = left(&close, false, 30_000);
-        assert_eq!(told.as_deref(), Some("contributions close in 00:01:00"));
+        let text = left(&close, false, 30_000);
+        assert_eq!(text.as_deref(), Some("contributions close in 00:01:00"));
         let round = Wait::Round { at_ms: 100_000 };
-        let told = left(&round, true, 91_000);
-        let words = "the private beacon's round in 00:00:09";
-        assert_eq!(told.as_deref(), Some(words));
+        let text = left(&round, true, 91_000);
+        let expected = "the private beacon's round in 00:00:09";
+        assert_eq!(text.as_deref(), Some(expected));
         let notice = left(&Wait::Notice { until_ms: 9_000 }, false, 4_000);
         assert_eq!(
             notice.as_deref(),

@@ -22,7 +22,7 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::output;
 use recover::Recover;
-use view::{MembersView, told, told_restart};
+use view::{MembersView, print_change, print_restart};
 
 /// The example in `cairn member propose --help`.
 const EXAMPLE: &str = r#"Example:
@@ -119,8 +119,8 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         Command::Diff { draft } => {
             let draft = drafts::read(&draft)?;
             match epochs::restart_of(&draft) {
-                Ok(restart) => told_restart(global, &session, &in_force, (&draft, restart)).await,
-                Err(_) => told(global, &in_force, &draft),
+                Ok(restart) => print_restart(global, &session, &in_force, (&draft, restart)).await,
+                Err(_) => print_change(global, &in_force, &draft),
             }
         }
         Command::Recover(_) | Command::Status => Ok(()),

@@ -50,7 +50,7 @@ pub async fn recover(global: &Global, recover: Recover) -> Result<(), Failure> {
         cards: recover.card,
         threshold: recover.threshold,
     };
-    let restart = recovery::prepare(&settings, &from, &seen).await?;
+    let restart = recovery::prepare(&settings, &from, &report_node).await?;
     if restart.still_certifies {
         output::note(
             "this ledger can still certify: replace members with cairn member propose, and use a \
@@ -77,7 +77,7 @@ pub async fn recover(global: &Global, recover: Recover) -> Result<(), Failure> {
     entry::propose(global, &restart.session, kind, body, &recover.draft).await
 }
 
-fn seen(node: &str, height: &Result<u64, Failure>) {
+fn report_node(node: &str, height: &Result<u64, Failure>) {
     match height {
         Ok(height) => output::note(format_args!(
             "{node} has certified blocks up to {}",

@@ -34,7 +34,7 @@ pub(super) async fn status(global: &Global) -> Result<(), Failure> {
         true => Ok(()),
         false => Err(Failure::Failed(format!(
             "not healthy, or unknown: {}",
-            view.troubled().join("; ")
+            view.unhealthy().join("; ")
         ))),
     }
 }
@@ -138,16 +138,16 @@ impl StatusView {
     }
 
     /// What is not healthy, by name.
-    fn troubled(&self) -> Vec<String> {
-        let mut troubled = Vec::new();
+    fn unhealthy(&self) -> Vec<String> {
+        let mut unhealthy = Vec::new();
         if self.ledger.as_ref().is_none_or(|l| l.state != HEALTHY) {
-            troubled.push("the ledger".to_owned());
+            unhealthy.push("the ledger".to_owned());
         }
         let members = self.members.iter().filter(|member| member.state != HEALTHY);
-        troubled.extend(members.map(|m| format!("member {} ({})", m.raft_id, m.institution)));
+        unhealthy.extend(members.map(|m| format!("member {} ({})", m.raft_id, m.institution)));
         let nodes = self.nodes.iter().filter(|node| node.state != HEALTHY);
-        troubled.extend(nodes.map(|node| node.node.clone()));
-        troubled
+        unhealthy.extend(nodes.map(|node| node.node.clone()));
+        unhealthy
     }
 
     fn table(&self) -> Vec<(String, String)> {
@@ -335,17 +335,20 @@ mod tests {
     fn only_what_is_healthy_everywhere_is_healthy() {
         let status = healthy();
         let view = StatusView::of(&status);
-        assert!(view.healthy && view.troubled().is_empty());
-        let shown = text(&status);
-        assert!(shown.contains("4 of 4 members cosign; 3 needed"), "{shown}");
+        assert!(view.healthy && view.unhealthy().is_empty());
+        let printed = text(&status);
+        assert!(
+            printed.contains("4 of 4 members cosign; 3 needed"),
+            "{printed}"
+        );
         let node = "a:1: healthy; block 1,200, latest as of 2 s ago; answered within 12 ms";
-        assert!(shown.contains(node), "{shown}");
+        assert!(printed.contains(node), "{printed}");
 
         let mut silent = healthy();
         silent.nodes[0].answer = Err("refused".to_owned());
         let view = StatusView::of(&silent);
         assert!(!view.healthy);
-        assert_eq!(view.troubled(), ["a:1"]);
+        assert_eq!(view.unhealthy(), ["a:1"]);
         assert!(text(&silent).contains("a:1: no answer: refused"));
     }
 
@@ -355,11 +358,11 @@ mod tests {
         status.members[3].health = Health::Unknown;
         status.members[3].cosigned = None;
         assert_eq!(
-            StatusView::of(&status).troubled(),
+            StatusView::of(&status).unhealthy(),
             ["member 4 (Institution 4)"]
         );
-        let shown = text(&status);
-        assert!(shown.contains("3 of 4 members cosign"), "{shown}");
-        assert!(shown.contains("away, behind, or cut off"), "{shown}");
+        let printed = text(&status);
+        assert!(printed.contains("3 of 4 members cosign"), "{printed}");
+        assert!(printed.contains("away, behind, or cut off"), "{printed}");
     }
 }

@@ -24,24 +24,24 @@ struct ChangeView {
     next: MembersView,
 }
 
-pub(super) fn told(
+pub(super) fn print_change(
     global: &Global,
     in_force: &v1::MemberSet,
     entry: &v1::SignedEntry,
 ) -> Result<(), Failure> {
     let next = members::proposed(entry, in_force)?;
-    let told = ChangeView {
+    let view = ChangeView {
         entry_id: entry_id(entry).to_string(),
         changes: members::differences(in_force, &next)
             .into_iter()
-            .map(|told| told.en)
+            .map(|change| change.en)
             .collect(),
         next: MembersView::of(&next),
     };
-    output::print(global, &told, |told| {
-        let mut lines = vec![line("changes", told.changes.join("\n"))];
-        lines.extend(told.next.table());
-        lines.push(line("entry", &told.entry_id));
+    output::print(global, &view, |view| {
+        let mut lines = vec![line("changes", view.changes.join("\n"))];
+        lines.extend(view.next.table());
+        lines.push(line("entry", &view.entry_id));
         lines
     });
     Ok(())
@@ -59,7 +59,7 @@ struct RestartView {
     next: MembersView,
 }
 
-pub(super) async fn told_restart(
+pub(super) async fn print_restart(
     global: &Global,
     session: &Session,
     in_force: &v1::MemberSet,
@@ -67,7 +67,7 @@ pub(super) async fn told_restart(
 ) -> Result<(), Failure> {
     let newest = session.checkpoint().await?;
     let next = restart.next_members.unwrap_or_default();
-    let told = RestartView {
+    let view = RestartView {
         entry_id: entry_id(entry).to_string(),
         base_height: restart.base_height,
         base_time: ledger_time(restart.base_timestamp_ms),
@@ -76,11 +76,11 @@ pub(super) async fn told_restart(
         next: MembersView::of(&next),
     };
     let threshold = in_force.policy.unwrap_or_default().threshold;
-    output::print(global, &told, |told| {
-        let (height, time) = (count(told.base_height), &told.base_time);
+    output::print(global, &view, |view| {
+        let (height, time) = (count(view.base_height), &view.base_time);
         let mut lines = vec![line("goes on behind", format!("block {height}, of {time}"))];
-        if told.left_behind > 0 {
-            let blocks = many(told.left_behind, "certified block");
+        if view.left_behind > 0 {
+            let blocks = many(view.left_behind, "certified block");
             let warning = format!(
                 "{blocks} that {} has: do not sign this draft, and ask for a \
                  restart from that node",
@@ -92,12 +92,12 @@ pub(super) async fn told_restart(
             "signed",
             format!(
                 "by {} of {}",
-                told.signed_by,
+                view.signed_by,
                 many(threshold.into(), "office")
             ),
         ));
-        lines.extend(told.next.table());
-        lines.push(line("entry", &told.entry_id));
+        lines.extend(view.next.table());
+        lines.push(line("entry", &view.entry_id));
         lines
     });
     Ok(())

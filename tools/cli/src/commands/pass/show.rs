@@ -49,25 +49,25 @@ pub async fn run(global: &Global, args: Show) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let (receipt, value) = session.map_receipt(NAMESPACE, args.code.as_bytes()).await?;
     let pass = pass(&session, &args, &receipt, &value.checkpoint)?;
-    let shown = PassView::of(&args.code, &pass, &value)?;
-    let qr = code_of(Qr::of_long(&shown.pass))?;
+    let view = PassView::of(&args.code, &pass, &value)?;
+    let qr = code_of(Qr::of_long(&view.pass))?;
     write(args.png.as_deref(), || qr.png())?;
     write(args.svg.as_deref(), || qr.svg().into_bytes())?;
     if let Some(path) = &args.paper {
         let qr = code_of(Qr::of(&pass.on_paper().to_text()))?;
         let page = Page {
-            code: &shown.code,
-            status: shown.status,
-            region: &shown.region,
-            latest_as_of_ms: shown.latest_as_of_ms,
-            valid_until_ms: shown.valid_until_ms,
+            code: &view.code,
+            status: view.status,
+            region: &view.region,
+            latest_as_of_ms: view.latest_as_of_ms,
+            valid_until_ms: view.valid_until_ms,
             qr: &qr,
         };
         write(Some(path), || page::html(&page).into_bytes())?;
     }
     output::qr(global, &qr, false);
-    output::event(global, &shown, PassView::text);
-    output::note_age("the pass is", shown.latest_as_of_ms);
+    output::event(global, &view, PassView::text);
+    output::note_age("the pass is", view.latest_as_of_ms);
     Ok(())
 }
 

@@ -23,7 +23,7 @@ use crate::global::Global;
 use crate::output::{self, Lines, count, line, timestamp};
 
 /// Separates a pass from the number of an ID card. It occurs in neither.
-const BETWEEN: char = '\t';
+const FIELD_SEPARATOR: char = '\t';
 
 /// Arguments of `cairn pass verify`.
 #[derive(Debug, Args)]
@@ -61,19 +61,19 @@ pub fn run(global: &Global, args: &Verify) -> Result<(), Failure> {
     let mut gate = Gate::new(trust, policy);
     let now_ms = || args.now_ms.unwrap_or_else(system::now_ms);
     if let Some(text) = args.pass.as_ref().filter(|text| *text != "-") {
-        return one(global, &mut gate, text, now_ms(), args.id_card.as_deref());
+        return verify_one(global, &mut gate, text, now_ms(), args.id_card.as_deref());
     }
-    let tally = match &args.from {
-        None => many(global, &mut gate, io::stdin().lock(), now_ms),
+    let totals = match &args.from {
+        None => verify_all(global, &mut gate, io::stdin().lock(), now_ms),
         Some(path) => {
             let name = path.display();
             let file = scanner::open(path)
                 .map_err(|error| Failure::Failed(format!("cannot read {name}: {error}")))?;
-            many(global, &mut gate, file, now_ms)
+            verify_all(global, &mut gate, file, now_ms)
         }
     };
     let (all, rejected) =
-        tally.map_err(|error| Failure::Failed(format!("cannot read the passes: {error}")))?;
+        totals.map_err(|error| Failure::Failed(format!("cannot read the passes: {error}")))?;
     if let Some(path) = args.from.as_ref().filter(|_| all == 0) {
         output::note(format_args!("note: {} contains no passes", path.display()));
     }
@@ -87,7 +87,7 @@ pub fn run(global: &Global, args: &Verify) -> Result<(), Failure> {
     }
 }
 
-fn one(
+fn verify_one(
     global: &Global,
     gate: &mut Gate,
     text: &str,
@@ -103,7 +103,7 @@ fn one(
 }
 
 /// Verifies all passes. Returns how many there were, and how many were rejected.
-fn many(
+fn verify_all(
     global: &Global,
     gate: &mut Gate,
     passes: impl io::Read,
@@ -113,17 +113,17 @@ fn many(
     let mut lines = Lines::new(global);
     let (mut all, mut rejected) = (0, 0);
     // The last pass, if it needs an ID card: the next line may be its number.
-    let mut asked: Option<String> = None;
+    let mut needs_card: Option<String> = None;
     while let Some(typed) = scans.next_text()? {
-        let mut fields = typed.split(BETWEEN);
+        let mut fields = typed.split(FIELD_SEPARATOR);
         let typed = fields.next().unwrap_or_default();
         let pass = pass_in(typed);
         let id_card = fields.find(|number| !number.trim().is_empty());
-        let (pass, id_card) = match asked.take() {
-            Some(asked) if !pass.starts_with(PREFIX) => {
+        let (pass, id_card) = match needs_card.take() {
+            Some(needs_card) if !pass.starts_with(PREFIX) => {
                 all -= 1;
                 rejected -= 1;
-                (asked, Some(typed))
+                (needs_card, Some(typed))
             }
             _ => (pass, id_card),
         };
@@ -135,7 +135,7 @@ fn many(
             ..
         } = verdict
         {
-            asked = Some(pass);
+            needs_card = Some(pass);
         }
         lines.event(&VerdictReport::of(&verdict), VerdictReport::line);
         // Show the result now, because somebody may be waiting.

@@ -24,7 +24,7 @@ use cairn_proto::schema::Described;
 use cairn_proto::v1;
 use serde::Serialize;
 
-use crate::certificate::{Certificate, NOT_SHOWN, list, role_label};
+use crate::certificate::{Certificate, NOT_PROVEN, list, role_label};
 use crate::commands::code::values::label;
 use crate::commands::entry::EntryView;
 use crate::exit::Failure;
@@ -32,7 +32,7 @@ use crate::output::{count, entries, ledger_time, line, timestamp};
 
 /// The explanation of a verified proof.
 #[derive(Debug, Serialize)]
-pub struct Explained {
+pub struct Explanation {
     ok: bool,
     kind: &'static str,
     chain_id: String,
@@ -47,33 +47,33 @@ pub struct Explained {
     pub steps: Vec<Step>,
 }
 
-impl Explained {
+impl Explanation {
     fn new(
         kind: &'static str,
         chain: &Chain,
         checkpoint: &CertifiedCheckpoint,
         proven: Vec<String>,
-    ) -> Explained {
-        Explained {
+    ) -> Explanation {
+        Explanation {
             ok: true,
             kind,
             chain_id: chain.id.to_string(),
             ledger: chain.genesis.name.clone(),
             proven,
-            not_proven: NOT_SHOWN.map(str::to_owned).to_vec(),
+            not_proven: NOT_PROVEN.map(str::to_owned).to_vec(),
             entry: None,
             certificate: Certificate::of(checkpoint),
             steps: Vec::new(),
         }
     }
 
-    fn without(mut self, what: impl Into<String>) -> Explained {
+    fn without(mut self, what: impl Into<String>) -> Explanation {
         self.not_proven.push(what.into());
         self
     }
 
     /// Checks that the proof, which was verified, is of recorded evidence of this document.
-    pub fn tie(&mut self, file: &v1::ProofFile, document: &Path) -> Result<(), Failure> {
+    pub fn match_document(&mut self, file: &v1::ProofFile, document: &Path) -> Result<(), Failure> {
         let recorded = recorded_hash(file).ok_or_else(|| {
             let message =
                 "--file is only for proofs that a document was recorded as evidence; omit it";
@@ -124,9 +124,9 @@ fn recorded_hash(file: &v1::ProofFile) -> Option<Bytes> {
 }
 
 /// Explains an entry's receipt.
-pub fn entry(chain: &Chain, receipt: &v1::Receipt, body: &Bytes) -> Result<Explained, Failure> {
-    let shown = (!body.is_empty()).then_some(&body[..]);
-    let verified = verify::receipt(chain, receipt, shown).map_err(rejected)?;
+pub fn entry(chain: &Chain, receipt: &v1::Receipt, body: &Bytes) -> Result<Explanation, Failure> {
+    let included_body = (!body.is_empty()).then_some(&body[..]);
+    let verified = verify::receipt(chain, receipt, included_body).map_err(rejected)?;
     let (leaf, by) = (
         verified.leaf_index,
         timestamp(verified.checkpoint.certified_by_ms()),
@@ -138,23 +138,23 @@ pub fn entry(chain: &Chain, receipt: &v1::Receipt, body: &Bytes) -> Result<Expla
         ),
         "the signers below signed it, and it was not changed since".to_owned(),
     ];
-    proven.extend(shown.map(|_| "the body in this file was signed".to_owned()));
-    let mut explained = Explained::new("entry", chain, &verified.checkpoint, proven);
-    explained.entry = Some(EntryView::of(&Names::of(chain, &[])?, &verified));
-    Ok(match shown {
-        Some(_) => explained,
-        None => explained.without("the content of the body, which is not in this file"),
+    proven.extend(included_body.map(|_| "the body in this file was signed".to_owned()));
+    let mut explanation = Explanation::new("entry", chain, &verified.checkpoint, proven);
+    explanation.entry = Some(EntryView::of(&Names::of(chain, &[])?, &verified));
+    Ok(match included_body {
+        Some(_) => explanation,
+        None => explanation.without("the content of the body, which is not in this file"),
     })
 }
 
 /// Explains a map receipt.
-pub fn map(chain: &Chain, receipt: &v1::MapReceipt) -> Result<Explained, Failure> {
+pub fn map(chain: &Chain, receipt: &v1::MapReceipt) -> Result<Explanation, Failure> {
     let verified = verify::map_receipt(chain, receipt).map_err(rejected)?;
     let proven = match &verified.value {
         None => vec![absence(&verified)],
         Some(value) => presence(chain, &verified, value)?,
     };
-    Ok(Explained::new("map", chain, &verified.checkpoint, proven))
+    Ok(Explanation::new("map", chain, &verified.checkpoint, proven))
 }
 
 fn absence(verified: &VerifiedValue) -> String {
@@ -232,30 +232,30 @@ fn decode<M: prost::Message + Default + Described>(value: &Bytes) -> Result<M, F
 fn code_label(code: &str, state: &v1::CodeState, as_of_ms: u64) -> Vec<String> {
     let as_of = timestamp(as_of_ms);
     let effective = code::effective_status(state, as_of_ms);
-    let shown = effective.map_or("not valid", label);
+    let status = effective.map_or("not valid", label);
     let (region, until) = (&state.region, timestamp(state.valid_until_ms));
     let sequence = state.sequence;
-    let mut words = vec![
-        format!("code {code} of {region} was {shown} at {as_of} (state number {sequence})"),
+    let mut facts = vec![
+        format!("code {code} of {region} was {status} at {as_of} (state number {sequence})"),
         format!("it is valid until {until}"),
     ];
     match code::Cause::of(state) {
         code::Cause::Issue => {}
         code::Cause::Order(order) => {
             let order = hex::encode(order);
-            words.push(format!("the status was set by order {order}"));
+            facts.push(format!("the status was set by order {order}"));
         }
         code::Cause::CheckIn {
             leaf_index,
             order_id,
         } => {
             let order = hex::encode(order_id);
-            words.push(format!(
+            facts.push(format!(
                 "check-ins released it from order {order}, the last at leaf {leaf_index}"
             ));
         }
     }
-    words
+    facts
 }
 
 fn lottery_label(
@@ -270,14 +270,14 @@ fn lottery_label(
     let stage = state.stage().as_str_name();
     let stage = stage.strip_prefix("LOTTERY_STAGE_").unwrap_or(stage);
     let (stage, rows) = (stage.to_lowercase(), count(state.rows));
-    let mut words = vec![format!(
+    let mut facts = vec![format!(
         "lottery {id}, {title}, is {stage} with {rows} rows"
     )];
     if !state.seed.is_empty() {
-        words.push(format!("its seed is {}", hex::encode(&state.seed)));
+        facts.push(format!("its seed is {}", hex::encode(&state.seed)));
     }
-    words.push(drawn_by(chain, state)?);
-    Ok(words)
+    facts.push(drawn_by(chain, state)?);
+    Ok(facts)
 }
 
 fn drawn_by(chain: &Chain, state: &v1::LotteryState) -> Result<String, Failure> {
@@ -324,18 +324,18 @@ pub fn applicant(
     chain: &Chain,
     proof: &v1::ApplicantProof,
     opening: Option<&Opening>,
-) -> Result<Explained, Failure> {
+) -> Result<Explanation, Failure> {
     let borrowed = opening.map(Opening::borrowed);
     let verified = verify::applicant(chain, proof, borrowed.as_ref());
     let (checked, checkpoint) = verified.map_err(rejected)?;
     let mut proven = standing(proof, &checked);
     proven.push(drawn_by(chain, &checked.lottery)?);
     proven.extend(opening.map(|_| "the row is that of the identity that you gave".to_owned()));
-    let explained = Explained::new("applicant", chain, &checkpoint, proven)
+    let explanation = Explanation::new("applicant", chain, &checkpoint, proven)
         .without("that the roster contains the right people");
     Ok(match opening {
-        Some(_) => explained,
-        None => explained.without(
+        Some(_) => explanation,
+        None => explanation.without(
             "whose row it is: to open the row, add --receipts CSV, or --salt HEX --identity TEXT, \
              and --holder-key HEX if it has one",
         ),

@@ -24,7 +24,7 @@ use serde::Serialize;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
 use crate::output::{self, count, line};
-use explain::{Explained, Opening};
+use explain::{Explanation, Opening};
 
 /// `cairn proof …`
 #[derive(Debug, Subcommand)]
@@ -255,19 +255,19 @@ impl Verify {
         let (chain, file) =
             read.map_err(|error| Failure::InvalidProof(format!("{name}: {error}")))?;
         let opening = self.opening(file.applicant.as_ref())?;
-        let explained = explained(&chain, &file, opening.as_ref());
-        let mut explained = explained.map_err(|failure| failure.during(&name))?;
+        let explanation = explain_file(&chain, &file, opening.as_ref());
+        let mut explanation = explanation.map_err(|failure| failure.during(&name))?;
         if let Some(document) = &self.document {
-            explained.tie(&file, document)?;
+            explanation.match_document(&file, document)?;
         }
         if self.steps {
             let receipt = file.receipt.as_ref().ok_or_else(|| {
                 Failure::Usage("--steps is only for proofs of entries; omit it".to_owned())
             })?;
             let steps = verify::steps(&chain, receipt);
-            explained.steps = steps.map_err(|error| Failure::InvalidProof(error.to_string()))?;
+            explanation.steps = steps.map_err(|error| Failure::InvalidProof(error.to_string()))?;
         }
-        output::print(global, &explained, Explained::table);
+        output::print(global, &explanation, Explanation::table);
         note_restarts(&file);
         Ok(())
     }
@@ -314,11 +314,11 @@ fn note_restarts(file: &v1::ProofFile) {
 }
 
 /// Verifies the only proof in a file, and explains it.
-fn explained(
+fn explain_file(
     chain: &Chain,
     file: &v1::ProofFile,
     opening: Option<&Opening>,
-) -> Result<Explained, Failure> {
+) -> Result<Explanation, Failure> {
     match (&file.receipt, &file.map_receipt, &file.applicant) {
         (Some(receipt), None, None) => explain::entry(chain, receipt, &file.body),
         (None, Some(receipt), None) => explain::map(chain, receipt),

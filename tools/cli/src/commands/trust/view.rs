@@ -16,11 +16,11 @@ pub(super) struct TrustView {
     not_after_ms: u64,
     /// The ledgers. The gate's own ledger is the first.
     ledgers: Vec<Ledger>,
-    rejections: Vec<RejectionShown>,
+    rejections: Vec<RejectionView>,
 }
 
 #[derive(Debug, Serialize)]
-struct RejectionShown {
+struct RejectionView {
     chain_id: String,
     order_id: String,
     regions: Vec<String>,
@@ -36,9 +36,9 @@ struct Ledger {
     latest_as_of_ms: u64,
 }
 
-impl RejectionShown {
-    fn of((chain_id, order_id, regions): (&Hash, &Hash, &BTreeSet<String>)) -> RejectionShown {
-        RejectionShown {
+impl RejectionView {
+    fn of((chain_id, order_id, regions): (&Hash, &Hash, &BTreeSet<String>)) -> RejectionView {
+        RejectionView {
             chain_id: chain_id.to_string(),
             order_id: order_id.to_string(),
             regions: regions.iter().cloned().collect(),
@@ -76,7 +76,7 @@ impl TrustView {
             file: path.display().to_string(),
             not_after_ms: trust.not_after_ms(),
             ledgers: trust.ledgers().iter().map(Ledger::of).collect(),
-            rejections: trust.rejections().iter().map(RejectionShown::of).collect(),
+            rejections: trust.rejections().iter().map(RejectionView::of).collect(),
         }
     }
 

@@ -13,13 +13,13 @@ use cairn_office::language::Both;
 use cairn_proto::v1::{self, EntryKind, Role};
 use maud::{Markup, html};
 
-use crate::desk::{Desk, id};
-use crate::error::Wrong;
+use crate::desk::{Desk, parse_id};
+use crate::error::DeskError;
 use crate::store::documents;
 use crate::store::keys::{self, Author};
 use crate::ui::form::Form;
-use crate::ui::messages::Words;
-use crate::ui::widgets::{self, facts, field, file, passphrase, told};
+use crate::ui::messages::Messages;
+use crate::ui::widgets::{self, facts, field, file, passphrase, untrusted};
 
 /// Where decisions are recorded.
 const PLACE: &str = "codes/appeals";
@@ -27,10 +27,10 @@ const PLACE: &str = "codes/appeals";
 /// The appeals without a decision, with a form for each.
 pub async fn open(
     desk: &Desk,
-    w: Words,
+    msg: Messages,
     session: &Session,
     author: &Author,
-) -> Result<Markup, Wrong> {
+) -> Result<Markup, DeskError> {
     let mut waiting = Vec::new();
     for (id, _) in entries::of_kind(session, EntryKind::Appeal).await? {
         let state: Option<v1::AppealState> =
@@ -44,31 +44,31 @@ pub async fn open(
         let order = states::order(session, &order).await?.0.unwrap_or_default();
         waiting.push((id, order.order.unwrap_or_default()));
     }
-    let job = desk.work.at(PLACE);
+    let job = desk.jobs.get(PLACE);
     Ok(html! {
         section {
-            h2 { (w.appeals()) }
-            (widgets::job(w, "appeals", job.as_deref()))
-            @if waiting.is_empty() { p.hint { (w.no_appeals()) } }
+            h2 { (msg.appeals()) }
+            (widgets::job(msg, "appeals", job.as_deref()))
+            @if waiting.is_empty() { p.hint { (msg.no_appeals()) } }
             @for (id, order) in &waiting {
                 section.next {
-                    h3 { (w.appeal_about(widgets::told_plain(&order.reason))) }
+                    h3 { (msg.appeal_about(widgets::untrusted_str(&order.reason))) }
                     (facts(&[
-                        (w.region(), told(&order.region)),
-                        (w.legal_basis(), told(&order.legal_basis)),
+                        (msg.region(), untrusted(&order.region)),
+                        (msg.legal_basis(), untrusted(&order.legal_basis)),
                     ]))
                     (widgets::form("/codes/decide", &html! {
                         input type="hidden" name="appeal" value=(id);
-                        (field(&w.decision(), &w.decision_hint(), &html! {
+                        (field(&msg.decision(), &msg.decision_hint(), &html! {
                             select name="granted" required {
-                                option value="" { (w.choose()) }
-                                option value="yes" { (w.grant_appeal()) }
-                                option value="no" { (w.reject_appeal()) }
+                                option value="" { (msg.choose()) }
+                                option value="yes" { (msg.grant_appeal()) }
+                                option value="no" { (msg.reject_appeal()) }
                             }
                         }))
-                        (file(w, "document", &w.reasons(), &w.only_hash(), ""))
-                        (passphrase(w, &[&author.key]))
-                        button { (w.decide()) }
+                        (file(msg, "document", &msg.reasons(), &msg.only_hash(), ""))
+                        (passphrase(msg, &[&author.key]))
+                        button { (msg.decide()) }
                     }))
                 }
             }
@@ -77,25 +77,25 @@ pub async fn open(
 }
 
 /// Records a decision.
-pub async fn decide(desk: &Arc<Desk>, form: &Form) -> Result<(), Wrong> {
-    let appeal = id(form.text("appeal"))?;
+pub async fn decide(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
+    let appeal = parse_id(form.text("appeal"))?;
     let granted = match form.text("granted") {
         "yes" => true,
         "no" => false,
         _ => {
-            return Err(Wrong::told(
+            return Err(DeskError::message(
                 "请先选择处理结果。",
                 "Choose the decision first.",
             ));
         }
     };
-    let reasons = document_hash(&documents::keep(&desk.folder, form.file("document")?)?)?;
+    let reasons = document_hash(&documents::save(&desk.folder, form.file("document")?)?)?;
     let (connection, passphrases) = (desk.connection()?, form.passphrases());
-    let known = desk.keys();
-    let what = Both::of("正在记录处理结果", "Recording the decision");
-    let job = desk.work.start(PLACE, what, async move |_| {
+    let own_keys = desk.keys();
+    let title = Both::of("正在记录处理结果", "Recording the decision");
+    let job = desk.jobs.start(PLACE, title, async move |_| {
         let session = connect(&connection).await?;
-        let own = keys::authors(&session, &known).await?;
+        let own = keys::authors(&session, &own_keys).await?;
         let author = own.iter().find(|author| author.role != Role::Authority);
         let author = author.ok_or_else(|| keys::no_key(Purpose::Author))?;
         let decision = v1::Decision {
@@ -111,6 +111,6 @@ pub async fn decide(desk: &Arc<Desk>, form: &Form) -> Result<(), Wrong> {
             "The decision is recorded.",
         ))
     })?;
-    job.settle().await;
+    job.wait_briefly().await;
     Ok(())
 }

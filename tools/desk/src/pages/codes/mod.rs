@@ -15,12 +15,12 @@ use cairn_office::audit::acts::{self, Asked};
 use cairn_proto::v1::{ActKind, Role};
 use maud::{Markup, html};
 
-use crate::desk::{Answer, Desk};
-use crate::error::Wrong;
+use crate::desk::{Desk, Reply};
+use crate::error::DeskError;
 use crate::store::keys::{self, Author};
 use crate::ui::form::Form;
-use crate::ui::messages::Words;
-use crate::ui::widgets::{Tab, time, told};
+use crate::ui::messages::Messages;
+use crate::ui::widgets::{Tab, time, untrusted};
 use tasks::Task;
 
 /// Acts that the page shows; the newest ones.
@@ -28,53 +28,57 @@ const MAX_ACTS: usize = 200;
 
 /// What the office can do with codes, and what it did.
 pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
-    let shown = async {
-        let w = desk.words();
+    let reply = async {
+        let msg = desk.messages();
         let session = desk.session().await?;
         let own = keys::authors(&session, &desk.keys()).await?;
         let authority = own.iter().find(|author| author.role == Role::Authority);
         let decides = own.iter().find(|author| author.role != Role::Authority);
         let appeals = match decides {
-            Some(author) => Some(appeals::open(&desk, w, &session, author).await?),
+            Some(author) => Some(appeals::open(&desk, msg, &session, author).await?),
             None => None,
         };
         let body = html! {
             div.page {
-                h1 { (w.codes()) }
-                @if own.is_empty() { p.hint { (w.no_authority()) } }
+                h1 { (msg.codes()) }
+                @if own.is_empty() { p.hint { (msg.no_authority()) } }
                 @if let Some(authority) = authority {
-                    (tasks::list(&desk, w, authority))
-                    (tasks::forms(w, &session, authority))
-                    (own_acts(w, &session, authority).await?)
+                    (tasks::list(&desk, msg, authority))
+                    (tasks::forms(msg, &session, authority))
+                    (own_acts(msg, &session, authority).await?)
                 }
                 @if let Some(appeals) = appeals { (appeals) }
             }
         };
-        Ok(Answer::Page(w.codes(), body))
+        Ok(Reply::Page(msg.codes(), body))
     };
-    desk.answer(Tab::Codes, shown).await
+    desk.respond(Tab::Codes, reply).await
 }
 
 /// All acts of an authority, with the proof that none is missing.
-async fn own_acts(w: Words, session: &Session, authority: &Author) -> Result<Markup, Wrong> {
-    let asked = Asked {
+async fn own_acts(
+    msg: Messages,
+    session: &Session,
+    authority: &Author,
+) -> Result<Markup, DeskError> {
+    let query = Asked {
         authority: Hash::from_slice(&authority.id).unwrap_or_default(),
         from_ms: 0,
         to_ms: None,
     };
-    let all = acts::all(session, &asked).await?;
+    let all = acts::all(session, &query).await?;
     Ok(html! {
         section {
-            h2 { (w.own_acts()) }
-            p { (w.own_acts_hint(count(all.height))) " " (time(all.as_of_ms)) }
+            h2 { (msg.own_acts()) }
+            p { (msg.own_acts_hint(count(all.height))) " " (time(all.as_of_ms)) }
             div.wide tabindex="0" {
                 table {
-                    thead { tr { th { (w.when()) } th { (w.act()) } th { (w.region()) } th { (w.order_reason()) } th { (w.codes_changed()) } } }
+                    thead { tr { th { (msg.when()) } th { (msg.act()) } th { (msg.region()) } th { (msg.order_reason()) } th { (msg.codes_changed()) } } }
                     tbody { @for act in all.acts.iter().rev().take(MAX_ACTS) { tr {
                         td { (time(act.timestamp_ms)) }
-                        td { (kind(w, act.kind())) }
-                        td { (told(&act.region)) }
-                        td { (told(&act.reason)) }
+                        td { (kind(msg, act.kind())) }
+                        td { (untrusted(&act.region)) }
+                        td { (untrusted(&act.reason)) }
                         td { (count(act.codes.into())) }
                     } } }
                 }
@@ -83,24 +87,24 @@ async fn own_acts(w: Words, session: &Session, authority: &Author) -> Result<Mar
     })
 }
 
-fn kind(w: Words, kind: ActKind) -> String {
+fn kind(msg: Messages, kind: ActKind) -> String {
     match kind {
-        ActKind::Unspecified => w.act_unknown(),
-        ActKind::Ordered => w.act_ordered(),
-        ActKind::TookEffect => w.act_took_effect(),
-        ActKind::CodesIssued => w.act_issued(),
-        ActKind::MandateGranted => w.act_mandate(),
-        ActKind::MandateRevoked => w.act_mandate_revoked(),
+        ActKind::Unspecified => msg.act_unknown(),
+        ActKind::Ordered => msg.act_ordered(),
+        ActKind::TookEffect => msg.act_took_effect(),
+        ActKind::CodesIssued => msg.act_issued(),
+        ActKind::MandateGranted => msg.act_mandate(),
+        ActKind::MandateRevoked => msg.act_mandate_revoked(),
     }
 }
 
 /// Takes a step, and leads back to the page.
-pub async fn take(
+pub async fn handle_step(
     State(desk): State<Arc<Desk>>,
     Path(step): Path<String>,
     parts: Multipart,
 ) -> Response {
-    let taken = async {
+    let reply = async {
         let form = Form::read(&desk.folder, parts).await?;
         match step.as_str() {
             "decide" => appeals::decide(&desk, &form).await?,
@@ -111,20 +115,20 @@ pub async fn take(
                 tasks::start(&desk, task, &form).await?;
             }
             "remove" => Task::read(&desk.folder, form.text("task"))?.remove(&desk.folder)?,
-            _ => return Err(Wrong::no_step()),
+            _ => return Err(DeskError::unknown_step()),
         }
-        Ok(Answer::Go("/codes".to_owned()))
+        Ok(Reply::Redirect("/codes".to_owned()))
     };
-    desk.answer(Tab::Codes, taken).await
+    desk.respond(Tab::Codes, reply).await
 }
 
 /// The codes that a task has issued.
 pub async fn file(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Response {
-    let found = async {
+    let reply = async {
         let task = Task::read(&desk.folder, &id)?;
-        let content = task.for_people(&desk.folder)?;
+        let content = task.export_csv(&desk.folder)?;
         let name = format!("codes-{}.csv", task.region);
-        Ok(Answer::File(name, "text/csv; charset=utf-8", content))
+        Ok(Reply::File(name, "text/csv; charset=utf-8", content))
     };
-    desk.answer(Tab::Codes, found).await
+    desk.respond(Tab::Codes, reply).await
 }

@@ -25,16 +25,16 @@ use maud::{Markup, html};
 use serde::{Deserialize, Serialize};
 
 use crate::desk::Desk;
-use crate::error::Wrong;
+use crate::error::DeskError;
 use crate::job_runner::Job;
 use crate::pages::entry::fields::label;
 use crate::store::documents;
-use crate::store::draft_store::{self, Item};
-use crate::store::folder::{self, Folder, failed};
+use crate::store::draft_store::{self, StoredDraft};
+use crate::store::folder::{self, Folder, file_error};
 use crate::store::keys::{self, Author, Passphrases};
 use crate::ui::form::Form;
-use crate::ui::messages::Words;
-use crate::ui::widgets::{self, SHEETS, field, notice, passphrase, time, told};
+use crate::ui::messages::Messages;
+use crate::ui::widgets::{self, SHEETS, field, notice, passphrase, time, untrusted};
 
 /// The longest validity of a code, in days.
 const MAX_DAYS: u32 = 36_500;
@@ -81,7 +81,7 @@ struct NewStatus {
 }
 
 impl Task {
-    fn new(folder: &Folder, form: &Form, list: &str) -> Result<Task, Wrong> {
+    fn new(folder: &Folder, form: &Form, list: &str) -> Result<Task, DeskError> {
         let task = Task {
             id: hex::encode(system::random::<8>()),
             region: form.text("region").to_owned(),
@@ -89,29 +89,29 @@ impl Task {
             has_list: !form.files(list).is_empty(),
             ..Task::default()
         };
-        let place = task.place(folder);
-        fs::create_dir_all(&place).map_err(|error| failed(&place, &error))?;
+        let dir = task.dir(folder);
+        fs::create_dir_all(&dir).map_err(|error| file_error(&dir, &error))?;
         if let Some(file) = form.files(list).first() {
             let path = task.list(folder);
-            fs::rename(&file.path, &path).map_err(|error| failed(&path, &error))?;
+            fs::rename(&file.path, &path).map_err(|error| file_error(&path, &error))?;
         }
         Ok(task)
     }
 
     /// Codes to issue, as a form describes them.
-    pub fn issue(folder: &Folder, form: &Form) -> Result<Task, Wrong> {
+    pub fn issue(folder: &Folder, form: &Form) -> Result<Task, DeskError> {
         let count = form.number("count").unwrap_or(0);
         if count == 0 && form.files("people").is_empty() {
-            return Err(Wrong::told(
+            return Err(DeskError::message(
                 "请选择人员名单，或填写数量。",
                 "Choose a list of people, or enter a number.",
             ));
         }
         let column = form.text("column");
         if let Some(people) = form.files("people").first() {
-            let found = lines(&people.path, column);
+            let found = read_table(&people.path, column);
             if found.is_none_or(|(has_column, _)| !has_column) {
-                return Err(Wrong::told(
+                return Err(DeskError::message(
                     format!("名单里没有“{column}”这一列。请填写证件号码所在列的名称。"),
                     format!(
                         "The list has no column \"{column}\". Enter the name of the column with the identity numbers."
@@ -121,7 +121,7 @@ impl Task {
         }
         let days = form.number("days").filter(|days| *days > 0);
         let days = days.ok_or_else(|| {
-            Wrong::told("请填写有效天数。", "Enter how many days they are valid.")
+            DeskError::message("请填写有效天数。", "Enter how many days they are valid.")
         })?;
         Ok(Task {
             issue: Some(NewCodes {
@@ -134,11 +134,11 @@ impl Task {
     }
 
     /// An order, as a form describes it.
-    pub fn order(folder: &Folder, form: &Form) -> Result<Task, Wrong> {
+    pub fn order(folder: &Folder, form: &Form) -> Result<Task, DeskError> {
         form.file("codes")?;
         let text = |name: &str| form.text(name).to_owned();
         let evidence = match form.files("document").first() {
-            Some(file) => document_hash(&documents::keep(folder, file)?)?,
+            Some(file) => document_hash(&documents::save(folder, file)?)?,
             None => hash::plain(&[]),
         };
         Ok(Task {
@@ -157,51 +157,51 @@ impl Task {
     }
 
     /// The task with this id.
-    pub fn read(folder: &Folder, id: &str) -> Result<Task, Wrong> {
+    pub fn read(folder: &Folder, id: &str) -> Result<Task, DeskError> {
         let is_id = id.len() == 16 && id.bytes().all(|digit| digit.is_ascii_hexdigit());
         let text = is_id.then(|| fs::read(folder.codes().join(id).join("task.json")).ok());
         let task = text
             .flatten()
             .and_then(|text| serde_json::from_slice(&text).ok());
-        task.ok_or_else(|| Wrong::told("找不到这项工作。", "There is no such task."))
+        task.ok_or_else(|| DeskError::message("找不到这项工作。", "There is no such task."))
     }
 
     /// Removes a task that was not begun on the ledger.
     pub fn remove(&self, folder: &Folder) -> Result<(), Failure> {
-        let place = self.place(folder);
-        fs::remove_dir_all(&place).map_err(|error| failed(&place, &error))
+        let dir = self.dir(folder);
+        fs::remove_dir_all(&dir).map_err(|error| file_error(&dir, &error))
     }
 
     fn write(&self, folder: &Folder) -> Result<(), Failure> {
-        let path = self.place(folder).join("task.json");
-        let text = serde_json::to_vec(self).map_err(|error| failed(&path, &error))?;
+        let path = self.dir(folder).join("task.json");
+        let text = serde_json::to_vec(self).map_err(|error| file_error(&path, &error))?;
         folder::write(&path, &text)
     }
 
-    fn place(&self, folder: &Folder) -> PathBuf {
+    fn dir(&self, folder: &Folder) -> PathBuf {
         folder.codes().join(&self.id)
     }
 
     fn list(&self, folder: &Folder) -> PathBuf {
-        self.place(folder).join("list")
+        self.dir(folder).join("list")
     }
 
     /// The file with the codes that were issued.
     pub fn codes(&self, folder: &Folder) -> PathBuf {
-        self.place(folder).join("codes.csv")
+        self.dir(folder).join("codes.csv")
     }
 
     /// The file with the codes for people: beside each line of the list, if there is one.
-    pub fn for_people(&self, folder: &Folder) -> Result<Vec<u8>, Failure> {
+    pub fn export_csv(&self, folder: &Folder) -> Result<Vec<u8>, Failure> {
         let codes = self.codes(folder);
-        let plain = || fs::read(&codes).map_err(|error| failed(&codes, &error));
+        let plain = || fs::read(&codes).map_err(|error| file_error(&codes, &error));
         let column = self.issue.as_ref().map(|new| new.column.as_str());
         let Some(column) = column.filter(|_| self.has_list) else {
             return plain();
         };
         let joined = || -> Option<Vec<u8>> {
-            let (_, list) = lines(&self.list(folder), column)?;
-            let (_, issued) = lines(&codes, "code")?;
+            let (_, list) = read_table(&self.list(folder), column)?;
+            let (_, issued) = read_table(&codes, "code")?;
             // They have the same order. One line more or less would give people others' codes.
             (list.len() == issued.len()).then_some(())?;
             let mut out = csv::Writer::from_writer(b"\xef\xbb\xbf".to_vec());
@@ -213,24 +213,24 @@ impl Task {
         joined().map_or_else(plain, Ok)
     }
 
-    fn title(&self, w: Words) -> String {
+    fn title(&self, msg: Messages) -> String {
         match &self.order {
             Some(order) => {
                 let status = CODE_STATUS.value(order.status);
-                let status = status.map_or("", |status| label(w, &status.label));
+                let status = status.map_or("", |status| label(msg, &status.label));
                 format!(
                     "{}: {status} · {}",
-                    w.order_status(),
-                    widgets::told_plain(&order.reason)
+                    msg.order_status(),
+                    widgets::untrusted_str(&order.reason)
                 )
             }
-            None => w.issue_codes(),
+            None => msg.issue_codes(),
         }
     }
 }
 
 /// Whether a table has this column, and all of its lines, the names of the columns first.
-fn lines(path: &Path, column: &str) -> Option<(bool, Vec<StringRecord>)> {
+fn read_table(path: &Path, column: &str) -> Option<(bool, Vec<StringRecord>)> {
     let table = Table::read(path, None).ok()?.headed(&[column]);
     let mut all = vec![StringRecord::from(table.header().to_vec())];
     let (mut rows, mut row) = (table.body().ok()?, StringRecord::new());
@@ -241,7 +241,7 @@ fn lines(path: &Path, column: &str) -> Option<(bool, Vec<StringRecord>)> {
 }
 
 /// The tasks, the newest first.
-pub fn list(desk: &Desk, w: Words, authority: &Author) -> Markup {
+pub fn list(desk: &Desk, msg: Messages, authority: &Author) -> Markup {
     let found = fs::read_dir(desk.folder.codes())
         .into_iter()
         .flatten()
@@ -254,36 +254,36 @@ pub fn list(desk: &Desk, w: Words, authority: &Author) -> Markup {
     html! {
         @if !tasks.is_empty() {
             section {
-                h2 { (w.my_tasks()) }
+                h2 { (msg.my_tasks()) }
                 @for task in &tasks {
-                    @let job = desk.work.at(&running(task));
+                    @let job = desk.jobs.get(&job_key(task));
                     @let is_running = job.as_ref().is_some_and(|job| job.is_running());
                     section.next {
-                        h3 { (task.title(w)) }
-                        p { (told(&task.region)) " · " (time(task.at_ms)) }
-                        @let done = w.pick(&task.done.0, &task.done.1);
+                        h3 { (task.title(msg)) }
+                        p { (untrusted(&task.region)) " · " (time(task.at_ms)) }
+                        @let done = msg.pick(&task.done.0, &task.done.1);
                         @if done.is_empty() {
-                            (widgets::job(w, &format!("task-{}", task.id), job.as_deref()))
+                            (widgets::job(msg, &format!("task-{}", task.id), job.as_deref()))
                             @if !is_running {
-                                @if task.draft.is_empty() { p { (w.interrupted()) } }
-                                @else { p { (w.order_awaits_approval()) " " a href={ "/draft/" (task.draft) } { (w.open_draft()) } } }
+                                @if task.draft.is_empty() { p { (msg.interrupted()) } }
+                                @else { p { (msg.order_awaits_approval()) " " a href={ "/draft/" (task.draft) } { (msg.open_draft()) } } }
                                 (widgets::form("/codes/continue", &html! {
                                     input type="hidden" name="task" value=(task.id);
-                                    (passphrase(w, &[&authority.key]))
-                                    button { (w.go_on()) }
+                                    (passphrase(msg, &[&authority.key]))
+                                    button { (msg.resume_task()) }
                                 }))
                                 // The file with issued codes is the only copy of them.
                                 @if task.draft.is_empty() && (task.order.is_some() || !task.codes(&desk.folder).exists()) {
                                     (widgets::form("/codes/remove", &html! {
                                         input type="hidden" name="task" value=(task.id);
-                                        button.second { (w.remove_task()) }
+                                        button.second { (msg.remove_task()) }
                                     }))
                                 }
                             }
                         } @else {
                             (notice("yes", &html! { p { strong { (done) } } }))
                             @if task.issue.is_some() {
-                                p.actions { a.button.second href={ "/codes/file/" (task.id) } download { (w.save_codes()) } }
+                                p.actions { a.button.second href={ "/codes/file/" (task.id) } download { (msg.save_codes()) } }
                             }
                         }
                     }
@@ -294,7 +294,7 @@ pub fn list(desk: &Desk, w: Words, authority: &Author) -> Markup {
 }
 
 /// The forms for new codes and for an order.
-pub fn forms(w: Words, session: &Session, authority: &Author) -> Markup {
+pub fn forms(msg: Messages, session: &Session, authority: &Author) -> Markup {
     let mandates = session.chain.genesis.mandates.iter();
     let mandates: Vec<&v1::Mandate> = mandates
         .filter(|mandate| mandate.authority == authority.id)
@@ -311,83 +311,88 @@ pub fn forms(w: Words, session: &Session, authority: &Author) -> Markup {
     };
     html! {
         details {
-            summary { (w.issue_codes()) }
+            summary { (msg.issue_codes()) }
             (widgets::form("/codes/issue", &html! {
-                (text("region", w.region(), String::new(), region))
+                (text("region", msg.region(), String::new(), region))
                 label.field.drop {
-                    span { (w.people_list()) }
+                    span { (msg.people_list()) }
                     input name="people" type="file" accept=(SHEETS);
-                    small { (w.people_list_hint()) }
+                    small { (msg.people_list_hint()) }
                 }
-                (field(&w.id_column(), "", &html! { input name="column" value=(codes_file::ID_CARD); }))
-                (field(&w.how_many(), &w.how_many_hint(), &html! { input name="count" type="number" min="1"; }))
-                (field(&w.valid_days(), "", &html! { input name="days" type="number" min="1" max=(MAX_DAYS) required; }))
-                (passphrase(w, &[&authority.key]))
-                button { (w.issue_codes()) }
+                (field(&msg.id_column(), "", &html! { input name="column" value=(codes_file::ID_CARD); }))
+                (field(&msg.how_many(), &msg.how_many_hint(), &html! { input name="count" type="number" min="1"; }))
+                (field(&msg.valid_days(), "", &html! { input name="days" type="number" min="1" max=(MAX_DAYS) required; }))
+                (passphrase(msg, &[&authority.key]))
+                button { (msg.issue_codes()) }
             }))
         }
         details {
-            summary { (w.order_status()) }
+            summary { (msg.order_status()) }
             (widgets::form("/codes/order", &html! {
-                (text("region", w.region(), String::new(), region))
-                (widgets::file(w, "codes", &w.codes_list(), &w.codes_list_hint(), SHEETS))
-                (field(&w.new_status(), "", &html! {
+                (text("region", msg.region(), String::new(), region))
+                (widgets::file(msg, "codes", &msg.codes_list(), &msg.codes_list_hint(), SHEETS))
+                (field(&msg.new_status(), "", &html! {
                     select name="status" required {
-                        option value="" { (w.choose()) }
+                        option value="" { (msg.choose()) }
                         @for status in CODE_STATUS.values.iter().filter(|status| status.number > 0) {
-                            option value=(status.number) { (label(w, &status.label)) }
+                            option value=(status.number) { (label(msg, &status.label)) }
                         }
                     }
                 }))
-                (field(&w.order_reason(), &w.order_reason_hint(), &html! {
+                (field(&msg.order_reason(), &msg.order_reason_hint(), &html! {
                     input name="reason" list="reasons" required;
                     datalist id="reasons" {
                         @for reason in mandates.iter().flat_map(|mandate| &mandate.reasons) { option value=(reason) {} }
                     }
                 }))
-                (text("basis", w.legal_basis(), String::new(), ""))
-                (field(&w.lapses(), &w.lapses_hint(), &html! { input name="lapses" type="number" min="1" max=(MAX_DAYS); }))
+                (text("basis", msg.legal_basis(), String::new(), ""))
+                (field(&msg.lapses(), &msg.lapses_hint(), &html! { input name="lapses" type="number" min="1" max=(MAX_DAYS); }))
                 label.field.drop {
-                    span { (w.evidence()) }
+                    span { (msg.evidence()) }
                     input name="document" type="file";
-                    small { (w.only_hash()) }
+                    small { (msg.only_hash()) }
                 }
-                (text("contact", w.appeal_contact(), String::new(), ""))
-                (text("operator", w.operator(), w.operator_hint(), ""))
-                (text("version", w.rule_version(), String::new(), ""))
-                (passphrase(w, &[&authority.key]))
-                button { (w.draft_order()) }
+                (text("contact", msg.appeal_contact(), String::new(), ""))
+                (text("operator", msg.operator(), msg.operator_hint(), ""))
+                (text("version", msg.rule_version(), String::new(), ""))
+                (passphrase(msg, &[&authority.key]))
+                button { (msg.draft_order()) }
             }))
         }
     }
 }
 
 /// Where a task runs.
-fn running(task: &Task) -> String {
+fn job_key(task: &Task) -> String {
     format!("codes/{}", task.id)
 }
 
 /// Begins or continues a task.
-pub async fn start(desk: &Arc<Desk>, task: Task, form: &Form) -> Result<(), Wrong> {
+pub async fn start(desk: &Arc<Desk>, task: Task, form: &Form) -> Result<(), DeskError> {
     task.write(&desk.folder)?;
     let (ours, passphrases) = (desk.clone(), form.passphrases());
-    let what = match task.order {
+    let title = match task.order {
         Some(_) => Both::of("正在改变状态", "Changing the status"),
         None => Both::of("正在发放健康码", "Issuing the codes"),
     };
-    let job = desk.work.start(&running(&task), what, async move |job| {
+    let job = desk.jobs.start(&job_key(&task), title, async move |job| {
         run(&ours, task, &passphrases, &job).await
     })?;
-    job.settle().await;
+    job.wait_briefly().await;
     Ok(())
 }
 
-async fn run(desk: &Desk, mut task: Task, typed: &Passphrases, job: &Job) -> Result<Both, Wrong> {
+async fn run(
+    desk: &Desk,
+    mut task: Task,
+    passphrases: &Passphrases,
+    job: &Job,
+) -> Result<Both, DeskError> {
     let session = connect(&desk.connection()?).await?;
     let own = keys::authors(&session, &desk.keys()).await?;
     let authority = own.iter().find(|author| author.role == Role::Authority);
     let authority = authority.ok_or_else(|| keys::no_key(Purpose::Author))?;
-    let signer = authority.key.signer(typed)?;
+    let signer = authority.key.signer(passphrases)?;
     let done = if let Some(new) = &task.issue {
         let people = match task.has_list {
             true => People::Holders(codes_file::read_id_cards(
@@ -409,11 +414,14 @@ async fn run(desk: &Desk, mut task: Task, typed: &Passphrases, job: &Job) -> Res
             format!("{codes} codes are issued, all green."),
         )
     } else {
-        let Some(what) = task.asked(&desk.folder)? else {
-            return Err(Wrong::told("找不到这项工作。", "There is no such task."));
+        let Some(what) = task.to_order(&desk.folder)? else {
+            return Err(DeskError::message(
+                "找不到这项工作。",
+                "There is no such task.",
+            ));
         };
-        let draft = task.place(&desk.folder).join("order.draft");
-        task.take_approval(&desk.folder, &draft)?;
+        let draft = task.dir(&desk.folder).join("order.draft");
+        task.import_approval(&desk.folder, &draft)?;
         let signers = Signers {
             authority: signer,
             approval: Approval::Draft(draft.clone()),
@@ -421,8 +429,8 @@ async fn run(desk: &Desk, mut task: Task, typed: &Passphrases, job: &Job) -> Res
         match order(&session, &signers, &what, job).await {
             Err(failure) if matches!(failure.cause(), Some(Cause::Awaited(_))) => {
                 let entry = drafts::read(&draft)?;
-                let name = format!("{}.draft", desk.words().order_status());
-                let id = draft_store::keep(&desk.folder, &session.chain.id, entry, &name)?;
+                let name = format!("{}.draft", desk.messages().order_status());
+                let id = draft_store::save(&desk.folder, &session.chain.id, entry, &name)?;
                 task.draft = id.to_string();
                 task.write(&desk.folder)?;
                 return Ok(Both::of("", ""));
@@ -443,7 +451,7 @@ async fn run(desk: &Desk, mut task: Task, typed: &Passphrases, job: &Job) -> Res
 
 impl Task {
     /// The order, as the office gives it.
-    fn asked(&self, folder: &Folder) -> Result<Option<Order>, Failure> {
+    fn to_order(&self, folder: &Folder) -> Result<Option<Order>, Failure> {
         let Some(new) = &self.order else {
             return Ok(None);
         };
@@ -465,19 +473,19 @@ impl Task {
             },
             lapses_days: new.lapses_days,
             visibility: Visibility::Restricted,
-            receipt: Some(self.place(folder).join("order.json")),
+            receipt: Some(self.dir(folder).join("order.json")),
         }))
     }
 
     /// Takes the signatures of the draft in the inbox, if it came back with more.
-    fn take_approval(&self, folder: &Folder, draft: &Path) -> Result<(), Failure> {
+    fn import_approval(&self, folder: &Folder, draft: &Path) -> Result<(), Failure> {
         let Some(id) = parse_hash(&self.draft)
             .ok()
             .filter(|id: &Hash| id.0 != [0; 32])
         else {
             return Ok(());
         };
-        match Item::read(folder, &id) {
+        match StoredDraft::read(folder, &id) {
             Ok(item) => drafts::write(draft, &item.entry),
             // Somebody removed it from the inbox: the order's own copy is still here.
             Err(_) => Ok(()),

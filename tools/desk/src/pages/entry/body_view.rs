@@ -11,12 +11,12 @@ use cairn_proto::schema::{Field, Kind, Schema};
 use maud::{Markup, html};
 use serde_json::{Map, Value};
 
-use super::fields::{Names, is_moment, label};
-use crate::error::Wrong;
+use super::fields::{Referent, is_timestamp, label};
+use crate::error::DeskError;
 use crate::store::documents;
 use crate::store::folder::Folder;
-use crate::ui::messages::Words;
-use crate::ui::widgets::{facts, time, told};
+use crate::ui::messages::Messages;
+use crate::ui::widgets::{facts, time, untrusted};
 
 /// Digits of an id in hex.
 const ID: usize = 64;
@@ -24,30 +24,30 @@ const ID: usize = 64;
 const MAX_SHOWN: usize = 20;
 
 /// The names of what a body refers to.
-pub struct Shown {
-    w: Words,
+pub struct BodyView {
+    msg: Messages,
     /// By id or hash, in hex.
     names: BTreeMap<String, String>,
 }
 
-impl Shown {
+impl BodyView {
     /// Looks up all names that the body `fields` needs.
     pub async fn of(
-        w: Words,
+        msg: Messages,
         folder: &Folder,
         session: &Session,
         schema: &Schema,
         fields: &Map<String, Value>,
-    ) -> Result<Shown, Wrong> {
+    ) -> Result<BodyView, DeskError> {
         let mut wanted = Vec::new();
         collect(schema, fields, &mut wanted);
         let mut names = BTreeMap::new();
         for (kind, id) in wanted {
             let bytes = hex::decode(&id).unwrap_or_default();
             let name = match kind {
-                Names::Authors => authors::name(session, &bytes).await?,
-                Names::Document => documents::name(folder, &bytes).unwrap_or_default(),
-                Names::Lottery => {
+                Referent::Authors => authors::name(session, &bytes).await?,
+                Referent::Document => documents::name(folder, &bytes).unwrap_or_default(),
+                Referent::Lottery => {
                     let lottery = Hash::from_slice(&bytes).unwrap_or_default();
                     Proven::read(session, &lottery)
                         .await?
@@ -55,12 +55,12 @@ impl Shown {
                         .title
                         .clone()
                 }
-                Names::Other => continue,
+                Referent::Other => continue,
             };
             names.insert(id, name);
         }
         names.retain(|_, name| !name.is_empty());
-        Ok(Shown { w, names })
+        Ok(BodyView { msg, names })
     }
 
     /// The fields that are present.
@@ -72,7 +72,7 @@ impl Shown {
                 return None;
             }
             Some((
-                label(self.w, &field.label).to_owned(),
+                label(self.msg, &field.label).to_owned(),
                 self.value(field, value),
             ))
         });
@@ -80,43 +80,43 @@ impl Shown {
     }
 
     fn value(&self, field: &Field, value: &Value) -> Markup {
-        let w = self.w;
+        let msg = self.msg;
         match (&field.kind, value) {
             (_, Value::Array(all)) => html! {
-                @if all.len() > MAX_SHOWN { p { (w.so_many(all.len())) } }
+                @if all.len() > MAX_SHOWN { p { (msg.item_count(all.len())) } }
                 ul.inner { @for one in all.iter().take(MAX_SHOWN) { li { (self.value(field, one)) } } }
             },
             (Kind::Message(inner), Value::Object(fields)) => facts(&self.rows(inner, fields)),
-            (Kind::Bool, _) => html! { (w.yes()) },
+            (Kind::Bool, _) => html! { (msg.yes()) },
             (Kind::Enum(of), Value::String(text)) => {
                 let known = of.values.iter().find(|value| word(value.name) == *text);
-                let known = known.map(|value| label(w, &value.label));
+                let known = known.map(|value| label(msg, &value.label));
                 html! { strong { (known.unwrap_or(text)) } }
             }
             (_, Value::Number(number)) => match number.as_u64() {
-                Some(ms) if field.name.ends_with("_ms") && is_moment(field) => time(ms),
-                Some(ms) if field.name.ends_with("_ms") => html! { (w.duration(ms)) },
+                Some(ms) if field.name.ends_with("_ms") && is_timestamp(field) => time(ms),
+                Some(ms) if field.name.ends_with("_ms") => html! { (msg.duration(ms)) },
                 _ => html! { (number) },
             },
             (Kind::Bytes, Value::String(text)) => self.bytes(text),
-            (_, Value::String(text)) => told(text),
-            (_, other) => told(&other.to_string()),
+            (_, Value::String(text)) => untrusted(text),
+            (_, other) => untrusted(&other.to_string()),
         }
     }
 
     fn bytes(&self, text: &str) -> Markup {
         if text.len() > ID && text.len().is_multiple_of(ID) && !self.names.contains_key(&text[..ID])
         {
-            return html! { (self.w.so_many(text.len() / ID)) };
+            return html! { (self.msg.item_count(text.len() / ID)) };
         }
         let parts = (0..text.len())
             .step_by(ID)
             .map(|at| &text[at..text.len().min(at + ID)]);
         html! {
             @for (at, part) in parts.enumerate() {
-                @if at > 0 { (self.w.comma()) }
+                @if at > 0 { (self.msg.comma()) }
                 @match self.names.get(part) {
-                    Some(name) => strong { (told(name)) },
+                    Some(name) => strong { (untrusted(name)) },
                     None => span.code { (part) },
                 }
             }
@@ -125,7 +125,7 @@ impl Shown {
 }
 
 /// All ids and hashes with names, also those in inner messages.
-fn collect(schema: &Schema, fields: &Map<String, Value>, wanted: &mut Vec<(Names, String)>) {
+fn collect(schema: &Schema, fields: &Map<String, Value>, wanted: &mut Vec<(Referent, String)>) {
     for field in schema.fields {
         let values = match fields.get(field.name) {
             Some(Value::Array(all)) => all.iter().collect(),
@@ -135,10 +135,10 @@ fn collect(schema: &Schema, fields: &Map<String, Value>, wanted: &mut Vec<(Names
         for value in values {
             match (&field.kind, value) {
                 (Kind::Message(inner), Value::Object(fields)) => collect(inner, fields, wanted),
-                (Kind::Bytes, Value::String(text)) if Names::of(field) != Names::Other => {
+                (Kind::Bytes, Value::String(text)) if Referent::of(field) != Referent::Other => {
                     let ids =
                         (0..text.len() / ID).map(|at| text[at * ID..(at + 1) * ID].to_owned());
-                    wanted.extend(ids.map(|id| (Names::of(field), id)));
+                    wanted.extend(ids.map(|id| (Referent::of(field), id)));
                 }
                 _ => {}
             }

@@ -4,11 +4,11 @@ use cairn_ledger::kinds::Kind;
 use cairn_office::language::Language;
 use cairn_proto::schema::{ENTRY_KIND, Field, Label};
 
-use crate::ui::messages::Words;
+use crate::ui::messages::Messages;
 
 /// What the bytes of a field stand for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Names {
+pub enum Referent {
     /// Authors, by id.
     Authors,
     /// A lottery, by id.
@@ -19,32 +19,32 @@ pub enum Names {
     Other,
 }
 
-impl Names {
+impl Referent {
     /// What this field names.
-    pub fn of(field: &Field) -> Names {
+    pub fn of(field: &Field) -> Referent {
         match field.name {
             "notary" | "registrar" | "institute" | "authority" | "author" | "stations"
-            | "granters" => Names::Authors,
-            "lottery_id" => Names::Lottery,
+            | "granters" => Referent::Authors,
+            "lottery_id" => Referent::Lottery,
             "document_hash"
             | "evidence_hash"
             | "hash"
             | "evidence_commitment"
             | "statement_commitment"
-            | "reasons_commitment" => Names::Document,
-            _ => Names::Other,
+            | "reasons_commitment" => Referent::Document,
+            _ => Referent::Other,
         }
     }
 }
 
 /// A label in the user's language.
-pub fn label(w: Words, label: &Label) -> &'static str {
-    w.pick(label.zh, label.en)
+pub fn label(msg: Messages, label: &Label) -> &'static str {
+    msg.pick(label.zh, label.en)
 }
 
 /// What people should know about a field or a message. The English comments begin with the encoding.
-pub fn help(w: Words, label: &Label, doc: &'static str) -> String {
-    if w.0 == Language::Chinese {
+pub fn help(msg: Messages, label: &Label, doc: &'static str) -> String {
+    if msg.0 == Language::Chinese {
         return label.help.to_owned();
     }
     let plain = match doc.split_once(": ") {
@@ -58,12 +58,12 @@ pub fn help(w: Words, label: &Label, doc: &'static str) -> String {
 }
 
 /// What a kind of entry is called.
-pub fn kind_label(w: Words, kind: &Kind) -> String {
+pub fn kind_label(msg: Messages, kind: &Kind) -> String {
     let value = ENTRY_KIND.value(kind.kind as i32);
-    value.map_or_else(String::new, |value| label(w, &value.label).to_owned())
+    value.map_or_else(String::new, |value| label(msg, &value.label).to_owned())
 }
 
 /// Whether a number of milliseconds is a time, not a duration.
-pub fn is_moment(field: &Field) -> bool {
+pub fn is_timestamp(field: &Field) -> bool {
     field.doc.contains("since 1970") || field.name.ends_with("timestamp_ms")
 }

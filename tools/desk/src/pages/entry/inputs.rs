@@ -11,14 +11,14 @@ use cairn_proto::schema::{Enum, Field, Kind, Schema};
 use maud::{Markup, html};
 use serde_json::{Map, Value};
 
-use super::fields::{Names, help, is_moment, label};
-use crate::error::Wrong;
+use super::fields::{Referent, help, is_timestamp, label};
+use crate::error::DeskError;
 use crate::store::documents;
 use crate::store::folder::Folder;
 use crate::store::offices::Office;
 use crate::ui::form::Form;
-use crate::ui::messages::Words;
-use crate::ui::widgets::{self, told};
+use crate::ui::messages::Messages;
+use crate::ui::widgets::{self, untrusted};
 
 /// The names of all inputs for a body begin with this.
 pub const BODY: &str = "body";
@@ -28,7 +28,7 @@ const UNSPECIFIED: &str = "UNSPECIFIED";
 /// What inputs offer for choice.
 pub struct Inputs<'a> {
     /// The texts.
-    pub w: Words,
+    pub msg: Messages,
     /// Authors that a field can name.
     pub offices: &'a [Office],
     /// Lotteries that a field can name.
@@ -44,8 +44,8 @@ impl Inputs<'_> {
     }
 
     fn field(&self, field: &Field, path: &str) -> Markup {
-        let (w, title) = (self.w, label(self.w, &field.label));
-        let hint = help(w, &field.label, field.doc);
+        let (msg, title) = (self.msg, label(self.msg, &field.label));
+        let hint = help(msg, &field.label, field.doc);
         match (&field.kind, field.repeated) {
             (Kind::Message(inner), true) => html! {
                 fieldset {
@@ -55,7 +55,7 @@ impl Inputs<'_> {
                     div.items data-items=(path) {
                         fieldset { legend { (title) " 1" } (self.of(inner, &format!("{path}.0"))) }
                     }
-                    button.second type="button" data-more { (w.one_more()) }
+                    button.second type="button" data-more { (msg.one_more()) }
                 }
             },
             (Kind::Message(inner), false) => html! {
@@ -75,44 +75,46 @@ impl Inputs<'_> {
     }
 
     fn input(&self, field: &Field, path: &str) -> Markup {
-        let w = self.w;
+        let msg = self.msg;
         match &field.kind {
             Kind::Enum(of) => html! {
                 select name=(path) {
-                    option value="" { (w.not_chosen()) }
+                    option value="" { (msg.not_chosen()) }
                     @for (word, label) in self.values(of) { option value=(word) { (label) } }
                 }
             },
             Kind::Bool => html! {
                 select name=(path) {
-                    option value="" { (w.no()) }
-                    option value="true" { (w.yes()) }
+                    option value="" { (msg.no()) }
+                    option value="true" { (msg.yes()) }
                 }
             },
-            Kind::Bytes => match Names::of(field) {
-                Names::Authors => html! {
+            Kind::Bytes => match Referent::of(field) {
+                Referent::Authors => html! {
                     select name=(path) multiple[field.doc.contains("each")] {
-                        @if !field.doc.contains("each") { option value="" { (w.not_chosen()) } }
-                        @for office in self.offices { option value=(office.id) { (widgets::office_label(w, office)) } }
+                        @if !field.doc.contains("each") { option value="" { (msg.not_chosen()) } }
+                        @for office in self.offices { option value=(office.id) { (widgets::office_label(msg, office)) } }
                     }
                 },
-                Names::Lottery => html! {
+                Referent::Lottery => html! {
                     select name=(path) {
-                        option value="" { (w.not_chosen()) }
+                        option value="" { (msg.not_chosen()) }
                         @for lottery in self.lotteries {
-                            option value=(lottery.id) { (told(lottery.rules().map_or("", |rules| &rules.title))) }
+                            option value=(lottery.id) { (untrusted(lottery.rules().map_or("", |rules| &rules.title))) }
                         }
                     }
                 },
-                Names::Document => html! { input type="file" name=(path); },
-                Names::Other => html! { input name=(path) autocomplete="off" spellcheck="false"; },
+                Referent::Document => html! { input type="file" name=(path); },
+                Referent::Other => {
+                    html! { input name=(path) autocomplete="off" spellcheck="false"; }
+                }
             },
             Kind::Uint64 | Kind::Uint32 if !field.repeated => match field.name.ends_with("_ms") {
                 // The script sends it with the machine's offset from UTC.
-                true if is_moment(field) => {
+                true if is_timestamp(field) => {
                     html! { input type="datetime-local" step="1" name=(path); }
                 }
-                true => widgets::period(w, path, 0),
+                true => widgets::period(msg, path, 0),
                 false => html! { input type="number" min="0" step="1" name=(path); },
             },
             _ => html! { input name=(path) autocomplete="off"; },
@@ -121,9 +123,9 @@ impl Inputs<'_> {
 
     /// The values of an enum with their labels, without the default one.
     fn values(&self, of: &'static Enum) -> impl Iterator<Item = (String, &'static str)> {
-        let (w, values) = (self.w, of.values.iter());
+        let (msg, values) = (self.msg, of.values.iter());
         let known = values.filter(|value| value.name != UNSPECIFIED);
-        known.map(move |value| (word(value.name), label(w, &value.label)))
+        known.map(move |value| (word(value.name), label(msg, &value.label)))
     }
 }
 
@@ -134,7 +136,7 @@ pub fn read(
     form: &Form,
     schema: &'static Schema,
     documents: &mut Vec<PathBuf>,
-) -> Result<Map<String, Value>, Wrong> {
+) -> Result<Map<String, Value>, DeskError> {
     message(folder, form, schema, BODY, documents)
 }
 
@@ -144,7 +146,7 @@ fn message(
     schema: &'static Schema,
     path: &str,
     documents: &mut Vec<PathBuf>,
-) -> Result<Map<String, Value>, Wrong> {
+) -> Result<Map<String, Value>, DeskError> {
     let mut fields = Map::new();
     for field in schema.fields {
         let path = format!("{path}.{}", field.name);
@@ -155,7 +157,7 @@ fn message(
             }
             (Kind::Message(inner), true) => {
                 let mut all = Vec::new();
-                for at in (0..).take_while(|at| form.has_below(&format!("{path}.{at}."))) {
+                for at in (0..).take_while(|at| form.has_prefix(&format!("{path}.{at}."))) {
                     let one = message(folder, form, inner, &format!("{path}.{at}"), documents)?;
                     all.extend((!one.is_empty()).then_some(Value::Object(one)));
                 }
@@ -174,14 +176,14 @@ fn one(
     field: &Field,
     path: &str,
     documents: &mut Vec<PathBuf>,
-) -> Result<Option<Value>, Wrong> {
-    if Names::of(field) == Names::Document && matches!(field.kind, Kind::Bytes) {
+) -> Result<Option<Value>, DeskError> {
+    if Referent::of(field) == Referent::Document && matches!(field.kind, Kind::Bytes) {
         let Some(file) = form.files(path).first() else {
             return Ok(None);
         };
-        let kept = documents::keep(folder, file)?;
-        let hash = document_hash(&kept)?;
-        documents.push(kept);
+        let saved = documents::save(folder, file)?;
+        let hash = document_hash(&saved)?;
+        documents.push(saved);
         return Ok(Some(hash.to_string().into()));
     }
     let texts = form.all(path).iter().filter(|text| !text.is_empty());
@@ -191,15 +193,15 @@ fn one(
     };
     let name = || {
         (
-            label(Words::CHINESE, &field.label),
-            label(Words::ENGLISH, &field.label),
+            label(Messages::CHINESE, &field.label),
+            label(Messages::ENGLISH, &field.label),
         )
     };
-    let number = |text: &str| -> Result<Value, Wrong> {
+    let number = |text: &str| -> Result<Value, DeskError> {
         let read = text.replace(',', "").trim().parse::<u64>();
         let read = read.map_err(|_| {
             let (zh, en) = name();
-            Wrong::told(
+            DeskError::message(
                 format!("“{zh}”里的“{text}”不是数字。"),
                 format!("{en}: \"{text}\" is not a number."),
             )
@@ -214,7 +216,9 @@ fn one(
             Value::Array(all.map(number).collect::<Result<_, _>>()?)
         }
         (Kind::Uint32 | Kind::Uint64, false) if !field.name.ends_with("_ms") => number(first)?,
-        (Kind::Uint32 | Kind::Uint64, false) if is_moment(field) => widgets::moment(first).into(),
+        (Kind::Uint32 | Kind::Uint64, false) if is_timestamp(field) => {
+            widgets::with_utc_offset(first).into()
+        }
         (Kind::Uint32 | Kind::Uint64, false) => match form.period(path)? {
             0 => return Ok(None),
             ms => ms.into(),

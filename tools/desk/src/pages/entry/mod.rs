@@ -19,63 +19,63 @@ use cairn_office::{entries, evidence};
 use cairn_proto::v1::Visibility;
 use maud::html;
 
-use crate::desk::{Answer, Desk};
+use crate::desk::{Desk, Reply};
 use crate::store::offices::{Office, cards, own_card};
 use crate::store::{draft_store, folder, keys};
 use crate::ui::form::Form;
 use crate::ui::widgets::{self, Tab, field, passphrase};
-use fields::{Names, help, kind_label};
+use fields::{Referent, help, kind_label};
 use inputs::{BODY, Inputs};
 
 /// All kinds.
 pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
-    let shown = async {
-        let w = desk.words();
+    let reply = async {
+        let msg = desk.messages();
         let body = html! {
             div.page {
-                h1 { (w.any_entry()) }
-                p { (w.any_entry_hint()) }
+                h1 { (msg.any_entry()) }
+                p { (msg.any_entry_hint()) }
                 ul.list {
                     @for kind in kinds::all() {
                         @let schema = (kind.body)();
                         li { a href={ "/entry/" (forms::kind_word(kind.kind)) } { span {
-                            strong { (kind_label(w, kind)) }
-                            small { (help(w, &schema.label, schema.doc)) }
+                            strong { (kind_label(msg, kind)) }
+                            small { (help(msg, &schema.label, schema.doc)) }
                         } } }
                     }
                 }
             }
         };
-        Ok(Answer::Page(w.any_entry(), body))
+        Ok(Reply::Page(msg.any_entry(), body))
     };
-    desk.answer(Tab::Inbox, shown).await
+    desk.respond(Tab::Inbox, reply).await
 }
 
 /// The form of a kind.
-pub async fn blank(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Response {
-    let shown = async {
-        let w = desk.words();
+pub async fn new_form(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Response {
+    let reply = async {
+        let msg = desk.messages();
         let kind = forms::parse_kind(&name).map_err(Failure::Usage)?;
         let schema = (kind.body)();
         let session = desk.session().await?;
-        let known = desk.keys();
-        let own = keys::authors(&session, &known).await?;
+        let own_keys = desk.keys();
+        let own = keys::authors(&session, &own_keys).await?;
         if own.is_empty() {
             return Err(keys::no_key(Purpose::Author));
         }
         let mut cards = cards(&desk.folder);
-        cards.extend(own_card(&known, &own));
+        cards.extend(own_card(&own_keys, &own));
         let offices = Office::all(&session, &cards).await?;
         let lotteries = match schema
             .fields
             .iter()
-            .any(|it| Names::of(it) == Names::Lottery)
+            .any(|it| Referent::of(it) == Referent::Lottery)
         {
             true => cairn_office::lottery::list::list(&session).await?,
             false => Vec::new(),
         };
         let inputs = Inputs {
-            w,
+            msg,
             offices: &offices,
             lotteries: &lotteries,
         };
@@ -84,29 +84,29 @@ pub async fn blank(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> R
         let locked: Vec<_> = locked.filter(|key| key.is_locked).take(1).collect();
         let body = html! {
             div.page {
-                h1 { (kind_label(w, kind)) }
-                p { (help(w, &schema.label, schema.doc)) }
+                h1 { (kind_label(msg, kind)) }
+                p { (help(msg, &schema.label, schema.doc)) }
                 (widgets::form(&format!("/entry/{name}"), &html! {
                     (inputs.of(schema, BODY))
                     label.box {
                         input type="checkbox" name="restricted" value="yes" checked[kind.erasable];
-                        " " (w.restricted())
+                        " " (msg.restricted())
                     }
                     @if own.len() > 1 {
-                        (field(&w.signing_key(), "", &html! {
+                        (field(&msg.signing_key(), "", &html! {
                             select name="key" {
-                                @for author in &own { option value=(hex::encode(&author.key.public)) { (widgets::told(&author.name)) } }
+                                @for author in &own { option value=(hex::encode(&author.key.public)) { (widgets::untrusted(&author.name)) } }
                             }
                         }))
                     }
-                    (passphrase(w, &locked))
-                    button { (w.draft_entry()) }
+                    (passphrase(msg, &locked))
+                    button { (msg.draft_entry()) }
                 }))
             }
         };
-        Ok(Answer::Page(kind_label(w, kind), body))
+        Ok(Reply::Page(kind_label(msg, kind), body))
     };
-    desk.answer(Tab::Inbox, shown).await
+    desk.respond(Tab::Inbox, reply).await
 }
 
 /// Drafts the entry of a filled form. It is read once more before it is submitted.
@@ -115,7 +115,7 @@ pub async fn draft(
     Path(name): Path<String>,
     parts: Multipart,
 ) -> Response {
-    let drafted = async {
+    let reply = async {
         let form = Form::read(&desk.folder, parts).await?;
         let kind = forms::parse_kind(&name).map_err(Failure::Usage)?;
         let mut documents = Vec::<PathBuf>::new();
@@ -142,10 +142,10 @@ pub async fn draft(
         entries::approvals(&session, &entry).await?;
         let name = format!(
             "{}.draft",
-            folder::file_name(&kind_label(desk.words(), kind))
+            folder::file_name(&kind_label(desk.messages(), kind))
         );
-        let draft = draft_store::keep(&desk.folder, &session.chain.id, entry, &name)?;
-        Ok(Answer::Go(format!("/draft/{draft}")))
+        let draft = draft_store::save(&desk.folder, &session.chain.id, entry, &name)?;
+        Ok(Reply::Redirect(format!("/draft/{draft}")))
     };
-    desk.answer(Tab::Inbox, drafted).await
+    desk.respond(Tab::Inbox, reply).await
 }

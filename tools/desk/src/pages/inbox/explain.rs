@@ -19,22 +19,22 @@ use cairn_proto::v1::{self, ChoiceResult, EntryKind, RulingDecision};
 use maud::{Markup, html};
 
 use crate::desk::Desk;
-use crate::error::Wrong;
-use crate::pages::entry::body_view::Shown;
+use crate::error::DeskError;
+use crate::pages::entry::body_view::BodyView;
 use crate::pages::entry::fields::{help, kind_label, label};
 use crate::pages::lottery::files::Files;
 use crate::pages::lottery::rules::identity_rule;
 use crate::pages::members;
 use crate::store::{documents, keys};
-use crate::ui::messages::Words;
-use crate::ui::widgets::{time, told, told_plain};
+use crate::ui::messages::Messages;
+use crate::ui::widgets::{time, untrusted, untrusted_str};
 
 /// Number of rows that are named one by one.
 const MAX_NAMED: usize = 1_000;
 
 /// A draft in plain words.
 #[derive(Debug)]
-pub struct Explained {
+pub struct Explanation {
     /// What it does, in a few words.
     pub title: String,
     /// The particulars.
@@ -44,54 +44,58 @@ pub struct Explained {
     /// The lottery that it is about.
     pub lottery: Option<Hash>,
     /// Why this office must not sign it.
-    pub unfit: Option<String>,
+    pub blocker: Option<String>,
 }
 
 /// Explains a draft.
 pub async fn explain(
     desk: &Desk,
-    w: Words,
+    msg: Messages,
     session: &Session,
     entry: &v1::SignedEntry,
-) -> Result<Explained, Wrong> {
+) -> Result<Explanation, DeskError> {
     let kind = drafts::envelope(entry)?.kind();
-    let of = Reader { desk, session, w };
+    let explainer = Explainer { desk, session, msg };
     match kind {
-        EntryKind::LotteryOpen => of.opening(&drafts::body_of(entry, kind)?, entry).await,
-        EntryKind::RosterFreeze => of.freeze(&drafts::body_of(entry, kind)?).await,
-        EntryKind::RosterCorrection => of.correction(&drafts::body_of(entry, kind)?).await,
-        EntryKind::Ruling => of.ruling(&drafts::body_of(entry, kind)?).await,
-        EntryKind::UnitChoices => of.choices(&drafts::body_of(entry, kind)?).await,
-        EntryKind::LotteryVoid => of.void(&drafts::body_of(entry, kind)?).await,
-        EntryKind::MembershipChange => of.members(entry).await,
+        EntryKind::LotteryOpen => {
+            explainer
+                .opening(&drafts::body_of(entry, kind)?, entry)
+                .await
+        }
+        EntryKind::RosterFreeze => explainer.freeze(&drafts::body_of(entry, kind)?).await,
+        EntryKind::RosterCorrection => explainer.correction(&drafts::body_of(entry, kind)?).await,
+        EntryKind::Ruling => explainer.ruling(&drafts::body_of(entry, kind)?).await,
+        EntryKind::UnitChoices => explainer.choices(&drafts::body_of(entry, kind)?).await,
+        EntryKind::LotteryVoid => explainer.void(&drafts::body_of(entry, kind)?).await,
+        EntryKind::MembershipChange => explainer.members(entry).await,
         EntryKind::StatusOrder => {
             let order: v1::StatusOrder = drafts::body_of(entry, kind)?;
-            let mut explained = of.other(entry, kind).await?;
+            let mut explanation = explainer.other(entry, kind).await?;
             let status = schema::CODE_STATUS.value(order.status);
-            let status = status.map_or("", |status| label(w, &status.label));
-            explained.title = w.orders_status(count(order.count.into()), status);
-            Ok(explained)
+            let status = status.map_or("", |status| label(msg, &status.label));
+            explanation.title = msg.orders_status(count(order.count.into()), status);
+            Ok(explanation)
         }
-        _ => of.other(entry, kind).await,
+        _ => explainer.other(entry, kind).await,
     }
 }
 
 /// What explanations are made of.
-struct Reader<'a> {
+struct Explainer<'a> {
     desk: &'a Desk,
     session: &'a Session,
-    w: Words,
+    msg: Messages,
 }
 
 type Facts = Vec<(String, Markup)>;
 
-impl Reader<'_> {
+impl Explainer<'_> {
     async fn opening(
         &self,
         rules: &v1::LotteryOpen,
         entry: &v1::SignedEntry,
-    ) -> Result<Explained, Wrong> {
-        let w = self.w;
+    ) -> Result<Explanation, DeskError> {
+        let msg = self.msg;
         let author = entry.signatures.iter();
         let author = author
             .clone()
@@ -100,91 +104,94 @@ impl Reader<'_> {
             Some(signature) => self.signer(&signature.public_key).await?,
             None => String::new(),
         };
-        let mut facts: Facts = vec![(w.title(), html! { strong { (told(&rules.title)) } })];
+        let mut facts: Facts = vec![(msg.title(), html! { strong { (untrusted(&rules.title)) } })];
         for (at, tier) in (0..).zip(&rules.tiers) {
             let next = next_tier(rules, at).and_then(|next| rules.tiers.get(next as usize));
             facts.push((
-                w.tier(told_plain(&tier.name)),
+                msg.tier(untrusted_str(&tier.name)),
                 html! {
-                    (w.prizes(count(tier.quota.into())))
-                    @if let Some(next) = next { (w.stop()) (w.then_takes_part(told_plain(&next.name))) }
-                    @else if tier.waiting_list > 0 { (w.stop()) (w.waiting_list(count(tier.waiting_list.into()))) }
+                    (msg.prizes(count(tier.quota.into())))
+                    @if let Some(next) = next { (msg.full_stop()) (msg.then_takes_part(untrusted_str(&next.name))) }
+                    @else if tier.waiting_list > 0 { (msg.full_stop()) (msg.waiting_list(count(tier.waiting_list.into()))) }
                 },
             ));
         }
-        facts.push((w.organiser(), told(&organiser)));
+        facts.push((msg.organiser(), untrusted(&organiser)));
         for (office, id) in [
-            (w.notary(), &rules.notary),
-            (w.registrar(), &rules.registrar),
-            (w.institute(), &rules.institute),
+            (msg.notary(), &rules.notary),
+            (msg.registrar(), &rules.registrar),
+            (msg.institute(), &rules.institute),
         ] {
-            facts.push((office, told(&authors::name(self.session, id).await?)));
+            facts.push((office, untrusted(&authors::name(self.session, id).await?)));
         }
         let contributors = rules.contributors.iter();
         let contributors: Vec<&str> = contributors.map(|c| c.institution.as_str()).collect();
-        facts.push((w.contributors(), told(&contributors.join(&w.comma()))));
+        facts.push((
+            msg.contributors(),
+            untrusted(&contributors.join(&msg.comma())),
+        ));
         if !rules.contact.is_empty() {
-            facts.push((w.contact(), told(&rules.contact)));
+            facts.push((msg.contact(), untrusted(&rules.contact)));
         }
         facts.push((
-            w.notice_period(),
+            msg.notice_period(),
             html! {
-                @if rules.notice_ms > 0 { (w.duration(rules.notice_ms)) } @else { (w.none()) }
+                @if rules.notice_ms > 0 { (msg.duration(rules.notice_ms)) } @else { (msg.none()) }
             },
         ));
         if rules.representatives > 0 {
-            let called = w.digits_called(count(rules.representatives.into()));
-            facts.push((w.digits(), html! { (called) }));
+            let called = msg.digits_called(count(rules.representatives.into()));
+            facts.push((msg.digits(), html! { (called) }));
         } else if rules.with_dice {
-            facts.push((w.digits(), html! { (w.dice_thrown()) }));
+            facts.push((msg.digits(), html! { (msg.dice_thrown()) }));
         }
-        let period = w.duration(rules.contribution_window_ms);
-        facts.push((w.contribution_period(), html! { (period) }));
+        let period = msg.duration(rules.contribution_window_ms);
+        facts.push((msg.contribution_period(), html! { (period) }));
         if rules.objection_window_ms > 0 {
-            let period = w.duration(rules.objection_window_ms);
-            facts.push((w.objections(), html! { (period) }));
+            let period = msg.duration(rules.objection_window_ms);
+            facts.push((msg.objections(), html! { (period) }));
         }
         if rules.redemption_window_ms > 0 {
-            let period = w.duration(rules.redemption_window_ms);
-            facts.push((w.redemption_period(), html! { (period) }));
+            let period = msg.duration(rules.redemption_window_ms);
+            facts.push((msg.redemption_period(), html! { (period) }));
         }
         facts.push((
-            w.identities(),
-            told(&identity_rule(w, &rules.identity_rule)),
+            msg.identities(),
+            untrusted(&identity_rule(msg, &rules.identity_rule)),
         ));
-        facts.push((w.attempts(), html! { (count(rules.max_attempts.into())) }));
+        facts.push((msg.attempts(), html! { (count(rules.max_attempts.into())) }));
         let beacon = beacon::completing(&self.session.chain, rules)?;
-        facts.push((w.randomness(), html! {
+        facts.push((msg.randomness(), html! {
             @match beacon {
-                None => { (w.no_beacon()) }
-                Some(beacon) if beacon.private => { strong { (w.private_beacon()) } " " (told(&beacon.id)) }
-                Some(beacon) => { (w.public_beacon()) " " (told(&beacon.id)) }
+                None => { (msg.no_beacon()) }
+                Some(beacon) if beacon.private => { strong { (msg.private_beacon()) } " " (untrusted(&beacon.id)) }
+                Some(beacon) => { (msg.public_beacon()) " " (untrusted(&beacon.id)) }
             }
         }));
-        let mut consequences = vec![w.rules_are_final()];
+        let mut consequences = vec![msg.rules_are_final()];
         if rules.order_of_choice {
-            consequences.push(w.winners_choose());
+            consequences.push(msg.winners_choose());
         }
         if rules.full_ranking {
-            consequences.push(w.ranking_is_public());
+            consequences.push(msg.ranking_is_public());
         }
         if rules.test_draw {
-            consequences.insert(0, w.test_gives_nothing());
+            consequences.insert(0, msg.test_gives_nothing());
         }
-        Ok(Explained {
+        Ok(Explanation {
             title: match rules.test_draw {
-                true => w.opens_test(told_plain(&rules.title)),
-                false => w.opens(told_plain(&rules.title)),
+                true => msg.opens_test(untrusted_str(&rules.title)),
+                false => msg.opens(untrusted_str(&rules.title)),
             },
             facts,
             consequences,
             lottery: None,
-            unfit: self.lacks_tag_key(rules).await?,
+            blocker: self.lacks_tag_key(rules).await?,
         })
     }
 
     /// Without the tag keys that the rules name, nobody could be registered.
-    async fn lacks_tag_key(&self, rules: &v1::LotteryOpen) -> Result<Option<String>, Wrong> {
+    async fn lacks_tag_key(&self, rules: &v1::LotteryOpen) -> Result<Option<String>, DeskError> {
         let keys = self.desk.keys();
         let own = keys::authors(self.session, &keys).await?;
         let offices = [
@@ -194,69 +201,75 @@ impl Reader<'_> {
         let lacks = offices.iter().any(|(office, tag)| {
             own.iter().any(|author| author.id == **office) && keys.with(Purpose::Tag, tag).is_none()
         });
-        Ok(lacks.then(|| self.w.rules_name_other_tag_key()))
+        Ok(lacks.then(|| self.msg.rules_name_other_tag_key()))
     }
 
-    async fn freeze(&self, freeze: &v1::RosterFreeze) -> Result<Explained, Wrong> {
-        let w = self.w;
+    async fn freeze(&self, freeze: &v1::RosterFreeze) -> Result<Explanation, DeskError> {
+        let msg = self.msg;
         let (lottery, mut facts) = self.lottery(&freeze.lottery_id).await?;
         // The ledger keeps the rows that corrections removed.
         let state = &lottery.state;
         let removed = state.rows.saturating_sub(taking_part(state));
         let people = count(freeze.count.saturating_sub(removed));
-        facts.push((w.people(), html! { strong { (people) } }));
+        facts.push((msg.people(), html! { strong { (people) } }));
         let rules = lottery.rules()?;
         let own = keys::authors(self.session, &self.desk.keys()).await?;
         if own.iter().any(|author| author.id == rules.notary) {
             let files = Files::of(self.desk, &lottery.id)?;
-            facts.push((w.compare_rows(), html! {
+            facts.push((msg.compare_rows(), html! {
                 @match files.is_compared(freeze.count) {
-                    true => { "✓ " (w.all_rows_agree()) }
-                    false => { strong { (w.not_compared()) } " " a href={ "/lottery/" (lottery.id) } { (w.compare_first()) } }
+                    true => { "✓ " (msg.all_rows_agree()) }
+                    false => { strong { (msg.not_compared()) } " " a href={ "/lottery/" (lottery.id) } { (msg.compare_first()) } }
                 }
             }));
         }
-        let mut consequences = vec![w.list_is_locked()];
+        let mut consequences = vec![msg.list_is_locked()];
         match rules.notice_ms {
-            0 => consequences.push(w.no_corrections()),
-            period => consequences.push(w.list_is_public(w.duration(period))),
+            0 => consequences.push(msg.no_corrections()),
+            period => consequences.push(msg.list_is_public(msg.duration(period))),
         }
         if rules.notice_ms == 0 && !rules.with_dice {
-            let period = w.duration(rules.contribution_window_ms);
-            consequences.push(w.contributions_begin(period));
+            let period = msg.duration(rules.contribution_window_ms);
+            consequences.push(msg.contributions_begin(period));
         }
-        Ok(Explained {
-            title: w.locks_list(people),
+        Ok(Explanation {
+            title: msg.locks_list(people),
             facts,
             consequences,
             lottery: Some(lottery.id),
-            unfit: None,
+            blocker: None,
         })
     }
 
-    async fn correction(&self, correction: &v1::RosterCorrection) -> Result<Explained, Wrong> {
-        let w = self.w;
+    async fn correction(
+        &self,
+        correction: &v1::RosterCorrection,
+    ) -> Result<Explanation, DeskError> {
+        let msg = self.msg;
         let (lottery, mut facts) = self.lottery(&correction.lottery_id).await?;
         let removed = match correction.removed.is_empty() {
-            true => html! { (w.nobody()) },
+            true => html! { (msg.nobody()) },
             false => html! { strong { (numbers(&lottery, &correction.removed)) } },
         };
-        facts.push((w.removed(), removed));
-        facts.push((w.reasons(), self.document(&correction.document_hash).await?));
-        Ok(Explained {
+        facts.push((msg.removed(), removed));
+        facts.push((
+            msg.reasons(),
+            self.document(&correction.document_hash).await?,
+        ));
+        Ok(Explanation {
             title: match correction.removed.len() {
-                0 => w.reopens_list(),
-                removed => w.corrects_list(count(removed as u64)),
+                0 => msg.reopens_list(),
+                removed => msg.corrects_list(count(removed as u64)),
             },
             facts,
-            consequences: vec![w.list_is_open_again(), w.notice_begins_again()],
+            consequences: vec![msg.list_is_open_again(), msg.notice_begins_again()],
             lottery: Some(lottery.id),
-            unfit: None,
+            blocker: None,
         })
     }
 
-    async fn ruling(&self, ruling: &v1::Ruling) -> Result<Explained, Wrong> {
-        let w = self.w;
+    async fn ruling(&self, ruling: &v1::Ruling) -> Result<Explanation, DeskError> {
+        let msg = self.msg;
         let (lottery, mut facts) = self.lottery(&ruling.lottery_id).await?;
         let objection = self.session.map_message::<v1::ObjectionState>(
             cairn_ledger::lottery::OBJECTION_NAMESPACE,
@@ -264,40 +277,40 @@ impl Reader<'_> {
         );
         let objection = objection.await?.unwrap_or_default();
         let about = match objection.serials.is_empty() {
-            true => html! { (w.whole_draw()) },
+            true => html! { (msg.whole_draw()) },
             false => html! { strong { (numbers(&lottery, &objection.serials)) } },
         };
-        facts.push((w.objection_about(), about));
-        facts.push((w.reasons(), self.document(&ruling.document_hash).await?));
-        let (title, follows) = match (ruling.decision(), objection.serials.is_empty()) {
-            (RulingDecision::Upheld, true) => (w.upholds(), w.draw_is_void()),
-            (RulingDecision::Upheld, false) => (w.upholds(), w.prizes_are_struck()),
-            _ => (w.dismisses(), w.prizes_stay()),
+        facts.push((msg.objection_about(), about));
+        facts.push((msg.reasons(), self.document(&ruling.document_hash).await?));
+        let (title, consequence) = match (ruling.decision(), objection.serials.is_empty()) {
+            (RulingDecision::Upheld, true) => (msg.upholds(), msg.draw_is_void()),
+            (RulingDecision::Upheld, false) => (msg.upholds(), msg.prizes_are_struck()),
+            _ => (msg.dismisses(), msg.prizes_stay()),
         };
-        Ok(Explained {
+        Ok(Explanation {
             title,
             facts,
-            consequences: vec![follows],
+            consequences: vec![consequence],
             lottery: Some(lottery.id),
-            unfit: None,
+            blocker: None,
         })
     }
 
-    async fn choices(&self, choices: &v1::UnitChoices) -> Result<Explained, Wrong> {
-        let w = self.w;
+    async fn choices(&self, choices: &v1::UnitChoices) -> Result<Explanation, DeskError> {
+        let msg = self.msg;
         let (lottery, mut facts) = self.lottery(&choices.lottery_id).await?;
         let made = choices.choices.iter().take(MAX_NAMED);
         facts.push((
-            w.choices(),
+            msg.choices(),
             html! {
                 ul.choices {
                     @for choice in made {
                         li {
-                            (w.number(count(number_of(&lottery.state, choice.serial)))) ": "
+                            (msg.number(count(number_of(&lottery.state, choice.serial)))) ": "
                             @match choice.result() {
-                                ChoiceResult::Absent => { (w.absent()) }
-                                ChoiceResult::Renounced => { (w.renounced()) }
-                                _ => { strong { (told(&choice.unit)) } }
+                                ChoiceResult::Absent => { (msg.absent()) }
+                                ChoiceResult::Renounced => { (msg.renounced()) }
+                                _ => { strong { (untrusted(&choice.unit)) } }
                             }
                         }
                     }
@@ -305,72 +318,76 @@ impl Reader<'_> {
             },
         ));
         facts.push((
-            w.minutes_of_choice(),
+            msg.minutes_of_choice(),
             self.document(&choices.document_hash).await?,
         ));
-        Ok(Explained {
-            title: w.records_choices(count(choices.choices.len() as u64)),
+        Ok(Explanation {
+            title: msg.records_choices(count(choices.choices.len() as u64)),
             facts,
-            consequences: vec![w.units_are_taken()],
+            consequences: vec![msg.units_are_taken()],
             lottery: Some(lottery.id),
-            unfit: None,
+            blocker: None,
         })
     }
 
-    async fn void(&self, void: &v1::LotteryVoid) -> Result<Explained, Wrong> {
-        let w = self.w;
+    async fn void(&self, void: &v1::LotteryVoid) -> Result<Explanation, DeskError> {
+        let msg = self.msg;
         let (lottery, mut facts) = self.lottery(&void.lottery_id).await?;
-        facts.push((w.reason(), told(&void.reason)));
+        facts.push((msg.reason(), untrusted(&void.reason)));
         if !void.evidence_hash.is_empty() {
-            facts.push((w.reasons(), self.document(&void.evidence_hash).await?));
+            facts.push((msg.reasons(), self.document(&void.evidence_hash).await?));
         }
         let contributors = lottery.rules()?.contributors.iter();
         let dropped = contributors.filter(|named| void.absentees.contains(&named.seed_key));
         let dropped: Vec<&str> = dropped.map(|named| named.institution.as_str()).collect();
         if !dropped.is_empty() {
             facts.push((
-                w.dropped(),
-                html! { strong { (told(&dropped.join(&w.comma()))) } },
+                msg.dropped(),
+                html! { strong { (untrusted(&dropped.join(&msg.comma()))) } },
             ));
         }
-        let most = lottery.rules()?.max_attempts;
-        let left = most.saturating_sub(void.attempt);
-        Ok(Explained {
-            title: w.voids(count(void.attempt.into())),
+        let max_attempts = lottery.rules()?.max_attempts;
+        let left = max_attempts.saturating_sub(void.attempt);
+        Ok(Explanation {
+            title: msg.voids(count(void.attempt.into())),
             facts,
-            consequences: vec![w.nobody_won(), w.attempts_left(count(left.into()))],
+            consequences: vec![msg.nobody_won(), msg.attempts_left(count(left.into()))],
             lottery: Some(lottery.id),
-            unfit: None,
+            blocker: None,
         })
     }
 
-    async fn members(&self, entry: &v1::SignedEntry) -> Result<Explained, Wrong> {
-        let w = self.w;
+    async fn members(&self, entry: &v1::SignedEntry) -> Result<Explanation, DeskError> {
+        let msg = self.msg;
         // Once it is recorded, the members before it are no longer in force.
-        let Ok((facts, changes)) = members::explained(w, self.session, entry).await else {
+        let Ok((facts, changes)) = members::explain_change(msg, self.session, entry).await else {
             return self.other(entry, EntryKind::MembershipChange).await;
         };
-        Ok(Explained {
-            title: w.changes_members(changes.join(&w.comma())),
+        Ok(Explanation {
+            title: msg.changes_members(changes.join(&msg.comma())),
             facts,
-            consequences: vec![w.new_members_certify()],
+            consequences: vec![msg.new_members_certify()],
             lottery: None,
-            unfit: None,
+            blocker: None,
         })
     }
 
     /// Kinds without an explanation of their own: all fields with their labels.
-    async fn other(&self, entry: &v1::SignedEntry, kind: EntryKind) -> Result<Explained, Wrong> {
-        let w = self.w;
+    async fn other(
+        &self,
+        entry: &v1::SignedEntry,
+        kind: EntryKind,
+    ) -> Result<Explanation, DeskError> {
+        let msg = self.msg;
         let kind = kinds::of(kind).ok_or_else(|| {
-            Wrong::told(
+            DeskError::message(
                 "这个版本的程序不认识这种记录。请安装新版本。",
                 "This version does not know this kind of entry. Install a newer one.",
             )
         })?;
         let schema = (kind.body)();
         let unreadable = || {
-            Wrong::told(
+            DeskError::message(
                 "草稿的内容读不出来。",
                 "The draft's content cannot be read.",
             )
@@ -380,33 +397,33 @@ impl Reader<'_> {
         let Some(serde_json::Value::Object(fields)) = fields else {
             return Err(unreadable());
         };
-        let shown = Shown::of(w, &self.desk.folder, self.session, schema, &fields).await?;
-        Ok(Explained {
-            title: kind_label(w, kind),
-            facts: shown.rows(schema, &fields),
-            consequences: vec![help(w, &schema.label, schema.doc)],
+        let view = BodyView::of(msg, &self.desk.folder, self.session, schema, &fields).await?;
+        Ok(Explanation {
+            title: kind_label(msg, kind),
+            facts: view.rows(schema, &fields),
+            consequences: vec![help(msg, &schema.label, schema.doc)],
             lottery: None,
-            unfit: None,
+            blocker: None,
         })
     }
 
     /// The lottery, and the facts that name it.
-    async fn lottery(&self, id: &[u8]) -> Result<(Proven, Facts), Wrong> {
+    async fn lottery(&self, id: &[u8]) -> Result<(Proven, Facts), DeskError> {
         let id = Hash::from_slice(id).unwrap_or_default();
         let lottery = Proven::read(self.session, &id).await?;
         let title = &lottery.rules()?.title;
         let is_test = is_test_draw(&lottery.state);
         let name = html! {
-            strong { (told(title)) }
-            @if is_test { " " strong.red { (self.w.test_draw()) } }
+            strong { (untrusted(title)) }
+            @if is_test { " " strong.red { (self.msg.test_draw()) } }
         };
-        let facts = vec![(self.w.lottery(), name)];
+        let facts = vec![(self.msg.lottery(), name)];
         Ok((lottery, facts))
     }
 
     /// A document by its name, or by who recorded it.
-    async fn document(&self, hash: &[u8]) -> Result<Markup, Wrong> {
-        let w = self.w;
+    async fn document(&self, hash: &[u8]) -> Result<Markup, DeskError> {
+        let msg = self.msg;
         let known = documents::name(&self.desk.folder, hash);
         let hash = Hash::from_slice(hash).unwrap_or_default();
         let record = evidence::find(self.session, &hash).await?.record;
@@ -416,19 +433,19 @@ impl Reader<'_> {
         };
         Ok(html! {
             @match &known {
-                Some(name) => { strong { (told(name)) } " ✓ " (w.same_document()) }
-                None => { (w.ask_for_document()) }
+                Some(name) => { strong { (untrusted(name)) } " ✓ " (msg.same_document()) }
+                None => { (msg.ask_for_document()) }
             }
             @if let Some(record) = record {
-                br; small { (w.recorded_by(told_plain(&author))) " " (time(record.state.timestamp_ms)) }
+                br; small { (msg.recorded_by(untrusted_str(&author))) " " (time(record.state.timestamp_ms)) }
             }
         })
     }
 
     /// The name of the office that signs with this key.
-    async fn signer(&self, key: &[u8]) -> Result<String, Wrong> {
+    async fn signer(&self, key: &[u8]) -> Result<String, DeskError> {
         let signer = authors::of_key(self.session, key).await?;
-        Ok(signer.map_or_else(|| self.w.unknown_signer(), |signer| signer.author.name))
+        Ok(signer.map_or_else(|| self.msg.unknown_signer(), |signer| signer.author.name))
     }
 }
 

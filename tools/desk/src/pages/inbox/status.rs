@@ -9,30 +9,30 @@ use cairn_client::{authors, drafts, system};
 use cairn_proto::v1::{self, EntryState, RejectReason, Role};
 
 use crate::desk::Desk;
-use crate::error::Wrong;
-use crate::store::draft_store::Item;
+use crate::error::DeskError;
+use crate::store::draft_store::StoredDraft;
 use crate::store::keys::Author;
-use crate::ui::messages::Words;
+use crate::ui::messages::Messages;
 
 /// Where a draft stands.
 #[derive(Debug)]
-pub enum Stand {
+pub enum DraftStatus {
     /// The ledger has it, at this leaf.
     Recorded(u64),
     /// The ledger rejected it, which is final.
     Rejected(RejectReason, String),
     /// No node takes it, for example because somebody signed who is not registered.
-    Unfit(Wrong),
+    Invalid(DeskError),
     /// This office refused it.
     Refused,
     /// Nobody can submit it any more.
     Expired,
     /// The rules would reject it now, and perhaps not later.
-    NotNow(RejectReason, String),
+    Blocked(RejectReason, String),
     /// This office can sign it, and then these still have to.
-    Yours(Author, Vec<Signers>),
+    AwaitsUs(Author, Vec<Signers>),
     /// These still have to sign it.
-    Awaits(Vec<Signers>),
+    AwaitsOthers(Vec<Signers>),
     /// Everybody has signed.
     Complete,
 }
@@ -45,60 +45,63 @@ pub struct Signers {
     /// Who can give them, by name. Empty: a node only says it in words.
     pub names: Vec<String>,
     /// In words, in English.
-    pub told: String,
+    pub description: String,
 }
 
-impl Stand {
+impl DraftStatus {
     /// Asks the ledger about a draft.
     pub async fn of(
         desk: &Desk,
         session: &Session,
         own: &[Author],
-        item: &Item,
-    ) -> Result<Stand, Wrong> {
+        item: &StoredDraft,
+    ) -> Result<DraftStatus, DeskError> {
         let status = session.entry_status(&item.id).await?;
         match status.state() {
             EntryState::Committed | EntryState::Certified => {
-                return Ok(Stand::Recorded(status.leaf_index));
+                return Ok(DraftStatus::Recorded(status.leaf_index));
             }
-            EntryState::Rejected => return Ok(Stand::Rejected(status.reason(), status.detail)),
+            EntryState::Rejected => {
+                return Ok(DraftStatus::Rejected(status.reason(), status.detail));
+            }
             _ => {}
         }
-        if !item.about.refused.is_empty() {
-            return Ok(Stand::Refused);
+        if !item.meta.refused.is_empty() {
+            return Ok(DraftStatus::Refused);
         }
         if drafts::envelope(&item.entry)?.not_after_ms <= system::now_ms() {
-            return Ok(Stand::Expired);
+            return Ok(DraftStatus::Expired);
         }
         if !is_checked(&item.entry) {
-            return Ok(Stand::Complete);
+            return Ok(DraftStatus::Complete);
         }
-        let answer = match session.dry_run(&item.entry).await {
+        let dry_run = match session.dry_run(&item.entry).await {
             Err(failure) if failure.refused_for().is_some() => {
-                return Ok(Stand::Unfit(failure.into()));
+                return Ok(DraftStatus::Invalid(failure.into()));
             }
-            answer => answer?,
+            dry_run => dry_run?,
         };
-        match answer.reason() {
+        match dry_run.reason() {
             // The author's office submits the document together with the entry.
             RejectReason::Unspecified | RejectReason::DocumentNotRecorded => {}
-            reason => return Ok(Stand::NotNow(reason, answer.detail)),
+            reason => return Ok(DraftStatus::Blocked(reason, dry_run.detail)),
         }
-        if answer.awaited.is_empty() {
-            return Ok(Stand::Complete);
+        if dry_run.awaited.is_empty() {
+            return Ok(DraftStatus::Complete);
         }
         let signed = item.entry.signatures.iter();
         let signed: BTreeSet<&[u8]> = signed.map(|signature| &signature.public_key[..]).collect();
-        let able = own
+        let candidates = own
             .iter()
             .filter(|author| !signed.contains(&author.key.public[..]));
         // Nodes of an earlier version say only in words who is awaited.
-        let mut missing = answer.missing;
-        missing.resize(answer.awaited.len(), v1::MissingApproval::default());
-        let able = able.filter(|author| missing.iter().any(|one| can_give(one, author)));
-        let ours = able.clone().next().cloned();
+        let mut missing = dry_run.missing;
+        missing.resize(dry_run.awaited.len(), v1::MissingApproval::default());
+        let candidates =
+            candidates.filter(|author| missing.iter().any(|one| can_give(one, author)));
+        let ours = candidates.clone().next().cloned();
         let mut signers = Vec::new();
-        for (missing, told) in missing.iter().zip(answer.awaited) {
+        for (missing, description) in missing.iter().zip(dry_run.awaited) {
             let by_us = ours.as_ref().filter(|author| can_give(missing, author));
             let count =
                 (missing.count.max(1) as usize).saturating_sub(usize::from(by_us.is_some()));
@@ -110,55 +113,59 @@ impl Stand {
                 names.push(authors::name(session, &id).await?);
             }
             if missing.role() != Role::Unspecified {
-                names.push(desk.words().role_of(missing.role()).to_owned());
+                names.push(desk.messages().role_of(missing.role()).to_owned());
             }
-            signers.push(Signers { count, names, told });
+            signers.push(Signers {
+                count,
+                names,
+                description,
+            });
         }
         Ok(match ours {
-            Some(author) => Stand::Yours(author, signers),
-            None => Stand::Awaits(signers),
+            Some(author) => DraftStatus::AwaitsUs(author, signers),
+            None => DraftStatus::AwaitsOthers(signers),
         })
     }
 
     /// Whether nobody can do anything about the draft any more.
-    pub fn is_over(&self) -> bool {
+    pub fn is_final(&self) -> bool {
         matches!(
             self,
-            Stand::Recorded(_)
-                | Stand::Rejected(..)
-                | Stand::Unfit(_)
-                | Stand::Refused
-                | Stand::Expired
+            DraftStatus::Recorded(_)
+                | DraftStatus::Rejected(..)
+                | DraftStatus::Invalid(_)
+                | DraftStatus::Refused
+                | DraftStatus::Expired
         )
     }
 
     /// The same in a few words.
-    pub fn label(&self, w: Words) -> String {
+    pub fn label(&self, msg: Messages) -> String {
         match self {
-            Stand::Recorded(_) => w.is_recorded(),
-            Stand::Rejected(..) => w.is_rejected(),
-            Stand::Unfit(_) => w.is_unfit(),
-            Stand::Refused => w.is_refused(),
-            Stand::Expired => w.is_expired(),
-            Stand::NotNow(..) => w.is_not_possible_now(),
-            Stand::Yours(..) => w.waits_for_you(),
-            Stand::Awaits(signers) => {
-                let all: Vec<String> = signers.iter().map(|signers| signers.told(w)).collect();
-                w.waits_for(all.join(&w.comma()))
+            DraftStatus::Recorded(_) => msg.is_recorded(),
+            DraftStatus::Rejected(..) => msg.is_rejected(),
+            DraftStatus::Invalid(_) => msg.is_invalid(),
+            DraftStatus::Refused => msg.is_refused(),
+            DraftStatus::Expired => msg.is_expired(),
+            DraftStatus::Blocked(..) => msg.is_not_possible_now(),
+            DraftStatus::AwaitsUs(..) => msg.waits_for_you(),
+            DraftStatus::AwaitsOthers(signers) => {
+                let all: Vec<String> = signers.iter().map(|signers| signers.label(msg)).collect();
+                msg.waits_for(all.join(&msg.comma()))
             }
-            Stand::Complete => w.can_be_submitted(),
+            DraftStatus::Complete => msg.can_be_submitted(),
         }
     }
 }
 
 impl Signers {
     /// Who has to sign, in a few words.
-    pub fn told(&self, w: Words) -> String {
+    pub fn label(&self, msg: Messages) -> String {
         match &self.names[..] {
-            [] => self.told.clone(),
-            names if names.len() <= self.count => names.join(&w.comma()),
-            names if self.count == 1 => names.join(&w.or()),
-            names => w.some_of(self.count, names.join(&w.comma())),
+            [] => self.description.clone(),
+            names if names.len() <= self.count => names.join(&msg.comma()),
+            names if self.count == 1 => names.join(&msg.or()),
+            names => msg.some_of(self.count, names.join(&msg.comma())),
         }
     }
 }

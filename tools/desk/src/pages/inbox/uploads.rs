@@ -12,46 +12,47 @@ use cairn_ledger::entry::read_draft;
 use cairn_office::lottery::tag_files;
 use maud::html;
 
-use crate::desk::{Answer, Desk, id};
-use crate::error::Wrong;
+use crate::desk::{Desk, Reply, parse_id};
+use crate::error::DeskError;
 use crate::pages::lottery;
 use crate::store::draft_store::{add, all};
 use crate::store::folder::Upload;
 use crate::store::{documents, offices};
 use crate::ui::form::Form;
-use crate::ui::widgets::{Tab, notice, told};
+use crate::ui::widgets::{Tab, notice, untrusted};
 
 /// No draft is longer, in bytes: the largest entry, as text.
 const MAX_DRAFT: u64 = 5 << 20;
 
 /// Files of any of these kinds.
 pub async fn receive(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
-    let received = async {
+    let reply = async {
         let form = Form::read(&desk.folder, parts).await?;
         let files = form.files("files");
         let mut next = None;
         for file in files {
-            next = Some(file_away(&desk, file).await?);
+            next = Some(store_upload(&desk, file).await?);
         }
-        let next = next.ok_or_else(|| Wrong::told("请先选择文件。", "Choose a file first."))?;
-        Ok(Answer::Go(match files {
+        let next =
+            next.ok_or_else(|| DeskError::message("请先选择文件。", "Choose a file first."))?;
+        Ok(Reply::Redirect(match files {
             [_] => next,
             _ => "/".to_owned(),
         }))
     };
-    desk.answer(Tab::Inbox, received).await
+    desk.respond(Tab::Inbox, reply).await
 }
 
 /// Puts a file where it belongs. Returns the address of the page that shows it.
-async fn file_away(desk: &Desk, file: &Upload) -> Result<String, Wrong> {
+async fn store_upload(desk: &Desk, file: &Upload) -> Result<String, DeskError> {
     if is_key(&file.path) {
         let _ = std::fs::remove_file(&file.path);
-        let place = desk.folder.keys();
-        let place = place.display();
-        return Err(Wrong::told(
-            format!("这是密钥。密钥不经过浏览器，请用文件管理器把它放到 {place}。"),
+        let dir = desk.folder.keys();
+        let dir = dir.display();
+        return Err(DeskError::message(
+            format!("这是密钥。密钥不经过浏览器，请用文件管理器把它放到 {dir}。"),
             format!(
-                "This is a key. Keys do not pass through the browser: put it into {place} yourself."
+                "This is a key. Keys do not pass through the browser: put it into {dir} yourself."
             ),
         ));
     }
@@ -62,7 +63,7 @@ async fn file_away(desk: &Desk, file: &Upload) -> Result<String, Wrong> {
     if offices::receive_card(&desk.folder, file)? {
         return Ok("/settings#offices".to_owned());
     }
-    let is_short = std::fs::metadata(&file.path).is_ok_and(|about| about.len() <= MAX_DRAFT);
+    let is_short = std::fs::metadata(&file.path).is_ok_and(|meta| meta.len() <= MAX_DRAFT);
     let is_draft = is_short && std::fs::read(&file.path).is_ok_and(|it| read_draft(&it).is_ok());
     if is_draft {
         let session = desk.session().await?;
@@ -73,46 +74,46 @@ async fn file_away(desk: &Desk, file: &Upload) -> Result<String, Wrong> {
     if file.name.ends_with(".draft") {
         drafts::read(&file.path)?;
     }
-    let kept = documents::keep(&desk.folder, file)?;
-    let hash = cairn_office::evidence::document_hash(&kept)?;
+    let saved = documents::save(&desk.folder, file)?;
+    let hash = cairn_office::evidence::document_hash(&saved)?;
     Ok(format!("/document/{hash}"))
 }
 
 /// Whether the file holds a key.
 fn is_key(path: &FilePath) -> bool {
-    let mut beginning = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(64).read_to_end(&mut beginning));
-    let beginning = String::from_utf8_lossy(&beginning);
-    read.is_ok() && beginning.starts_with("cairn-") && beginning.contains("-key-v")
+    let mut prefix = Vec::new();
+    let read = File::open(path).and_then(|file| file.take(64).read_to_end(&mut prefix));
+    let prefix = String::from_utf8_lossy(&prefix);
+    read.is_ok() && prefix.starts_with("cairn-") && prefix.contains("-key-v")
 }
 
 /// A document that the office has, and the draft that refers to it.
 pub async fn document(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Response {
-    let shown = async {
-        let w = desk.words();
-        let hash = id(&name)?;
+    let reply = async {
+        let msg = desk.messages();
+        let hash = parse_id(&name)?;
         let title = documents::name(&desk.folder, hash.as_bytes())
-            .ok_or_else(|| Wrong::told("没有这份文件。", "There is no such document."))?;
+            .ok_or_else(|| DeskError::message("没有这份文件。", "There is no such document."))?;
         let cited = all(&desk.folder).into_iter().find(|item| {
             let body = &item.entry.body;
             body.windows(hash.0.len()).any(|part| part == hash.0)
         });
         let body = html! {
             div.page {
-                h1 { (told(&title)) }
+                h1 { (untrusted(&title)) }
                 @match &cited {
                     Some(item) => {
-                        (notice("yes", &html! { p { strong { (w.document_fits()) } } }))
-                        p.actions { a.button href={ "/draft/" (item.id) } { (w.open_draft()) } }
+                        (notice("yes", &html! { p { strong { (msg.document_fits()) } } }))
+                        p.actions { a.button href={ "/draft/" (item.id) } { (msg.open_draft()) } }
                     }
                     None => {
-                        (notice("care", &html! { p { strong { (w.document_unknown()) } } }))
-                        p.actions { a.button.second href="/" { (w.back()) } }
+                        (notice("care", &html! { p { strong { (msg.document_unknown()) } } }))
+                        p.actions { a.button.second href="/" { (msg.back()) } }
                     }
                 }
             }
         };
-        Ok(Answer::Page(title, body))
+        Ok(Reply::Page(title, body))
     };
-    desk.answer(Tab::Inbox, shown).await
+    desk.respond(Tab::Inbox, reply).await
 }

@@ -6,7 +6,7 @@ use cairn_client::failure::Failure;
 use cairn_ledger::hash::Hash;
 
 use crate::desk::Desk;
-use crate::store::folder::{self, Upload, failed};
+use crate::store::folder::{self, Upload, file_error};
 
 /// The registrar's part of the tags, for the notary.
 pub const INNER: &str = "inner.tags";
@@ -49,13 +49,13 @@ impl Files {
     }
 
     /// Notes that they agree.
-    pub fn note_compared(&self, rows: u64) -> Result<(), Failure> {
+    pub fn mark_compared(&self, rows: u64) -> Result<(), Failure> {
         folder::write(&self.compared().path(AGREED), rows.to_string().as_bytes())
     }
 
     /// Creates the folder.
     pub fn create(&self) -> Result<(), Failure> {
-        std::fs::create_dir_all(&self.0).map_err(|error| failed(&self.0, &error))
+        std::fs::create_dir_all(&self.0).map_err(|error| file_error(&self.0, &error))
     }
 
     /// Those of this lottery.
@@ -74,13 +74,13 @@ impl Files {
     }
 
     /// Moves a file here.
-    pub fn take(&self, upload: &Upload, name: &str) -> Result<(), Failure> {
+    pub fn move_in(&self, upload: &Upload, name: &str) -> Result<(), Failure> {
         let path = self.path(name);
-        std::fs::rename(&upload.path, &path).map_err(|error| failed(&path, &error))
+        std::fs::rename(&upload.path, &path).map_err(|error| file_error(&path, &error))
     }
 
     /// Removes files that are out of date.
-    pub fn drop(&self, names: &[&str]) {
+    pub fn remove(&self, names: &[&str]) {
         for name in names {
             let _ = std::fs::remove_file(self.path(name));
         }

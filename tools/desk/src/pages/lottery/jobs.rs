@@ -34,9 +34,9 @@ use super::files::{
 use super::list::List;
 use super::roles::Roles;
 use crate::desk::Desk;
-use crate::error::Wrong;
+use crate::error::DeskError;
 use crate::job_runner::Job;
-use crate::store::folder::{self, failed};
+use crate::store::folder::{self, file_error};
 use crate::store::keys::{self, Key, Passphrases, no_key};
 
 /// The file with the name of the step that runs, and the one for steps that only write files.
@@ -44,7 +44,7 @@ const RUNNING: [&str; 2] = ["running.json", "writing.json"];
 /// A long step.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Long {
+pub enum JobKind {
     /// Checks the office's list.
     Check,
     /// The registrar makes its part of the tags.
@@ -71,36 +71,38 @@ pub enum Long {
     Report,
 }
 
-impl Long {
+impl JobKind {
     /// Whether it only writes files for people, so that it can run beside a step of the lottery.
-    fn is_writing(&self) -> bool {
+    fn is_export(&self) -> bool {
         matches!(
             self,
-            Long::Receipts | Long::PublicList(_) | Long::Winners | Long::Report
+            JobKind::Receipts | JobKind::PublicList(_) | JobKind::Winners | JobKind::Report
         )
     }
 
     /// What people read while it runs.
-    fn what(&self) -> Both {
+    fn title(&self) -> Both {
         match self {
-            Long::Check => Both::of("正在核对名单", "Checking the list"),
-            Long::Tags => Both::of("正在生成给公证处的文件", "Making the file for the notary"),
-            Long::Blind => Both::of("正在处理登记单位的文件", "Working on the registrar's file"),
-            Long::Register => Both::of("正在登记名单", "Registering the list"),
-            Long::Compare => Both::of("正在逐行核对", "Comparing every row"),
-            Long::Receipts => Both::of("正在生成凭证", "Writing the receipts"),
-            Long::PublicList(_) => Both::of("正在生成公示名单", "Writing the list for the public"),
-            Long::Draw => Both::of(
+            JobKind::Check => Both::of("正在核对名单", "Checking the list"),
+            JobKind::Tags => Both::of("正在生成给公证处的文件", "Making the file for the notary"),
+            JobKind::Blind => Both::of("正在处理登记单位的文件", "Working on the registrar's file"),
+            JobKind::Register => Both::of("正在登记名单", "Registering the list"),
+            JobKind::Compare => Both::of("正在逐行核对", "Comparing every row"),
+            JobKind::Receipts => Both::of("正在生成凭证", "Writing the receipts"),
+            JobKind::PublicList(_) => {
+                Both::of("正在生成公示名单", "Writing the list for the public")
+            }
+            JobKind::Draw => Both::of(
                 "正在等待公共随机数，然后摇号",
                 "Waiting for the random number, then drawing",
             ),
-            Long::Publish => Both::of("正在公布结果", "Publishing the results"),
-            Long::Certify(_) => Both::of(
+            JobKind::Publish => Both::of("正在公布结果", "Publishing the results"),
+            JobKind::Certify(_) => Both::of(
                 "异议期结束后确认结果",
                 "Certifying the result after the period for objections",
             ),
-            Long::Winners => Both::of("正在对照本单位名单", "Finding the winners in your list"),
-            Long::Report => Both::of("正在生成报告", "Writing the report"),
+            JobKind::Winners => Both::of("正在对照本单位名单", "Finding the winners in your list"),
+            JobKind::Report => Both::of("正在生成报告", "Writing the report"),
         }
     }
 }
@@ -109,32 +111,32 @@ impl Long {
 pub fn start(
     desk: &Arc<Desk>,
     id: Hash,
-    step: Long,
+    kind: JobKind,
     passphrases: Passphrases,
-) -> Result<Arc<Job>, Wrong> {
+) -> Result<Arc<Job>, DeskError> {
     let files = Files::of(desk, &id)?;
-    let what = step.what();
-    let path = files.path(RUNNING[usize::from(step.is_writing())]);
-    let place = if step.is_writing() {
-        writing_place(&id)
+    let title = kind.title();
+    let path = files.path(RUNNING[usize::from(kind.is_export())]);
+    let key = if kind.is_export() {
+        export_job_key(&id)
     } else {
-        place(&id)
+        job_key(&id)
     };
-    let text = serde_json::to_vec(&step).map_err(|error| failed(&path, &error))?;
+    let text = serde_json::to_vec(&kind).map_err(|error| file_error(&path, &error))?;
     let ours = desk.clone();
-    desk.work.start(&place, what, async move |job| {
+    desk.jobs.start(&key, title, async move |job| {
         folder::write(&path, &text)?;
         // Also if somebody stops the step.
-        let _ended = Remove(&path);
+        let _marker = RemoveOnDrop(&path);
         let done = Context::new(&ours, id, files, &passphrases, &job).await;
-        done?.run(step).await
+        done?.run(kind).await
     })
 }
 
 /// Removes a file when it is dropped.
-struct Remove<'a>(&'a Path);
+struct RemoveOnDrop<'a>(&'a Path);
 
-impl Drop for Remove<'_> {
+impl Drop for RemoveOnDrop<'_> {
     fn drop(&mut self) {
         let _ = std::fs::remove_file(self.0);
     }
@@ -153,23 +155,23 @@ pub fn resume_all(desk: &Arc<Desk>) {
 
 /// Continues the interrupted jobs of one lottery.
 fn resume(desk: &Arc<Desk>, id: &Hash) {
-    let interrupted = |name| -> Option<Long> {
+    let interrupted = |name| -> Option<JobKind> {
         let text = std::fs::read(Files::of(desk, id).ok()?.path(name)).ok()?;
         serde_json::from_slice(&text).ok()
     };
-    for step in RUNNING.into_iter().filter_map(interrupted) {
+    for kind in RUNNING.into_iter().filter_map(interrupted) {
         // If a key has a passphrase, the step ends by asking for it, and the page offers it again.
-        let _ = start(desk, *id, step, Passphrases::default());
+        let _ = start(desk, *id, kind, Passphrases::default());
     }
 }
 
 /// Where steps of a lottery run.
-pub fn place(id: &Hash) -> String {
+pub fn job_key(id: &Hash) -> String {
     format!("lottery/{id}")
 }
 
 /// Where steps run that only write files.
-pub fn writing_place(id: &Hash) -> String {
+pub fn export_job_key(id: &Hash) -> String {
     format!("lottery/{id}/files")
 }
 
@@ -191,47 +193,48 @@ impl<'a> Context<'a> {
         files: Files,
         passphrases: &'a Passphrases,
         job: &'a Job,
-    ) -> Result<Context<'a>, Wrong> {
+    ) -> Result<Context<'a>, DeskError> {
         let session = connect(&desk.connection()?).await?;
-        let known = desk.keys();
-        let authors = keys::authors(&session, &known).await?;
+        let own_keys = desk.keys();
+        let authors = keys::authors(&session, &own_keys).await?;
         Ok(Context {
             desk,
             id,
             files,
             session,
-            roles: Roles::new(known, authors),
+            roles: Roles::new(own_keys, authors),
             passphrases,
             job,
         })
     }
 
-    async fn run(self, step: Long) -> Result<Both, Wrong> {
+    async fn run(self, kind: JobKind) -> Result<Both, DeskError> {
         let lottery = Proven::read(&self.session, &self.id).await?;
-        match step {
-            Long::Check => self.list()?.check(&self.files, &lottery),
-            Long::Tags => self.tags(&lottery).await,
-            Long::Blind => self.blind(&lottery).await,
-            Long::Register => self.register(&lottery).await,
-            Long::Compare => self.compare(&lottery).await,
-            Long::Receipts => self.receipts(&lottery).await,
-            Long::PublicList(omitted) => self.public_list(&omitted).await,
-            Long::Draw => self.draw(&lottery).await,
-            Long::Publish => self.publish(&lottery).await,
-            Long::Certify(document) => self.certify(&lottery, &document).await,
-            Long::Winners => self.winners().await,
-            Long::Report => self.report().await,
+        match kind {
+            JobKind::Check => self.list()?.check(&self.files, &lottery),
+            JobKind::Tags => self.tags(&lottery).await,
+            JobKind::Blind => self.blind(&lottery).await,
+            JobKind::Register => self.register(&lottery).await,
+            JobKind::Compare => self.compare(&lottery).await,
+            JobKind::Receipts => self.receipts(&lottery).await,
+            JobKind::PublicList(omitted) => self.public_list(&omitted).await,
+            JobKind::Draw => self.draw(&lottery).await,
+            JobKind::Publish => self.publish(&lottery).await,
+            JobKind::Certify(document) => self.certify(&lottery, &document).await,
+            JobKind::Winners => self.winners().await,
+            JobKind::Report => self.report().await,
         }
     }
 
-    fn list(&self) -> Result<List, Wrong> {
-        List::read(&self.files).ok_or_else(|| Wrong::told("还没有名单。", "There is no list yet."))
+    fn list(&self) -> Result<List, DeskError> {
+        List::read(&self.files)
+            .ok_or_else(|| DeskError::message("还没有名单。", "There is no list yet."))
     }
 
-    async fn tags(&self, lottery: &Proven) -> Result<Both, Wrong> {
+    async fn tags(&self, lottery: &Proven) -> Result<Both, DeskError> {
         let key = self.tag_key(&lottery.rules()?.registrar_tag_key_commitment)?;
         let (applicants, out) = (self.list()?.applicants(&self.files), self.files.path(INNER));
-        self.files.drop(&[RETURNED]);
+        self.files.remove(&[RETURNED]);
         let secret = key.secret(self.passphrases)?;
         let people = tag::inner(
             &self.session,
@@ -248,7 +251,7 @@ impl<'a> Context<'a> {
         ))
     }
 
-    async fn blind(&self, lottery: &Proven) -> Result<Both, Wrong> {
+    async fn blind(&self, lottery: &Proven) -> Result<Both, DeskError> {
         let key = self.tag_key(&lottery.rules()?.notary_tag_key_commitment)?;
         let secret = key.secret(self.passphrases)?;
         let (inner, out) = (self.files.path(RECEIVED), self.files.path(OUTER));
@@ -260,7 +263,7 @@ impl<'a> Context<'a> {
         ))
     }
 
-    async fn register(&self, lottery: &Proven) -> Result<Both, Wrong> {
+    async fn register(&self, lottery: &Proven) -> Result<Both, DeskError> {
         let rules = lottery.rules()?;
         let registrar = Registrar {
             author: self.author(&rules.registrar)?.signer(self.passphrases)?,
@@ -276,7 +279,7 @@ impl<'a> Context<'a> {
         // Without a period to redeem, nobody needs a key.
         what.with_holder_keys = rules.redemption_window_ms > 0;
         let done = register(&self.session, &registrar, &what, self.job).await?;
-        self.files.drop(&[OPEN_RECEIPTS]);
+        self.files.remove(&[OPEN_RECEIPTS]);
         let open = self.files.path(OPEN_RECEIPTS);
         receipts::without_secrets(&self.id, &self.files.path(RECEIPTS), &open)
             .map_err(|error| Failure::Failed(error.to_string()))?;
@@ -290,7 +293,7 @@ impl<'a> Context<'a> {
         ))
     }
 
-    async fn compare(&self, lottery: &Proven) -> Result<Both, Wrong> {
+    async fn compare(&self, lottery: &Proven) -> Result<Both, DeskError> {
         let key = self.tag_key(&lottery.rules()?.notary_tag_key_commitment)?;
         let files = self.files.compared();
         let list = List::read(&files).unwrap_or_default();
@@ -306,7 +309,7 @@ impl<'a> Context<'a> {
         let audited = audit(chain, &record, &with, self.job)?;
         let people = count(audited.people as u64);
         if audited.findings.count == 0 {
-            self.files.note_compared(lottery.state.rows)?;
+            self.files.mark_compared(lottery.state.rows)?;
         }
         match audited.findings.count {
             0 => Ok(Both::of(
@@ -319,7 +322,7 @@ impl<'a> Context<'a> {
         }
     }
 
-    async fn receipts(&self, lottery: &Proven) -> Result<Both, Wrong> {
+    async fn receipts(&self, lottery: &Proven) -> Result<Both, DeskError> {
         let (receipts, folder) = (self.files.path(RECEIPTS), self.files.path(SHEETS));
         let about = Lines::open(&receipts, &self.id).map(|lines| lines.about);
         let about = about.map_err(|error| Failure::Failed(error.to_string()))?;
@@ -350,30 +353,32 @@ impl<'a> Context<'a> {
         };
         let issued = issue_all(&issuer, &receipts, &folder, self.job).await?;
         if let Some(stack) = sheets.as_ref().and_then(|sheets| sheets.stack.as_ref()) {
-            stack.finish().map_err(|error| failed(&folder, &error))?;
+            stack
+                .finish()
+                .map_err(|error| file_error(&folder, &error))?;
         }
-        let (written, place) = (count(issued.receipts), folder.display());
+        let (written, folder) = (count(issued.receipts), folder.display());
         Ok(match sheets {
             Some(_) => Both::of(
                 format!(
-                    "{written} 份凭证在文件夹 {place}。打印 sheets-*.html，每个文件有 100 份。"
+                    "{written} 份凭证在文件夹 {folder}。打印 sheets-*.html，每个文件有 100 份。"
                 ),
                 format!(
-                    "{written} receipts are in {place}. Print sheets-*.html, which have 100 each."
+                    "{written} receipts are in {folder}. Print sheets-*.html, which have 100 each."
                 ),
             ),
             None => Both::of(
                 format!(
-                    "{written} 份凭证在文件夹 {place}。要打印二维码，请先在设置中填写查询网址。"
+                    "{written} 份凭证在文件夹 {folder}。要打印二维码，请先在设置中填写查询网址。"
                 ),
                 format!(
-                    "{written} receipts are in {place}. To print them with QR codes, enter the address of the page for applicants in the settings."
+                    "{written} receipts are in {folder}. To print them with QR codes, enter the address of the page for applicants in the settings."
                 ),
             ),
         })
     }
 
-    async fn public_list(&self, omitted: &[String]) -> Result<Both, Wrong> {
+    async fn public_list(&self, omitted: &[String]) -> Result<Both, DeskError> {
         let list = self.list()?.applicants(&self.files);
         let (receipts, out) = (self.files.path(RECEIPTS), self.files.path(PUBLIC));
         let session = &self.session;
@@ -395,7 +400,7 @@ impl<'a> Context<'a> {
         })
     }
 
-    async fn draw(&self, lottery: &Proven) -> Result<Both, Wrong> {
+    async fn draw(&self, lottery: &Proven) -> Result<Both, DeskError> {
         let author = self.any()?.signer(self.passphrases)?;
         let beacon = lottery.beacon()?;
         let source = match self.roles.beacon(beacon) {
@@ -407,7 +412,7 @@ impl<'a> Context<'a> {
         Ok(Both::of("摇号完成。", "The lottery is drawn."))
     }
 
-    async fn publish(&self, lottery: &Proven) -> Result<Both, Wrong> {
+    async fn publish(&self, lottery: &Proven) -> Result<Both, DeskError> {
         let institute = self.author(&lottery.rules()?.institute)?;
         let institute = institute.signer(self.passphrases)?;
         let done = publish(&self.session, &institute, &self.id, None, self.job).await?;
@@ -418,7 +423,7 @@ impl<'a> Context<'a> {
         ))
     }
 
-    async fn certify(&self, lottery: &Proven, document: &Path) -> Result<Both, Wrong> {
+    async fn certify(&self, lottery: &Proven, document: &Path) -> Result<Both, DeskError> {
         let notary = self
             .author(&lottery.rules()?.notary)?
             .signer(self.passphrases)?;
@@ -428,7 +433,7 @@ impl<'a> Context<'a> {
         Ok(Both::of("结果已确认。", "The result is certified."))
     }
 
-    async fn winners(&self) -> Result<Both, Wrong> {
+    async fn winners(&self) -> Result<Both, DeskError> {
         let list = self.list()?.applicants(&self.files);
         let (receipts, out) = (self.files.path(RECEIPTS), self.files.path(WINNERS));
         let found = winners::winners(&self.session, &self.id, &receipts, &list, &out, self.job);
@@ -448,7 +453,7 @@ impl<'a> Context<'a> {
         })
     }
 
-    async fn report(&self) -> Result<Both, Wrong> {
+    async fn report(&self) -> Result<Both, DeskError> {
         let file = fetch(&self.session, &self.id, self.job).await?;
         let chain = &self.session.chain;
         let record = Record::of(chain, file)?;
@@ -460,20 +465,20 @@ impl<'a> Context<'a> {
         Ok(Both::of("报告已生成。", "The report is ready."))
     }
 
-    fn tag_key(&self, commitment: &[u8]) -> Result<&Key, Wrong> {
+    fn tag_key(&self, commitment: &[u8]) -> Result<&Key, DeskError> {
         self.roles.tag(commitment).ok_or_else(|| {
-            Wrong::told(
+            DeskError::message(
                 "规则中写的标签密钥不在本机。",
                 "The tag key that the rules name is not on this machine.",
             )
         })
     }
 
-    fn author(&self, id: &[u8]) -> Result<&Key, Wrong> {
+    fn author(&self, id: &[u8]) -> Result<&Key, DeskError> {
         Ok(&self.roles.office(id)?.key)
     }
 
-    fn any(&self) -> Result<&Key, Wrong> {
+    fn any(&self) -> Result<&Key, DeskError> {
         let author = self.roles.any().map(|author| &author.key);
         author.ok_or_else(|| no_key(Purpose::Author))
     }

@@ -16,8 +16,8 @@ use csv::StringRecord;
 use serde::{Deserialize, Serialize};
 
 use super::files::{Files, INNER, RETURNED};
-use crate::error::Wrong;
-use crate::store::folder::{self, Upload, failed};
+use crate::error::DeskError;
+use crate::store::folder::{self, Upload, file_error};
 use crate::ui::form::Form;
 
 /// The list, whatever its format.
@@ -27,9 +27,9 @@ const ABOUT: &str = "list.json";
 /// The invalid lines, to be sent back.
 pub const PROBLEMS: &str = "problems.csv";
 /// Most invalid lines that are kept.
-const MOST: usize = 10_000;
+const MAX_PROBLEMS: usize = 10_000;
 /// Most values of the tier column that are assigned one by one.
-const MOST_VALUES: usize = 50;
+const MAX_TIER_VALUES: usize = 50;
 
 /// Names that columns with identities often have.
 const IDENTITIES: [&str; 9] = [
@@ -73,20 +73,22 @@ pub struct List {
     /// Whether this list was chosen after that, and is not registered yet.
     pub is_new: bool,
     /// What it offers, for the choice of columns.
-    pub offer: Offer,
+    #[serde(rename = "offer")]
+    pub preview: Preview,
     /// The different values of the tier column, if they are few.
     pub values: Vec<String>,
     /// The invalid lines: the line's number, and what is wrong in both languages.
     pub problems: Vec<(u64, String, String)>,
     /// The number of all invalid lines.
-    pub wrong: u64,
+    #[serde(rename = "wrong")]
+    pub invalid_lines: u64,
     /// Lines that only have to be confirmed.
     pub doubtful: Vec<u64>,
 }
 
 /// What a list offers, for the choice of columns.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub struct Offer {
+pub struct Preview {
     /// The names of the columns.
     pub columns: Vec<String>,
     /// The first line below them.
@@ -103,7 +105,7 @@ impl List {
     /// Writes what is known about it.
     pub fn write(&self, files: &Files) -> Result<(), Failure> {
         let path = files.path(ABOUT);
-        let text = serde_json::to_vec(self).map_err(|error| failed(&path, &error))?;
+        let text = serde_json::to_vec(self).map_err(|error| file_error(&path, &error))?;
         folder::write(&path, &text)
     }
 
@@ -115,7 +117,7 @@ impl List {
         let is_named = |table: &Table, name: &String| !name.is_empty() && table.has(name);
         let table = match is_named(&table, &before.identity) {
             true => table.headed(&[&before.identity]),
-            false => headed(table),
+            false => find_header(table),
         };
         let guess = |before: &String, names: &[&str]| match is_named(&table, before) {
             true => before.clone(),
@@ -139,10 +141,10 @@ impl List {
             is_new: true,
             ..List::default()
         };
-        files.take(upload, LIST)?;
-        files.drop(&[INNER, RETURNED, PROBLEMS]);
-        list.offer = list.columns(files)?;
-        list.values = list.different_values(files);
+        files.move_in(upload, LIST)?;
+        files.remove(&[INNER, RETURNED, PROBLEMS]);
+        list.preview = list.columns(files)?;
+        list.values = list.distinct_values(files);
         list.write(files)
     }
 
@@ -163,7 +165,7 @@ impl List {
             return false;
         }
         form.text("tier").clone_into(&mut self.tier);
-        self.values = self.different_values(files);
+        self.values = self.distinct_values(files);
         !self.unclear(tiers).is_empty()
     }
 
@@ -174,26 +176,26 @@ impl List {
         values.filter(|value| !is_known(value)).collect()
     }
 
-    fn columns(&self, files: &Files) -> Result<Offer, Failure> {
+    fn columns(&self, files: &Files) -> Result<Preview, Failure> {
         let encoding = self.is_gb18030.then_some(Encoding::Gb18030);
-        let unread = |error| Failure::Failed(format!("{}: {error}", self.name));
-        let table = Table::read(&files.path(LIST), encoding).map_err(unread)?;
+        let read_error = |error| Failure::Failed(format!("{}: {error}", self.name));
+        let table = Table::read(&files.path(LIST), encoding).map_err(read_error)?;
         let table = match self.identity.is_empty() {
-            true => headed(table),
+            true => find_header(table),
             false => table.headed(&[&self.identity]),
         };
         let mut first = StringRecord::new();
         table
             .body()
             .and_then(|mut rows| rows.next_row(&mut first))
-            .map_err(unread)?;
-        Ok(Offer {
+            .map_err(read_error)?;
+        Ok(Preview {
             columns: table.header().to_vec(),
             example: first.iter().map(str::to_owned).collect(),
         })
     }
 
-    fn different_values(&self, files: &Files) -> Vec<String> {
+    fn distinct_values(&self, files: &Files) -> Vec<String> {
         if self.tier.is_empty() {
             return Vec::new();
         }
@@ -209,7 +211,7 @@ impl List {
                 if !value.is_empty() && !values.iter().any(|known| known == value) {
                     values.push(value.to_owned());
                 }
-                if values.len() > MOST_VALUES {
+                if values.len() > MAX_TIER_VALUES {
                     return None;
                 }
             }
@@ -237,18 +239,18 @@ impl List {
     }
 
     /// Checks every line, and keeps what is wrong.
-    pub fn check(mut self, files: &Files, lottery: &Proven) -> Result<Both, Wrong> {
+    pub fn check(mut self, files: &Files, lottery: &Proven) -> Result<Both, DeskError> {
         let tiers = lottery.rules()?.tiers.len();
-        let checked = self.applicants(files).examine(lottery, MOST);
+        let checked = self.applicants(files).examine(lottery, MAX_PROBLEMS);
         let (cohort, problems) = match checked {
             Ok(checked) => checked,
             Err(failure) if matches!(failure.cause(), Some(Cause::Guessed(_))) => {
                 self.is_gb18030 = true;
-                self.applicants(files).examine(lottery, MOST)?
+                self.applicants(files).examine(lottery, MAX_PROBLEMS)?
             }
             Err(failure) => return Err(failure.into()),
         };
-        self.wrong = problems.count() as u64;
+        self.invalid_lines = problems.count() as u64;
         self.doubtful = problems
             .causes()
             .iter()
@@ -258,8 +260,8 @@ impl List {
             })
             .flatten()
             .collect();
-        let told = problems.told().iter();
-        self.problems = told
+        let listed = problems.told().iter();
+        self.problems = listed
             .map(|(line, what)| (*line, what.zh.clone(), what.en.clone()))
             .collect();
         self.people = match problems.is_empty() {
@@ -267,15 +269,15 @@ impl List {
             false => 0,
         };
         self.by_tier = cohort.people_by_tier(tiers);
-        files.drop(&[PROBLEMS]);
+        files.remove(&[PROBLEMS]);
         if !self.problems.is_empty() {
             let path = files.path(PROBLEMS);
             let written = self.write_problems(&path);
-            written.map_err(|error| failed(&path, &error))?;
+            written.map_err(|error| file_error(&path, &error))?;
         }
         self.write(files)?;
         let people = count(self.people);
-        Ok(match self.wrong {
+        Ok(match self.invalid_lines {
             0 => Both::of(
                 format!("名单没有问题，共 {people} 人。"),
                 format!("The list is valid: {people} people."),
@@ -296,7 +298,7 @@ impl List {
             "In English",
         ])?;
         for (line, zh, en) in &self.problems {
-            let (what, remedy) = parted(zh);
+            let (what, remedy) = split_problem(zh);
             lines.write_record([&line.to_string(), what, remedy, en])?;
         }
         lines.flush()?;
@@ -305,7 +307,7 @@ impl List {
 }
 
 /// The table below the row that most likely names the columns.
-fn headed(mut table: Table) -> Table {
+fn find_header(mut table: Table) -> Table {
     for name in IDENTITIES {
         if table.has(name) {
             return table;
@@ -316,11 +318,11 @@ fn headed(mut table: Table) -> Table {
 }
 
 /// A problem, parted into what is wrong and what to do.
-pub fn parted(problem: &str) -> (&str, &str) {
-    let parted = problem
+pub fn split_problem(problem: &str) -> (&str, &str) {
+    let parts = problem
         .split_once('；')
         .or_else(|| problem.split_once("; "));
-    parted.unwrap_or((problem, ""))
+    parts.unwrap_or((problem, ""))
 }
 
 #[cfg(test)]
@@ -328,12 +330,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_wrong_stands_beside_what_to_do() {
-        assert_eq!(parted("号码不对；请对照原件"), ("号码不对", "请对照原件"));
+    fn a_problem_is_split_into_cause_and_remedy() {
         assert_eq!(
-            parted("a total; delete the line"),
+            split_problem("号码不对；请对照原件"),
+            ("号码不对", "请对照原件")
+        );
+        assert_eq!(
+            split_problem("a total; delete the line"),
             ("a total", "delete the line")
         );
-        assert_eq!(parted("nothing else"), ("nothing else", ""));
+        assert_eq!(split_problem("nothing else"), ("nothing else", ""));
     }
 }

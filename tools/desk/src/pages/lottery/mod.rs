@@ -15,15 +15,15 @@ pub mod steps;
 use cairn_office::lottery::tag_files::Announced;
 
 use crate::desk::Desk;
-use crate::error::Wrong;
+use crate::error::DeskError;
 use crate::store::folder::Upload;
 use files::{Files, OUTER, RECEIVED, RETURNED};
 
 /// Files the tags that another office made.
-pub fn receive_tags(desk: &Desk, tags: &Announced, file: &Upload) -> Result<(), Wrong> {
-    desk.work.check_free(&jobs::place(&tags.lottery_id))?;
+pub fn receive_tags(desk: &Desk, tags: &Announced, file: &Upload) -> Result<(), DeskError> {
+    desk.jobs.ensure_idle(&jobs::job_key(&tags.lottery_id))?;
     let files = Files::of(desk, &tags.lottery_id)?;
     let name = if tags.is_inner { RECEIVED } else { RETURNED };
-    files.drop(if tags.is_inner { &[OUTER] } else { &[] });
-    Ok(files.take(file, name)?)
+    files.remove(if tags.is_inner { &[OUTER] } else { &[] });
+    Ok(files.move_in(file, name)?)
 }

@@ -16,21 +16,21 @@ use cairn_proto::v1::{self, LotteryStage};
 use maud::{Markup, html};
 
 use super::files::{Files, INNER, OPEN_RECEIPTS, OUTER, PUBLIC, REPORT, WINNERS};
-use super::jobs::{place, writing_place};
+use super::jobs::{export_job_key, job_key};
 use super::list;
 use super::panels::Panels;
 use super::roles::Roles;
-use crate::desk::{Answer, Desk, id};
-use crate::error::Wrong;
-use crate::store::folder::{failed, file_name};
+use crate::desk::{Desk, Reply, parse_id};
+use crate::error::DeskError;
+use crate::store::folder::{file_error, file_name};
 use crate::store::keys;
-use crate::ui::messages::Words;
-use crate::ui::widgets::{self, Tab, notice, time, told};
+use crate::ui::messages::Messages;
+use crate::ui::widgets::{self, Tab, notice, time, untrusted};
 
 /// All lotteries: first those in which the office takes part.
 pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
-    let shown = async {
-        let w = desk.words();
+    let reply = async {
+        let msg = desk.messages();
         let session = desk.session().await?;
         let own = keys::authors(&session, &desk.keys()).await?;
         let roles = Roles::new(desk.keys(), own);
@@ -43,9 +43,9 @@ pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
                 || roles.contributes(&rules.contributors).is_some();
             let row = html! {
                 li { a href={ "/lottery/" (lottery.id) } { span {
-                    strong { (told(&rules.title)) }
-                    @if rules.test_draw { " " strong.red { (w.test_draw()) } }
-                    small { (w.stage(lottery.state.stage())) " · " (w.people_count(count(taking_part(&lottery.state)))) }
+                    strong { (untrusted(&rules.title)) }
+                    @if rules.test_draw { " " strong.red { (msg.test_draw()) } }
+                    small { (msg.stage(lottery.state.stage())) " · " (msg.people_count(count(taking_part(&lottery.state)))) }
                 } } }
             };
             match is_ours {
@@ -55,30 +55,30 @@ pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
         }
         let body = html! {
             div.page {
-                h1 { (w.lotteries()) }
-                p.actions { a.button href="/lotteries/new" { (w.new_lottery()) } }
-                @if ours.is_empty() { p.hint { (w.no_lottery()) } }
+                h1 { (msg.lotteries()) }
+                p.actions { a.button href="/lotteries/new" { (msg.new_lottery()) } }
+                @if ours.is_empty() { p.hint { (msg.no_lottery()) } }
                 ul.list { @for row in &ours { (row) } }
                 @if !others.is_empty() {
-                    details { summary { (w.other_lotteries()) } ul.list { @for row in &others { (row) } } }
+                    details { summary { (msg.other_lotteries()) } ul.list { @for row in &others { (row) } } }
                 }
             }
         };
-        Ok(Answer::Page(w.lotteries(), body))
+        Ok(Reply::Page(msg.lotteries(), body))
     };
-    desk.answer(Tab::Lotteries, shown).await
+    desk.respond(Tab::Lotteries, reply).await
 }
 
 /// One lottery.
 pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Response {
-    let shown = async {
-        let w = desk.words();
-        let id = id(&name)?;
+    let reply = async {
+        let msg = desk.messages();
+        let id = parse_id(&name)?;
         let session = desk.session().await?;
         let lottery = Proven::read(&session, &id).await?;
         let own = keys::authors(&session, &desk.keys()).await?;
         let panels = Panels {
-            w,
+            msg,
             files: Files::of(&desk, &id)?,
             settings: desk.settings(),
             roles: Roles::new(desk.keys(), own),
@@ -86,47 +86,47 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
             lottery: &lottery,
         };
         let wait = lottery.waits_for(&session.chain, system::now_ms())?;
-        let job = desk.work.at(&place(&id));
-        let writing = desk.work.at(&writing_place(&id));
+        let job = desk.jobs.get(&job_key(&id));
+        let writing = desk.jobs.get(&export_job_key(&id));
         let may_stop = job.as_ref().is_some_and(|job| job.may_stop());
         let is_busy = job.as_ref().is_some_and(|job| job.is_running());
         let old = lottery.old_since_ms(system::now_ms());
         let title = lottery.rules()?.title.clone();
         let body = html! {
             div.page {
-                h1 { (told(&title)) }
-                @if is_test_draw(&lottery.state) { p.test-mark { (w.test_gives_nothing()) } }
+                h1 { (untrusted(&title)) }
+                @if is_test_draw(&lottery.state) { p.test-mark { (msg.test_gives_nothing()) } }
                 @if let Some(since) = old {
-                    (notice("unknown", &html! { p { strong { (w.old_answer()) } " " (time(since)) } }))
+                    (notice("unknown", &html! { p { strong { (msg.old_answer()) } " " (time(since)) } }))
                 }
-                (widgets::job(w, "job", job.as_deref()))
-                @if may_stop { (widgets::form(&format!("/lottery/{id}/stop"), &html! { button.second { (w.stop_waiting()) } })) }
+                (widgets::job(msg, "job", job.as_deref()))
+                @if may_stop { (widgets::form(&format!("/lottery/{id}/stop"), &html! { button.second { (msg.stop_waiting()) } })) }
                 @if !is_busy { (panels.next(&wait).await?) }
-                (way(w, &lottery.state, &wait))
-                (widgets::job(w, "writing", writing.as_deref()))
+                (progress_list(msg, &lottery.state, &wait))
+                (widgets::job(msg, "writing", writing.as_deref()))
                 (panels.files_to_save())
                 (panels.more(&wait)?)
             }
         };
-        Ok(Answer::Page(title, body))
+        Ok(Reply::Page(title, body))
     };
-    desk.answer(Tab::Lotteries, shown).await
+    desk.respond(Tab::Lotteries, reply).await
 }
 
 /// All steps, with the present one marked.
-fn way(w: Words, state: &v1::LotteryState, wait: &Wait<'_>) -> Markup {
+fn progress_list(msg: Messages, state: &v1::LotteryState, wait: &Wait<'_>) -> Markup {
     let rules = state.rules.as_ref();
     let has = |of: fn(&v1::LotteryOpen) -> bool| rules.is_some_and(of);
     let steps = [
-        (w.step_list(), true),
-        (w.step_notice(), has(|rules| rules.notice_ms > 0)),
-        (w.step_digits(), has(|rules| rules.with_dice)),
-        (w.step_contributions(), true),
-        (w.step_draw(), true),
-        (w.step_results(), true),
-        (w.step_certificate(), !is_test_draw(state)),
+        (msg.step_list(), true),
+        (msg.step_notice(), has(|rules| rules.notice_ms > 0)),
+        (msg.step_digits(), has(|rules| rules.with_dice)),
+        (msg.step_contributions(), true),
+        (msg.step_draw(), true),
+        (msg.step_results(), true),
+        (msg.step_certificate(), !is_test_draw(state)),
         (
-            w.step_choices(),
+            msg.step_choices(),
             has(|rules| rules.order_of_choice && !rules.test_draw),
         ),
     ];
@@ -146,10 +146,10 @@ fn way(w: Words, state: &v1::LotteryState, wait: &Wait<'_>) -> Markup {
     }
     html! {
         section {
-            h2 { (w.all_steps()) }
+            h2 { (msg.all_steps()) }
             ol.steps {
-                @for (at, (name, there)) in steps.iter().enumerate() {
-                    @if *there {
+                @for (at, (name, applies)) in steps.iter().enumerate() {
+                    @if *applies {
                         li.done[at < here].here[at == here].later[at > here] aria-current=[(at == here).then_some("step")] {
                             span aria-hidden="true" { @if at < here { "✓" } @else if at == here { "→" } @else { "·" } }
                             span { (name) }
@@ -166,21 +166,26 @@ pub async fn file(
     State(desk): State<Arc<Desk>>,
     Path((name, file)): Path<(String, String)>,
 ) -> Response {
-    let found = async {
-        let id = id(&name)?;
+    let reply = async {
+        let id = parse_id(&name)?;
         let kind = match file.as_str() {
             REPORT => "text/html; charset=utf-8",
             INNER | OUTER | OPEN_RECEIPTS | PUBLIC | WINNERS | list::PROBLEMS => {
                 "application/octet-stream"
             }
-            _ => return Err(Wrong::told("没有这个文件。", "There is no such file.")),
+            _ => {
+                return Err(DeskError::message(
+                    "没有这个文件。",
+                    "There is no such file.",
+                ));
+            }
         };
         let path = Files::of(&desk, &id)?.path(&file);
         let content = std::fs::read(&path);
-        let content = content.map_err(|error| -> Failure { failed(&path, &error) })?;
+        let content = content.map_err(|error| -> Failure { file_error(&path, &error) })?;
         let lottery = Proven::read(&*desk.session().await?, &id).await?;
         let title = file_name(&lottery.rules()?.title);
-        Ok(Answer::File(format!("{title}-{file}"), kind, content))
+        Ok(Reply::File(format!("{title}-{file}"), kind, content))
     };
-    desk.answer(Tab::Lotteries, found).await
+    desk.respond(Tab::Lotteries, reply).await
 }

@@ -14,23 +14,23 @@ use maud::{Markup, html};
 use super::files::{
     Files, INNER, OPEN_RECEIPTS, OUTER, PUBLIC, RECEIVED, REPORT, RETURNED, WINNERS,
 };
-use super::list::{List, PROBLEMS, parted};
+use super::list::{List, PROBLEMS, split_problem};
 use super::roles::Roles;
-use crate::error::Wrong;
+use crate::error::DeskError;
 use crate::store::folder::Settings;
 use crate::store::keys::{Author, Key};
-use crate::ui::messages::Words;
+use crate::ui::messages::Messages;
 use crate::ui::widgets::{
-    SHEETS, call, facts, field, file, form, notice, passphrase, time, told, told_plain,
+    SHEETS, contact, facts, field, file, form, notice, passphrase, time, untrusted, untrusted_str,
 };
 
 /// Invalid lines that the page shows; the file has all.
-const SHOWN: usize = 200;
+const MAX_SHOWN_PROBLEMS: usize = 200;
 
 /// The panels of a lottery's page.
 pub struct Panels<'a> {
     /// The texts.
-    pub w: Words,
+    pub msg: Messages,
     /// The office's files.
     pub files: Files,
     /// The settings.
@@ -45,17 +45,17 @@ pub struct Panels<'a> {
 
 impl Panels<'_> {
     /// The next step.
-    pub async fn next(&self, wait: &Wait<'_>) -> Result<Markup, Wrong> {
-        let (w, rules) = (self.w, self.lottery.rules()?);
+    pub async fn next(&self, wait: &Wait<'_>) -> Result<Markup, DeskError> {
+        let (msg, rules) = (self.msg, self.lottery.rules()?);
         let [notary, registrar, institute] =
             [&rules.notary, &rules.registrar, &rules.institute].map(|id| self.roles.is(id));
         Ok(match wait {
             Wait::Registration => {
                 let notary = notary
-                    .map(|notary| self.tags_of_registrar(notary))
+                    .map(|notary| self.notary_registration(notary))
                     .transpose()?;
                 match (registrar, notary) {
-                    (None, None) => self.awaited(&w.step_list(), &rules.registrar).await?,
+                    (None, None) => self.awaited(&msg.step_list(), &rules.registrar).await?,
                     (registrar, notary) => html! {
                         @if let Some(registrar) = registrar { (self.registration(registrar).await?) }
                         @if let Some(notary) = notary { (notary) }
@@ -63,15 +63,15 @@ impl Panels<'_> {
                 }
             }
             Wait::Notice { until_ms } => step(
-                &w.step_notice(),
+                &msg.step_notice(),
                 &html! {
-                    p { (w.list_is_public_until()) " " strong { (time(*until_ms)) } (w.stop()) (w.then_seed()) }
+                    p { (msg.list_is_public_until()) " " strong { (time(*until_ms)) } (msg.full_stop()) (msg.then_seed()) }
                     @if registrar.is_some() && !self.files.has(PUBLIC) { (self.public_list()) }
                 },
             ),
             Wait::Dice => match notary {
                 Some(notary) => self.digits(notary)?,
-                None => self.awaited(&w.step_digits(), &rules.notary).await?,
+                None => self.awaited(&msg.step_digits(), &rules.notary).await?,
             },
             Wait::Contributions { awaited, until_ms } => self.contributions(awaited, *until_ms),
             Wait::Absentees { awaited, since_ms } => self.contributions(awaited, *since_ms),
@@ -79,79 +79,79 @@ impl Panels<'_> {
             Wait::Results { published, of } => match institute {
                 Some(institute) => self.button(
                     "publish",
-                    &w.step_results(),
-                    &w.publish(),
+                    &msg.step_results(),
+                    &msg.publish(),
                     &[&institute.key],
                     &html! {
                         p { (count(*published)) " / " (count(*of)) }
                     },
                 ),
-                None => self.awaited(&w.step_results(), &rules.institute).await?,
+                None => self.awaited(&msg.step_results(), &rules.institute).await?,
             },
             Wait::Objections { until_ms } => html! {
-                (step(&w.step_objections(), &html! {
-                    p { (w.objections_until()) " " strong { (time(*until_ms)) } }
+                (step(&msg.step_objections(), &html! {
+                    p { (msg.objections_until()) " " strong { (time(*until_ms)) } }
                 }))
                 @if let Some(notary) = notary { (self.certificate(notary)) }
             },
             Wait::Rulings { open } => step(
-                &w.step_objections(),
-                &html! { p { (w.open_objections(count(u64::from(*open)))) } },
+                &msg.step_objections(),
+                &html! { p { (msg.open_objections(count(u64::from(*open)))) } },
             ),
             Wait::Certificate => match notary {
                 Some(notary) => self.certificate(notary),
-                None => self.awaited(&w.step_certificate(), &rules.notary).await?,
+                None => self.awaited(&msg.step_certificate(), &rules.notary).await?,
             },
-            Wait::Void { .. } => step(&w.step_void(), &html! { p { (w.must_be_voided()) } }),
+            Wait::Void { .. } => step(&msg.step_void(), &html! { p { (msg.must_be_voided()) } }),
             Wait::Choices { through, of } => {
-                let turns = html! { p { (w.turns(count(*through), count(*of))) } };
+                let turns = html! { p { (msg.turns(count(*through), count(*of))) } };
                 match notary {
                     Some(notary) => self.choices(notary, &turns),
                     None => {
-                        html! { (turns) (self.awaited(&w.step_choices(), &rules.notary).await?) }
+                        html! { (turns) (self.awaited(&msg.step_choices(), &rules.notary).await?) }
                     }
                 }
             }
-            Wait::Nothing => self.over(rules),
+            Wait::Nothing => self.finished(rules),
         })
     }
 
     /// A lottery that waits for nothing.
-    fn over(&self, rules: &v1::LotteryOpen) -> Markup {
-        let w = self.w;
+    fn finished(&self, rules: &v1::LotteryOpen) -> Markup {
+        let msg = self.msg;
         if self.lottery.state.stage() == v1::LotteryStage::Voided {
-            return step(&w.step_void(), &html! { p { (w.nobody_won()) } });
+            return step(&msg.step_void(), &html! { p { (msg.nobody_won()) } });
         }
-        let title = w.step_over();
+        let title = msg.step_over();
         if !rules.test_draw {
-            return step(&title, &html! { p { (w.lottery_is_over()) } });
+            return step(&title, &html! { p { (msg.lottery_is_over()) } });
         }
         let again = format!("/lotteries/new?like={}", self.lottery.id);
         step(
             &title,
             &html! {
-                p { (w.test_is_over()) }
-                p.actions { a.button href=(again) { (w.open_real_one()) } }
+                p { (msg.test_is_over()) }
+                p.actions { a.button href=(again) { (msg.open_real_one()) } }
             },
         )
     }
 
     /// The registrar's work on the list, up to its lock.
-    async fn registration(&self, registrar: &Author) -> Result<Markup, Wrong> {
-        let w = self.w;
+    async fn registration(&self, registrar: &Author) -> Result<Markup, DeskError> {
+        let msg = self.msg;
         let state = &self.lottery.state;
         let rules = self.lottery.rules()?;
         let corrections = state.corrections.len();
         let Some(list) = List::read(&self.files) else {
-            return Ok(step(&w.choose_list(), &self.choose_list()));
+            return Ok(step(&msg.choose_list(), &self.choose_list()));
         };
-        let again = html! { details { summary { (w.another_list()) } (self.choose_list()) } };
+        let again = html! { details { summary { (msg.another_list()) } (self.choose_list()) } };
         if list.is_registered(corrections) {
             let people = count(taking_part(state));
             return Ok(html! {
-                (self.button("freeze", &w.lock_list(), &w.draft_lock(), &[&registrar.key], &html! {
-                    p { (w.registered_people(people)) }
-                    p { (w.notary_compares()) " " a href=(self.file(OPEN_RECEIPTS)) download { (w.open_receipts()) } }
+                (self.button("freeze", &msg.lock_list(), &msg.draft_lock(), &[&registrar.key], &html! {
+                    p { (msg.registered_people(people)) }
+                    p { (msg.notary_compares()) " " a href=(self.file(OPEN_RECEIPTS)) download { (msg.open_receipts()) } }
                 }))
                 (again)
             });
@@ -159,10 +159,10 @@ impl Panels<'_> {
         let opened = html! {
             @if let Some(before) = list.registered {
                 (notice("care", &html! {
-                    p { strong { @if before < corrections { (w.list_was_reopened()) } @else { (w.not_locked_yet()) } } }
+                    p { strong { @if before < corrections { (msg.list_was_reopened()) } @else { (msg.not_locked_yet()) } } }
                     (form(&self.address("freeze"), &html! {
-                        (passphrase(w, &[&registrar.key]))
-                        button.second { (w.lock_without_changes()) }
+                        (passphrase(msg, &[&registrar.key]))
+                        button.second { (msg.lock_without_changes()) }
                     }))
                 }))
             }
@@ -172,24 +172,24 @@ impl Panels<'_> {
                 &self.address("columns"),
                 &html! {
                     (self.columns(&list)?)
-                    button { (w.check_list()) }
+                    button { (msg.check_list()) }
                 },
             );
             return Ok(html! {
                 (opened)
-                @if list.wrong > 0 {
+                @if list.invalid_lines > 0 {
                     (self.problems(&list))
-                    (step(&w.choose_corrected(), &self.choose_list()))
-                    details { summary { (w.choose_columns()) } (columns) }
+                    (step(&msg.choose_corrected(), &self.choose_list()))
+                    details { summary { (msg.choose_columns()) } (columns) }
                 } @else {
-                    (step(&w.choose_columns(), &columns))
+                    (step(&msg.choose_columns(), &columns))
                     (again)
                 }
             });
         }
         let tiers = rules.tiers.iter().zip(&list.by_tier);
-        let told_list = html! {
-            p { strong { (told(&list.name)) } ": " (w.people_count(count(list.people))) }
+        let summary = html! {
+            p { strong { (untrusted(&list.name)) } ": " (msg.people_count(count(list.people))) }
             @if rules.tiers.len() > 1 {
                 (facts(&tiers.map(|(tier, people)| (tier.name.clone(), html! { (count(*people)) })).collect::<Vec<_>>()))
             }
@@ -198,7 +198,7 @@ impl Panels<'_> {
         let Some(tag) = tag else {
             return Ok(notice(
                 "no",
-                &html! { p { strong { (w.tag_key_missing()) } } },
+                &html! { p { strong { (msg.tag_key_missing()) } } },
             ));
         };
         let keys = [&registrar.key, tag];
@@ -206,78 +206,78 @@ impl Panels<'_> {
         Ok(html! {
             (opened)
             @if self.files.has(RETURNED) {
-                (self.button("register", &w.register(), &w.register_people(count(list.people)), &keys, &told_list))
+                (self.button("register", &msg.register(), &msg.register_people(count(list.people)), &keys, &summary))
             } @else if self.files.has(INNER) {
-                (step(&w.hand_to_notary(), &html! {
-                    (told_list)
-                    p { (w.send_file_to()) " " (call(w, &self.settings, &notary)) }
-                    p.actions { a.button href=(self.file(INNER)) download { (w.save_file()) } }
-                    p { (w.then_returned()) }
-                    (receive(w))
+                (step(&msg.hand_to_notary(), &html! {
+                    (summary)
+                    p { (msg.send_file_to()) " " (contact(msg, &self.settings, &notary)) }
+                    p.actions { a.button href=(self.file(INNER)) download { (msg.save_file()) } }
+                    p { (msg.then_returned()) }
+                    (receive(msg))
                 }))
             } @else {
-                (self.button("tags", &w.prepare_for_notary(), &w.make_file(), &[tag], &told_list))
+                (self.button("tags", &msg.prepare_for_notary(), &msg.make_file(), &[tag], &summary))
             }
             (again)
         })
     }
 
     fn choose_list(&self) -> Markup {
-        let w = self.w;
+        let msg = self.msg;
         form(
             &self.address("list"),
             &html! {
-                (file(w, "list", &w.list(), &w.list_hint(), SHEETS))
-                button { (w.read_list()) }
+                (file(msg, "list", &msg.list(), &msg.list_hint(), SHEETS))
+                button { (msg.read_list()) }
             },
         )
     }
 
     /// Which columns of a list matter.
-    fn columns(&self, list: &List) -> Result<Markup, Wrong> {
-        let w = self.w;
+    fn columns(&self, list: &List) -> Result<Markup, DeskError> {
+        let msg = self.msg;
         let tiers = &self.lottery.rules()?.tiers;
-        let offer = &list.offer;
+        let preview = &list.preview;
         let columns = |chosen: &str| {
             html! {
-                @for (at, column) in offer.columns.iter().enumerate().filter(|(_, name)| !name.is_empty()) {
+                @for (at, column) in preview.columns.iter().enumerate().filter(|(_, name)| !name.is_empty()) {
                     option value=(column) selected[column == chosen] {
-                        (told(column)) @if let Some(example) = offer.example.get(at) { " (" (told(example)) ")" }
+                        (untrusted(column)) @if let Some(example) = preview.example.get(at) { " (" (untrusted(example)) ")" }
                     }
                 }
             }
         };
         let was_checked = !list.by_tier.is_empty();
         Ok(html! {
-            p { strong { (told(&list.name)) } }
-            (field(&w.identity_column(), &w.identity_hint(), &html! {
+            p { strong { (untrusted(&list.name)) } }
+            (field(&msg.identity_column(), &msg.identity_hint(), &html! {
                 select name="identity" { (columns(&list.identity)) }
             }))
             @if let [first, _, ..] = &tiers[..] {
-                (field(&w.tier_column(), "", &html! {
+                (field(&msg.tier_column(), "", &html! {
                     select name="tier" required {
-                        option value="" { (w.choose()) }
+                        option value="" { (msg.choose()) }
                         // Not empty, so that the browser knows that somebody chose it.
-                        option value=" " selected[list.tier.is_empty() && was_checked] { (w.everybody_in(told_plain(&first.name))) }
+                        option value=" " selected[list.tier.is_empty() && was_checked] { (msg.everybody_in(untrusted_str(&first.name))) }
                         (columns(&list.tier))
                     }
                 }))
                 @for value in list.unclear(tiers) {
                     label.field {
-                        span { (w.value_means(told_plain(value))) }
+                        span { (msg.value_means(untrusted_str(value))) }
                         input type="hidden" name="value" value=(value);
                         select name="means" {
-                            option value="" { (w.choose()) }
+                            option value="" { (msg.choose()) }
                             @for tier in tiers {
-                                option value=(tier.name) selected[list.tier_values.get(value) == Some(&tier.name)] { (told(&tier.name)) }
+                                option value=(tier.name) selected[list.tier_values.get(value) == Some(&tier.name)] { (untrusted(&tier.name)) }
                             }
                         }
                     }
                 }
             }
-            (field(&w.tickets_column(), "", &html! {
+            (field(&msg.tickets_column(), "", &html! {
                 select name="tickets" {
-                    option value="" { (w.one_ticket()) }
+                    option value="" { (msg.one_ticket()) }
                     (columns(&list.tickets))
                 }
             }))
@@ -286,32 +286,32 @@ impl Panels<'_> {
 
     /// The invalid lines, and what to do about each.
     fn problems(&self, list: &List) -> Markup {
-        let w = self.w;
+        let msg = self.msg;
         html! {
             (notice("no", &html! {
-                p { strong { (w.lines_to_correct(count(list.wrong))) } }
-                p { (w.correct_and_choose()) }
+                p { strong { (msg.lines_to_correct(count(list.invalid_lines))) } }
+                p { (msg.correct_and_choose()) }
             }))
             div.wide tabindex="0" {
                 table {
-                    thead { tr { th { (w.line()) } th { (w.problem()) } th { (w.what_to_do()) } } }
+                    thead { tr { th { (msg.line()) } th { (msg.problem()) } th { (msg.what_to_do()) } } }
                     tbody {
-                        @for (line, zh, en) in list.problems.iter().take(SHOWN) {
-                            @let (what, remedy) = parted(w.pick(zh, en));
+                        @for (line, zh, en) in list.problems.iter().take(MAX_SHOWN_PROBLEMS) {
+                            @let (what, remedy) = split_problem(msg.pick(zh, en));
                             tr {
                                 td { (line) }
-                                td { (told(what)) }
-                                td { @if remedy.is_empty() { (w.correct_line()) } @else { (told(remedy)) } }
+                                td { (untrusted(what)) }
+                                td { @if remedy.is_empty() { (msg.correct_line()) } @else { (untrusted(remedy)) } }
                             }
                         }
                     }
                 }
             }
             div.actions {
-                a.button.second href=(self.file(PROBLEMS)) download { (w.save_problems()) }
+                a.button.second href=(self.file(PROBLEMS)) download { (msg.save_problems()) }
                 @if !list.doubtful.is_empty() {
                     (form(&self.address("confirm"), &html! {
-                        button.second { (w.confirm_lines(join(&list.doubtful))) }
+                        button.second { (msg.confirm_lines(join(&list.doubtful))) }
                     }))
                 }
             }
@@ -319,67 +319,67 @@ impl Panels<'_> {
     }
 
     /// The notary's part in the registration.
-    fn tags_of_registrar(&self, notary: &Author) -> Result<Markup, Wrong> {
-        let w = self.w;
+    fn notary_registration(&self, notary: &Author) -> Result<Markup, DeskError> {
+        let msg = self.msg;
         let rules = self.lottery.rules()?;
         let Some(tag) = self.roles.tag(&rules.notary_tag_key_commitment) else {
             return Ok(notice(
                 "no",
-                &html! { p { strong { (w.tag_key_missing()) } } },
+                &html! { p { strong { (msg.tag_key_missing()) } } },
             ));
         };
         let compared = List::read(&self.files.compared());
         let is_registered = self.lottery.state.rows > 0;
         let returned = html! {
             @if !is_registered {
-                p { (w.return_file()) }
-                p.actions { a.button href=(self.file(OUTER)) download { (w.save_file()) } }
+                p { (msg.return_file()) }
+                p.actions { a.button href=(self.file(OUTER)) download { (msg.save_file()) } }
             }
             details open[compared.is_some() || is_registered] {
-                summary { (w.compare_rows()) }
-                p { (w.compare_rows_hint()) }
+                summary { (msg.compare_rows()) }
+                p { (msg.compare_rows_hint()) }
                 @if let Some(list) = &compared {
                     (form(&self.address("compare"), &html! {
                         (self.columns(list)?)
-                        (passphrase(w, &[tag]))
-                        button.second { (w.compare_now()) }
+                        (passphrase(msg, &[tag]))
+                        button.second { (msg.compare_now()) }
                     }))
                 }
                 (form(&self.address("compared"), &html! {
-                    (file(w, "list", &w.registrars_list(), "", SHEETS))
-                    (file(w, "receipts", &w.open_receipts(), "", ".csv"))
-                    button.second { (w.read_list()) }
+                    (file(msg, "list", &msg.registrars_list(), "", SHEETS))
+                    (file(msg, "receipts", &msg.open_receipts(), "", ".csv"))
+                    button.second { (msg.read_list()) }
                 }))
             }
-            p { (w.then_sign_lock()) }
-            (receive(w))
+            p { (msg.then_sign_lock()) }
+            (receive(msg))
         };
         Ok(if self.files.has(OUTER) {
             let title = if is_registered {
-                w.step_list()
+                msg.step_list()
             } else {
-                w.return_to_registrar()
+                msg.return_to_registrar()
             };
             step(&title, &returned)
         } else if self.files.has(RECEIVED) {
-            let about = html! { p { (w.registrars_file_is_here()) } };
+            let about = html! { p { (msg.registrars_file_is_here()) } };
             self.button(
                 "blind",
-                &w.add_notarys_part(),
-                &w.add_part(),
+                &msg.add_notarys_part(),
+                &msg.add_part(),
                 &[tag],
                 &about,
             )
         } else {
             step(
-                &w.step_list(),
-                &html! { p { (w.registrar_prepares(&notary.name)) } (receive(w)) },
+                &msg.step_list(),
+                &html! { p { (msg.registrar_prepares(&notary.name)) } (receive(msg)) },
             )
         })
     }
 
     fn public_list(&self) -> Markup {
-        let w = self.w;
+        let msg = self.msg;
         let Some(list) = List::read(&self.files) else {
             return html! {};
         };
@@ -387,47 +387,47 @@ impl Panels<'_> {
             &self.address("public-list"),
             &html! {
                 fieldset {
-                    legend { (w.columns_to_hide()) }
-                    @for column in list.offer.columns.iter().filter(|name| !name.is_empty()) {
-                        label.box { input type="checkbox" name="omit" value=(column) checked[*column == list.identity]; " " (told(column)) }
+                    legend { (msg.columns_to_hide()) }
+                    @for column in list.preview.columns.iter().filter(|name| !name.is_empty()) {
+                        label.box { input type="checkbox" name="omit" value=(column) checked[*column == list.identity]; " " (untrusted(column)) }
                     }
                 }
-                button { (w.make_public_list()) }
+                button { (msg.make_public_list()) }
             },
         )
     }
 
-    fn digits(&self, notary: &Author) -> Result<Markup, Wrong> {
-        let w = self.w;
+    fn digits(&self, notary: &Author) -> Result<Markup, DeskError> {
+        let msg = self.msg;
         let callers = self.lottery.rules()?.representatives;
         let callers = u64::from(callers).min(taking_part(&self.lottery.state));
         let hint = match callers {
-            0 => w.dice_hint(),
-            callers => w.digits_hint(count(callers)),
+            0 => msg.dice_hint(),
+            callers => msg.digits_hint(count(callers)),
         };
         Ok(step(
-            &w.step_digits(),
+            &msg.step_digits(),
             &form(
                 &self.address("dice"),
                 &html! {
-                    (field(&w.digits(), &hint, &html! {
+                    (field(&msg.digits(), &hint, &html! {
                         input name="digits" inputmode="numeric" autocomplete="off" required;
                     }))
                     @if callers > 0 {
-                        (field(&w.callers(), &w.callers_hint(), &html! {
+                        (field(&msg.callers(), &msg.callers_hint(), &html! {
                             input name="callers" autocomplete="off" required;
                         }))
                     }
-                    (file(w, "document", &w.recording(), &w.only_hash(), ""))
-                    (passphrase(w, &[&notary.key]))
-                    button { (w.record_digits()) }
+                    (file(msg, "document", &msg.recording(), &msg.only_hash(), ""))
+                    (passphrase(msg, &[&notary.key]))
+                    button { (msg.record_digits()) }
                 },
             ),
         ))
     }
 
     fn contributions(&self, awaited: &[&v1::Contributor], until_ms: u64) -> Markup {
-        let w = self.w;
+        let msg = self.msg;
         let ours = self.roles.contributes(awaited.iter().copied());
         let author = self.roles.any();
         let own = ours.map(|(_, named)| named.institution.as_str());
@@ -437,19 +437,19 @@ impl Panels<'_> {
             .filter(|name| Some(*name) != own && !self.roles.has_name(name))
             .collect();
         html! {
-            (step(&w.step_contributions(), &html! {
-                p { (w.contributions_until()) " " strong { (time(until_ms)) } }
+            (step(&msg.step_contributions(), &html! {
+                p { (msg.contributions_until()) " " strong { (time(until_ms)) } }
                 @if let (Some((seed, _)), Some(author)) = (ours, author) {
                     (form(&self.address("contribute"), &html! {
-                        p { (w.contribute_hint()) }
-                        (passphrase(w, &[seed, &author.key]))
-                        button { (w.contribute()) }
+                        p { (msg.contribute_hint()) }
+                        (passphrase(msg, &[seed, &author.key]))
+                        button { (msg.contribute()) }
                     }))
                 }
-                @if lacks_key { (notice("no", &html! { p { strong { (w.seed_key_missing()) } } })) }
+                @if lacks_key { (notice("no", &html! { p { strong { (msg.seed_key_missing()) } } })) }
                 @if !others.is_empty() {
-                    p { (w.still_awaited()) }
-                    ul { @for name in &others { li { (call(w, &self.settings, name)) } } }
+                    p { (msg.still_awaited()) }
+                    ul { @for name in &others { li { (contact(msg, &self.settings, name)) } } }
                 }
             }))
             @if ours.is_none() { (self.draw(&Wait::Draw)) }
@@ -458,45 +458,45 @@ impl Panels<'_> {
 
     /// Any office can fetch the random number that decides.
     fn draw(&self, wait: &Wait<'_>) -> Markup {
-        let w = self.w;
+        let msg = self.msg;
         let (Ok(beacon), Some(author)) = (self.lottery.beacon(), self.roles.any()) else {
             return html! {};
         };
         let mut keys = vec![&author.key];
         keys.extend(self.roles.beacon(beacon));
         let about = html! {
-            p { (w.draw_hint()) }
-            @if let Wait::Round { at_ms } = wait { p { (w.round_at()) " " strong { (time(*at_ms)) } } }
+            p { (msg.draw_hint()) }
+            @if let Wait::Round { at_ms } = wait { p { (msg.round_at()) " " strong { (time(*at_ms)) } } }
         };
-        self.button("draw", &w.step_draw(), &w.draw(), &keys, &about)
+        self.button("draw", &msg.step_draw(), &msg.draw(), &keys, &about)
     }
 
     fn certificate(&self, notary: &Author) -> Markup {
-        let w = self.w;
+        let msg = self.msg;
         step(
-            &w.step_certificate(),
+            &msg.step_certificate(),
             &form(
                 &self.address("certify"),
                 &html! {
-                    (file(w, "document", &w.deed(), &w.only_hash(), ""))
-                    (passphrase(w, &[&notary.key]))
-                    button { (w.certify()) }
+                    (file(msg, "document", &msg.deed(), &msg.only_hash(), ""))
+                    (passphrase(msg, &[&notary.key]))
+                    button { (msg.certify()) }
                 },
             ),
         )
     }
 
     fn choices(&self, notary: &Author, turns: &Markup) -> Markup {
-        let w = self.w;
+        let msg = self.msg;
         step(
-            &w.step_choices(),
+            &msg.step_choices(),
             &html! {
                 (turns)
                 (form(&self.address("choose"), &html! {
-                    (file(w, "choices", &w.choices_list(), &w.choices_hint(), SHEETS))
-                    (file(w, "document", &w.minutes_of_choice(), &w.only_hash(), ""))
-                    (passphrase(w, &[&notary.key]))
-                    button { (w.draft_choices()) }
+                    (file(msg, "choices", &msg.choices_list(), &msg.choices_hint(), SHEETS))
+                    (file(msg, "document", &msg.minutes_of_choice(), &msg.only_hash(), ""))
+                    (passphrase(msg, &[&notary.key]))
+                    button { (msg.draft_choices()) }
                 }))
             },
         )
@@ -504,21 +504,21 @@ impl Panels<'_> {
 
     /// Files that the office can save.
     pub fn files_to_save(&self) -> Markup {
-        let w = self.w;
+        let msg = self.msg;
         let known = [
-            (PUBLIC, w.public_list()),
-            (WINNERS, w.winners_list()),
-            (REPORT, w.report()),
+            (PUBLIC, msg.public_list()),
+            (WINNERS, msg.winners_list()),
+            (REPORT, msg.report()),
         ];
-        let there: Vec<_> = known
+        let present: Vec<_> = known
             .iter()
             .filter(|(name, _)| self.files.has(name))
             .collect();
         html! {
-            @if !there.is_empty() {
+            @if !present.is_empty() {
                 section {
-                    h2 { (w.files()) }
-                    ul.list { @for (name, label) in there {
+                    h2 { (msg.files()) }
+                    ul.list { @for (name, label) in present {
                         li { a href=(self.file(name)) target=[(*name == REPORT).then_some("_blank")] { (label) } }
                     } }
                 }
@@ -527,8 +527,8 @@ impl Panels<'_> {
     }
 
     /// What else the office can do, but does not have to.
-    pub fn more(&self, wait: &Wait<'_>) -> Result<Markup, Wrong> {
-        let w = self.w;
+    pub fn more(&self, wait: &Wait<'_>) -> Result<Markup, DeskError> {
+        let msg = self.msg;
         let (rules, state) = (self.lottery.rules()?, &self.lottery.state);
         let registrar = self.roles.is(&rules.registrar);
         let notary = self.roles.is(&rules.notary);
@@ -541,42 +541,42 @@ impl Panels<'_> {
         };
         Ok(html! {
             section.more-steps {
-                h2 { (w.more()) }
+                h2 { (msg.more()) }
                 @if registrar.is_some() && has_list {
-                    (plain("receipts", w.make_receipts()))
-                    @if is_frozen { details { summary { (w.public_list()) } (self.public_list()) } }
-                    @if is_drawn { (plain("winners", w.find_winners())) }
+                    (plain("receipts", msg.make_receipts()))
+                    @if is_frozen { details { summary { (msg.public_list()) } (self.public_list()) } }
+                    @if is_drawn { (plain("winners", msg.find_winners())) }
                 }
                 @if let Some(notary) = notary {
                     @if is_frozen && is_correctable(state, now_ms) {
                         details {
-                            summary { (w.correct_list()) }
+                            summary { (msg.correct_list()) }
                             (form(&self.address("correct"), &html! {
-                                (field(&w.numbers_to_remove(), &w.remove_hint(), &html! {
+                                (field(&msg.numbers_to_remove(), &msg.remove_hint(), &html! {
                                     input name="remove" autocomplete="off";
                                 }))
-                                (file(w, "document", &w.minutes(), &w.only_hash(), ""))
-                                (passphrase(w, &[&notary.key]))
-                                button { (w.draft_correction()) }
+                                (file(msg, "document", &msg.minutes(), &msg.only_hash(), ""))
+                                (passphrase(msg, &[&notary.key]))
+                                button { (msg.draft_correction()) }
                             }))
                         }
                     }
                 }
-                (plain("report", w.make_report()))
+                (plain("report", msg.make_report()))
                 @if self.roles.is(&state.organiser).is_some() {
-                    p { a href={ "/lotteries/new?like=" (self.lottery.id) } { (w.open_similar()) } }
+                    p { a href={ "/lotteries/new?like=" (self.lottery.id) } { (msg.open_similar()) } }
                 }
             }
         })
     }
 
     /// Somebody else has to act.
-    async fn awaited(&self, what: &str, id: &[u8]) -> Result<Markup, Wrong> {
+    async fn awaited(&self, what: &str, id: &[u8]) -> Result<Markup, DeskError> {
         let name = authors::name(self.session, id).await?;
-        let w = self.w;
+        let msg = self.msg;
         Ok(step(
             what,
-            &html! { p { (w.now_it_is_up_to()) " " (call(w, &self.settings, &name)) } (receive(w)) },
+            &html! { p { (msg.now_it_is_up_to()) " " (contact(msg, &self.settings, &name)) } (receive(msg)) },
         ))
     }
 
@@ -593,7 +593,7 @@ impl Panels<'_> {
             title,
             &html! {
                 (about)
-                (form(&self.address(action), &html! { (passphrase(self.w, keys)) button { (label) } }))
+                (form(&self.address(action), &html! { (passphrase(self.msg, keys)) button { (label) } }))
             },
         )
     }
@@ -613,10 +613,10 @@ fn step(title: &str, body: &Markup) -> Markup {
 }
 
 /// Where files from other offices are dropped.
-fn receive(w: Words) -> Markup {
+fn receive(msg: Messages) -> Markup {
     form(
         "/",
-        &html! { (file(w, "files", &w.received_file(), "", "")) button.second { (w.add()) } },
+        &html! { (file(msg, "files", &msg.received_file(), "", "")) button.second { (msg.add()) } },
     )
 }
 

@@ -3,7 +3,7 @@
 use cairn_keys::Purpose;
 use cairn_proto::v1;
 
-use crate::error::Wrong;
+use crate::error::DeskError;
 use crate::store::keys::{Author, Key, Keys};
 
 /// Who the office is in a lottery.
@@ -25,9 +25,9 @@ impl Roles {
     }
 
     /// The same, for a step that only this author can take.
-    pub fn office(&self, id: &[u8]) -> Result<&Author, Wrong> {
+    pub fn office(&self, id: &[u8]) -> Result<&Author, DeskError> {
         self.is(id).ok_or_else(|| {
-            Wrong::told(
+            DeskError::message(
                 "规则规定这一步由另一家单位完成。",
                 "By the rules, another office takes this step.",
             )

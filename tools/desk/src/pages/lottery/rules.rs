@@ -19,34 +19,34 @@ use cairn_proto::v1::{self, EntryKind, Role, Visibility};
 use maud::{Markup, html};
 use serde::Serialize;
 
-use crate::desk::{Answer, Desk, id};
-use crate::error::Wrong;
+use crate::desk::{Desk, Reply, parse_id};
+use crate::error::DeskError;
 use crate::store::offices::{Card, Office, cards, own_card};
 use crate::store::{draft_store, folder, keys};
 use crate::ui::form::Form;
-use crate::ui::messages::Words;
-use crate::ui::widgets::{self, Tab, field, notice, passphrase, told};
+use crate::ui::messages::Messages;
+use crate::ui::widgets::{self, Tab, field, notice, passphrase, untrusted};
 
 /// Rows of tiers in the form.
 const TIERS: usize = 4;
 /// Numbers of rows in a batch of results.
-const BATCH: u32 = 1_000;
+const ROWS_PER_BATCH: u32 = 1_000;
 /// The most people if the form does not say it.
-const PEOPLE: u32 = 1_000_000;
+const MAX_PEOPLE: u32 = 1_000_000;
 /// Least and most time from the close of contributions to the beacon's round, in milliseconds: half of it
 /// is left to certify the close.
-const MARGIN: (u64, u64) = (4_000, 600_000);
+const BEACON_MARGIN_MS: (u64, u64) = (4_000, 600_000);
 /// An hour and a day in milliseconds.
 const HOUR: u64 = 3_600_000;
 const DAY: u64 = 24 * HOUR;
 
 /// The empty form, or with `like=ID` one filled with the rules of that test draw.
-pub async fn blank(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> Response {
-    let shown = async {
-        let w = desk.words();
+pub async fn new_form(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> Response {
+    let reply = async {
+        let msg = desk.messages();
         let session = desk.session().await?;
-        let known = desk.keys();
-        let own = keys::authors(&session, &known).await?;
+        let own_keys = desk.keys();
+        let own = keys::authors(&session, &own_keys).await?;
         let Some(organiser) = own.first() else {
             return Err(keys::no_key(cairn_keys::Purpose::Author));
         };
@@ -60,36 +60,44 @@ pub async fn blank(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> 
             },
             Some(like) => v1::LotteryOpen {
                 test_draw: false,
-                ..Proven::read(&session, &id(like)?).await?.rules()?.clone()
+                ..Proven::read(&session, &parse_id(like)?)
+                    .await?
+                    .rules()?
+                    .clone()
             },
         };
         let mut cards = cards(&desk.folder);
-        cards.extend(own_card(&known, &own));
+        cards.extend(own_card(&own_keys, &own));
         let offices = Office::all(&session, &cards).await?;
         let with_tags = offices.iter().filter(|office| office.tag.is_some());
         let body = html! {
             div.page {
-                h1 { (w.new_lottery()) }
+                h1 { (msg.new_lottery()) }
                 @if with_tags.count() < 2 {
-                    (notice("care", &html! { p { strong { (w.cards_are_missing()) } } p { a href="/" { (w.inbox()) } } }))
+                    (notice("care", &html! { p { strong { (msg.cards_are_missing()) } } p { a href="/" { (msg.inbox()) } } }))
                 }
                 (widgets::form("/lotteries/new", &html! {
                     @if let Some(like) = like { input type="hidden" name="like" value=(like); }
-                    (fields(w, &session, &before, &offices))
-                    (passphrase(w, &[&organiser.key]))
-                    button { (w.draft_rules()) }
+                    (fields(msg, &session, &before, &offices))
+                    (passphrase(msg, &[&organiser.key]))
+                    button { (msg.draft_rules()) }
                 }))
             }
         };
-        Ok(Answer::Page(w.new_lottery(), body))
+        Ok(Reply::Page(msg.new_lottery(), body))
     };
-    desk.answer(Tab::Lotteries, shown).await
+    desk.respond(Tab::Lotteries, reply).await
 }
 
-fn fields(w: Words, session: &Session, before: &v1::LotteryOpen, offices: &[Office]) -> Markup {
-    let number = |name: &str, value: u64, least: u32| {
+fn fields(
+    msg: Messages,
+    session: &Session,
+    before: &v1::LotteryOpen,
+    offices: &[Office],
+) -> Markup {
+    let number = |name: &str, value: u64, min: u32| {
         html! {
-            input name=(name) type="number" min=(least) value=[(value > 0).then_some(value)];
+            input name=(name) type="number" min=(min) value=[(value > 0).then_some(value)];
         }
     };
     let office = |name: &str, chosen: &[u8], role: Role, with_tag: bool| {
@@ -97,7 +105,7 @@ fn fields(w: Words, session: &Session, before: &v1::LotteryOpen, offices: &[Offi
             select name=(name) required {
                 @for office in offices.iter().filter(|office| !with_tag || office.tag.is_some()) {
                     @let is_chosen = match chosen.is_empty() { true => office.role == role, false => office.id == hex::encode(chosen) };
-                    option value=(office.id) selected[is_chosen] { (widgets::office_label(w, office)) }
+                    option value=(office.id) selected[is_chosen] { (widgets::office_label(msg, office)) }
                 }
             }
         }
@@ -107,82 +115,82 @@ fn fields(w: Words, session: &Session, before: &v1::LotteryOpen, offices: &[Offi
         let named = &before.contributors;
         named.is_empty() || named.iter().any(|one| one.seed_key == member.seed_key)
     };
-    let is_first = before.title.is_empty();
+    let is_new_form = before.title.is_empty();
     // Short for a test draw; for the real one at least as long as usual.
-    let usual = |ms: u64, test: u64, real: u64| if is_first { test } else { ms.max(real) };
+    let usual = |ms: u64, test: u64, real: u64| if is_new_form { test } else { ms.max(real) };
     html! {
         fieldset {
-            legend { (w.test_first()) }
-            label.box { input type="radio" name="kind" value="test" checked[before.test_draw]; " " (w.a_test_draw()) }
-            label.box { input type="radio" name="kind" value="real" checked[!before.test_draw]; " " (w.the_real_draw()) }
+            legend { (msg.test_first()) }
+            label.box { input type="radio" name="kind" value="test" checked[before.test_draw]; " " (msg.a_test_draw()) }
+            label.box { input type="radio" name="kind" value="real" checked[!before.test_draw]; " " (msg.the_real_draw()) }
         }
-        (field(&w.title(), "", &html! { input name="title" value=(before.title) required; }))
-        (field(&w.contact(), &w.contact_hint(), &html! { input name="contact" value=(before.contact); }))
+        (field(&msg.title(), "", &html! { input name="title" value=(before.title) required; }))
+        (field(&msg.contact(), &msg.contact_hint(), &html! { input name="contact" value=(before.contact); }))
         fieldset {
-            legend { (w.tiers_and_prizes()) }
+            legend { (msg.tiers_and_prizes()) }
             @for at in 0..TIERS.max(before.tiers.len()) {
                 @let tier = before.tiers.get(at);
                 div.pair {
-                    input name="tier" aria-label=(w.tier_name(at + 1)) placeholder=(w.tier_name(at + 1)) value=(tier.map_or("", |tier| tier.name.as_str())) required[at == 0];
-                    input name="prizes" type="number" min="1" aria-label=(w.tier_prizes(at + 1)) placeholder=(w.tier_prizes(at + 1)) value=[tier.map(|tier| tier.quota)] required[at == 0];
+                    input name="tier" aria-label=(msg.tier_name(at + 1)) placeholder=(msg.tier_name(at + 1)) value=(tier.map_or("", |tier| tier.name.as_str())) required[at == 0];
+                    input name="prizes" type="number" min="1" aria-label=(msg.tier_prizes(at + 1)) placeholder=(msg.tier_prizes(at + 1)) value=[tier.map(|tier| tier.quota)] required[at == 0];
                 }
             }
-            label.box { input type="checkbox" name="rounds" checked[before.tiers.iter().any(|tier| tier.then > 0)]; " " (w.rounds()) }
-            label.box { input type="checkbox" name="order" checked[before.order_of_choice]; " " (w.order_of_choice()) }
-            (field(&w.waiting(), "", &number("waiting", before.tiers.last().map_or(0, |tier| tier.waiting_list.into()), 0)))
+            label.box { input type="checkbox" name="rounds" checked[before.tiers.iter().any(|tier| tier.then > 0)]; " " (msg.rounds()) }
+            label.box { input type="checkbox" name="order" checked[before.order_of_choice]; " " (msg.order_of_choice()) }
+            (field(&msg.waiting(), "", &number("waiting", before.tiers.last().map_or(0, |tier| tier.waiting_list.into()), 0)))
         }
-        (field(&w.identities(), "", &html! {
+        (field(&msg.identities(), "", &html! {
             select name="identity" {
-                @for (rule, label) in &identity_rules(w) { option value=(rule) selected[before.identity_rule.starts_with(rule)] { (label) } }
+                @for (rule, label) in &identity_rules(msg) { option value=(rule) selected[before.identity_rule.starts_with(rule)] { (label) } }
             }
         }))
-        (field(&w.notice_period(), &w.notice_period_hint(), &widgets::period(w, "notice", usual(before.notice_ms, 0, 3 * DAY))))
-        (field(&w.digits_from_applicants(), &w.digits_from_applicants_hint(), &number("callers", before.representatives.into(), 0)))
-        (field(&w.contribution_period(), "", &widgets::period(w, "contributions", usual(before.contribution_window_ms, HOUR / 6, HOUR))))
-        (field(&w.objection_period(), "", &widgets::period(w, "objections", usual(before.objection_window_ms, HOUR / 6, 3 * DAY))))
+        (field(&msg.notice_period(), &msg.notice_period_hint(), &widgets::period(msg, "notice", usual(before.notice_ms, 0, 3 * DAY))))
+        (field(&msg.digits_from_applicants(), &msg.digits_from_applicants_hint(), &number("callers", before.representatives.into(), 0)))
+        (field(&msg.contribution_period(), "", &widgets::period(msg, "contributions", usual(before.contribution_window_ms, HOUR / 6, HOUR))))
+        (field(&msg.objection_period(), "", &widgets::period(msg, "objections", usual(before.objection_window_ms, HOUR / 6, 3 * DAY))))
         fieldset {
-            legend { (w.offices()) }
-            (field(&w.notary(), "", &office("notary", &before.notary, Role::Notary, true)))
-            (field(&w.registrar(), "", &office("registrar", &before.registrar, Role::Registrar, true)))
-            (field(&w.institute(), "", &office("institute", &before.institute, Role::Institute, false)))
+            legend { (msg.offices()) }
+            (field(&msg.notary(), "", &office("notary", &before.notary, Role::Notary, true)))
+            (field(&msg.registrar(), "", &office("registrar", &before.registrar, Role::Registrar, true)))
+            (field(&msg.institute(), "", &office("institute", &before.institute, Role::Institute, false)))
         }
         fieldset {
-            legend { (w.contributors()) }
+            legend { (msg.contributors()) }
             @for member in members {
-                label.box { input type="checkbox" name="contributor" value=(hex::encode(&member.seed_key)) checked[is_in(member)]; " " (told(&member.institution)) }
+                label.box { input type="checkbox" name="contributor" value=(hex::encode(&member.seed_key)) checked[is_in(member)]; " " (untrusted(&member.institution)) }
             }
         }
-        (field(&w.randomness(), "", &html! {
+        (field(&msg.randomness(), "", &html! {
             select name="beacon" {
                 @for beacon in &session.chain.genesis.beacons {
-                    option value=(beacon.id) selected[before.beacon == chain_hash(beacon)[..]] { (told(&beacon.id)) " · " @if beacon.private { (w.private_beacon()) } @else { (w.public_beacon()) } }
+                    option value=(beacon.id) selected[before.beacon == chain_hash(beacon)[..]] { (untrusted(&beacon.id)) " · " @if beacon.private { (msg.private_beacon()) } @else { (msg.public_beacon()) } }
                 }
-                option value="" selected[!is_first && before.beacon.is_empty()] { (w.no_beacon()) }
+                option value="" selected[!is_new_form && before.beacon.is_empty()] { (msg.no_beacon()) }
             }
         }))
     }
 }
 
 /// What identifies people: the rule in words, and the description that can follow it.
-pub fn identity_rule(w: Words, rule: &str) -> String {
+pub fn identity_rule(msg: Messages, rule: &str) -> String {
     let (name, description) = rule.split_once(':').unwrap_or((rule, ""));
-    let known = identity_rules(w)
+    let known = identity_rules(msg)
         .into_iter()
         .find(|(known, _)| *known == name);
-    let told = known.map_or_else(|| name.to_owned(), |(_, told)| told);
+    let label = known.map_or_else(|| name.to_owned(), |(_, label)| label);
     match description.trim() {
-        "" => told,
-        description => format!("{told} ({description})"),
+        "" => label,
+        description => format!("{label} ({description})"),
     }
 }
 
 /// The names of all rules for identities, with what they mean.
-pub fn identity_rules(w: Words) -> [(&'static str, String); 4] {
+pub fn identity_rules(msg: Messages) -> [(&'static str, String); 4] {
     [
-        ("resident-id", w.by_resident_id()),
-        ("document", w.by_document()),
-        ("name", w.by_name()),
-        ("text", w.by_text()),
+        ("resident-id", msg.by_resident_id()),
+        ("document", msg.by_document()),
+        ("name", msg.by_name()),
+        ("text", msg.by_text()),
     ]
 }
 
@@ -240,13 +248,13 @@ impl Rules {
         cards: &[Card],
         members: &[v1::Member],
         before: &v1::LotteryOpen,
-    ) -> Result<Rules, Wrong> {
+    ) -> Result<Rules, DeskError> {
         let tag = |id: &str| {
             let card = cards.iter().find(|card| card.author == id);
             let tag = card.map(|card| card.tag_key_commitment.clone());
             let tag = tag.filter(|tag| !tag.is_empty());
             tag.ok_or_else(|| {
-                Wrong::told(
+                DeskError::message(
                     "还缺少公证处或登记单位的名片。",
                     "The card of the notary or the registrar is missing.",
                 )
@@ -271,13 +279,13 @@ impl Rules {
                 true => before.identity_rule.clone(),
                 false => identity.to_owned(),
             },
-            rows_per_batch: BATCH,
-            max_rows: most_rows(&tier, form.is_set("order")),
+            rows_per_batch: ROWS_PER_BATCH,
+            max_rows: max_rows(&tier, form.is_set("order")),
             with_dice: callers > 0 || dice,
             representatives: callers,
             contribution_window_ms,
             beacon_margin_ms: match beacon {
-                Some(_) => contribution_window_ms.clamp(MARGIN.0, MARGIN.1),
+                Some(_) => contribution_window_ms.clamp(BEACON_MARGIN_MS.0, BEACON_MARGIN_MS.1),
                 None => 0,
             },
             closed: beacon.is_none(),
@@ -285,7 +293,7 @@ impl Rules {
             objection_window_ms: form.period("objections")?,
             redemption_window_ms: before.redemption_window_ms,
             full_ranking: before.full_ranking,
-            max_attempts: Some(before.max_attempts).filter(|most| *most > 0),
+            max_attempts: Some(before.max_attempts).filter(|max| *max > 0),
             notice_ms: form.period("notice")?,
             order_of_choice: form.is_set("order"),
             test_draw: form.text("kind") != "real",
@@ -306,7 +314,7 @@ impl Rules {
 }
 
 /// The most people that the ledger's limit allows, because each can be in several rankings.
-fn most_rows(tiers: &[Tier], order_of_choice: bool) -> u32 {
+fn max_rows(tiers: &[Tier], order_of_choice: bool) -> u32 {
     let place = |name: &String| tiers.iter().position(|tier| tier.name == *name);
     let then = |tier: &Tier| tier.then.as_ref().and_then(place);
     let rules = v1::LotteryOpen {
@@ -321,12 +329,12 @@ fn most_rows(tiers: &[Tier], order_of_choice: bool) -> u32 {
         ..v1::LotteryOpen::default()
     };
     let rankings = u32::try_from(most_rankings(&rules)).unwrap_or(u32::MAX);
-    PEOPLE.min(MAX_LOTTERY_ROWS / rankings.max(1))
+    MAX_PEOPLE.min(MAX_LOTTERY_ROWS / rankings.max(1))
 }
 
 /// The tiers. In rounds, whoever is not drawn takes part in the next one, and only the last one has a
 /// waiting list.
-fn tiers(form: &Form) -> Result<Vec<Tier>, Wrong> {
+fn tiers(form: &Form) -> Result<Vec<Tier>, DeskError> {
     let names = form.all("tier").iter().zip(form.all("prizes"));
     let named: Vec<_> = names.filter(|(name, _)| !name.is_empty()).collect();
     let waiting = form.number("waiting").unwrap_or(0);
@@ -334,7 +342,7 @@ fn tiers(form: &Form) -> Result<Vec<Tier>, Wrong> {
     let tiers = named.iter().enumerate().map(|(at, (name, prizes))| {
         let then = named.get(at + 1).filter(|_| rounds);
         let quota = prizes.parse().map_err(|_| {
-            Wrong::told(
+            DeskError::message(
                 format!("“{name}”还没有名额数。"),
                 format!("Enter the number of prizes of \"{name}\"."),
             )
@@ -351,26 +359,29 @@ fn tiers(form: &Form) -> Result<Vec<Tier>, Wrong> {
 
 /// Drafts the opening, which the notary signs.
 pub async fn draft(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
-    let drafted = async {
+    let reply = async {
         let form = Form::read(&desk.folder, parts).await?;
         let session = connect(&desk.connection()?).await?;
-        let known = desk.keys();
-        let own = keys::authors(&session, &known).await?;
+        let own_keys = desk.keys();
+        let own = keys::authors(&session, &own_keys).await?;
         let organiser = own
             .first()
             .ok_or_else(|| keys::no_key(cairn_keys::Purpose::Author))?;
         let mut cards = cards(&desk.folder);
-        cards.extend(own_card(&known, &own));
+        cards.extend(own_card(&own_keys, &own));
         let before = match form.text("like") {
             "" => v1::LotteryOpen::default(),
-            like => Proven::read(&session, &id(like)?).await?.rules()?.clone(),
+            like => Proven::read(&session, &parse_id(like)?)
+                .await?
+                .rules()?
+                .clone(),
         };
         let rules = Rules::of(&form, &cards, &session.chain.members.members, &before)?;
         let signer = organiser.key.signer(&form.passphrases())?;
         let draft = sign(&desk, &session, &rules, &signer).await?;
-        Ok(Answer::Go(format!("/draft/{draft}")))
+        Ok(Reply::Redirect(format!("/draft/{draft}")))
     };
-    desk.answer(Tab::Lotteries, drafted).await
+    desk.respond(Tab::Lotteries, reply).await
 }
 
 async fn sign(
@@ -378,9 +389,9 @@ async fn sign(
     session: &Session,
     rules: &Rules,
     organiser: &dyn Signer,
-) -> Result<Hash, Wrong> {
-    let path = desk.folder.arriving().join("rules.toml");
-    let text = toml::to_string(rules).map_err(|error| folder::failed(&path, &error))?;
+) -> Result<Hash, DeskError> {
+    let path = desk.folder.uploads().join("rules.toml");
+    let text = toml::to_string(rules).map_err(|error| folder::file_error(&path, &error))?;
     folder::write(&path, text.as_bytes())?;
     let rules = read_rules(session, &path).await?;
     let (kind, body) = (
@@ -391,10 +402,10 @@ async fn sign(
     session.check(&entry).await?;
     let name = format!(
         "{}-{}.draft",
-        desk.words().rules(),
+        desk.messages().rules(),
         folder::file_name(&rules.title)
     );
-    Ok(draft_store::keep(
+    Ok(draft_store::save(
         &desk.folder,
         &session.chain.id,
         entry,

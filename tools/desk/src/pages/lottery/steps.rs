@@ -22,31 +22,31 @@ use cairn_office::lottery::{choices_file, freeze, tag_files};
 use cairn_proto::v1::{self, EntryKind, Visibility};
 
 use super::files::{Files, OPEN_RECEIPTS};
-use super::jobs::{self, Long, place, writing_place};
+use super::jobs::{self, JobKind, export_job_key, job_key};
 use super::list::List;
 use super::roles::Roles;
-use crate::desk::{Answer, Desk, id};
-use crate::error::Wrong;
+use crate::desk::{Desk, Reply, parse_id};
+use crate::error::DeskError;
 use crate::store::documents;
-use crate::store::draft_store::{self, Item};
+use crate::store::draft_store::{self, StoredDraft};
 use crate::store::folder::file_name;
 use crate::store::keys::{self, no_key};
 use crate::ui::form::Form;
 use crate::ui::widgets::Tab;
 
 /// Takes a step, and leads to the page that shows what came of it.
-pub async fn take(
+pub async fn handle_step(
     State(desk): State<Arc<Desk>>,
     Path((name, step)): Path<(String, String)>,
     parts: Multipart,
 ) -> Response {
-    let taken = async {
-        let id = id(&name)?;
+    let reply = async {
+        let id = parse_id(&name)?;
         let form = Form::read(&desk.folder, parts).await?;
         let draft = match step.as_str() {
             "freeze" | "correct" | "choose" => Some(draft(&desk, &id, &step, &form).await?),
             "stop" => {
-                desk.work.stop(&place(&id));
+                desk.jobs.stop(&job_key(&id));
                 None
             }
             "dice" | "contribute" => {
@@ -54,72 +54,72 @@ pub async fn take(
                 None
             }
             _ => {
-                let step = of_list(&desk, &id, &step, &form).await?;
+                let step = prepare_job(&desk, &id, &step, &form).await?;
                 if let Some(step) = step {
                     let job = jobs::start(&desk, id, step, form.passphrases())?;
-                    job.settle().await;
+                    job.wait_briefly().await;
                 }
                 None
             }
         };
-        Ok(Answer::Go(match draft {
+        Ok(Reply::Redirect(match draft {
             Some(draft) => format!("/draft/{draft}"),
             None => format!("/lottery/{id}"),
         }))
     };
-    desk.answer(Tab::Lotteries, taken).await
+    desk.respond(Tab::Lotteries, reply).await
 }
 
 /// Steps that read only files. Returns the long step that follows.
-async fn of_list(
+async fn prepare_job(
     desk: &Arc<Desk>,
     id: &Hash,
     step: &str,
     form: &Form,
-) -> Result<Option<Long>, Wrong> {
+) -> Result<Option<JobKind>, DeskError> {
     let files = Files::of(desk, id)?;
     let compared = files.compared();
     Ok(Some(match step {
         "list" if tag_files::announced(&form.file("list")?.path).is_some() => {
-            return Err(Wrong::told(
+            return Err(DeskError::message(
                 "这是公证处和登记单位交换的文件，不是名单。请把它放到收件箱。",
                 "This is a file that notary and registrar exchange, not a list. Add it to the inbox.",
             ));
         }
         "list" | "compared" | "columns" | "compare" | "confirm" => {
             // Steps that run read the list, too.
-            desk.work.check_free(&place(id))?;
-            desk.work.check_free(&writing_place(id))?;
+            desk.jobs.ensure_idle(&job_key(id))?;
+            desk.jobs.ensure_idle(&export_job_key(id))?;
             let lottery = Proven::read(&*desk.session().await?, id).await?;
             let tiers = &lottery.rules()?.tiers;
-            desk.work.forget(&place(id));
-            return of_columns(&files, &compared, step, form, tiers);
+            desk.jobs.clear_outcome(&job_key(id));
+            return update_list(&files, &compared, step, form, tiers);
         }
-        "tags" => Long::Tags,
-        "blind" => Long::Blind,
-        "register" => Long::Register,
-        "receipts" => Long::Receipts,
-        "public-list" => Long::PublicList(form.all("omit").to_vec()),
-        "draw" => Long::Draw,
-        "publish" => Long::Publish,
-        "certify" => Long::Certify(documents::keep(&desk.folder, form.file("document")?)?),
-        "winners" => Long::Winners,
-        "report" => Long::Report,
-        _ => return Err(Wrong::no_step()),
+        "tags" => JobKind::Tags,
+        "blind" => JobKind::Blind,
+        "register" => JobKind::Register,
+        "receipts" => JobKind::Receipts,
+        "public-list" => JobKind::PublicList(form.all("omit").to_vec()),
+        "draw" => JobKind::Draw,
+        "publish" => JobKind::Publish,
+        "certify" => JobKind::Certify(documents::save(&desk.folder, form.file("document")?)?),
+        "winners" => JobKind::Winners,
+        "report" => JobKind::Report,
+        _ => return Err(DeskError::unknown_step()),
     }))
 }
 
 /// Chooses a list and its columns. Returns the step that reads it, if enough is known about it.
-fn of_columns(
+fn update_list(
     files: &Files,
     compared: &Files,
     step: &str,
     form: &Form,
     tiers: &[v1::Tier],
-) -> Result<Option<Long>, Wrong> {
+) -> Result<Option<JobKind>, DeskError> {
     let (files, next) = match step {
-        "compared" | "compare" => (compared, Long::Compare),
-        _ => (files, Long::Check),
+        "compared" | "compare" => (compared, JobKind::Compare),
+        _ => (files, JobKind::Check),
     };
     let mut list = List::read(files).unwrap_or_default();
     match step {
@@ -131,7 +131,7 @@ fn of_columns(
             let receipts = form.file("receipts")?;
             files.create()?;
             List::replace(files, form.file("list")?, tiers.len())?;
-            files.take(receipts, OPEN_RECEIPTS)?;
+            files.move_in(receipts, OPEN_RECEIPTS)?;
             return Ok(None);
         }
         "confirm" => list.confirmed.append(&mut list.doubtful),
@@ -146,7 +146,7 @@ fn of_columns(
 }
 
 /// Steps that need a second signature. Returns the draft's id.
-async fn draft(desk: &Desk, id: &Hash, step: &str, form: &Form) -> Result<Hash, Wrong> {
+async fn draft(desk: &Desk, id: &Hash, step: &str, form: &Form) -> Result<Hash, DeskError> {
     let session = connect(&desk.connection()?).await?;
     let lottery = Proven::read(&session, id).await?;
     let rules = lottery.rules()?;
@@ -157,10 +157,10 @@ async fn draft(desk: &Desk, id: &Hash, step: &str, form: &Form) -> Result<Hash, 
         _ => roles.office(&rules.notary)?,
     };
     let signer = author.key.signer(&form.passphrases())?;
-    let out = draft_store::outgoing(&desk.folder);
+    let out = draft_store::new_draft_path(&desk.folder);
     let document =
-        || -> Result<_, Wrong> { Ok(documents::keep(&desk.folder, form.file("document")?)?) };
-    let (w, mut note) = (desk.words(), None);
+        || -> Result<_, DeskError> { Ok(documents::save(&desk.folder, form.file("document")?)?) };
+    let (msg, mut note) = (desk.messages(), None);
     let name = match step {
         "freeze" => {
             let (_, freeze) = freeze::proposal(&session, id).await?;
@@ -168,7 +168,7 @@ async fn draft(desk: &Desk, id: &Hash, step: &str, form: &Form) -> Result<Hash, 
             let entry = entries::compose(&session, kind, Visibility::Public, body, &signer).await?;
             session.check(&entry).await?;
             drafts::write_new(&out, &entry)?;
-            w.lock_list()
+            msg.lock_list()
         }
         "correct" => {
             let what = Correction {
@@ -177,7 +177,7 @@ async fn draft(desk: &Desk, id: &Hash, step: &str, form: &Form) -> Result<Hash, 
                 document: document()?,
             };
             correct::propose(&session, &signer, &what, &out).await?;
-            w.correct_list()
+            msg.correct_list()
         }
         _ => {
             let choices = choices_file::read(&form.file("choices")?.path, None, None)?;
@@ -187,43 +187,42 @@ async fn draft(desk: &Desk, id: &Hash, step: &str, form: &Form) -> Result<Hash, 
                 document: document()?,
             };
             let drafted = choose::propose(&session, &signer, &what, &out, &()).await?;
-            note = told_choices(&drafted);
-            w.step_choices()
+            note = choices_note(&drafted);
+            msg.step_choices()
         }
     };
     let name = format!("{name}-{}.draft", file_name(&rules.title));
     let draft = draft_store::add(&desk.folder, &session.chain.id, &out, &name)?;
     if let Some(note) = note {
-        let mut item = Item::read(&desk.folder, &draft)?;
-        item.about.note = (note.zh, note.en);
+        let mut item = StoredDraft::read(&desk.folder, &draft)?;
+        item.meta.note = (note.zh, note.en);
         item.write(&desk.folder)?;
     }
     Ok(draft)
 }
 
 /// What the notary should know about a draft of choices.
-fn told_choices(drafted: &Drafted) -> Option<Both> {
-    let mut told = (Vec::new(), Vec::new());
+fn choices_note(drafted: &Drafted) -> Option<Both> {
+    let (mut zh, mut en) = (Vec::new(), Vec::new());
     if drafted.left > 0 {
         let left = count(drafted.left as u64);
-        told.0.push(format!(
+        zh.push(format!(
             "一份草稿放不下全部选择，还有 {left} 位。这份记入账本后，再用同一份表格起草。"
         ));
-        told.1.push(format!(
+        en.push(format!(
             "One draft has no room for all choices: {left} are left. Draft them with the same list once this one is recorded."
         ));
     }
     if !drafted.replaced.is_empty() {
         let units = drafted.replaced.join(", ");
-        told.0.push(format!("更正了已记录的房源：{units}。"));
-        told.1
-            .push(format!("It corrects units that are recorded: {units}."));
+        zh.push(format!("更正了已记录的房源：{units}。"));
+        en.push(format!("It corrects units that are recorded: {units}."));
     }
-    Some(Both::of(told.0.concat(), told.1.join(" "))).filter(|told| !told.en.is_empty())
+    Some(Both::of(zh.concat(), en.join(" "))).filter(|note| !note.en.is_empty())
 }
 
 /// Steps that one office takes alone.
-async fn single(desk: &Arc<Desk>, id: Hash, step: &str, form: Form) -> Result<(), Wrong> {
+async fn single(desk: &Arc<Desk>, id: Hash, step: &str, form: Form) -> Result<(), DeskError> {
     let connection = desk.connection()?;
     let (ours, passphrases) = (desk.clone(), form.passphrases());
     let job = match step {
@@ -232,9 +231,9 @@ async fn single(desk: &Arc<Desk>, id: Hash, step: &str, form: Form) -> Result<()
                 digits: digits(form.text("digits"))?,
                 callers: numbers(form.text("callers"))?,
             };
-            let recording = documents::keep(&desk.folder, form.file("document")?)?;
-            let what = Both::of("正在记录数字", "Recording the digits");
-            desk.work.start(&place(&id), what, async move |_| {
+            let recording = documents::save(&desk.folder, form.file("document")?)?;
+            let title = Both::of("正在记录数字", "Recording the digits");
+            desk.jobs.start(&job_key(&id), title, async move |_| {
                 let session = connect(&connection).await?;
                 let notary = Proven::read(&session, &id).await?.rules()?.notary.clone();
                 let roles = roles(&ours, &session).await?;
@@ -244,8 +243,8 @@ async fn single(desk: &Arc<Desk>, id: Hash, step: &str, form: Form) -> Result<()
             })?
         }
         _ => {
-            let what = Both::of("正在提供随机数", "Contributing to the seed");
-            desk.work.start(&place(&id), what, async move |_| {
+            let title = Both::of("正在提供随机数", "Contributing to the seed");
+            desk.jobs.start(&job_key(&id), title, async move |_| {
                 let session = connect(&connection).await?;
                 let lottery = Proven::read(&session, &id).await?;
                 let roles = roles(&ours, &session).await?;
@@ -259,28 +258,28 @@ async fn single(desk: &Arc<Desk>, id: Hash, step: &str, form: Form) -> Result<()
             })?
         }
     };
-    job.settle().await;
+    job.wait_briefly().await;
     Ok(())
 }
 
-async fn roles(desk: &Desk, session: &Session) -> Result<Roles, Wrong> {
-    let known = desk.keys();
-    let authors = keys::authors(session, &known).await?;
-    Ok(Roles::new(known, authors))
+async fn roles(desk: &Desk, session: &Session) -> Result<Roles, DeskError> {
+    let own_keys = desk.keys();
+    let authors = keys::authors(session, &own_keys).await?;
+    Ok(Roles::new(own_keys, authors))
 }
 
 /// Numbers of applicants, however they are separated.
-fn numbers(typed: &str) -> Result<Vec<RowName>, Wrong> {
-    let words = typed.split([',', '，', '、', ' ', ';', '；', '\n', '\t']);
-    let words = words.filter(|word| !word.trim().is_empty());
-    words
-        .map(|word| {
-            let number = word.trim().parse().map(RowName::Number);
+fn numbers(typed: &str) -> Result<Vec<RowName>, DeskError> {
+    let parts = typed.split([',', '，', '、', ' ', ';', '；', '\n', '\t']);
+    let parts = parts.filter(|part| !part.trim().is_empty());
+    parts
+        .map(|part| {
+            let number = part.trim().parse().map(RowName::Number);
             number.map_err(|_| {
-                Wrong::told(
-                    format!("“{word}”不是编号。请用逗号分开编号，例如 18, 44。"),
+                DeskError::message(
+                    format!("“{part}”不是编号。请用逗号分开编号，例如 18, 44。"),
                     format!(
-                        "\"{word}\" is not a number. Separate numbers with commas, such as 18, 44."
+                        "\"{part}\" is not a number. Separate numbers with commas, such as 18, 44."
                     ),
                 )
             })
@@ -289,13 +288,14 @@ fn numbers(typed: &str) -> Result<Vec<RowName>, Wrong> {
 }
 
 /// Digits, with or without separators.
-fn digits(typed: &str) -> Result<Vec<u8>, Wrong> {
+fn digits(typed: &str) -> Result<Vec<u8>, DeskError> {
     let typed = typed
         .chars()
         .filter(|c| !c.is_whitespace() && !",，、;；".contains(*c));
     let digits = typed.map(|c| c.to_digit(10).and_then(|digit| u8::try_from(digit).ok()));
     let digits: Option<Vec<u8>> = digits.collect();
-    digits.ok_or_else(|| Wrong::told("数字只能是 0 到 9。", "Enter digits from 0 to 9 only."))
+    digits
+        .ok_or_else(|| DeskError::message("数字只能是 0 到 9。", "Enter digits from 0 to 9 only."))
 }
 
 #[cfg(test)]

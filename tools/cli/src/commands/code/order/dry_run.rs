@@ -21,7 +21,7 @@ pub async fn run(global: &Global, args: &Order, signers: &Signers) -> Result<(),
     if listed.codes.is_empty() {
         return Err(problems.into_failure(&args.from));
     }
-    let what = args.what(listed)?;
+    let what = args.to_order(listed)?;
     let session = session::connect(&global.settings()?).await?;
     let expected = dry_run(&session, signers, &what, &mut problems).await?;
     let rules = &expected.rules;

@@ -17,7 +17,7 @@ use cairn_office::key_file;
 use cairn_proto::v1::{self, CodeStatus, OrderMode};
 use clap::Args;
 
-use super::values::{BodyShown, Colour, parse_text};
+use super::values::{BodyVisibility, Colour, parse_text};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::{output, progress};
@@ -101,7 +101,7 @@ pub struct Order {
     dry_run: bool,
     /// Who may read the order's body and its codes on the ledger
     #[arg(long, value_enum, default_value = "restricted")]
-    visibility: BodyShown,
+    visibility: BodyVisibility,
 }
 
 /// Submits an order with all of its changes, or the missing part of it.
@@ -111,7 +111,7 @@ pub async fn run(global: &Global, args: Order) -> Result<(), Failure> {
     if args.dry_run {
         return dry_run::run(global, &args, &signers).await;
     }
-    let what = args.what(List::read(&args.from)?)?;
+    let what = args.to_order(List::read(&args.from)?)?;
     let session = session::connect(&global.settings()?).await?;
     let bar = progress::bar(global, 0, "changes");
     let ordered = order::order(&session, &signers, &what, &bar).await;
@@ -135,7 +135,7 @@ impl Order {
     }
 
     /// The order that the arguments describe, for some of the listed codes.
-    fn what(&self, listed: List) -> Result<order::Order, Failure> {
+    fn to_order(&self, listed: List) -> Result<order::Order, Failure> {
         let evidence = match &self.evidence {
             Some(path) => document_hash(path)?,
             None => hash::plain(&[]),
@@ -161,7 +161,7 @@ impl Order {
             ..Default::default()
         };
         Ok(order::Order {
-            codes: self.taken(listed)?,
+            codes: self.select_codes(listed)?,
             order,
             lapses_days: self.lapses_days,
             visibility: self.visibility.into(),
@@ -170,11 +170,11 @@ impl Order {
     }
 
     /// Selects the codes for the order from the listed ones.
-    fn taken(&self, mut listed: List) -> Result<List, Failure> {
-        let most = self.limit.unwrap_or(usize::MAX);
+    fn select_codes(&self, mut listed: List) -> Result<List, Failure> {
+        let limit = self.limit.unwrap_or(usize::MAX);
         let (path, found) = (self.from.display(), listed.codes.len());
-        let taken = listed.codes.into_iter().skip(self.skip).take(most);
-        listed.codes = taken.collect();
+        let selected = listed.codes.into_iter().skip(self.skip).take(limit);
+        listed.codes = selected.collect();
         match listed.codes.len() {
             0 => Err(Failure::Failed(format!(
                 "{path} has {}, and --skip and --limit leave none",

@@ -11,7 +11,7 @@ use crate::commands::code::values::{Colour, label};
 use crate::output::{count, line};
 
 /// Maximum number of rejected codes in a table. JSON output and the resume file contain all.
-const SHOWN_REJECTIONS: usize = 20;
+const MAX_SHOWN_REJECTIONS: usize = 20;
 
 /// The result, as it is printed.
 #[derive(Debug, Serialize)]
@@ -86,14 +86,14 @@ impl OrderedView {
         let Some(rejections) = &self.rejections else {
             return format!("{number}; codes were changed again since, see: cairn audit code");
         };
-        let shown = rejections.iter().take(SHOWN_REJECTIONS);
-        let shown = shown.map(|rejection| format!("\n{}  {}", rejection.code, rejection.reason));
+        let listed = rejections.iter().take(MAX_SHOWN_REJECTIONS);
+        let listed = listed.map(|rejection| format!("\n{}  {}", rejection.code, rejection.reason));
         let mut text = format!("{number}:");
-        text.extend(shown);
-        if rejections.len() > SHOWN_REJECTIONS {
+        text.extend(listed);
+        if rejections.len() > MAX_SHOWN_REJECTIONS {
             text.push_str(&format!(
                 "\nand {} more",
-                rejections.len() - SHOWN_REJECTIONS
+                rejections.len() - MAX_SHOWN_REJECTIONS
             ));
         }
         text

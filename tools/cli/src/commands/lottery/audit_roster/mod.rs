@@ -17,7 +17,7 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::output;
 use crate::progress::Notes;
-use view::Shown;
+use view::AuditView;
 
 /// Arguments of `cairn lottery audit-roster`.
 #[derive(Debug, Args)]
@@ -60,9 +60,9 @@ pub async fn run(global: &Global, args: AuditRoster) -> Result<(), Failure> {
     History::of(&chain, &record)?;
     let audited = audit(&chain, &record, &registrations, &Notes)?;
     let both = matches!(registrations.inner, Inner::Key(_));
-    let shown = Shown::of(both, &record.lottery, audited);
-    output::print(global, &shown, Shown::table);
-    shown.end()
+    let view = AuditView::of(both, &record.lottery, audited);
+    output::print(global, &view, AuditView::table);
+    view.to_result()
 }
 
 impl AuditRoster {

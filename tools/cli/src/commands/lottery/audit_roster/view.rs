@@ -18,7 +18,7 @@ const MAX_IN_TABLE: usize = 40;
 
 /// The result, as it is printed.
 #[derive(Debug, Serialize)]
-pub struct Shown {
+pub struct AuditView {
     ok: bool,
     lottery_id: String,
     stage: &'static str,
@@ -41,14 +41,14 @@ pub struct Shown {
     next: &'static str,
 }
 
-impl Shown {
+impl AuditView {
     /// Converts the findings. `both` is true if the tag keys of both institutions were available.
-    pub fn of(both: bool, lottery: &Proven, audited: Audited<'_>) -> Shown {
+    pub fn of(both: bool, lottery: &Proven, audited: Audited<'_>) -> AuditView {
         let mut findings = audited.findings;
         findings
             .listed
             .sort_by_key(|f| (f.line.unwrap_or(u64::MAX), f.serial));
-        Shown {
+        AuditView {
             ok: findings.count == 0,
             lottery_id: lottery.id.to_string(),
             stage: stage_label(lottery.state.stage()),
@@ -99,20 +99,20 @@ impl Shown {
         };
         lines.push(line("result", result));
         if !self.ok {
-            let mut told: Vec<String> = self
+            let mut listed: Vec<String> = self
                 .listed
                 .iter()
                 .take(MAX_IN_TABLE)
                 .map(Finding::told)
                 .collect();
-            if told.len() < self.findings {
-                let more = (self.findings - told.len()) as u64;
-                told.push(format!(
+            if listed.len() < self.findings {
+                let more = (self.findings - listed.len()) as u64;
+                listed.push(format!(
                     "and {} more; -o json lists {MAX_LISTED}",
                     count(more)
                 ));
             }
-            lines.push(line("findings", told.join("\n")));
+            lines.push(line("findings", listed.join("\n")));
         }
         lines.push(line("not shown", self.not_shown));
         lines.extend(self.certificate.summary());
@@ -120,7 +120,7 @@ impl Shown {
     }
 
     /// Fails if there are findings, with the next step.
-    pub fn end(&self) -> Result<(), Failure> {
+    pub fn to_result(&self) -> Result<(), Failure> {
         if self.ok {
             return Ok(());
         }
