@@ -22,26 +22,26 @@ use tonic_prost::ProstCodec;
 #[derive(Debug)]
 pub struct Echo {
     /// Where it listens.
-    pub at: SocketAddr,
+    pub address: SocketAddr,
     _stop: oneshot::Sender<()>,
 }
 
 impl Echo {
-    /// Starts the server on a new thread, which first calls `first`. It answers `CodeStatusService`
+    /// Starts the server on a new thread, which first calls `on_start`. It answers `CodeStatusService`
     /// with `bytes` bytes, over TLS if certificate and key are given.
     pub fn start(
         bytes: usize,
         identity: Option<Identity>,
-        first: impl FnOnce() + Send + 'static,
+        on_start: impl FnOnce() + Send + 'static,
     ) -> io::Result<Echo> {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_all()
             .build()?;
         let incoming = {
-            let _within = runtime.enter();
+            let _guard = runtime.enter();
             TcpIncoming::bind((Ipv4Addr::LOCALHOST, 0).into())?
         };
-        let at = incoming.local_addr()?;
+        let address = incoming.local_addr()?;
         let mut server = Server::builder();
         if let Some(identity) = identity {
             let tls = ServerTlsConfig::new().identity(identity);
@@ -51,7 +51,7 @@ impl Echo {
         // Two bytes of a message of some thousand are the field's number and length.
         let answer = Answer(Bytes::from(vec![7; bytes]));
         std::thread::spawn(move || {
-            first();
+            on_start();
             let served = server.add_service(answer).serve_with_incoming_shutdown(
                 incoming.with_nodelay(Some(true)),
                 async {
@@ -61,7 +61,7 @@ impl Echo {
             // Who calls sees that it ended, and why is of no use to them.
             let _ = runtime.block_on(served);
         });
-        Ok(Echo { at, _stop })
+        Ok(Echo { address, _stop })
     }
 }
 

@@ -17,26 +17,26 @@ use bytes::{Buf as _, Bytes, BytesMut};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::net::{TcpSocket, TcpStream, UnixStream};
 use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio::time::{Instant, sleep, sleep_until};
 use tokio_rustls::TlsConnector;
 
-use crate::http2::{Asked, End, Http2, Scheme};
+use crate::http2::{Attempt, Http2, Outcome, Scheme};
 use crate::tally::Tally;
 
 /// The most further attempts of a client after a timeout or rejection.
-const COMES_BACK: u8 = 2;
+const MAX_RETRIES: u8 = 2;
 /// The shortest pause before a further attempt. The longest is three times that.
-const REST_MS: u64 = 1_000;
+const RETRY_DELAY_MS: u64 = 1_000;
 /// The time for connecting before the first call is due.
 pub const LEAD: Duration = Duration::from_secs(1);
 /// Interval of checks for timeouts.
-const LOOK: Duration = Duration::from_millis(50);
+const TIMEOUT_CHECK_INTERVAL: Duration = Duration::from_millis(50);
 /// Pause before a failed connection is tried again.
-const PAUSE_MS: u64 = 100;
+const RECONNECT_DELAY_MS: u64 = 100;
 /// Above this rate per second, a connection's calls are sent in batches.
-const SENDS: f64 = 20_000.0;
+const BATCH_ABOVE_RATE: f64 = 20_000.0;
 /// Bytes that are read at once.
-const READ: usize = 16 << 10;
+const READ_BUFFER: usize = 16 << 10;
 /// The number of connections per part of a source address: its last two parts are 1 to 250.
 const ADDRESSES: usize = 250;
 
@@ -56,12 +56,12 @@ pub type Message = Arc<dyn Fn(u64) -> Bytes + Send + Sync>;
 #[derive(Clone)]
 pub struct LoadGenerator {
     /// The address of the node.
-    pub at: SocketAddr,
-    /// A Unix socket of the node. If it is set, `at` and `network` are not used.
+    pub address: SocketAddr,
+    /// A Unix socket of the node. If it is set, `address` and `network` are not used.
     pub socket: Option<PathBuf>,
     /// The method, such as `/package.Service/Method`.
     pub path: &'static str,
-    /// What the calls say.
+    /// Makes the request of each call.
     pub message: Message,
     /// The clients' addresses are 127.`network`.x.y.
     pub network: u8,
@@ -70,9 +70,9 @@ pub struct LoadGenerator {
     /// The rate of calls.
     pub pace: Pace,
     /// The timeout of a call.
-    pub patience: Duration,
+    pub timeout: Duration,
     /// Whether clients try again after a timeout or rejection.
-    pub comes_back: bool,
+    pub retry: bool,
     /// Which waiting call a connection sends first: the newest one, whose client will wait the
     /// longest, or the oldest.
     pub oldest_first: bool,
@@ -102,10 +102,10 @@ impl LoadGenerator {
         if let Some(socket) = &self.socket {
             return Ok(Box::new(UnixStream::connect(socket).await?));
         }
-        let stream = connect(from, self.at).await?;
+        let stream = connect(from, self.address).await?;
         Ok(match &self.tls {
             None => Box::new(stream),
-            Some(tls) => Box::new(tls.connect(self.at.ip().into(), stream).await?),
+            Some(tls) => Box::new(tls.connect(self.address.ip().into(), stream).await?),
         })
     }
 }
@@ -118,13 +118,13 @@ struct Client {
     until: Instant,
     /// When the next calls are due, how many, and how long after them the next ones.
     next: Instant,
-    together: u32,
-    every: Duration,
+    batch_size: u32,
+    interval: Duration,
     /// Due, and not sent yet; the oldest first.
-    waiting: VecDeque<Asked>,
-    /// Will come back.
-    resting: BinaryHeap<Reverse<(Instant, u8)>>,
-    looked: Instant,
+    waiting: VecDeque<Attempt>,
+    /// Retries by their due time, each with its number.
+    retry_queue: BinaryHeap<Reverse<(Instant, u8)>>,
+    last_timeout_check: Instant,
     sent: u64,
     tally: Tally,
 }
@@ -136,8 +136,8 @@ impl<S: AsyncRead + AsyncWrite + Send + Unpin> Stream for S {}
 
 /// An address of 127.0.0.0/8, all of which are this machine's.
 pub fn source(network: u8, number: usize) -> Ipv4Addr {
-    let place = |number: usize| u8::try_from(number % ADDRESSES).unwrap_or(0);
-    Ipv4Addr::new(127, network, place(number / ADDRESSES), 1 + place(number))
+    let octet = |number: usize| u8::try_from(number % ADDRESSES).unwrap_or(0);
+    Ipv4Addr::new(127, network, octet(number / ADDRESSES), 1 + octet(number))
 }
 
 /// A connection of which the node sees `from` as the caller.
@@ -149,10 +149,10 @@ pub async fn connect(from: Ipv4Addr, to: SocketAddr) -> io::Result<TcpStream> {
     Ok(stream)
 }
 
-/// A time below `most` milliseconds: those who come back do not come together.
-fn any_ms(most: u64) -> Duration {
+/// A time below `max` milliseconds, so that retries do not coincide.
+fn random_delay(max: u64) -> Duration {
     // Without randomness all of them wait for as long as they may.
-    Duration::from_millis(getrandom::u64().map_or(most, |random| random % most))
+    Duration::from_millis(getrandom::u64().map_or(max, |random| random % max))
 }
 
 /// Sends some of what there is to send, or else what the connection keeps back, as TLS does.
@@ -172,13 +172,14 @@ impl Client {
     ) -> Client {
         // One connection after another.
         let share = number as f64 / generator.connections as f64;
-        let (together, every, first) = match generator.pace {
+        let (batch_size, interval, first) = match generator.pace {
             Pace::Steady(rate) => {
-                let together = (rate / SENDS).ceil().max(1.0);
-                let every = generator.connections as f64 * together / rate.max(f64::MIN_POSITIVE);
+                let batch_size = (rate / BATCH_ABOVE_RATE).ceil().max(1.0);
+                let interval =
+                    generator.connections as f64 * batch_size / rate.max(f64::MIN_POSITIVE);
                 // An hour is longer than any run.
-                let every = Duration::from_secs_f64(every.min(3_600.0));
-                (together as u32, every, every.mul_f64(share))
+                let interval = Duration::from_secs_f64(interval.min(3_600.0));
+                (batch_size as u32, interval, interval.mul_f64(share))
             }
             // It begins once, and then answers are what calls wait for.
             Pace::Full(_) => (0, time, Duration::ZERO),
@@ -189,11 +190,11 @@ impl Client {
             began,
             until: began + time,
             next: began + first,
-            together,
-            every,
+            batch_size,
+            interval,
             waiting: VecDeque::new(),
-            resting: BinaryHeap::new(),
-            looked: began,
+            retry_queue: BinaryHeap::new(),
+            last_timeout_check: began,
             sent: 0,
             tally: Tally::default(),
         }
@@ -204,180 +205,195 @@ impl Client {
         sleep_until(self.began - LEAD.mul_f64(1.0 - share / 2.0)).await;
         let from = source(self.generator.network, self.number);
         loop {
-            self.look(Instant::now());
+            self.queue_due_calls(Instant::now());
             if self.is_done(0) {
                 return self.tally;
             }
             let steady = matches!(self.generator.pace, Pace::Steady(_));
             if self.generator.fresh && steady && self.waiting.is_empty() {
-                sleep_until(self.wakes(0)).await;
+                sleep_until(self.next_wakeup(0)).await;
                 continue;
             }
-            let made = timeout(self.generator.patience, self.generator.connect(from)).await;
+            let connected =
+                tokio::time::timeout(self.generator.timeout, self.generator.connect(from)).await;
             let scheme = match self.generator.tls {
                 None => Scheme::Http,
                 Some(_) => Scheme::Https,
             };
-            let mut http = Http2::new(self.generator.path, scheme, self.generator.at.to_string());
-            let talked = match made {
-                Ok(Ok(stream)) => self.talk(stream, &mut http).await,
+            let mut http = Http2::new(
+                self.generator.path,
+                scheme,
+                self.generator.address.to_string(),
+            );
+            let result = match connected {
+                Ok(Ok(stream)) => self.run_connection(stream, &mut http).await,
                 Ok(Err(error)) => Err(error),
                 Err(_) => Err(io::ErrorKind::TimedOut.into()),
             };
-            if self.is_done(0) && talked.is_ok() {
+            if self.is_done(0) && result.is_ok() {
                 // What a full pace has under way at its end counts as never made.
                 self.tally.due -= http.open() as u64;
                 self.tally.sent -= http.open() as u64;
             }
-            if talked.is_err() {
+            if result.is_err() {
                 self.tally.lost_connections += 1;
-                for asked in http.into_calls() {
-                    self.tally.cut_off += 1;
-                    self.rest(asked);
+                for attempt in http.into_calls() {
+                    self.tally.disconnected += 1;
+                    self.schedule_retry(attempt);
                 }
-                sleep(any_ms(PAUSE_MS)).await;
+                sleep(random_delay(RECONNECT_DELAY_MS)).await;
             }
         }
     }
 
-    /// Until all is said, or the connection ends.
-    async fn talk(&mut self, stream: Box<dyn Stream>, http: &mut Http2) -> io::Result<()> {
+    /// Makes calls until all are done, or the connection ends.
+    async fn run_connection(
+        &mut self,
+        stream: Box<dyn Stream>,
+        http: &mut Http2,
+    ) -> io::Result<()> {
         let (mut read, mut write) = tokio::io::split(stream);
-        let mut heard = BytesMut::with_capacity(READ);
-        let mut kept_back = false;
+        let mut received = BytesMut::with_capacity(READ_BUFFER);
+        let mut needs_flush = false;
         loop {
-            self.look(Instant::now());
-            self.give_up(http);
+            self.queue_due_calls(Instant::now());
+            self.cancel_expired(http);
             self.send(http);
-            let said_all = self.generator.fresh && http.was_used() && http.open() == 0;
-            if said_all || self.is_done(http.open()) {
+            let is_used_up = self.generator.fresh && http.was_used() && http.open() == 0;
+            if is_used_up || self.is_done(http.open()) {
                 return Ok(());
             }
             tokio::select! {
-                read = read.read_buf(&mut heard) => {
+                read = read.read_buf(&mut received) => {
                     if read? == 0 {
                         return Err(io::ErrorKind::UnexpectedEof.into());
                     }
                     let now = Instant::now();
-                    let taken = http.hear(&heard, |asked, end| self.ended(asked, end, now));
-                    heard.advance(taken);
-                    heard.reserve(READ);
+                    let taken = http.receive(&received, |attempt, outcome| self.ended(attempt, outcome, now));
+                    received.advance(taken);
+                    received.reserve(READ_BUFFER);
                 }
-                written = push(&mut write, &http.out), if kept_back || !http.out.is_empty() => {
+                written = push(&mut write, &http.out), if needs_flush || !http.out.is_empty() => {
                     let written = written?;
                     http.out.drain(..written);
-                    kept_back = written > 0;
+                    needs_flush = written > 0;
                 }
-                () = sleep_until(self.wakes(http.open())) => {}
+                () = sleep_until(self.next_wakeup(http.open())) => {}
             }
         }
     }
 
     /// Counts what is due by now, and who gave up before anything was sent.
-    fn look(&mut self, now: Instant) {
+    fn queue_due_calls(&mut self, now: Instant) {
         while self.next <= now && self.next < self.until {
-            for _ in 0..self.together {
-                self.waiting.push_back(Asked {
+            for _ in 0..self.batch_size {
+                self.waiting.push_back(Attempt {
                     due: self.next,
-                    tries: 0,
+                    retries: 0,
                 });
                 self.tally.due += 1;
             }
-            self.next += self.every;
+            self.next += self.interval;
         }
-        while let Some(&Reverse((due, tries))) = self.resting.peek()
+        while let Some(&Reverse((due, retries))) = self.retry_queue.peek()
             && due <= now
         {
-            self.resting.pop();
-            self.waiting.push_back(Asked { due, tries });
-            self.tally.came_back += 1;
+            self.retry_queue.pop();
+            self.waiting.push_back(Attempt { due, retries });
+            self.tally.retries += 1;
         }
-        while let Some(&asked) = self.waiting.front()
-            && asked.due + self.generator.patience <= now
+        while let Some(&attempt) = self.waiting.front()
+            && attempt.due + self.generator.timeout <= now
         {
             self.waiting.pop_front();
-            self.tally.gave_up += 1;
-            self.rest(asked);
+            self.tally.timed_out += 1;
+            self.schedule_retry(attempt);
         }
     }
 
     /// Gives up the calls that have waited too long for an answer.
-    fn give_up(&mut self, http: &mut Http2) {
+    fn cancel_expired(&mut self, http: &mut Http2) {
         let now = Instant::now();
-        if now < self.looked + LOOK {
+        if now < self.last_timeout_check + TIMEOUT_CHECK_INTERVAL {
             return;
         }
-        self.looked = now;
-        let Some(before) = now.checked_sub(self.generator.patience) else {
+        self.last_timeout_check = now;
+        let Some(before) = now.checked_sub(self.generator.timeout) else {
             return;
         };
-        http.give_up(before, |asked| {
-            self.tally.gave_up += 1;
-            self.rest(asked);
+        http.cancel_expired(before, |attempt| {
+            self.tally.timed_out += 1;
+            self.schedule_retry(attempt);
         });
     }
 
     fn send(&mut self, http: &mut Http2) {
         let (now, measured) = (Instant::now(), self.began..self.until);
         while http.has_room() && !(self.generator.fresh && http.was_used()) {
-            let asked = match self.generator.pace {
-                Pace::Full(most) if http.open() < most && measured.contains(&now) => {
+            let attempt = match self.generator.pace {
+                Pace::Full(max) if http.open() < max && measured.contains(&now) => {
                     self.tally.due += 1;
-                    Some(Asked { due: now, tries: 0 })
+                    Some(Attempt {
+                        due: now,
+                        retries: 0,
+                    })
                 }
                 Pace::Full(_) => None,
                 Pace::Steady(_) if self.generator.oldest_first => self.waiting.pop_front(),
                 Pace::Steady(_) => self.waiting.pop_back(),
             };
-            let Some(asked) = asked else { return };
+            let Some(attempt) = attempt else { return };
             let message = (self.generator.message)((self.number as u64) << 32 | self.sent);
-            let left = (asked.due + self.generator.patience).saturating_duration_since(now);
-            http.call(asked, &message, left);
+            let left = (attempt.due + self.generator.timeout).saturating_duration_since(now);
+            http.call(attempt, &message, left);
             self.sent += 1;
             self.tally.sent += 1;
         }
     }
 
-    fn ended(&mut self, asked: Asked, end: End, now: Instant) {
-        match end {
-            End::Answered if now <= asked.due + self.generator.patience => {
+    fn ended(&mut self, attempt: Attempt, outcome: Outcome, now: Instant) {
+        match outcome {
+            Outcome::Answered if now <= attempt.due + self.generator.timeout => {
                 let within = self.began <= now && now < self.until;
-                self.tally.answer(now - asked.due, within);
+                self.tally.answer(now - attempt.due, within);
                 return;
             }
-            End::Answered => self.tally.gave_up += 1,
-            End::Rejected => self.tally.rejected += 1,
+            Outcome::Answered => self.tally.timed_out += 1,
+            Outcome::Rejected => self.tally.rejected += 1,
         }
-        self.rest(asked);
+        self.schedule_retry(attempt);
     }
 
-    /// Who got no answer comes back after a while, in which others come back too.
-    fn rest(&mut self, asked: Asked) {
-        let again = Instant::now() + Duration::from_millis(REST_MS) + any_ms(2 * REST_MS);
-        if self.generator.comes_back && asked.tries < COMES_BACK && again < self.until {
-            self.resting.push(Reverse((again, asked.tries + 1)));
+    /// Schedules another attempt after a random delay, if one is left.
+    fn schedule_retry(&mut self, attempt: Attempt) {
+        let retry_at = Instant::now()
+            + Duration::from_millis(RETRY_DELAY_MS)
+            + random_delay(2 * RETRY_DELAY_MS);
+        if self.generator.retry && attempt.retries < MAX_RETRIES && retry_at < self.until {
+            self.retry_queue
+                .push(Reverse((retry_at, attempt.retries + 1)));
         }
     }
 
     /// Nothing is due any more, and nobody waits. A full pace ends with its time.
     fn is_done(&self, open: usize) -> bool {
-        let nobody = open == 0 && self.waiting.is_empty();
-        Instant::now() >= self.until && (nobody || matches!(self.generator.pace, Pace::Full(_)))
+        let is_idle = open == 0 && self.waiting.is_empty();
+        Instant::now() >= self.until && (is_idle || matches!(self.generator.pace, Pace::Full(_)))
     }
 
     /// When there is something to do without an answer.
-    fn wakes(&self, open: usize) -> Instant {
-        let mut wakes = match open > 0 || !self.waiting.is_empty() {
-            true => Instant::now() + LOOK,
+    fn next_wakeup(&self, open: usize) -> Instant {
+        let mut next_wakeup = match open > 0 || !self.waiting.is_empty() {
+            true => Instant::now() + TIMEOUT_CHECK_INTERVAL,
             false => self.until,
         };
         if self.next < self.until {
-            wakes = wakes.min(self.next);
+            next_wakeup = next_wakeup.min(self.next);
         }
-        if let Some(Reverse((due, _))) = self.resting.peek() {
-            wakes = wakes.min(*due);
+        if let Some(Reverse((due, _))) = self.retry_queue.peek() {
+            next_wakeup = next_wakeup.min(*due);
         }
-        wakes
+        next_wakeup
     }
 }
 
@@ -392,17 +408,17 @@ mod tests {
 
     const SHORT: Duration = Duration::from_millis(300);
 
-    fn generator(at: SocketAddr, path: &'static str) -> LoadGenerator {
+    fn generator(address: SocketAddr, path: &'static str) -> LoadGenerator {
         LoadGenerator {
-            at,
+            address,
             socket: None,
             path,
             message: Arc::new(|_| Bytes::new()),
             network: 9,
             connections: 10,
             pace: Pace::Steady(1_000.0),
-            patience: Duration::from_secs(60),
-            comes_back: false,
+            timeout: Duration::from_secs(60),
+            retry: false,
             oldest_first: false,
             fresh: false,
             tls: None,
@@ -415,29 +431,29 @@ mod tests {
 
     #[tokio::test]
     async fn every_call_of_a_server_that_answers_is_answered_over_old_and_new_connections() {
-        let made = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
-        let identity = Identity::from_pem(made.cert.pem(), made.key_pair.serialize_pem());
+        let generated = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
+        let identity = Identity::from_pem(generated.cert.pem(), generated.key_pair.serialize_pem());
         let clear = Echo::start(3_000, None, || {}).unwrap();
-        let secret = Echo::start(3_000, Some(identity), || {}).unwrap();
-        let ways = [(&clear, None), (&secret, Some(tls().unwrap()))];
+        let encrypted = Echo::start(3_000, Some(identity), || {}).unwrap();
+        let ways = [(&clear, None), (&encrypted, Some(tls().unwrap()))];
         for ((echo, tls), fresh) in ways.iter().flat_map(|way| [(way, false), (way, true)]) {
-            let mut generator = generator(echo.at, GET_STATUS);
+            let mut generator = generator(echo.address, GET_STATUS);
             generator.fresh = fresh;
             generator.tls = tls.clone();
             let tally = called(generator).await;
             assert_eq!((tally.due, tally.sent, tally.answered()), (300, 300, 300));
             assert_eq!((tally.rejected, tally.lost_connections), (0, 0));
         }
-        let mut full = generator(clear.at, GET_STATUS);
+        let mut full = generator(clear.address, GET_STATUS);
         full.pace = Pace::Full(8);
         let tally = called(full).await;
-        assert!(tally.within > 0 && tally.cut_off == 0, "{tally:?}");
+        assert!(tally.within > 0 && tally.disconnected == 0, "{tally:?}");
     }
 
     #[tokio::test]
     async fn what_has_no_message_is_rejected() {
         let echo = Echo::start(3_000, None, || {}).unwrap();
-        let tally = called(generator(echo.at, "/cairn.v1.NoService/Nothing")).await;
+        let tally = called(generator(echo.address, "/cairn.v1.NoService/Nothing")).await;
         assert_eq!((tally.due, tally.rejected, tally.answered()), (300, 300, 0));
     }
 
@@ -445,16 +461,16 @@ mod tests {
     async fn who_is_not_answered_gives_up_and_comes_back_and_nobody_is_counted_twice() {
         let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let mut generator = generator(silent.local_addr().unwrap(), GET_STATUS);
-        generator.patience = SHORT / 10;
-        generator.comes_back = true;
-        let time = Duration::from_millis(3 * REST_MS);
+        generator.timeout = SHORT / 10;
+        generator.retry = true;
+        let time = Duration::from_millis(3 * RETRY_DELAY_MS);
         let tally = generator.call(Instant::now() + LEAD, time).await;
         assert_eq!((tally.due, tally.answered()), (3_000, 0));
         assert!(
-            tally.came_back > 0 && tally.came_back <= 2 * tally.due,
+            tally.retries > 0 && tally.retries <= 2 * tally.due,
             "{tally:?}"
         );
-        assert_eq!(tally.gave_up, tally.due + tally.came_back);
+        assert_eq!(tally.timed_out, tally.due + tally.retries);
     }
 
     #[test]

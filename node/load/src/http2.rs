@@ -47,27 +47,27 @@ pub enum Scheme {
     Https,
 }
 
-/// A call that somebody wants to make.
+/// One attempt at a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Asked {
+pub struct Attempt {
     /// When it was to be made, whatever came in between.
     pub due: Instant,
     /// How many times the same person tried before.
-    pub tries: u8,
+    pub retries: u8,
 }
 
 /// How a call ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum End {
-    /// With a message.
+pub enum Outcome {
+    /// The response had a message.
     Answered,
-    /// Without.
+    /// The response had no message.
     Rejected,
 }
 
 #[derive(Debug)]
 struct Call {
-    asked: Asked,
+    attempt: Attempt,
     answered: bool,
 }
 
@@ -84,7 +84,7 @@ pub struct Http2 {
     first: u32,
     open: usize,
     /// How many may be under way: one, until the node says it.
-    most: usize,
+    max_streams: usize,
     window: i64,
     received: u32,
     closing: bool,
@@ -101,7 +101,7 @@ impl Http2 {
             calls: VecDeque::new(),
             first: 1,
             open: 0,
-            most: 1,
+            max_streams: 1,
             window: FIRST_WINDOW,
             received: 0,
             closing: false,
@@ -131,13 +131,16 @@ impl Http2 {
 
     /// Whether the node takes another call now. What was not sent yet is not added to for ever.
     pub fn has_room(&self) -> bool {
-        !self.closing && self.open < self.most && self.window > 0 && self.out.len() < MAX_FRAME
+        !self.closing
+            && self.open < self.max_streams
+            && self.window > 0
+            && self.out.len() < MAX_FRAME
     }
 
     /// Makes a call, for which its caller waits so long from now on.
-    pub fn call(&mut self, asked: Asked, message: &[u8], patience: Duration) {
+    pub fn call(&mut self, attempt: Attempt, message: &[u8], timeout: Duration) {
         let number = self.first + 2 * u32::try_from(self.calls.len()).unwrap_or(u32::MAX / 2);
-        let headers = self.headers(number == 1, patience);
+        let headers = self.headers(number == 1, timeout);
         self.frame(HEADERS, END_HEADERS, number, &headers);
         // Not compressed; and then the message's length.
         let mut data = vec![0];
@@ -146,13 +149,13 @@ impl Http2 {
         self.frame(DATA, END_STREAM, number, &data);
         self.window -= i64::try_from(data.len()).unwrap_or(0);
         let answered = false;
-        self.calls.push_back(Some(Call { asked, answered }));
+        self.calls.push_back(Some(Call { attempt, answered }));
         self.open += 1;
     }
 
     /// The header block (RFC 7541). The first one puts five fields into the connection's table, whose
     /// newest field has the number 62; later ones name them.
-    fn headers(&self, first: bool, patience: Duration) -> Vec<u8> {
+    fn headers(&self, first: bool, timeout: Duration) -> Vec<u8> {
         // POST, and the scheme.
         let scheme = match self.scheme {
             Scheme::Http => 0x86,
@@ -164,7 +167,7 @@ impl Http2 {
             block.push(u8::try_from(text.len()).unwrap_or(0));
             block.extend_from_slice(text.as_bytes());
         };
-        let patience = format!("{:05}m", patience.as_millis().min(99_999));
+        let timeout = format!("{:05}m", timeout.as_millis().min(99_999));
         if first {
             // :path, :authority and content-type have numbers of their own; te and grpc-timeout do not.
             block.push(0x44);
@@ -183,27 +186,27 @@ impl Http2 {
             // Not kept in the table: the name's number, 62, is 15 and 47.
             block.extend_from_slice(&[0x0f, 47]);
         }
-        text(&mut block, &patience);
+        text(&mut block, &timeout);
         block
     }
 
     /// Ends the calls that were due before `before`, as a client does whose time is up.
-    pub fn give_up(&mut self, before: Instant, mut whose: impl FnMut(Asked)) {
+    pub fn cancel_expired(&mut self, before: Instant, mut on_cancelled: impl FnMut(Attempt)) {
         for index in 0..self.calls.len() {
-            let late = self.calls[index].take_if(|call| call.asked.due < before);
+            let late = self.calls[index].take_if(|call| call.attempt.due < before);
             if let Some(call) = late {
                 self.open -= 1;
                 let number = self.first + 2 * u32::try_from(index).unwrap_or(0);
                 self.frame(RST_STREAM, 0, number, &CANCEL.to_be_bytes());
-                whose(call.asked);
+                on_cancelled(call.attempt);
             }
         }
         self.forget_ended();
     }
 
     /// The calls under way, whose connection has ended.
-    pub fn into_calls(self) -> impl Iterator<Item = Asked> {
-        self.calls.into_iter().flatten().map(|call| call.asked)
+    pub fn into_calls(self) -> impl Iterator<Item = Attempt> {
+        self.calls.into_iter().flatten().map(|call| call.attempt)
     }
 
     fn forget_ended(&mut self) {
@@ -213,8 +216,8 @@ impl Http2 {
         }
     }
 
-    /// Takes in what the node sent; how many bytes of it, and `ended` for every call that ended.
-    pub fn hear(&mut self, bytes: &[u8], mut ended: impl FnMut(Asked, End)) -> usize {
+    /// Takes in what the node sent; how many bytes of it, and `on_ended` for every call that ended.
+    pub fn receive(&mut self, bytes: &[u8], mut on_ended: impl FnMut(Attempt, Outcome)) -> usize {
         let mut at = 0;
         while let Some(header) = bytes.get(at..at + FRAME_HEADER) {
             let length = u32::from_be_bytes([0, header[0], header[1], header[2]]) as usize;
@@ -225,8 +228,8 @@ impl Http2 {
             at = begin + length;
             let (kind, flags) = (header[3], header[4]);
             let stream = number(&header[5..]) & (u32::MAX >> 1);
-            if let Some((asked, end)) = self.take_in(kind, flags, stream, payload) {
-                ended(asked, end);
+            if let Some((attempt, outcome)) = self.handle_frame(kind, flags, stream, payload) {
+                on_ended(attempt, outcome);
             }
         }
         if self.received > WINDOW / 2 {
@@ -238,13 +241,13 @@ impl Http2 {
         at
     }
 
-    fn take_in(
+    fn handle_frame(
         &mut self,
         kind: u8,
         flags: u8,
         stream: u32,
         payload: &[u8],
-    ) -> Option<(Asked, End)> {
+    ) -> Option<(Attempt, Outcome)> {
         match kind {
             DATA => {
                 self.received += u32::try_from(payload.len()).unwrap_or(0);
@@ -253,11 +256,12 @@ impl Http2 {
                 }
             }
             SETTINGS if flags & ACK == 0 => {
-                let most = payload.chunks_exact(6).find_map(|setting| {
+                let max_streams = payload.chunks_exact(6).find_map(|setting| {
                     let name = u16::from_be_bytes([setting[0], setting[1]]);
                     (name == MAX_CONCURRENT_STREAMS).then(|| number(&setting[2..]))
                 });
-                self.most = most.map_or(usize::MAX, |most| most as usize);
+                self.max_streams =
+                    max_streams.map_or(usize::MAX, |max_streams| max_streams as usize);
                 self.frame(SETTINGS, ACK, 0, &[]);
             }
             PING if flags & ACK == 0 => self.frame(PING, ACK, 0, payload),
@@ -272,12 +276,12 @@ impl Http2 {
         }
         let call = self.slot(stream)?.take()?;
         self.open -= 1;
-        let end = if call.answered {
-            End::Answered
+        let outcome = if call.answered {
+            Outcome::Answered
         } else {
-            End::Rejected
+            Outcome::Rejected
         };
-        Some((call.asked, end))
+        Some((call.attempt, outcome))
     }
 
     fn slot(&mut self, stream: u32) -> Option<&mut Option<Call>> {

@@ -2,6 +2,13 @@
 //!
 //! The caller limits connections, calls and time. Which node is tested, and which results are
 //! expected, is defined in `cairn-node rehearse` and `testnet/bench`.
+//!
+//! # Modules
+//!
+//! - `generator`: the clients: connections, the times of calls, timeouts and retries.
+//! - `http2`, `tls`: the protocols that they speak, at a small cost per call.
+//! - `tally`: the statistics of their calls.
+//! - `echo`: a server that does no work, for comparison.
 
 mod echo;
 mod generator;
@@ -11,7 +18,7 @@ mod tls;
 
 pub use echo::Echo;
 pub use generator::{LEAD, LoadGenerator, Message, Pace, connect, source};
-pub use http2::{Asked, End, Http2, Scheme};
+pub use http2::{Attempt, Http2, Scheme};
 pub use tally::Tally;
 pub use tls::tls;
 

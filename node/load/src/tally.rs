@@ -8,7 +8,7 @@ pub struct Tally {
     /// Calls that were due, whatever their result.
     pub due: u64,
     /// Further attempts after a failed call.
-    pub came_back: u64,
+    pub retries: u64,
     /// Calls that were sent to the node.
     pub sent: u64,
     /// Answers during the measurement.
@@ -16,9 +16,9 @@ pub struct Tally {
     /// Answers without a message, which are rejections.
     pub rejected: u64,
     /// Calls that timed out.
-    pub gave_up: u64,
+    pub timed_out: u64,
     /// Calls whose connection ended.
-    pub cut_off: u64,
+    pub disconnected: u64,
     /// Connections that failed or were closed by the node.
     pub lost_connections: u64,
     /// Response times of answered calls, in microseconds.
@@ -40,16 +40,16 @@ impl Tally {
 
     /// The share of all calls, further attempts included, that were answered in time.
     pub fn served(&self) -> f64 {
-        self.answered() as f64 / (self.due + self.came_back).max(1) as f64
+        self.answered() as f64 / (self.due + self.retries).max(1) as f64
     }
 
     /// The time within which this share of all calls was answered, or `None` if fewer were. It
     /// refers to all calls: otherwise a node that answers one call in a hundred would look fast.
-    pub fn time_of(&self, share: f64) -> Option<Duration> {
-        let calls = self.due + self.came_back;
-        let enough = (calls as f64 * share).ceil() as usize;
+    pub fn percentile(&self, share: f64) -> Option<Duration> {
+        let calls = self.due + self.retries;
+        let rank = (calls as f64 * share).ceil() as usize;
         let mut times = self.times.clone();
-        let index = enough.checked_sub(1).filter(|&index| index < times.len())?;
+        let index = rank.checked_sub(1).filter(|&index| index < times.len())?;
         let (_, time, _) = times.select_nth_unstable(index);
         Some(Duration::from_micros((*time).into()))
     }
@@ -58,22 +58,22 @@ impl Tally {
     pub fn add(&mut self, other: Tally) {
         let Tally {
             due,
-            came_back,
+            retries,
             sent,
             within,
             rejected,
-            gave_up,
-            cut_off,
+            timed_out,
+            disconnected,
             lost_connections,
             times,
         } = other;
         self.due += due;
-        self.came_back += came_back;
+        self.retries += retries;
         self.sent += sent;
         self.within += within;
         self.rejected += rejected;
-        self.gave_up += gave_up;
-        self.cut_off += cut_off;
+        self.timed_out += timed_out;
+        self.disconnected += disconnected;
         self.lost_connections += lost_connections;
         self.times.extend(times);
     }
@@ -86,7 +86,7 @@ mod tests {
     #[test]
     fn shares_and_times_are_of_all_that_were_added() {
         let mut all = Tally::default();
-        assert_eq!((all.time_of(0.5), all.served()), (None, 0.0));
+        assert_eq!((all.percentile(0.5), all.served()), (None, 0.0));
         for from in [1, 51] {
             let mut one = Tally {
                 due: 100,
@@ -96,8 +96,8 @@ mod tests {
             all.add(one);
         }
         assert_eq!((all.answered(), all.within, all.served()), (100, 99, 0.5));
-        assert_eq!(all.time_of(0.25), Some(Duration::from_millis(50)));
-        assert_eq!(all.time_of(0.5), Some(Duration::from_millis(100)));
-        assert_eq!(all.time_of(0.99), None, "half of them got no answer");
+        assert_eq!(all.percentile(0.25), Some(Duration::from_millis(50)));
+        assert_eq!(all.percentile(0.5), Some(Duration::from_millis(100)));
+        assert_eq!(all.percentile(0.99), None, "half of them got no answer");
     }
 }

@@ -18,7 +18,7 @@ pub fn tls() -> Result<TlsConnector, Error> {
     let mut config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
         .with_safe_default_protocol_versions()?
         .dangerous()
-        .with_custom_certificate_verifier(Arc::new(Anybody))
+        .with_custom_certificate_verifier(Arc::new(NoCertVerifier))
         .with_no_client_auth();
     config.alpn_protocols = vec![b"h2".to_vec()];
     config.resumption = Resumption::disabled();
@@ -26,9 +26,9 @@ pub fn tls() -> Result<TlsConnector, Error> {
 }
 
 #[derive(Debug)]
-struct Anybody;
+struct NoCertVerifier;
 
-impl ServerCertVerifier for Anybody {
+impl ServerCertVerifier for NoCertVerifier {
     fn verify_server_cert(
         &self,
         _: &CertificateDer<'_>,

@@ -98,7 +98,7 @@ impl Callers {
             return Ok(());
         }
         let method = path.rsplit('/').next().unwrap_or_default();
-        let for_whom = match callers {
+        let advice = match callers {
             [] => return Err(Status::unimplemented("there is no such method")),
             [Operator] => {
                 "the operator alone: ask on the node's machine, as cairn-node status does"
@@ -109,7 +109,7 @@ impl Callers {
             }
             _ => "those who hand in entries: ask the node's public listener",
         };
-        let message = format!("{method} is for {for_whom}");
+        let message = format!("{method} is for {advice}");
         Err(Failure::new(Code::PermissionDenied, reason::METHOD_RESTRICTED, message).into())
     }
 }

@@ -22,23 +22,23 @@ use super::limits::connections::Connection;
 /// The file in the data folder.
 const FILE: &str = "reads.log";
 
-/// The file.
+/// The path of the audit log.
 #[derive(Debug)]
-pub struct Record(PathBuf);
+pub struct AuditLog(PathBuf);
 
-impl Record {
-    /// The record of the node whose data folder this is.
-    pub fn new(data: &Path) -> Record {
-        Record(data.join(FILE))
+impl AuditLog {
+    /// The audit log of the node whose data folder this is.
+    pub fn new(data: &Path) -> AuditLog {
+        AuditLog(data.join(FILE))
     }
 
     /// Adds a line: when, who, and what is read.
-    pub fn note(&self, who: &str, what: impl fmt::Display) -> io::Result<()> {
+    pub fn append(&self, who: &str, what: impl fmt::Display) -> io::Result<()> {
         let mut line = String::new();
         let written = SystemTime.format_time(&mut Writer::new(&mut line));
         written.map_err(io::Error::other)?;
-        let said = visible::escape(&format!(" {who}: {what}")).into_owned();
-        line.push_str(&said);
+        let escaped = visible::escape(&format!(" {who}: {what}")).into_owned();
+        line.push_str(&escaped);
         line.push('\n');
         // In one piece: others write at the same time.
         let mut options = File::options();
@@ -55,7 +55,7 @@ pub enum RestrictedAccess {
     /// They are withheld from the public, institutions and gates.
     Withheld,
     /// They are shown to auditors and the operator, and each read is logged.
-    Shown(Arc<Record>),
+    Shown(Arc<AuditLog>),
 }
 
 impl RestrictedAccess {
@@ -69,11 +69,11 @@ impl RestrictedAccess {
 
     /// Logs a read of restricted data before anything is shown, if that is required.
     pub fn read<T>(&self, request: &Request<T>, what: impl fmt::Display) -> Result<(), Status> {
-        let RestrictedAccess::Shown(record) = self else {
+        let RestrictedAccess::Shown(audit_log) = self else {
             return Ok(());
         };
-        let noted = record.note(Connection::of(request)?.caller(), what);
-        noted.map_err(|error| {
+        let appended = audit_log.append(Connection::of(request)?.caller(), what);
+        appended.map_err(|error| {
             tracing::error!(%error, "a read of what is restricted could not be put on record");
             let message =
                 "this read cannot be put on record, so nothing is shown; the node's log says why";
@@ -91,11 +91,11 @@ mod tests {
     fn each_read_is_one_line_whatever_its_reader_is_called() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join(FILE);
-        let record = Record::new(folder.path());
-        record.note("archived", "block 1").unwrap();
+        let audit_log = AuditLog::new(folder.path());
+        audit_log.append("archived", "block 1").unwrap();
         std::fs::remove_file(&path).unwrap();
         for who in ["the court", "a\nforged: line"] {
-            record.note(who, "blocks 5 to 900").unwrap();
+            audit_log.append(who, "blocks 5 to 900").unwrap();
         }
         let text = std::fs::read_to_string(&path).unwrap();
         let lines: Vec<&str> = text.lines().collect();

@@ -21,11 +21,11 @@ use tower::Service;
 
 use super::access::Callers;
 use super::errors::{Failure, overloaded, reason};
-use super::http::grpc_web::{self, Web};
-use super::http::json::{self, Asked, HttpApi};
+use super::http::grpc_web::{self, BrowserRequest};
+use super::http::json::{self, HttpApi, RoutedRequest};
 use super::limits::connections::Connection;
 use super::limits::deadline::call_timeout;
-use super::limits::pools::{Lanes, Turn, Work};
+use super::limits::pools::{SchedulingDelay, Work, WorkerPools};
 use super::limits::request_budget::{self, Messages};
 use super::limits::response_budget;
 use crate::monitoring::metrics::Metrics;
@@ -40,21 +40,21 @@ const HEALTH_WATCH: &str = "/grpc.health.v1.Health/Watch";
 const OTHER: &str = "(other)";
 
 /// What answers the calls of one listener.
-pub struct Calls {
+pub struct Dispatcher {
     callers: Callers,
     routes: Routes,
     pages: axum::Router,
     /// Only for the public.
     http_api: Option<HttpApi>,
-    /// Without, all work is done where the connection is.
-    lanes: Option<Lanes>,
-    turn: Turn,
+    /// Without pools, all work runs on the listener's thread.
+    pools: Option<WorkerPools>,
+    delay: SchedulingDelay,
     requests: request_budget::Budget,
-    answers: response_budget::Budget,
+    responses: response_budget::Budget,
     metrics: Arc<Metrics>,
 }
 
-impl Calls {
+impl Dispatcher {
     /// gRPC by `routes`, as far as it is for these callers; all else by `pages`.
     pub fn new(
         callers: Callers,
@@ -67,20 +67,20 @@ impl Calls {
             routes: routes.prepare(),
             pages: pages.with_state(()),
             http_api: None,
-            lanes: None,
-            turn: Turn::default(),
+            pools: None,
+            delay: SchedulingDelay::default(),
             requests: request_budget::Budget::default(),
-            answers: response_budget::Budget::default(),
+            responses: response_budget::Budget::default(),
             metrics,
         }
     }
 
-    /// With threads for those who write and those who read much; and rejecting where a turn on the
-    /// listener's own takes too long.
-    pub fn on(self, lanes: Lanes, turn: Turn) -> Self {
+    /// Runs writes and long reads on `pools`, and sheds reads while the listener's own thread has too
+    /// long a `delay`.
+    pub fn with_pools(self, pools: WorkerPools, delay: SchedulingDelay) -> Self {
         Self {
-            lanes: Some(lanes),
-            turn,
+            pools: Some(pools),
+            delay,
             ..self
         }
     }
@@ -94,34 +94,38 @@ impl Calls {
     }
 
     /// Answers one request.
-    pub async fn answer<B>(self: Arc<Self>, request: Request<B>, on: Connection) -> Response<Body>
+    pub async fn handle<B>(
+        self: Arc<Self>,
+        request: Request<B>,
+        connection: Connection,
+    ) -> Response<Body>
     where
         B: HttpBody<Data = Bytes> + Send + 'static,
         B::Error: Into<StdError>,
     {
-        on.uses();
+        connection.mark_used();
         if self.http_api.is_some() && json::is_call(&request) {
-            return self.http(request, on).await;
+            return self.http(request, connection).await;
         }
-        let web = Web::of(&request).filter(|_| self.callers == Callers::Public);
+        let web = BrowserRequest::of(&request).filter(|_| self.callers == Callers::Public);
         match web {
-            Some(Web::Preflight) => grpc_web::may_call(request.headers()),
-            Some(Web::OtherFormat) => grpc_web::rejected(),
-            Some(Web::Call) => {
+            Some(BrowserRequest::Preflight) => grpc_web::preflight_response(request.headers()),
+            Some(BrowserRequest::OtherFormat) => grpc_web::unsupported_format(),
+            Some(BrowserRequest::Call) => {
                 let call = |request| {
-                    let (calls, on) = (self.clone(), on.clone());
-                    async move { Ok(calls.grpc(request, on).await) }
+                    let (dispatcher, connection) = (self.clone(), connection.clone());
+                    async move { Ok(dispatcher.grpc(request, connection).await) }
                 };
                 Box::pin(grpc_web::translated(request, call)).await
             }
-            None if is_grpc(request.headers()) => self.grpc(request, on).await,
-            None => self.page(request, on).await,
+            None if is_grpc(request.headers()) => self.grpc(request, connection).await,
+            None => self.page(request, connection).await,
         }
     }
 
     /// A call over HTTP with JSON. It becomes a gRPC call, so the same rights and limits apply. Converting
     /// takes long for large messages, so it is done where long reads are, or writes.
-    async fn http<B>(self: Arc<Self>, request: Request<B>, on: Connection) -> Response<Body>
+    async fn http<B>(self: Arc<Self>, request: Request<B>, connection: Connection) -> Response<Body>
     where
         B: HttpBody<Data = Bytes> + Send + 'static,
         B::Error: Into<StdError>,
@@ -129,57 +133,61 @@ impl Calls {
         let Some(api) = self.http_api.clone() else {
             return busy_page();
         };
-        let asked = match Asked::of(&request) {
-            Ok(asked) => asked,
-            Err(answer) => return self.counted(*answer, &on),
+        let routed = match RoutedRequest::of(&request) {
+            Ok(routed) => routed,
+            Err(answer) => return self.counted(*answer, &connection),
         };
-        let work = match Work::of(method(asked.method())) {
+        let work = match Work::of(method(routed.method())) {
             Work::Read => Work::Export,
             work => work,
         };
-        let lane = self.lanes.as_ref().and_then(|lanes| lanes.of(work));
-        let calls = self.clone();
-        let done = Box::pin(async move {
+        let pool = self.pools.as_ref().and_then(|pools| pools.of(work));
+        let dispatcher = self.clone();
+        let response = Box::pin(async move {
             let body = Body::new(request.into_body());
-            let body = calls.requests.bound(body, on.shares(), Messages::One);
-            let answer = match asked.request(Body::new(body), api.largest_entry()).await {
+            let body = dispatcher
+                .requests
+                .bound(body, connection.limits(), Messages::One);
+            let answer = match routed.request(Body::new(body), api.largest_entry()).await {
                 Ok(request) => {
-                    let answer = calls.clone().grpc(request, on.clone()).await;
-                    let exports = &on.shares().exports;
-                    let _place = match work {
+                    let answer = dispatcher.clone().grpc(request, connection.clone()).await;
+                    let exports = &connection.limits().exports;
+                    let _permit = match work {
                         Work::Export => exports.acquire().await.ok(),
                         _ => None,
                     };
-                    api.answer(&asked, answer).await
+                    api.answer(&routed, answer).await
                 }
                 Err(status) => {
-                    let method = method(asked.method());
-                    calls.metrics.call(method, status.code(), Duration::ZERO);
-                    json::failed(&status)
+                    let method = method(routed.method());
+                    dispatcher
+                        .metrics
+                        .call(method, status.code(), Duration::ZERO);
+                    json::error_response(&status)
                 }
             };
-            calls.counted(answer, &on)
+            dispatcher.counted(answer, &connection)
         });
-        match lane {
-            None => done.await,
-            Some(lane) => {
-                let done = AbortOnDropHandle::new(lane.spawn(done)).await;
-                done.unwrap_or_else(|_| busy_page())
+        match pool {
+            None => response.await,
+            Some(pool) => {
+                let response = AbortOnDropHandle::new(pool.spawn(response)).await;
+                response.unwrap_or_else(|_| busy_page())
             }
         }
     }
 
     /// The answer, counted against the client's budget.
-    fn counted(&self, answer: Response<Bytes>, on: &Connection) -> Response<Body> {
+    fn counted(&self, answer: Response<Bytes>, connection: &Connection) -> Response<Body> {
         let (head, body) = answer.into_parts();
-        match self.answers.whole(body, on) {
+        match self.responses.count_complete(body, connection) {
             Ok(body) => Response::from_parts(head, body),
             // This one is small.
-            Err(status) => json::failed(&status).map(|body| Body::new(Full::new(body))),
+            Err(status) => json::error_response(&status).map(|body| Body::new(Full::new(body))),
         }
     }
 
-    async fn grpc<B>(self: Arc<Self>, request: Request<B>, on: Connection) -> Response<Body>
+    async fn grpc<B>(self: Arc<Self>, request: Request<B>, connection: Connection) -> Response<Body>
     where
         B: HttpBody<Data = Bytes> + Send + 'static,
         B::Error: Into<StdError>,
@@ -188,84 +196,100 @@ impl Calls {
         let method = method(path).to_owned();
         if let Err(status) = self.callers.may_call(path) {
             self.metrics.call(OTHER, status.code(), Duration::ZERO);
-            return explained(status.into_http());
+            return with_error_info(status.into_http());
         }
         let work = Work::of(&method);
-        if self.turn.rejects(work) {
+        if self.delay.rejects(work) {
             let code = Code::ResourceExhausted;
             self.metrics.call("(rejected)", code, Duration::ZERO);
             return overloaded("this node has too much to do; ask another one").into_http();
         }
-        let calls = self.clone();
-        // In a box, so that it is not copied each time that it is handed on.
-        let done = Box::pin(async move { calls.call(request, on, &method).await });
-        match self.lanes.as_ref().and_then(|lanes| lanes.of(work)) {
-            None => done.await,
-            Some(lane) => {
-                let done = AbortOnDropHandle::new(lane.spawn(done)).await;
-                done.unwrap_or_else(|_| Status::internal("the call failed").into_http())
+        let dispatcher = self.clone();
+        // In a box, so that it is not copied each time that it is moved.
+        let response = Box::pin(async move { dispatcher.call(request, connection, &method).await });
+        match self.pools.as_ref().and_then(|pools| pools.of(work)) {
+            None => response.await,
+            Some(pool) => {
+                let response = AbortOnDropHandle::new(pool.spawn(response)).await;
+                response.unwrap_or_else(|_| Status::internal("the call failed").into_http())
             }
         }
     }
 
     /// A page: a short one here, a long one where listings are read, a few of one address at a time.
-    async fn page<B>(self: Arc<Self>, request: Request<B>, on: Connection) -> Response<Body>
+    async fn page<B>(self: Arc<Self>, request: Request<B>, connection: Connection) -> Response<Body>
     where
         B: HttpBody<Data = Bytes> + Send + 'static,
         B::Error: Into<StdError>,
     {
         let work = Work::of_page(request.uri().path());
-        if work == Work::Export && self.turn.rejects(work) {
+        if work == Work::Export && self.delay.rejects(work) {
             return busy_page();
         }
         // What a browser sends with a question is not read.
         let request = request.map(|_| Body::empty());
-        let calls = self.clone();
-        let done = Box::pin(async move {
-            let exports = &on.shares().exports;
-            let _place = match work {
+        let dispatcher = self.clone();
+        let response = Box::pin(async move {
+            let exports = &connection.limits().exports;
+            let _permit = match work {
                 Work::Export => exports.acquire().await.ok(),
                 _ => None,
             };
-            let (head, body) = serve_page(calls.pages.clone(), request).await.into_parts();
-            Response::from_parts(head, calls.answers.count(body, on.clone(), None).await)
+            let (head, body) = serve_page(dispatcher.pages.clone(), request)
+                .await
+                .into_parts();
+            Response::from_parts(
+                head,
+                dispatcher
+                    .responses
+                    .count(body, connection.clone(), None)
+                    .await,
+            )
         });
-        match self.lanes.as_ref().and_then(|lanes| lanes.of(work)) {
-            None => done.await,
-            Some(lane) => {
-                let done = AbortOnDropHandle::new(lane.spawn(done)).await;
-                done.unwrap_or_else(|_| busy_page())
+        match self.pools.as_ref().and_then(|pools| pools.of(work)) {
+            None => response.await,
+            Some(pool) => {
+                let response = AbortOnDropHandle::new(pool.spawn(response)).await;
+                response.unwrap_or_else(|_| busy_page())
             }
         }
     }
 
-    async fn call<B>(&self, mut request: Request<B>, on: Connection, method: &str) -> Response<Body>
+    async fn call<B>(
+        &self,
+        mut request: Request<B>,
+        connection: Connection,
+        method: &str,
+    ) -> Response<Body>
     where
         B: HttpBody<Data = Bytes> + Send + 'static,
         B::Error: Into<StdError>,
     {
         let began = Instant::now();
-        let patience = call_timeout(request.headers());
+        let timeout = call_timeout(request.headers());
         let stream = match request.uri().path() {
-            HEALTH_WATCH => match on.stream() {
-                Ok(place) => Some(place),
+            HEALTH_WATCH => match connection.stream() {
+                Ok(permit) => Some(permit),
                 Err(status) => return status.into_http(),
             },
             _ => None,
         };
-        request.extensions_mut().insert(on.clone());
+        request.extensions_mut().insert(connection.clone());
         let bounded = |body| {
             let body = Body::new(body);
-            Body::new(self.requests.bound(body, on.shares(), messages(method)))
+            Body::new(
+                self.requests
+                    .bound(body, connection.limits(), messages(method)),
+            )
         };
         let mut routes = self.routes.clone();
         let mut request = request.map(bounded);
-        let done = async {
-            let exports = &on.shares().exports;
+        let response = async {
+            let exports = &connection.limits().exports;
             // What waits for its place has arrived whole, within its budget and its time.
-            let _place = match Work::of(method) {
+            let _permit = match Work::of(method) {
                 Work::Export => {
-                    request = whole(request).await?;
+                    request = buffered(request).await?;
                     exports.acquire().await.ok()
                 }
                 _ => None,
@@ -275,10 +299,10 @@ impl Calls {
                 Err(never) => match never {},
             }
         };
-        let answer = match tokio::time::timeout(patience, done).await {
-            Ok(Ok(answer)) => explained(answer),
+        let answer = match tokio::time::timeout(timeout, response).await {
+            Ok(Ok(answer)) => with_error_info(answer),
             Ok(Err(status)) => Status::into_http(status),
-            Err(_) => late().into_http(),
+            Err(_) => deadline_exceeded().into_http(),
         };
         // A stream's status comes at its end; here it has begun well.
         let code = Status::from_header_map(answer.headers()).map_or(Code::Ok, |s| s.code());
@@ -287,7 +311,7 @@ impl Calls {
         let method = if known { method } else { OTHER };
         self.metrics.call(method, code, began.elapsed());
         let (head, body) = answer.into_parts();
-        Response::from_parts(head, self.answers.count(body, on, stream).await)
+        Response::from_parts(head, self.responses.count(body, connection, stream).await)
     }
 }
 
@@ -305,7 +329,7 @@ async fn serve_page(mut pages: axum::Router, request: Request<Body>) -> Response
 }
 
 /// The request, once all of it is there.
-async fn whole(request: Request<Body>) -> Result<Request<Body>, Status> {
+async fn buffered(request: Request<Body>) -> Result<Request<Body>, Status> {
     let (head, body) = request.into_parts();
     let body = body.collect().await?.to_bytes();
     Ok(Request::from_parts(head, Body::new(Full::new(body))))
@@ -333,13 +357,13 @@ fn messages(method: &str) -> Messages {
     }
 }
 
-fn late() -> Status {
+fn deadline_exceeded() -> Status {
     let message = "the time that the client set is up; ask for the entry's status";
     Failure::new(Code::DeadlineExceeded, reason::DEADLINE_EXCEEDED, message).into()
 }
 
 /// Gives an error without details its `ErrorInfo`.
-fn explained(answer: Response<Body>) -> Response<Body> {
+fn with_error_info(answer: Response<Body>) -> Response<Body> {
     if answer.headers().contains_key(DETAILS) {
         return answer;
     }
@@ -364,19 +388,21 @@ mod tests {
     use tonic_types::StatusExt;
 
     use super::*;
-    use crate::api::limits::connections::Shares;
+    use crate::api::limits::connections::AddressLimits;
 
-    fn calls() -> Calls {
+    fn dispatcher() -> Dispatcher {
         let (_, health) = tonic_health::server::health_reporter();
         let pages = axum::Router::new();
-        Calls::new(Callers::Public, Routes::new(health), pages, Arc::default())
+        Dispatcher::new(Callers::Public, Routes::new(health), pages, Arc::default())
     }
 
-    async fn reason_of(calls: Calls, path: &str) -> String {
+    async fn reason_of(dispatcher: Dispatcher, path: &str) -> String {
         let request = Request::post(path).header(CONTENT_TYPE, "application/grpc");
         let request = request.body(Body::empty());
-        let on = Connection::new(Ipv4Addr::LOCALHOST.into(), Shares::default());
-        let answer = Arc::new(calls).answer(request.unwrap(), on).await;
+        let connection = Connection::new(Ipv4Addr::LOCALHOST.into(), AddressLimits::default());
+        let answer = Arc::new(dispatcher)
+            .handle(request.unwrap(), connection)
+            .await;
         let status = Status::from_header_map(answer.headers()).unwrap();
         let details = status.get_error_details();
         details.error_info().unwrap().reason.clone()
@@ -385,21 +411,24 @@ mod tests {
     #[tokio::test]
     async fn errors_from_below_our_methods_have_a_reason_too() {
         let path = "/cairn.v1.LedgerService/GetGenesis";
-        assert_eq!(reason_of(calls(), path).await, "METHOD_UNKNOWN");
+        assert_eq!(reason_of(dispatcher(), path).await, "METHOD_UNKNOWN");
         let path = "/cairn.v1.LedgerService/GetEverything";
-        assert_eq!(reason_of(calls(), path).await, "METHOD_UNKNOWN");
+        assert_eq!(reason_of(dispatcher(), path).await, "METHOD_UNKNOWN");
         let path = "/cairn.v1.AdminService/GetNodeStatus";
-        assert_eq!(reason_of(calls(), path).await, "METHOD_RESTRICTED");
+        assert_eq!(reason_of(dispatcher(), path).await, "METHOD_RESTRICTED");
         let path = "/grpc.health.v1.Health/Check";
-        assert_eq!(reason_of(calls(), path).await, "REQUEST_REJECTED");
+        assert_eq!(reason_of(dispatcher(), path).await, "REQUEST_REJECTED");
     }
 
     #[tokio::test]
     async fn a_browsers_call_is_judged_as_any_other_and_no_listener_but_the_publics_takes_it() {
-        let asked = async |callers: Callers, request: Request<Body>| {
-            let calls = Calls { callers, ..calls() };
-            let on = Connection::new(Ipv4Addr::LOCALHOST.into(), Shares::default());
-            Arc::new(calls).answer(request, on).await
+        let send = async |callers: Callers, request: Request<Body>| {
+            let dispatcher = Dispatcher {
+                callers,
+                ..dispatcher()
+            };
+            let connection = Connection::new(Ipv4Addr::LOCALHOST.into(), AddressLimits::default());
+            Arc::new(dispatcher).handle(request, connection).await
         };
         let call = |method: &str| {
             let request = Request::post(method).header(CONTENT_TYPE, "application/grpc-web+proto");
@@ -413,7 +442,7 @@ mod tests {
                 Code::PermissionDenied,
             ),
         ] {
-            let answer = asked(Callers::Public, call(method)).await;
+            let answer = send(Callers::Public, call(method)).await;
             let kind = &answer.headers()[CONTENT_TYPE];
             assert_eq!(kind, "application/grpc-web+proto");
             assert_eq!(answer.headers()["access-control-allow-origin"], "*");
@@ -421,10 +450,10 @@ mod tests {
             assert_eq!(status.code(), code);
         }
         let may = Request::options(read).header("access-control-request-method", "POST");
-        let may = asked(Callers::Public, may.body(Body::empty()).unwrap()).await;
+        let may = send(Callers::Public, may.body(Body::empty()).unwrap()).await;
         assert_eq!(may.headers()["access-control-allow-origin"], "*");
         for others in [Callers::Offices, Callers::Auditors, Callers::Operator] {
-            let answer = asked(others, call(read)).await;
+            let answer = send(others, call(read)).await;
             let allowed = answer.headers().get("access-control-allow-origin");
             assert_eq!(allowed, None, "{others:?}");
         }
@@ -432,18 +461,18 @@ mod tests {
 
     #[tokio::test]
     async fn where_a_turn_takes_too_long_calls_are_rejected_and_entries_are_taken() {
-        let turn = Turn::default();
-        turn.0.set(i64::MAX);
+        let delay = SchedulingDelay::default();
+        delay.0.set(i64::MAX);
         let here = tokio::runtime::Handle::current();
-        let lanes = Lanes {
+        let pools = WorkerPools {
             writes: here.clone(),
             exports: here,
         };
-        let calls = || calls().on(lanes.clone(), turn.clone());
+        let dispatcher = || dispatcher().with_pools(pools.clone(), delay.clone());
         let path = "/cairn.v1.LedgerService/GetGenesis";
-        assert_eq!(reason_of(calls(), path).await, "OVERLOADED");
+        assert_eq!(reason_of(dispatcher(), path).await, "OVERLOADED");
         let path = "/cairn.v1.LedgerService/SubmitEntry";
-        assert_eq!(reason_of(calls(), path).await, "METHOD_UNKNOWN");
+        assert_eq!(reason_of(dispatcher(), path).await, "METHOD_UNKNOWN");
     }
 
     #[test]

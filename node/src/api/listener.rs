@@ -30,13 +30,13 @@ use tokio_rustls::TlsAcceptor;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-use super::dispatch::Calls;
+use super::dispatch::Dispatcher;
 use super::http::https;
 use super::limits::connections::{Connection, ConnectionSlot, ConnectionSlots};
 use crate::tls::Auditors;
 
 /// A connection has this time until its first call: for TLS, HTTP/2's preface and the headers.
-const FIRST_CALL: Duration = Duration::from_secs(10);
+const FIRST_CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// Pause after a failed accept, most likely because no file descriptors are left.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 /// Bytes of one call, and of one connection, that the client may send before they are read: round
@@ -44,7 +44,7 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 const CALL_WINDOW: u32 = 256 << 10;
 const CONNECTION_WINDOW: u32 = 512 << 10;
 /// Calls of one connection that begin in its turn.
-const CALLS_IN_A_TURN: usize = 4;
+const CALLS_PER_TURN: usize = 4;
 /// Request headers; ours are a few hundred bytes.
 const MAX_HEADERS: u32 = 16 << 10;
 /// Limit of calls that a client cancels before they begin, as a multiple of the calls that it may
@@ -56,10 +56,10 @@ const KEEPALIVE: Duration = Duration::from_secs(30);
 
 /// A source of connections: a TCP port or a Unix socket.
 pub trait Acceptor: Send + 'static {
-    /// What is spoken over.
+    /// One accepted connection.
     type Stream: AsyncRead + AsyncWrite + Send + Unpin + 'static;
 
-    /// The next connection with its address, and its user if the system tells.
+    /// The next connection with its address, and its user if the system knows it.
     fn next_connection(&self) -> impl Future<Output = io::Result<(Self::Stream, Caller)>> + Send;
 }
 
@@ -112,14 +112,14 @@ impl Acceptor for UnixListener {
 pub struct Listener {
     /// Who is connected.
     pub slots: Arc<ConnectionSlots>,
-    /// Without, clear text is spoken.
+    /// `None`: no encryption.
     pub tls: Option<TlsAcceptor>,
     /// Those who may connect, where not everybody may.
     pub auditors: Option<Arc<Auditors>>,
     /// The most calls at once on one connection. Further ones wait at the client.
-    pub calls_at_once: u32,
-    /// Answers.
-    pub calls: Arc<Calls>,
+    pub max_concurrent_calls: u32,
+    /// Handles the requests.
+    pub dispatcher: Arc<Dispatcher>,
 }
 
 /// Serves whoever comes to `acceptor` until `stop`, then lets calls under way end.
@@ -135,7 +135,7 @@ pub async fn serve(acceptor: impl Acceptor, listener: Arc<Listener>, stop: Cance
                 // Without a slot it is closed here.
                 if let Some(slot) = listener.slots.enter(from.address).await {
                     if let Some(name) = from.name {
-                        slot.connection.is_of(name);
+                        slot.connection.set_caller(name);
                     }
                     let (listener, stop) = (listener.clone(), stop.clone());
                     connections.spawn(listener.connect(stream, slot, stop));
@@ -159,20 +159,21 @@ impl Listener {
     where
         I: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
-        let on = &slot.connection;
-        let due = Instant::now() + FIRST_CALL;
-        let spoken = async {
+        let connection = &slot.connection;
+        let due = Instant::now() + FIRST_CALL_TIMEOUT;
+        let serving = async {
             match &self.tls {
-                None => self.speak(stream, on, due, &stop).await,
+                None => self.serve_http(stream, connection, due, &stop).await,
                 Some(tls) => match timeout_at(due, https::accept(tls, stream)).await {
                     Ok(Ok(Some(stream))) => {
-                        let shown = stream.get_ref().1.peer_certificates();
-                        let auditor = self.auditors.as_ref().zip(shown);
-                        let name = auditor.and_then(|(all, shown)| all.name_of(shown.first()?));
+                        let certificates = stream.get_ref().1.peer_certificates();
+                        let auditor = self.auditors.as_ref().zip(certificates);
+                        let name = auditor
+                            .and_then(|(all, certificates)| all.name_of(certificates.first()?));
                         if let Some(name) = name {
-                            on.is_of(name);
+                            connection.set_caller(name);
                         }
-                        self.speak(stream, on, due, &stop).await;
+                        self.serve_http(stream, connection, due, &stop).await;
                     }
                     Ok(Ok(None)) => tracing::debug!("a browser was sent to https://"),
                     Ok(Err(error)) => tracing::debug!(%error, "no TLS"),
@@ -181,61 +182,66 @@ impl Listener {
             }
         };
         tokio::select! {
-            () = spoken => {}
-            () = on.ended() => tracing::debug!("a connection makes room"),
+            () = serving => {}
+            () = connection.ended() => tracing::debug!("a connection makes room"),
         }
     }
 
-    async fn speak<I>(&self, io: I, on: &Connection, due: Instant, stop: &CancellationToken)
-    where
+    async fn serve_http<I>(
+        &self,
+        io: I,
+        connection: &Connection,
+        due: Instant,
+        stop: &CancellationToken,
+    ) where
         I: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
         let answer = service_fn(|request| {
-            let (calls, on) = (self.calls.clone(), on.clone());
-            async move { Ok::<_, Infallible>(calls.answer(request, on).await) }
+            let (dispatcher, connection) = (self.dispatcher.clone(), connection.clone());
+            async move { Ok::<_, Infallible>(dispatcher.handle(request, connection).await) }
         });
-        let calls = Unbegun::new(self.calls_at_once);
+        let calls = PendingCalls::new(self.max_concurrent_calls);
         let http = self.http(calls.clone());
-        let mut spoken = pin!(http.serve_connection(TokioIo::new(Joined(io)), answer));
-        let mut silent = pin!(sleep_until(due));
+        let mut serving = pin!(http.serve_connection(TokioIo::new(Unvectored(io)), answer));
+        let mut first_call_deadline = pin!(sleep_until(due));
         let (mut waiting, mut stopping) = (true, false);
         loop {
             tokio::select! {
-                ended = poll_fn(|cx| calls.turn(spoken.as_mut(), cx)) => {
+                ended = poll_fn(|cx| calls.turn(serving.as_mut(), cx)) => {
                     if let Err(error) = ended {
                         tracing::debug!(error, "a client's connection ended");
                     }
                     return;
                 }
-                () = silent.as_mut(), if waiting => {
-                    if !on.was_used() {
+                () = first_call_deadline.as_mut(), if waiting => {
+                    if !connection.was_used() {
                         return;
                     }
                     waiting = false;
                 }
                 () = stop.cancelled(), if !stopping => {
-                    spoken.as_mut().graceful_shutdown();
+                    serving.as_mut().graceful_shutdown();
                     stopping = true;
                 }
             }
         }
     }
 
-    fn http(&self, calls: Unbegun) -> auto::Builder<Unbegun> {
-        let resets = MAX_PENDING_RESETS * self.calls_at_once;
+    fn http(&self, calls: PendingCalls) -> auto::Builder<PendingCalls> {
+        let resets = MAX_PENDING_RESETS * self.max_concurrent_calls;
         let mut http = auto::Builder::new(calls);
         http.http2()
             .timer(TokioTimer::new())
             .initial_stream_window_size(CALL_WINDOW)
             .initial_connection_window_size(CONNECTION_WINDOW)
-            .max_concurrent_streams(self.calls_at_once)
+            .max_concurrent_streams(self.max_concurrent_calls)
             .max_header_list_size(MAX_HEADERS)
             .max_pending_accept_reset_streams(resets as usize)
             .keep_alive_interval(KEEPALIVE);
         http.http1()
             .timer(TokioTimer::new())
             .max_buf_size(MAX_HEADERS as usize)
-            .header_read_timeout(FIRST_CALL);
+            .header_read_timeout(FIRST_CALL_TIMEOUT);
         http
     }
 }
@@ -244,13 +250,13 @@ type Call = Pin<Box<dyn Future<Output = ()> + Send>>;
 
 /// Calls that were read on one connection and have not begun.
 #[derive(Clone)]
-struct Unbegun {
+struct PendingCalls {
     calls: Arc<Mutex<VecDeque<Call>>>,
     /// No more than these wait for another turn. Who resets calls could have more.
-    most: usize,
+    max: usize,
 }
 
-impl<F> Executor<F> for Unbegun
+impl<F> Executor<F> for PendingCalls
 where
     F: Future<Output = ()> + Send + 'static,
 {
@@ -259,11 +265,11 @@ where
     }
 }
 
-impl Unbegun {
-    fn new(most: u32) -> Self {
+impl PendingCalls {
+    fn new(max: u32) -> Self {
         Self {
             calls: Arc::default(),
-            most: most as usize,
+            max: max as usize,
         }
     }
 
@@ -282,10 +288,10 @@ impl Unbegun {
     ) -> Poll<T> {
         let read = connection.as_mut().poll(cx);
         let calls: Vec<Call> = {
-            let mut unbegun = self.lock();
-            let beyond = unbegun.len().saturating_sub(self.most);
-            let begin = unbegun.len().min(CALLS_IN_A_TURN.max(beyond));
-            unbegun.drain(..begin).collect()
+            let mut pending = self.lock();
+            let beyond = pending.len().saturating_sub(self.max);
+            let begin = pending.len().min(CALLS_PER_TURN.max(beyond));
+            pending.drain(..begin).collect()
         };
         if read.is_ready() || calls.is_empty() {
             return read;
@@ -305,9 +311,9 @@ impl Unbegun {
 
 /// A connection that does not support vectored writes. HTTP/2 then copies answers of up to a
 /// kilobyte into one buffer and writes them together.
-struct Joined<I>(I);
+struct Unvectored<I>(I);
 
-impl<I: AsyncRead + Unpin> AsyncRead for Joined<I> {
+impl<I: AsyncRead + Unpin> AsyncRead for Unvectored<I> {
     fn poll_read(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -317,7 +323,7 @@ impl<I: AsyncRead + Unpin> AsyncRead for Joined<I> {
     }
 }
 
-impl<I: AsyncWrite + Unpin> AsyncWrite for Joined<I> {
+impl<I: AsyncWrite + Unpin> AsyncWrite for Unvectored<I> {
     fn poll_write(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -344,10 +350,10 @@ mod tests {
     async fn a_single_call_comes_before_the_many_of_another_connection() {
         let began = Arc::new(Mutex::new(Vec::new()));
         let connection = |name: &'static str, calls: usize| {
-            let (unbegun, began) = (Unbegun::new(16), began.clone());
+            let (pending, began) = (PendingCalls::new(16), began.clone());
             for _ in 0..calls {
                 let began = began.clone();
-                unbegun.execute(async move { began.lock().unwrap().push(name) });
+                pending.execute(async move { began.lock().unwrap().push(name) });
             }
             let all = async move {
                 while began.lock().unwrap().len() < 17 {
@@ -356,14 +362,14 @@ mod tests {
             };
             tokio::spawn(async move {
                 let mut all = pin!(all);
-                poll_fn(|cx| unbegun.turn(all.as_mut(), cx)).await;
+                poll_fn(|cx| pending.turn(all.as_mut(), cx)).await;
             })
         };
-        let (busy, calm) = (connection("busy", 16), connection("calm", 1));
+        let (busy, idle) = (connection("busy", 16), connection("idle", 1));
         busy.await.unwrap();
-        calm.await.unwrap();
+        idle.await.unwrap();
         let began = began.lock().unwrap();
-        let place = began.iter().position(|name| *name == "calm");
-        assert_eq!(place, Some(CALLS_IN_A_TURN), "{began:?}");
+        let place = began.iter().position(|name| *name == "idle");
+        assert_eq!(place, Some(CALLS_PER_TURN), "{began:?}");
     }
 }

@@ -38,16 +38,16 @@ use tokio_util::task::AbortOnDropHandle;
 use tonic::service::Routes;
 
 pub use self::access::Callers;
-pub use self::audit_log::Record;
+pub use self::audit_log::AuditLog;
 use self::audit_log::RestrictedAccess;
-use self::dispatch::Calls;
+use self::dispatch::Dispatcher;
 use self::http::json::HttpApi;
 pub use self::http::site::Site;
 use self::http::{probes, site, tiles};
 use self::limits::connections::ConnectionSlots;
 pub use self::limits::connections::Proxies;
-use self::limits::pools::Turn;
-pub use self::limits::pools::{self, Lanes};
+use self::limits::pools::SchedulingDelay;
+pub use self::limits::pools::{self, WorkerPools};
 use self::limits::{KNOWN_CALLS, MAX_REQUEST, PUBLIC_CALLS};
 use self::listener::{Acceptor, Listener};
 use self::readiness::follow_health;
@@ -58,16 +58,16 @@ use crate::peers::Peers;
 use crate::tls::{Auditors, Tls};
 use crate::transparency::publisher::Newest;
 
-/// What the services share.
-pub struct Services {
+/// What all listeners share.
+pub struct ApiServer {
     /// The node's consensus core.
     pub core: Core,
     /// The ledger.
     pub chain: Arc<Chain>,
     /// Counters.
     pub metrics: Arc<Metrics>,
-    /// Threads for what takes the public longer than a look into the state.
-    pub lanes: Lanes,
+    /// Threads for the public's writes and long reads.
+    pub pools: WorkerPools,
     /// TLS for clients; without it, connections are not encrypted.
     pub tls: Option<Tls>,
     /// Addresses of proxies, behind which there are many clients.
@@ -75,7 +75,7 @@ pub struct Services {
     /// The connections to the other members.
     pub peers: Arc<Peers>,
     /// The log of reads of restricted data.
-    pub reads: Arc<Record>,
+    pub audit_log: Arc<AuditLog>,
     /// The newest checkpoint in the format of transparency logs.
     pub checkpoint: Newest,
     /// The page for people with a browser.
@@ -86,7 +86,7 @@ pub struct Services {
     pub stop: CancellationToken,
 }
 
-impl Services {
+impl ApiServer {
     /// The largest request that hands in an entry.
     fn max_submission(&self) -> usize {
         self.chain.limits().max_entry_bytes as usize + MAX_REQUEST
@@ -103,30 +103,32 @@ impl Services {
         let (health, health_service) = tonic_health::server::health_reporter();
         let following = follow_health(self.core.clone(), health, &SERVICES, self.stop.clone());
         let following = AbortOnDropHandle::new(tokio::spawn(following));
-        let turn = Turn(self.metrics.turn(callers.name()));
-        let measuring = AbortOnDropHandle::new(tokio::spawn(turn.clone().follow()));
+        let delay = SchedulingDelay(self.metrics.scheduling_delay(callers.name()));
+        let measuring = AbortOnDropHandle::new(tokio::spawn(delay.clone().measure()));
 
         let routes = self.routes(callers)?;
         let routes = routes.add_service(health_service.max_decoding_message_size(MAX_REQUEST));
         let log = tiles::routes(self.core.clone(), self.checkpoint.clone());
-        let mut pages = probes::routes(self.core.clone(), turn.clone()).merge(log);
+        let mut pages = probes::routes(self.core.clone(), delay.clone()).merge(log);
         if callers == Callers::Public {
             pages = pages.merge(site::routes(self.site.clone()));
         }
-        let calls = Calls::new(callers, routes, pages, self.metrics.clone());
-        let (calls, calls_at_once) = match callers {
+        let dispatcher = Dispatcher::new(callers, routes, pages, self.metrics.clone());
+        let (dispatcher, max_concurrent_calls) = match callers {
             Callers::Public => {
                 let api = HttpApi::new(self.core.clone(), self.chain.clone());
-                let calls = calls.on(self.lanes.clone(), turn).with_http(api);
-                (calls, PUBLIC_CALLS)
+                let dispatcher = dispatcher
+                    .with_pools(self.pools.clone(), delay)
+                    .with_http(api);
+                (dispatcher, PUBLIC_CALLS)
             }
-            _ => (calls, KNOWN_CALLS),
+            _ => (dispatcher, KNOWN_CALLS),
         };
         let tls = match (callers, &self.tls, &auditors) {
             // The system knows who opens the socket.
             (Callers::Operator, ..) | (_, None, None) => None,
             (_, Some(tls), None) => Some(tls.acceptor.clone()),
-            (_, Some(tls), Some(auditors)) => Some(tls.of(auditors.clone())?),
+            (_, Some(tls), Some(auditors)) => Some(tls.acceptor_for(auditors.clone())?),
             (_, None, Some(_)) => anyhow::bail!("auditors are spoken to over TLS only"),
         };
         let connections = self.metrics.connections(callers.name());
@@ -134,8 +136,8 @@ impl Services {
             slots: Arc::new(ConnectionSlots::new(self.proxies.clone(), connections)),
             tls,
             auditors,
-            calls_at_once,
-            calls: Arc::new(calls),
+            max_concurrent_calls,
+            dispatcher: Arc::new(dispatcher),
         };
         // As a task: a runtime gives those their turn one after the other, and its main future more often.
         let served = listener::serve(acceptor, Arc::new(listener), self.stop.clone());
@@ -150,7 +152,7 @@ impl Services {
     fn routes(&self, callers: Callers) -> anyhow::Result<Routes> {
         let (core, chain) = (&self.core, &self.chain);
         let restricted = match callers.see_restricted() {
-            true => RestrictedAccess::Shown(self.reads.clone()),
+            true => RestrictedAccess::Shown(self.audit_log.clone()),
             false => RestrictedAccess::Withheld,
         };
         let ledger = ledger::LedgerApi::new(
@@ -184,7 +186,7 @@ impl Services {
     }
 }
 
-/// What every listener serves, as reflection tells it.
+/// What every listener serves, as reflection lists it.
 const SERVICES: [&str; 4] = [
     "cairn.v1.LedgerService",
     "cairn.v1.LotteryService",

@@ -7,7 +7,7 @@ use tonic_health::ServingStatus;
 
 /// Why clients should be sent to other nodes. `None`: there is a view to answer from, the node takes
 /// part, and it lacks no blocks. Without a quorum, there is nothing newer elsewhere.
-pub fn unready(core: &Core) -> Option<String> {
+pub fn not_ready_reason(core: &Core) -> Option<String> {
     if core.stopped().borrow().is_some() {
         return Some("this node has stopped taking part".to_owned());
     }
@@ -17,8 +17,9 @@ pub fn unready(core: &Core) -> Option<String> {
     match *core.lag().borrow() {
         Lag::None => None,
         Lag::Unknown => {
-            let why = "this node has just started, and compares its blocks with the other members'";
-            Some(why.to_owned())
+            let reason =
+                "this node has just started, and compares its blocks with the other members'";
+            Some(reason.to_owned())
         }
         Lag::Blocks(missing) => Some(format!(
             "this node lacks {missing} blocks that other members have, and fetches them"
@@ -26,10 +27,12 @@ pub fn unready(core: &Core) -> Option<String> {
     }
 }
 
-/// What an answer adds that something is not there, if other nodes may have it all the same.
-pub fn elsewhere(core: &Core) -> String {
-    let why = unready(core);
-    why.map_or_else(String::new, |why| format!("; {why}: ask another node"))
+/// The end of a "not found" message, if other nodes may have what this one lacks.
+pub fn other_nodes_hint(core: &Core) -> String {
+    let reason = not_ready_reason(core);
+    reason.map_or_else(String::new, |reason| {
+        format!("; {reason}: ask another node")
+    })
 }
 
 /// Keeps the health service up to date: SERVING while the node is ready. A node that diverged, lost
@@ -43,17 +46,17 @@ pub async fn follow_health(
     let mut certified = core.certified();
     let mut stopped = core.stopped();
     let mut lag = core.lag();
-    let mut told = None;
+    let mut reported = None;
     loop {
-        let serving = unready(&core).is_none() && !stop.is_cancelled();
+        let serving = not_ready_reason(&core).is_none() && !stop.is_cancelled();
         let status = if serving {
             ServingStatus::Serving
         } else {
             ServingStatus::NotServing
         };
         // Whoever watches is woken each time that it is set, changed or not.
-        if told != Some(serving) {
-            told = Some(serving);
+        if reported != Some(serving) {
+            reported = Some(serving);
             // The empty name is the whole server.
             health.set_service_status("", status).await;
             for service in services {

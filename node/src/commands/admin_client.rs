@@ -12,23 +12,25 @@ use tonic::transport::{Channel, Endpoint};
 
 /// Forming the cluster takes a round trip to a majority, and a snapshot waits for its certificate; all else is
 /// answered at once.
-const DEADLINE: Duration = Duration::from_secs(60);
+const CALL_TIMEOUT: Duration = Duration::from_secs(60);
 /// Between attempts to reach a node that is still starting.
-const RETRY: Duration = Duration::from_millis(200);
+const RETRY_DELAY: Duration = Duration::from_millis(200);
 
-/// The way to the node.
-pub struct Operator(AdminServiceClient<Channel>);
+/// A client of the node's `AdminService`.
+pub struct AdminClient(AdminServiceClient<Channel>);
 
-impl Operator {
-    /// Connects to the node at `socket`, for up to `patience` while it is still starting.
-    pub async fn connect(socket: &Path, patience: Duration) -> anyhow::Result<Operator> {
+impl AdminClient {
+    /// Connects to the node at `socket`, for up to `timeout` while it is still starting.
+    pub async fn connect(socket: &Path, timeout: Duration) -> anyhow::Result<AdminClient> {
         let address = format!("unix:{}", socket.display());
-        let endpoint = Endpoint::from_shared(address)?.timeout(DEADLINE);
-        let give_up = tokio::time::Instant::now() + patience;
+        let endpoint = Endpoint::from_shared(address)?.timeout(CALL_TIMEOUT);
+        let deadline = tokio::time::Instant::now() + timeout;
         loop {
             match endpoint.connect().await {
-                Ok(channel) => return Ok(Operator(AdminServiceClient::new(channel))),
-                Err(_) if tokio::time::Instant::now() < give_up => tokio::time::sleep(RETRY).await,
+                Ok(channel) => return Ok(AdminClient(AdminServiceClient::new(channel))),
+                Err(_) if tokio::time::Instant::now() < deadline => {
+                    tokio::time::sleep(RETRY_DELAY).await
+                }
                 Err(error) => {
                     let (socket, error) = (socket.display(), anyhow::Error::from(error));
                     bail!(
@@ -41,8 +43,7 @@ impl Operator {
         }
     }
 
-    /// Has the cluster formed.
-    /// Whether there was anything to do.
+    /// Forms the cluster. Returns false if it was formed before.
     pub async fn initialize(&mut self) -> anyhow::Result<bool> {
         let request = v1::InitializeClusterRequest {};
         match self.0.initialize_cluster(request).await {
@@ -69,7 +70,7 @@ impl Operator {
         checkpoint.context("the node named no certificate: it is of another version")
     }
 
-    /// Has it log this, until it ends; what it logged before.
+    /// Sets the log filter until the node stops, and returns the previous one.
     pub async fn set_log_levels(&mut self, levels: String) -> anyhow::Result<String> {
         let request = v1::SetLogLevelsRequest { levels };
         let answer = self.0.set_log_levels(request).await;

@@ -12,68 +12,68 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use rustix::process::{Resource, getrlimit};
 
-use super::admin_client::Operator;
+use super::admin_client::AdminClient;
 use crate::config::setup::Setup;
 use crate::config::{Config, Flags};
-use crate::disk::data_folder::noted_members;
+use crate::disk::data_folder::recorded_members;
 use crate::disk::{self, mount};
 use crate::log;
 use crate::monitoring::{faults, machine};
 use crate::server::process;
 
 /// Below so much a ledger has weeks at best, and snapshots for others find no place.
-const LITTLE_SPACE: u64 = 10 << 30;
+const MIN_FREE_BYTES: u64 = 10 << 30;
 /// From here on people notice the disk at each append.
-const SLOW_SYNC: Duration = Duration::from_millis(20);
+const MAX_SYNC_TIME: Duration = Duration::from_millis(20);
 /// Connections and tables of the databases need some thousands.
-const FEW_FILES: u64 = 8_192;
+const MIN_OPEN_FILES: u64 = 8_192;
 /// To reach a member's port.
-const REACH: Duration = Duration::from_secs(3);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Looks at everything, and fails if something is wrong.
-pub fn examine(flags: Flags) -> anyhow::Result<()> {
-    let mut all = Vec::new();
-    let mut look = |what: &str, found: anyhow::Result<String>| {
-        log::say(match &found {
+pub fn run(flags: Flags) -> anyhow::Result<()> {
+    let mut results = Vec::new();
+    let mut report = |what: &str, found: anyhow::Result<String>| {
+        log::print(match &found {
             Ok(found) => line("ok", what, found),
             Err(error) => line("WRONG", what, &format!("{error:#}")),
         });
-        all.push(found.is_ok());
+        results.push(found.is_ok());
     };
     let config = match Config::load(flags) {
         Ok(config) => config,
         Err(error) => {
-            look("settings", Err(error.into()));
+            report("settings", Err(error.into()));
             bail!("without settings there is nothing more to look at");
         }
     };
     if let Err(error) = log::check(&config) {
-        look("settings", Err(error));
+        report("settings", Err(error));
     }
     let setup = Setup::load(&config);
     let known = setup.as_ref().map(|setup| {
         let (name, id) = (&setup.chain.genesis.name, setup.chain.id);
         format!("{name}, chain {id}: settings, genesis and keys fit together")
     });
-    look(
+    report(
         "ledger",
         known.map_err(|error| anyhow::anyhow!("{error:#}")),
     );
-    look("data folder", data_folder(&config.data));
-    look("disk", disk_of(&config.data));
-    look("open files", open_files());
+    report("data folder", data_folder(&config.data));
+    report("disk", disk_of(&config.data));
+    report("open files", open_files());
     let certificate = machine::certificate(&config);
-    let remark = certificate
+    let warning = certificate
         .as_ref()
         .ok()
-        .and_then(|(_, remark)| remark.clone());
-    look("certificate", certificate.map(|(found, _)| found));
-    if let Some(remark) = remark {
-        log::say(line("check", "certificate", &remark));
+        .and_then(|(_, warning)| warning.clone());
+    report("certificate", certificate.map(|(found, _)| found));
+    if let Some(warning) = warning {
+        log::print(line("check", "certificate", &warning));
     }
 
     let running = process::runtime()?.block_on(async {
-        let mut operator = Operator::connect(&config.admin, Duration::ZERO).await?;
+        let mut operator = AdminClient::connect(&config.admin, Duration::ZERO).await?;
         operator.status().await
     });
     match running {
@@ -83,11 +83,11 @@ pub fn examine(flags: Flags) -> anyhow::Result<()> {
                 true => Ok(format!("runs; {} blocks applied", answer.applied_height)),
                 false => Err(anyhow::anyhow!(faults::texts(&faults).join("; "))),
             };
-            look("node", found);
+            report("node", found);
             for peer in &answer.peers {
-                let wrong = faults::of_peer(peer, &answer);
-                let found = match (wrong, peer.round_trip_ms) {
-                    (Some(wrong), _) => Err(anyhow::anyhow!(wrong.text)),
+                let fault = faults::of_peer(peer, &answer);
+                let found = match (fault, peer.round_trip_ms) {
+                    (Some(fault), _) => Err(anyhow::anyhow!(fault.text)),
                     (None, None) => Ok(format!(
                         "{} ({}) is connected",
                         peer.raft_id, peer.institution
@@ -97,27 +97,27 @@ pub fn examine(flags: Flags) -> anyhow::Result<()> {
                         peer.raft_id, peer.institution
                     )),
                 };
-                look("member", found);
+                report("member", found);
             }
         }
         Err(_) => {
-            look(
+            report(
                 "node",
                 Ok("does not run; what follows was tried in its place".to_owned()),
             );
-            look("ports", ports(&config));
-            let members = noted_members(&config.data);
+            report("ports", ports(&config));
+            let members = recorded_members(&config.data);
             for (raft_id, address) in &config.peers {
                 if members.as_ref().is_some_and(|ids| !ids.contains(raft_id)) {
                     let left = format!(
                         "{raft_id} was no member when this node last ran: if it has left, remove its line in peers"
                     );
-                    look("member", Ok(left));
+                    report("member", Ok(left));
                     continue;
                 }
-                let reached = reach(&address.to_string(), config.timing.longest_round_trip());
+                let reached = round_trip(&address.to_string(), config.timing.longest_round_trip());
                 let name = format!("{raft_id} at {address}");
-                look(
+                report(
                     "member",
                     match reached {
                         Ok(took) => Ok(format!("{name} listens; it answers after {took:.0?}")),
@@ -127,10 +127,10 @@ pub fn examine(flags: Flags) -> anyhow::Result<()> {
             }
         }
     }
-    match all.iter().filter(|well| !**well).count() {
+    match results.iter().filter(|ok| !**ok).count() {
         0 => Ok(()),
         1 => bail!("one thing is wrong"),
-        wrong => bail!("{wrong} things are wrong"),
+        count => bail!("{count} things are wrong"),
     }
 }
 
@@ -141,10 +141,10 @@ fn line(verdict: &str, what: &str, found: &str) -> String {
 fn data_folder(data: &Path) -> anyhow::Result<String> {
     let at = data.display();
     // Also if there are data: they are an old copy, or those of a node that was started without its disk.
-    if let Some(place) = mount::missing(data) {
+    if let Some(mount_point) = mount::missing(data) {
         bail!(
             "the disk of {} is not mounted, and {at} is to be on it: mount it, and do not replace this node",
-            place.display()
+            mount_point.display()
         );
     }
     if mount::is_unused(data) {
@@ -173,11 +173,11 @@ fn data_folder(data: &Path) -> anyhow::Result<String> {
 fn disk_of(data: &Path) -> anyhow::Result<String> {
     // Before the first start the folder above tells as much.
     let data = std::path::absolute(data)?;
-    let there = data.ancestors().find(|path| path.is_dir());
-    let folder = there.context("no folder above the data folder is there")?;
+    let existing = data.ancestors().find(|path| path.is_dir());
+    let folder = existing.context("no folder above the data folder is there")?;
     let free = disk::free(folder)?;
     let gib = free as f64 / f64::from(1 << 30);
-    if free < LITTLE_SPACE {
+    if free < MIN_FREE_BYTES {
         bail!(
             "{gib:.1} GiB are left for {}: make room, or move the folder",
             data.display()
@@ -186,7 +186,7 @@ fn disk_of(data: &Path) -> anyhow::Result<String> {
     let sync = disk::sync_time(folder)
         .with_context(|| format!("cannot write in {}; who runs this?", folder.display()))?;
     let ms = sync.as_secs_f64() * 1e3;
-    if sync > SLOW_SYNC {
+    if sync > MAX_SYNC_TIME {
         bail!(
             "a small write takes {ms:.1} ms to reach the disk, and each entry waits for two: use an SSD"
         );
@@ -198,10 +198,10 @@ fn disk_of(data: &Path) -> anyhow::Result<String> {
 
 fn open_files() -> anyhow::Result<String> {
     match getrlimit(Resource::Nofile).maximum {
-        Some(most) if most < FEW_FILES => {
-            bail!("at most {most}; allow more: LimitNOFILE=65536 in the service, or ulimit -Hn")
+        Some(max) if max < MIN_OPEN_FILES => {
+            bail!("at most {max}; allow more: LimitNOFILE=65536 in the service, or ulimit -Hn")
         }
-        Some(most) => Ok(format!("up to {most}")),
+        Some(max) => Ok(format!("up to {max}")),
         None => Ok("as many as there are".to_owned()),
     }
 }
@@ -224,13 +224,13 @@ fn ports(config: &Config) -> anyhow::Result<String> {
 }
 
 /// How soon a member's port answers: that is one round trip, which may take so `longest`.
-fn reach(address: &str, longest: Duration) -> anyhow::Result<Duration> {
+fn round_trip(address: &str, longest: Duration) -> anyhow::Result<Duration> {
     let mut found = address.to_socket_addrs().with_context(|| {
         format!("the name in {address} is not found: mend it, or this machine's DNS")
     })?;
     let at = found.next().context("the name has no address")?;
     let began = Instant::now();
-    TcpStream::connect_timeout(&at, REACH).context(
+    TcpStream::connect_timeout(&at, CONNECT_TIMEOUT).context(
         "not reached: its node does not run, host and port are wrong, or a firewall is on the way",
     )?;
     let took = began.elapsed();

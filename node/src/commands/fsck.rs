@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
-use cairn_consensus::fsck::{self, RaftFound};
+use cairn_consensus::fsck::{self, RaftReport};
 use cairn_storage::{
     DatabaseVersions as _, Memory, Purpose, RocksDatabaseVersions, RocksDisk, StateStore,
     wait_until_closed,
@@ -15,13 +15,13 @@ use crate::disk::data_folder::DataFolder;
 use crate::log;
 
 /// How long the last threads may take to close a database.
-const CLOSING: Duration = Duration::from_secs(10);
-/// What mends a state, but no Raft log.
-const MEND: &str = "the state is damaged, and the node's promises are whole: give it the state from another \
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
+/// A damaged state can be repaired; a damaged Raft log cannot.
+const REPAIR_ADVICE: &str = "the state is damaged, and the node's promises are whole: give it the state from another \
                     member's backup with cairn-node repair";
 
-/// Reads everything.
-pub fn examine(config: &Config) -> anyhow::Result<()> {
+/// Reads the Raft log and the state, and fails at the first damage.
+pub fn run(config: &Config) -> anyhow::Result<()> {
     let began = Instant::now();
     let chain = setup::chain(config)?;
     let data = config.data.display();
@@ -30,8 +30,8 @@ pub fn examine(config: &Config) -> anyhow::Result<()> {
     }
     let folder = DataFolder::open(&config.data, &chain.id, config.raft_id)
         .context("a node's disk can be read whole only while the node is stopped")?;
-    let raft = promises(&folder)?;
-    log::say(match &raft.records {
+    let raft = read_raft_log(&folder)?;
+    log::print(match &raft.records {
         None => "raft       no entries".to_owned(),
         Some(all) => format!(
             "raft       entries {} to {} are whole",
@@ -40,34 +40,34 @@ pub fn examine(config: &Config) -> anyhow::Result<()> {
         ),
     });
     let signed = raft.guard.map(|held| held.height);
-    log::say(match signed {
+    log::print(match signed {
         None => "signed     nothing yet".to_owned(),
         Some(height) => format!("signed     up to block {height}"),
     });
     let ledger = RocksDatabaseVersions::open(&folder.path().join("ledger"), &Memory::new());
-    let examined = ledger.map_err(anyhow::Error::from).and_then(|ledger| {
+    let report = ledger.map_err(anyhow::Error::from).and_then(|ledger| {
         let state = StateStore::open(ledger.current()?, &chain.id)?;
         Ok(fsck::ledger(&chain, &raft, &state)?)
     });
-    wait_until_closed(CLOSING);
-    let found = examined.context(MEND)?;
-    log::say(format_args!(
+    wait_until_closed(CLOSE_TIMEOUT);
+    let found = report.context(REPAIR_ADVICE)?;
+    log::print(format_args!(
         "ledger     {} blocks, {} entries and {} keys are whole; certified up to block {}",
         found.height + 1,
         found.checked.entries,
         found.checked.keys,
         found.certified.unwrap_or(0)
     ));
-    log::say(format_args!("took       {:.1?}", began.elapsed()));
+    log::print(format_args!("took       {:.1?}", began.elapsed()));
     Ok(())
 }
 
 /// The node's Raft log, read whole.
-pub fn promises(folder: &DataFolder) -> anyhow::Result<RaftFound> {
+pub fn read_raft_log(folder: &DataFolder) -> anyhow::Result<RaftReport> {
     let path = folder.path().join("raft");
     let open = || Ok(RocksDisk::open(&path, Purpose::RaftLog, &Memory::new())?);
     let read = open().and_then(|disk| anyhow::Ok(fsck::raft(Arc::new(disk))?));
-    wait_until_closed(CLOSING);
+    wait_until_closed(CLOSE_TIMEOUT);
     read.with_context(|| {
         format!(
             "what this node promised is damaged in {}: keep the folder, never start a node from it, and have the \

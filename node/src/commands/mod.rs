@@ -21,7 +21,7 @@ use std::time::Duration;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
-use self::admin_client::Operator;
+use self::admin_client::AdminClient;
 use crate::config::setup::Setup;
 use crate::config::{Config, Flags};
 use crate::server::process;
@@ -47,7 +47,7 @@ enum Command {
     /// Check settings, genesis and keys, and print what would be served; reads no data
     Check(Flags),
     /// Form the cluster of the genesis members: once, on one running node, when all are up
-    #[command(after_help = ASKS)]
+    #[command(after_help = SOCKET_HELP)]
     Init {
         #[command(flatten)]
         flags: Flags,
@@ -56,7 +56,7 @@ enum Command {
         wait: u64,
     },
     /// Show the state of the running node and of its connections to other members
-    #[command(after_help = ASKS)]
+    #[command(after_help = SOCKET_HELP)]
     Status {
         #[command(flatten)]
         flags: Flags,
@@ -95,7 +95,7 @@ enum Command {
         range: rehearse::Range,
     },
     /// Back up new data of this node's ledger to a folder or to S3; the node may run or not
-    #[command(after_help = BACKUP)]
+    #[command(after_help = BACKUP_HELP)]
     Backup {
         #[command(flatten)]
         flags: Flags,
@@ -103,7 +103,7 @@ enum Command {
         destination: backup::Destination,
     },
     /// List backups, or verify one
-    #[command(after_help = BACKUP)]
+    #[command(after_help = BACKUP_HELP)]
     Backups {
         #[command(flatten)]
         flags: Flags,
@@ -114,7 +114,7 @@ enum Command {
         verify: bool,
     },
     /// Restore the ledger from a backup into the empty folder of a new member
-    #[command(after_help = BACKUP)]
+    #[command(after_help = BACKUP_HELP)]
     Restore {
         #[command(flatten)]
         flags: Flags,
@@ -151,15 +151,15 @@ enum Command {
         #[command(flatten)]
         flags: Flags,
         #[command(flatten)]
-        saved: backup::Saved,
+        args: backup::UncertifiedArgs,
     },
 }
 
-const ASKS: &str = "\
+const SOCKET_HELP: &str = "\
 Connects to the socket of the node that runs with this configuration on this machine. Run it as the
 node's user or as root.";
 
-const BACKUP: &str = "\
+const BACKUP_HELP: &str = "\
 Examples:
   cairn-node backup --config node.toml --to /mnt/backup --keep 30
   cairn-node backups --config node.toml --from /mnt/backup
@@ -199,12 +199,12 @@ Example, node.toml:
 pub fn main() -> ExitCode {
     let command = Cli::command().mut_subcommands(without_empty_variables);
     let cli = Cli::from_arg_matches(&command.get_matches());
-    let done = match cli.unwrap_or_else(|error| error.exit()).command {
+    let result = match cli.unwrap_or_else(|error| error.exit()).command {
         Command::Run(flags) => run(flags),
         Command::Check(flags) => check(flags),
         Command::Init { flags, wait } => init(flags, Duration::from_secs(wait)),
         Command::Status { flags, alive } => status(flags, alive),
-        Command::Doctor(flags) => doctor::examine(flags),
+        Command::Doctor(flags) => doctor::run(flags),
         Command::LogLevels { levels, flags } => log_levels(flags, levels),
         Command::Rehearse { flags, range } => rehearse(flags, &range),
         Command::Backup { flags, destination } => run_backup(flags, &destination),
@@ -220,14 +220,14 @@ pub fn main() -> ExitCode {
         } => restore(flags, &source, &restart),
         Command::Fsck(flags) => Config::load(flags)
             .map_err(anyhow::Error::from)
-            .and_then(|config| fsck::examine(&config)),
+            .and_then(|config| fsck::run(&config)),
         Command::Repair { flags, source } => repair(flags, &source),
-        Command::Uncertified { flags, saved } => uncertified(flags, &saved),
+        Command::Uncertified { flags, args } => uncertified(flags, &args),
     };
-    match done {
+    match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            log::failure(&error);
+            log::print_error(&error);
             ExitCode::FAILURE
         }
     }
@@ -253,53 +253,53 @@ fn run(flags: Flags) -> anyhow::Result<()> {
 fn check(flags: Flags) -> anyhow::Result<()> {
     let config = Config::load(flags)?;
     log::check(&config)?;
-    for remark in config.remarks() {
-        log::warn(&remark);
+    for warning in config.warnings() {
+        log::print_warning(&warning);
     }
     let setup = Setup::load(&config)?;
     if let Some(files) = config.tls.clone() {
         // Clients may know more certificates than this machine.
-        match tls::Tls::load(files)?.leads_to_root() {
+        match tls::Tls::load(files)?.check_chain() {
             Ok(None) => {}
-            Ok(Some(remark)) => log::warn(&format!("tls: {remark}")),
-            Err(why) => log::warn(&format!("tls: {why}")),
+            Ok(Some(warning)) => log::print_warning(&format!("tls: {warning}")),
+            Err(error) => log::print_warning(&format!("tls: {error}")),
         }
     }
     if let Some(auditors) = &config.auditors {
         tls::Auditors::load(&auditors.certificates)?;
     }
     let member = setup.member(config.raft_id);
-    log::say(format_args!("chain      {}", setup.chain.id));
-    log::say(format_args!("ledger     {}", setup.chain.genesis.name));
-    log::say(format_args!("member     {} ({member})", config.raft_id));
-    log::say(format_args!("data       {}", config.data.display()));
-    log::say(format_args!("peers      {} (listens)", config.listen));
+    log::print(format_args!("chain      {}", setup.chain.id));
+    log::print(format_args!("ledger     {}", setup.chain.genesis.name));
+    log::print(format_args!("member     {} ({member})", config.raft_id));
+    log::print(format_args!("data       {}", config.data.display()));
+    log::print(format_args!("peers      {} (listens)", config.listen));
     for (raft_id, address) in &config.peers {
         let member = setup.member(*raft_id);
-        log::say(format_args!("           {address} ({raft_id}, {member})"));
+        log::print(format_args!("           {address} ({raft_id}, {member})"));
     }
-    log::say(format_args!("grpc       {}", config.grpc));
+    log::print(format_args!("grpc       {}", config.grpc));
     if let Some(offices) = config.offices {
-        log::say(format_args!("offices    {offices}"));
+        log::print(format_args!("offices    {offices}"));
     }
-    log::say(format_args!("admin      {}", config.admin.display()));
+    log::print(format_args!("admin      {}", config.admin.display()));
     if let Some(auditors) = &config.auditors {
-        log::say(format_args!("auditors   {}", auditors.listen));
+        log::print(format_args!("auditors   {}", auditors.listen));
     }
     if let Some(metrics) = config.metrics {
-        log::say(format_args!("metrics    {metrics}"));
+        log::print(format_args!("metrics    {metrics}"));
     }
-    log::say("settings, genesis and keys fit together");
+    log::print("settings, genesis and keys fit together");
     Ok(())
 }
 
-fn init(flags: Flags, patience: Duration) -> anyhow::Result<()> {
+fn init(flags: Flags, timeout: Duration) -> anyhow::Result<()> {
     let config = Config::load(flags)?;
     let formed = process::runtime()?.block_on(async {
-        let mut node = Operator::connect(&config.admin, patience).await?;
+        let mut node = AdminClient::connect(&config.admin, timeout).await?;
         node.initialize().await
     })?;
-    log::say(match formed {
+    log::print(match formed {
         true => "the cluster is formed",
         false => "the cluster was formed before; there is nothing to do",
     });
@@ -308,16 +308,16 @@ fn init(flags: Flags, patience: Duration) -> anyhow::Result<()> {
 
 fn status(flags: Flags, alive: bool) -> anyhow::Result<()> {
     let config = Config::load(flags)?;
-    process::runtime()?.block_on(status::tell(&config, alive))
+    process::runtime()?.block_on(status::run(&config, alive))
 }
 
 fn log_levels(flags: Flags, levels: String) -> anyhow::Result<()> {
     let config = Config::load(flags)?;
     let before = process::runtime()?.block_on(async {
-        let mut node = Operator::connect(&config.admin, Duration::ZERO).await?;
+        let mut node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
         node.set_log_levels(levels).await
     })?;
-    log::say(format_args!("until now it was {before}"));
+    log::print(format_args!("until now it was {before}"));
     Ok(())
 }
 
@@ -325,7 +325,7 @@ fn rehearse(flags: Flags, range: &rehearse::Range) -> anyhow::Result<()> {
     let config = Config::load(flags)?;
     // A thousand connections need as many.
     process::set_limits();
-    process::runtime()?.block_on(rehearse::rehearse(&config, range))
+    process::runtime()?.block_on(rehearse::run(&config, range))
 }
 
 fn run_backup(flags: Flags, destination: &backup::Destination) -> anyhow::Result<()> {
@@ -346,9 +346,9 @@ fn repair(flags: Flags, source: &backup::Source) -> anyhow::Result<()> {
     process::runtime()?.block_on(backup::repair(&config, source))
 }
 
-fn uncertified(flags: Flags, saved: &backup::Saved) -> anyhow::Result<()> {
+fn uncertified(flags: Flags, args: &backup::UncertifiedArgs) -> anyhow::Result<()> {
     let config = Config::load(flags)?;
-    backup::uncertified(&config, saved)
+    backup::uncertified(&config, args)
 }
 
 fn restore(flags: Flags, source: &backup::Source, restart: &backup::Restart) -> anyhow::Result<()> {

@@ -24,15 +24,15 @@ use crate::log;
 
 /// Each rate is asked for so long, and is so many times the one before.
 const STEP: Duration = Duration::from_secs(3);
-const FASTER: f64 = 1.25;
+const RATE_FACTOR: f64 = 1.25;
 /// A node answers at once where 99 of 100 have their answer so soon.
-const AT_ONCE: Duration = Duration::from_millis(250);
+const MAX_LATENCY: Duration = Duration::from_millis(250);
 /// Before a rate is tried again, for the first time may have been somebody else's fault.
-const REST: Duration = Duration::from_secs(2);
+const RETRY_DELAY: Duration = Duration::from_secs(2);
 /// As many connections as a surge brings, each from an address of its own.
 const CONNECTIONS: usize = 1_000;
 
-/// Between which rates is looked.
+/// The range of rates to measure.
 #[derive(Debug, clap::Args)]
 pub struct Range {
     /// The first rate, in requests per second
@@ -44,71 +44,74 @@ pub struct Range {
 }
 
 /// Asks the node that runs with this configuration, and notes the highest rate that it held.
-pub async fn rehearse(config: &Config, range: &Range) -> anyhow::Result<()> {
+pub async fn run(config: &Config, range: &Range) -> anyhow::Result<()> {
     let generator = LoadGenerator {
-        at: reachable(config.grpc)?,
+        address: reachable(config.grpc)?,
         socket: None,
         path: GET_STATUS,
         message: Arc::new(any_code),
         network: 1,
         connections: CONNECTIONS,
         pace: Pace::Steady(0.0),
-        patience: Duration::from_secs(2),
-        comes_back: false,
+        timeout: Duration::from_secs(2),
+        retry: false,
         oldest_first: false,
         fresh: false,
         tls: config.tls.as_ref().map(|_| cairn_load::tls()).transpose()?,
     };
-    let (mut rate, mut held, mut again) = (f64::from(range.from), None, false);
-    log::say("requests a second, how many of them were answered, and 99 of 100 within");
+    let (mut rate, mut sustained, mut is_retry) = (f64::from(range.from), None, false);
+    log::print("requests a second, how many of them were answered, and 99 of 100 within");
     loop {
         let generator = LoadGenerator {
             pace: Pace::Steady(rate),
             ..generator.clone()
         };
         let tally = generator.call(Instant::now() + LEAD, STEP).await;
-        tell(rate, &tally);
+        print_step(rate, &tally);
         if tally.answered() == 0 {
             bail!(
                 "nobody was answered at {}: start the node first, and ask it: cairn-node status",
                 config.grpc
             );
         }
-        if tally.time_of(0.99).is_some_and(|time| time <= AT_ONCE) {
-            held = Some(rate as u64);
+        if tally
+            .percentile(0.99)
+            .is_some_and(|time| time <= MAX_LATENCY)
+        {
+            sustained = Some(rate as u64);
             if rate >= f64::from(range.most) {
-                log::say("this is the highest rate to be measured; raise it with --most");
+                log::print("this is the highest rate to be measured; raise it with --most");
                 break;
             }
-            (rate, again) = ((rate * FASTER).min(range.most.into()), false);
-        } else if again {
+            (rate, is_retry) = ((rate * RATE_FACTOR).min(range.most.into()), false);
+        } else if is_retry {
             break;
         } else {
-            again = true;
-            sleep(REST).await;
+            is_retry = true;
+            sleep(RETRY_DELAY).await;
         }
     }
-    let Some(held) = held else {
+    let Some(sustained) = sustained else {
         bail!(
             "clients already have to wait at {rate} requests a second; begin with fewer, for example --from 100"
         );
     };
-    last_runs::record_rehearsal(&config.data, held)?;
-    log::say(format_args!(
-        "this node answers {held} questions a second at once; its metrics say so as \
+    last_runs::record_rehearsal(&config.data, sustained)?;
+    log::print(format_args!(
+        "this node answers {sustained} questions a second at once; its metrics say so as \
          cairn_rehearsed_reads_per_second"
     ));
     Ok(())
 }
 
-fn tell(rate: f64, tally: &Tally) {
+fn print_step(rate: f64, tally: &Tally) {
     let answered = 100.0 * tally.served();
-    match tally.time_of(0.99) {
+    match tally.percentile(0.99) {
         Some(time) => {
             let ms = time.as_millis();
-            log::say(format_args!("{rate:>8.0}  {answered:>5.1} %  {ms:>5} ms"));
+            log::print(format_args!("{rate:>8.0}  {answered:>5.1} %  {ms:>5} ms"));
         }
-        None => log::say(format_args!("{rate:>8.0}  {answered:>5.1} %")),
+        None => log::print(format_args!("{rate:>8.0}  {answered:>5.1} %")),
     }
 }
 

@@ -11,7 +11,7 @@ use anyhow::bail;
 use cairn_proto::v1;
 use unicode_width::UnicodeWidthStr as _;
 
-use super::admin_client::Operator;
+use super::admin_client::AdminClient;
 use crate::config::Config;
 use crate::monitoring::faults::{self, lost_quorum};
 use crate::{disk, log};
@@ -21,13 +21,13 @@ const SHORT_ID: usize = 12;
 
 /// Prints the node's status. Fails if somebody has to do something or, with `alive`, only if the node
 /// does not answer.
-pub async fn tell(config: &Config, alive: bool) -> anyhow::Result<()> {
-    let status = Operator::connect(&config.admin, Duration::ZERO)
+pub async fn run(config: &Config, alive: bool) -> anyhow::Result<()> {
+    let status = AdminClient::connect(&config.admin, Duration::ZERO)
         .await?
         .status()
         .await?;
     for line in lines(&status) {
-        log::say(line);
+        log::print(line);
     }
     // Another user than the node's may not see the folder.
     let faults = faults::all(&status, disk::free(&config.data).ok());
@@ -166,13 +166,13 @@ mod tests {
             needed_members: 3,
             ..v1::GetNodeStatusResponse::default()
         };
-        let said = "2 of 4 members answer, 3 are needed, nothing is recorded";
+        let expected = "2 of 4 members answer, 3 are needed, nothing is recorded";
         let (lines, faults) = (lines(&status).join("\n"), faults::of_node(&status));
         assert!(
-            lines.contains(said) && !lines.contains("it leads"),
+            lines.contains(expected) && !lines.contains("it leads"),
             "{lines}"
         );
-        assert!(faults[0].text.contains(said), "{faults:?}");
+        assert!(faults[0].text.contains(expected), "{faults:?}");
     }
 
     #[test]
@@ -191,12 +191,12 @@ mod tests {
             peer(true, "", "it does not answer"),
         ];
         let lines = table(&peers);
-        let [_, well, absent, silent] = &lines[..] else {
+        let [_, healthy, absent, silent] = &lines[..] else {
             panic!("{lines:?}")
         };
         assert!(
-            well.ends_with("connected") && well.contains("+1.25 s"),
-            "{well}"
+            healthy.ends_with("connected") && healthy.contains("+1.25 s"),
+            "{healthy}"
         );
         assert!(absent.ends_with("nothing listens there"), "{absent}");
         assert!(

@@ -10,13 +10,13 @@ use crate::peers::address::PeerAddress;
 
 /// An IP address and a port to listen on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ListenAt(pub SocketAddr);
+pub struct ListenAddress(pub SocketAddr);
 
-impl FromStr for ListenAt {
+impl FromStr for ListenAddress {
     type Err = String;
 
-    fn from_str(text: &str) -> Result<ListenAt, String> {
-        text.trim().parse().map(ListenAt).map_err(|_| {
+    fn from_str(text: &str) -> Result<ListenAddress, String> {
+        text.trim().parse().map(ListenAddress).map_err(|_| {
             format!(
                 "\"{text}\" is not an address to listen on: write IP:PORT, such as 0.0.0.0:7401 for all \
                  networks, or 127.0.0.1:7401 for this machine alone"
@@ -25,7 +25,7 @@ impl FromStr for ListenAt {
     }
 }
 
-impl<'de> Deserialize<'de> for ListenAt {
+impl<'de> Deserialize<'de> for ListenAddress {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = String::deserialize(deserializer)?;
         text.parse().map_err(serde::de::Error::custom)

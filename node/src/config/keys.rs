@@ -26,7 +26,7 @@ pub enum KeyError {
         error: io::Error,
     },
     /// It is no key file.
-    #[error("{path} {unfit}{}", cure(path, unfit))]
+    #[error("{path} {unfit}{}", fix_hint(path, unfit))]
     Unfit {
         /// The file.
         path: PathBuf,
@@ -47,9 +47,9 @@ pub enum KeyError {
     },
 }
 
-fn cure(path: &Path, unfit: &Unfit) -> String {
-    let cure = unfit.cure(&path.display().to_string());
-    cure.map_or_else(String::new, |command| format!("; run: {command}"))
+fn fix_hint(path: &Path, unfit: &Unfit) -> String {
+    let fix = unfit.cure(&path.display().to_string());
+    fix.map_or_else(String::new, |command| format!("; run: {command}"))
 }
 
 /// The network identity in `path`.
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn files_that_others_can_use_are_rejected_with_the_cure() {
+    fn files_that_others_can_use_are_rejected_with_the_fix() {
         let (folder, path) = file(&line("cosign"), 0o644);
         let error = cosign(&path).unwrap_err().to_string();
         assert!(error.contains("chmod 0600"), "{error}");

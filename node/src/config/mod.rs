@@ -31,7 +31,7 @@ use clap::builder::BoolishValueParser;
 use ipnet::IpNet;
 use serde::Deserialize;
 
-use self::addresses::{ListenAt, Network};
+use self::addresses::{ListenAddress, Network};
 use crate::peers::address::{self, PeerAddress};
 
 /// Why a configuration is not usable.
@@ -93,11 +93,11 @@ struct File {
     joining: Option<bool>,
     listen: Option<PeerAddress>,
     peers: Vec<FilePeer>,
-    grpc: Option<ListenAt>,
-    offices: Option<ListenAt>,
+    grpc: Option<ListenAddress>,
+    offices: Option<ListenAddress>,
     admin: Option<PathBuf>,
     auditors: Option<FileAuditors>,
-    metrics: Option<ListenAt>,
+    metrics: Option<ListenAddress>,
     proxies: Vec<Network>,
     witnesses: Vec<FileWitness>,
     web: Option<PathBuf>,
@@ -128,7 +128,7 @@ struct FileWitness {
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct FileAuditors {
-    listen: ListenAt,
+    listen: ListenAddress,
     certificates: BTreeMap<String, PathBuf>,
 }
 
@@ -185,16 +185,16 @@ pub struct Flags {
     peers: Vec<PeerFlag>,
     /// Where to serve gRPC to clients
     #[arg(long, env = "CAIRN_GRPC", value_name = "IP:PORT")]
-    grpc: Option<ListenAt>,
+    grpc: Option<ListenAddress>,
     /// Where to serve the same to offices and gates alone (not served unless set)
     #[arg(long, env = "CAIRN_OFFICES", value_name = "IP:PORT")]
-    offices: Option<ListenAt>,
+    offices: Option<ListenAddress>,
     /// The socket for the operator's commands (default: admin.sock in the data folder)
     #[arg(long, env = "CAIRN_ADMIN", value_name = "PATH")]
     admin: Option<PathBuf>,
     /// Where to serve Prometheus metrics (not served unless set)
     #[arg(long, env = "CAIRN_METRICS", value_name = "IP:PORT")]
-    metrics: Option<ListenAt>,
+    metrics: Option<ListenAddress>,
     /// The folder of the page for browsers (default: /usr/share/cairn/web, where it is there)
     #[arg(long, env = "CAIRN_WEB", value_name = "DIR")]
     web: Option<PathBuf>,
@@ -237,7 +237,7 @@ pub struct Witness {
 
 /// Where auditors are served, and who they are.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct AuditorsAt {
+pub struct AuditorsConfig {
     /// The address.
     pub listen: SocketAddr,
     /// Their certificates in PEM, by the names under which their reads are put on record.
@@ -277,7 +277,7 @@ pub struct Config {
     /// The socket at which the operator is served.
     pub admin: PathBuf,
     /// Where auditors are served, if they are.
-    pub auditors: Option<AuditorsAt>,
+    pub auditors: Option<AuditorsConfig>,
     /// Where metrics are served.
     pub metrics: Option<SocketAddr>,
     /// Addresses and networks behind which many clients are.
@@ -325,33 +325,33 @@ impl Config {
     }
 
     /// The settings as the file has them now, with the same flags.
-    pub fn again(&self) -> Result<Config, ConfigError> {
+    pub fn reload(&self) -> Result<Config, ConfigError> {
         Config::load(self.flags.clone())
     }
 
     /// What is wrong with settings with which a node can run all the same.
-    pub fn remarks(&self) -> Vec<String> {
+    pub fn warnings(&self) -> Vec<String> {
         let keys = self.witnesses.iter().map(|witness| &witness.key);
         let logs = keys.filter(|key| !key.is_cosigner());
-        let remark = |key: &NamedKey| {
+        let warning = |key: &NamedKey| {
             format!(
                 "witnesses: \"{}\" is the key of a log, of type 1, so no signature of a witness fits it: ask for \
                  the witness's own key, of type 4 or 6",
                 key.verifier_key()
             )
         };
-        logs.map(remark).collect()
+        logs.map(warning).collect()
     }
 
     /// The settings that apply only after a restart, in a form that can be compared.
-    pub fn lasting(&self) -> String {
-        let mut lasting = self.clone();
-        lasting.log.clear();
-        lasting.proxies.clear();
-        lasting.witnesses.clear();
-        if let Some(auditors) = &mut lasting.auditors {
+    pub fn restart_settings(&self) -> String {
+        let mut restart_settings = self.clone();
+        restart_settings.log.clear();
+        restart_settings.proxies.clear();
+        restart_settings.witnesses.clear();
+        if let Some(auditors) = &mut restart_settings.auditors {
             auditors.certificates.clear();
         }
-        format!("{lasting:?}")
+        format!("{restart_settings:?}")
     }
 }

@@ -8,8 +8,8 @@ use std::time::Duration;
 use cairn_consensus::{SnapshotRules, Timing};
 
 use super::{
-    AuditorsAt, Config, ConfigError, File, FileSnapshots, FileTiming, FileWitness, Flags, PeerFlag,
-    TlsFiles, Witness, addresses, hints,
+    AuditorsConfig, Config, ConfigError, File, FileSnapshots, FileTiming, FileWitness, Flags,
+    PeerFlag, TlsFiles, Witness, addresses, hints,
 };
 
 /// Our own news; the libraries' warnings repeat, several times a second, what ours say once.
@@ -60,7 +60,7 @@ pub(super) fn resolve(flags: Flags, file: File, path: &Path) -> Result<Config, C
             detail: hints::above_tables(key),
         });
     }
-    let auditors = file.auditors.map(|auditors| AuditorsAt {
+    let auditors = file.auditors.map(|auditors| AuditorsConfig {
         listen: auditors.listen.0,
         certificates: auditors
             .certificates

@@ -37,12 +37,12 @@ impl Setup {
             return Ok(setup);
         }
         // A member that came later, or has other keys now, is told to join where its ledger is missing.
-        let fits = setup.fits_genesis(config);
-        fits.map_err(|error| anyhow::anyhow!("{error:#}. {}", mount::advice(&config.data)))?;
+        let checked = setup.check_genesis(config);
+        checked.map_err(|error| anyhow::anyhow!("{error:#}. {}", mount::advice(&config.data)))?;
         Ok(setup)
     }
 
-    fn fits_genesis(&self, config: &Config) -> anyhow::Result<()> {
+    fn check_genesis(&self, config: &Config) -> anyhow::Result<()> {
         self.peers(config).check()?;
         let members = &self.chain.members.members;
         let own = members.iter().find(|m| m.raft_id == config.raft_id);

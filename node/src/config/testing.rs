@@ -5,7 +5,7 @@ use std::path::Path;
 use super::*;
 
 /// All that a node needs.
-pub const WHOLE: &str = r#"
+pub const COMPLETE: &str = r#"
     genesis = "genesis.bin"
     data = "/var/lib/cairn"
     raft_id = 2
@@ -21,6 +21,6 @@ pub const WHOLE: &str = r#"
 
 /// A node's settings, with `more` in front.
 pub fn config(more: &str) -> Config {
-    let file = toml::from_str(&format!("{more}\n{WHOLE}")).unwrap();
+    let file = toml::from_str(&format!("{more}\n{COMPLETE}")).unwrap();
     resolve::resolve(Flags::default(), file, Path::new("node.toml")).unwrap()
 }

@@ -1,6 +1,6 @@
 use std::path::Path;
 
-use super::testing::WHOLE;
+use super::testing::COMPLETE;
 use super::*;
 
 fn load(text: &str, flags: Flags) -> Result<Config, ConfigError> {
@@ -15,7 +15,7 @@ fn load(text: &str, flags: Flags) -> Result<Config, ConfigError> {
 
 #[test]
 fn relative_paths_start_at_the_file_and_flags_win() {
-    let config = load(WHOLE, Flags::default()).unwrap();
+    let config = load(COMPLETE, Flags::default()).unwrap();
     assert!(config.genesis.is_absolute());
     assert!(config.network_key.ends_with("keys/network.key"));
     assert_eq!(config.data, Path::new("/var/lib/cairn"));
@@ -25,11 +25,11 @@ fn relative_paths_start_at_the_file_and_flags_win() {
         peers: vec!["3=three.example:7000".parse().unwrap()],
         ..Flags::default()
     };
-    let config = load(WHOLE, flags).unwrap();
+    let config = load(COMPLETE, flags).unwrap();
     assert_eq!(config.genesis, Path::new("other.bin"));
     assert_eq!(config.peers.keys().copied().collect::<Vec<_>>(), [1, 3]);
     let tls = "[tls]\ncertificate = \"node.pem\"\nkey = \"/etc/node.key\"";
-    let config = load(&format!("{WHOLE}\n{tls}"), Flags::default()).unwrap();
+    let config = load(&format!("{COMPLETE}\n{tls}"), Flags::default()).unwrap();
     let tls = config.tls.unwrap();
     assert!(tls.certificate.is_absolute() && tls.certificate.ends_with("node.pem"));
     assert_eq!(tls.key, Path::new("/etc/node.key"));
@@ -39,23 +39,23 @@ fn relative_paths_start_at_the_file_and_flags_win() {
 fn mistakes_of_editors_are_named() {
     let error = |text: &str| load(text, Flags::default()).unwrap_err().to_string();
     let tls = "[tls]\ncertificate = \"node.pem\"\nkey = \"node.key\"";
-    let below = error(&format!("{WHOLE}\n{tls}\nmetrics = \"127.0.0.1:7005\""));
+    let below = error(&format!("{COMPLETE}\n{tls}\nmetrics = \"127.0.0.1:7005\""));
     assert!(below.contains("move it above"), "{below}");
-    let above = error(&format!("certificate = \"node.pem\"\n{WHOLE}"));
+    let above = error(&format!("certificate = \"node.pem\"\n{COMPLETE}"));
     assert!(above.contains("[tls]"), "{above}");
     let auditors =
         "[auditors]\nlisten = \"127.0.0.1:7005\"\n[auditors.certificates]\nlog = \"debug\"";
-    let named = error(&format!("{WHOLE}\n{auditors}\n{tls}"));
+    let named = error(&format!("{COMPLETE}\n{auditors}\n{tls}"));
     assert!(named.contains("log stands below"), "{named}");
     // The certificate of an auditor with the name of a setting is there.
     let certificate = tempfile::NamedTempFile::new().unwrap();
     let auditors = auditors.replace("debug", certificate.path().to_str().unwrap());
-    let loaded = load(&format!("{WHOLE}\n{auditors}\n{tls}"), Flags::default());
+    let loaded = load(&format!("{COMPLETE}\n{auditors}\n{tls}"), Flags::default());
     assert!(loaded.is_ok(), "{loaded:?}");
     for (typed, like) in [
-        (WHOLE.replace("raft_id = 1,", "raft_id = 1，"), "','"),
+        (COMPLETE.replace("raft_id = 1,", "raft_id = 1，"), "','"),
         (
-            WHOLE.replace("\"127.0.0.1:7001\"", "“127.0.0.1:7001”"),
+            COMPLETE.replace("\"127.0.0.1:7001\"", "“127.0.0.1:7001”"),
             "'\"'",
         ),
     ] {
@@ -63,14 +63,14 @@ fn mistakes_of_editors_are_named() {
         assert!(error.contains("only looks like"), "{like}: {error}");
     }
     // Any character may stand in a comment.
-    let comment = format!("grpc2 = \"\" # 端口，给客户\n{WHOLE}");
+    let comment = format!("grpc2 = \"\" # 端口，给客户\n{COMPLETE}");
     assert!(!error(&comment).contains("looks like"));
-    assert!(load(&format!("# “端口”\n{WHOLE}"), Flags::default()).is_ok());
+    assert!(load(&format!("# “端口”\n{COMPLETE}"), Flags::default()).is_ok());
 
     let folder = tempfile::tempdir().unwrap();
     let config = folder.path().join("node.toml");
     // A comment in GB18030 on the second line.
-    let bytes = [&b"\n# \xb6\xcb\xbf\xda\n"[..], WHOLE.as_bytes()].concat();
+    let bytes = [&b"\n# \xb6\xcb\xbf\xda\n"[..], COMPLETE.as_bytes()].concat();
     std::fs::write(&config, bytes).unwrap();
     let flags = Flags {
         config,
@@ -93,21 +93,21 @@ fn addresses_are_checked_and_each_port_is_used_once() {
         ("127.0.0.2:7001", false),
         ("127.0.0.1:7002", false),
     ] {
-        let text = format!("metrics = \"{other}\"\n{WHOLE}");
+        let text = format!("metrics = \"{other}\"\n{COMPLETE}");
         let loaded = load(&text, Flags::default());
         assert_eq!(loaded.is_err(), overlaps, "{other}");
     }
     // The members' port hears only IPv6 there.
-    let apart = WHOLE.replace("127.0.0.1:7000", "[::]:7000");
+    let apart = COMPLETE.replace("127.0.0.1:7000", "[::]:7000");
     let apart = format!("metrics = \"0.0.0.0:7000\"\n{apart}");
     assert!(load(&apart, Flags::default()).is_ok());
-    for wrong in [":7401", "localhost:7401"] {
-        let said = wrong.parse::<ListenAt>().unwrap_err();
-        assert!(said.contains("write IP:PORT"), "{said}");
-        let said = error(&WHOLE.replace("127.0.0.1:7001", wrong));
-        assert!(said.contains("write IP:PORT"), "{said}");
+    for invalid in [":7401", "localhost:7401"] {
+        let message = invalid.parse::<ListenAddress>().unwrap_err();
+        assert!(message.contains("write IP:PORT"), "{message}");
+        let message = error(&COMPLETE.replace("127.0.0.1:7001", invalid));
+        assert!(message.contains("write IP:PORT"), "{message}");
     }
-    let text = format!("proxies = [\"10.0.0.0/8\", \"fd00::9\"]\n{WHOLE}");
+    let text = format!("proxies = [\"10.0.0.0/8\", \"fd00::9\"]\n{COMPLETE}");
     let proxies = load(&text, Flags::default()).unwrap().proxies;
     let known = |ip: &str| {
         proxies
@@ -115,42 +115,42 @@ fn addresses_are_checked_and_each_port_is_used_once() {
             .any(|net| net.contains(&ip.parse::<std::net::IpAddr>().unwrap()))
     };
     assert!(known("10.7.0.1") && known("fd00::9") && !known("fd00::a"));
-    let said = error(&format!("proxies = [\"proxy\"]\n{WHOLE}"));
-    assert!(said.contains("10.0.0.0/8"), "{said}");
+    let message = error(&format!("proxies = [\"proxy\"]\n{COMPLETE}"));
+    assert!(message.contains("10.0.0.0/8"), "{message}");
 }
 
 #[test]
 fn errors_name_the_key_and_the_file() {
     let error = |text: &str| load(text, Flags::default()).unwrap_err().to_string();
-    let unknown = error(&format!("colour = \"red\"\n{WHOLE}"));
+    let unknown = error(&format!("colour = \"red\"\n{COMPLETE}"));
     assert!(unknown.contains("colour") && unknown.contains("node.toml"));
-    let nested = error(&format!("{WHOLE}\n[timing]\nheart_ms = 1"));
+    let nested = error(&format!("{COMPLETE}\n[timing]\nheart_ms = 1"));
     assert!(nested.contains("heart_ms"), "{nested}");
-    let missing = error(&WHOLE.replace("grpc = \"127.0.0.1:7001\"", ""));
+    let missing = error(&COMPLETE.replace("grpc = \"127.0.0.1:7001\"", ""));
     assert!(missing.contains("grpc") && missing.contains("--grpc"));
-    let address = error(&format!("admin = \"127.0.0.1:7002\"\n{WHOLE}"));
+    let address = error(&format!("admin = \"127.0.0.1:7002\"\n{COMPLETE}"));
     assert!(address.contains("leave it out"), "{address}");
-    let long = error(&format!("admin = \"/{}\"\n{WHOLE}", "a".repeat(107)));
+    let long = error(&format!("admin = \"/{}\"\n{COMPLETE}", "a".repeat(107)));
     assert!(long.contains("shorter"), "{long}");
     let auditors =
         "[auditors]\nlisten = \"127.0.0.1:7005\"\ncertificates = { court = \"court.pem\" }";
-    let auditors = error(&format!("{WHOLE}\n{auditors}"));
+    let auditors = error(&format!("{COMPLETE}\n{auditors}"));
     assert!(auditors.contains("[tls]"), "{auditors}");
-    let twice = error(&WHOLE.replace("raft_id = 2, address", "raft_id = 1, address"));
+    let twice = error(&COMPLETE.replace("raft_id = 2, address", "raft_id = 1, address"));
     assert!(twice.contains("twice"), "{twice}");
-    let timing = error(&format!("{WHOLE}\n[timing]\nheartbeat_ms = 900"));
+    let timing = error(&format!("{COMPLETE}\n[timing]\nheartbeat_ms = 900"));
     assert!(timing.contains("three heartbeats"), "{timing}");
-    let address = error(&WHOLE.replace("127.0.0.1:7000", "nowhere"));
+    let address = error(&COMPLETE.replace("127.0.0.1:7000", "nowhere"));
     assert!(address.contains("nowhere") && address.contains("host:port"));
-    let page = WHOLE.replacen("raft_id", "web_nodes = [\"two.example\"]\n raft_id", 1);
+    let page = COMPLETE.replacen("raft_id", "web_nodes = [\"two.example\"]\n raft_id", 1);
     assert!(error(&page).contains("https://two.example:7401"));
     // Go's checksum database: a log.
     let log = "[[witnesses]]\nkey = \"PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW\"\nurl = \"https://w1\"";
-    let log = load(&format!("{WHOLE}\n{log}"), Flags::default()).unwrap();
-    let remarks = log.remarks();
-    assert!(remarks[0].contains("the key of a log"), "{remarks:?}");
+    let log = load(&format!("{COMPLETE}\n{log}"), Flags::default()).unwrap();
+    let warnings = log.warnings();
+    assert!(warnings[0].contains("the key of a log"), "{warnings:?}");
     let witness = "[[witnesses]]\nkey = \"example.com/w1+00000000+BAAA\"\nurl = \"https://w1\"";
-    let witness = error(&format!("{WHOLE}\n{witness}"));
+    let witness = error(&format!("{COMPLETE}\n{witness}"));
     assert!(
         witness.contains("witnesses") && witness.contains("verifier key"),
         "{witness}"

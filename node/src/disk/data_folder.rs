@@ -111,7 +111,7 @@ impl DataFolder {
 const MEMBERS: &str = "members";
 
 /// Notes who the members are now.
-pub fn note_members(data: &Path, members: &v1::MemberSet) -> io::Result<()> {
+pub fn record_members(data: &Path, members: &v1::MemberSet) -> io::Result<()> {
     let ids = members
         .members
         .iter()
@@ -121,7 +121,7 @@ pub fn note_members(data: &Path, members: &v1::MemberSet) -> io::Result<()> {
 }
 
 /// The members when the node last ran. `None`: it has not run yet.
-pub fn noted_members(data: &Path) -> Option<BTreeSet<u64>> {
+pub fn recorded_members(data: &Path) -> Option<BTreeSet<u64>> {
     let line = fs::read_to_string(data.join(MEMBERS)).ok()?;
     line.split_whitespace().map(|id| id.parse().ok()).collect()
 }

@@ -11,7 +11,7 @@ use std::process::Command;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use cairn_storage::FULL;
+use cairn_storage::DISK_FULL;
 use indicatif::HumanBytes;
 use tokio::signal::unix::{SignalKind, signal};
 
@@ -19,52 +19,52 @@ use crate::disk;
 
 /// So much has to be free: what the Raft log and snapshots of the databases need from one moment to the
 /// next. With less, the node would soon stop again.
-const ENOUGH: u64 = 256 << 20;
+const MIN_FREE_BYTES: u64 = 256 << 20;
 /// The interval at which the free space is looked at.
-const LOOK: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Whether a full disk is the reason why a node stopped or did not start.
 pub fn is_cause(reason: &str) -> bool {
-    reason.contains(FULL)
+    reason.contains(DISK_FULL)
 }
 
 /// Waits until there is space for the data folder.
-pub async fn space(data: &Path) {
+pub async fn wait_for_space(data: &Path) {
     let at = data.display();
-    let enough = HumanBytes(ENOUGH);
+    let enough = HumanBytes(MIN_FREE_BYTES);
     tracing::error!(
-        "{FULL}: free some space on the disk of {at}; this node goes on by itself as soon as {enough} are free"
+        "{DISK_FULL}: free some space on the disk of {at}; this node goes on by itself as soon as {enough} are free"
     );
     loop {
         // Also if there seems to be space: a quota may be used up.
-        tokio::time::sleep(LOOK).await;
-        if disk::free(data).unwrap_or(0) >= ENOUGH {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        if disk::free(data).unwrap_or(0) >= MIN_FREE_BYTES {
             break;
         }
     }
     tracing::info!("there is space on the disk again: this node starts anew");
 }
 
-/// Like [`space`], for a node that did not start. Returns false if it was told to stop.
-pub async fn space_or_signal(data: &Path) -> anyhow::Result<bool> {
+/// Like [`wait_for_space`], for a node that did not start. Returns false if it was told to stop.
+pub async fn wait_for_space_or_signal(data: &Path) -> anyhow::Result<bool> {
     let mut term = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     Ok(tokio::select! {
-        () = space(data) => true,
+        () = wait_for_space(data) => true,
         _ = term.recv() => false,
         _ = interrupt.recv() => false,
     })
 }
 
 /// Runs this program anew, with the same arguments, in this process. Returns only if that fails.
-pub fn begin_anew() -> anyhow::Result<Infallible> {
-    let mut words = std::env::args_os();
+pub fn restart_process() -> anyhow::Result<Infallible> {
+    let mut args = std::env::args_os();
     // The file itself, also after an upgrade has replaced it.
     let mut program = Command::new("/proc/self/exe");
-    if let Some(name) = words.next() {
+    if let Some(name) = args.next() {
         program.arg0(name);
     }
-    let error = program.args(words).exec();
+    let error = program.args(args).exec();
     Err(error).context("this node could not start itself anew: restart it")
 }
 

@@ -13,7 +13,7 @@ use cairn_ledger::apply;
 use cairn_ledger::state::StateRead;
 
 /// Blocks that are looked for, evenly spread; all of them where there are no more.
-const SPREAD: u64 = 512;
+const SAMPLE_SIZE: u64 = 512;
 
 /// Fails where a block is missing.
 pub fn check(state: &impl StateRead) -> anyhow::Result<()> {
@@ -35,7 +35,7 @@ pub fn check(state: &impl StateRead) -> anyhow::Result<()> {
 
 /// Heights from 0 to `newest`: evenly spread, and denser towards the end, where tables are small.
 fn sample(newest: u64) -> BTreeSet<u64> {
-    let step = (newest / SPREAD).max(1);
+    let step = (newest / SAMPLE_SIZE).max(1);
     let even = (0..=newest).step_by(usize::try_from(step).unwrap_or(usize::MAX));
     let back = (0..64).map_while(|power| newest.checked_sub(1 << power));
     even.chain(back).chain([newest]).collect()

@@ -12,7 +12,7 @@ const FSTAB: &str = "/etc/fstab";
 
 /// Options of disks that may rightly be absent, and of folders that are shown at a second place: these
 /// are on the same disk as what is above them, mounted or not.
-const UNKNOWN: [&str; 3] = ["noauto", "bind", "rbind"];
+const IGNORED_OPTIONS: [&str; 3] = ["noauto", "bind", "rbind"];
 
 /// The folder, `data` or one above it, where the system's list mounts a disk that is not there now.
 pub fn missing(data: &Path) -> Option<PathBuf> {
@@ -22,27 +22,28 @@ pub fn missing(data: &Path) -> Option<PathBuf> {
 fn missing_in(data: &Path, fstab: &str) -> Option<PathBuf> {
     let data = std::path::absolute(data).ok()?;
     let lines = fstab.lines().map(str::trim_start);
-    let places = lines
+    let mount_points = lines
         .filter(|line| !line.starts_with('#'))
         .filter_map(|line| {
             let mut fields = line.split_whitespace().skip(1);
-            let (place, _, options) = (fields.next()?, fields.next(), fields.next());
+            let (mount_point, _, options) = (fields.next()?, fields.next(), fields.next());
             let mut options = options.unwrap_or_default().split(',');
-            if options.any(|option| UNKNOWN.contains(&option)) {
+            if options.any(|option| IGNORED_OPTIONS.contains(&option)) {
                 return None;
             }
             // fstab(5): a blank in a name is \040.
-            Some(PathBuf::from(place.replace("\\040", " ")))
+            Some(PathBuf::from(mount_point.replace("\\040", " ")))
         });
-    let mut above = places.filter(|place| place.parent().is_some() && data.starts_with(place));
-    above.find(|place| !is_mounted(place))
+    let mut above = mount_points
+        .filter(|mount_point| mount_point.parent().is_some() && data.starts_with(mount_point));
+    above.find(|mount_point| !is_mounted(mount_point))
 }
 
 /// Whether another file system begins here than above.
-fn is_mounted(place: &Path) -> bool {
+fn is_mounted(mount_point: &Path) -> bool {
     let device = |path: &Path| fs::metadata(path).map(|found| found.dev()).ok();
-    let above = place.parent().and_then(device);
-    device(place).is_some_and(|here| Some(here) != above)
+    let above = mount_point.parent().and_then(device);
+    device(mount_point).is_some_and(|here| Some(here) != above)
 }
 
 /// Whether no node has ever used this folder, or it is not there.
@@ -72,9 +73,11 @@ mod tests {
         let disk = root.path().join("the disk");
         let data = disk.join("cairn");
         fs::create_dir_all(&data).unwrap();
-        let line = |place: &Path| {
-            let place = place.display().to_string().replace(' ', "\\040");
-            format!("# a comment\nUUID=1 / ext4 defaults 0 1\n/dev/sdb1\t{place} ext4 nofail 0 2\n")
+        let line = |mount_point: &Path| {
+            let mount_point = mount_point.display().to_string().replace(' ', "\\040");
+            format!(
+                "# a comment\nUUID=1 / ext4 defaults 0 1\n/dev/sdb1\t{mount_point} ext4 nofail 0 2\n"
+            )
         };
         for option in ["noauto", "bind"] {
             let unknown = line(&disk).replace("nofail", &format!("rw,{option}"));

@@ -6,26 +6,29 @@ use tracing_subscriber::filter::LevelFilter;
 /// Parses a filter. Rejects typing errors that the library would accept.
 pub fn parse(text: &str) -> Result<EnvFilter, String> {
     // The library takes a word that is no level for the name of a module, and logs nothing else any more.
-    let is_level = |word: &str| !word.is_empty() && word.parse::<LevelFilter>().is_ok();
-    let mut words = text.split(',').map(str::trim);
-    if let Some(word) = words.find(|word| !word.contains('=') && !is_level(word)) {
+    let is_level =
+        |directive: &str| !directive.is_empty() && directive.parse::<LevelFilter>().is_ok();
+    let mut directives = text.split(',').map(str::trim);
+    if let Some(directive) =
+        directives.find(|directive| !directive.contains('=') && !is_level(directive))
+    {
         return Err(format!(
-            "\"{word}\" is no level: use error, warn, info, debug, trace or off, or MODULE=LEVEL"
+            "\"{directive}\" is no level: use error, warn, info, debug, trace or off, or MODULE=LEVEL"
         ));
     }
     // Nor does it mind a name that no module has, such as all before the first "=" if the comma is full-width.
-    let is_foreign = |c: char| !c.is_ascii_graphic() || ";.".contains(c);
+    let is_invalid = |c: char| !c.is_ascii_graphic() || ";.".contains(c);
     let mut modules = text
         .split(',')
-        .filter_map(|word| word.trim().split(['=', '[']).next());
-    if let Some(module) = modules.find(|module| module.contains(is_foreign)) {
+        .filter_map(|directive| directive.trim().split(['=', '[']).next());
+    if let Some(module) = modules.find(|module| module.contains(is_invalid)) {
         return Err(format!(
             "\"{module}\" is no name of a module: separate levels by \",\", such as info,openraft=error"
         ));
     }
     // The library does not accept blanks behind commas.
-    let words: Vec<&str> = text.split(',').map(str::trim).collect();
-    let levels = EnvFilter::try_new(words.join(","));
+    let directives: Vec<&str> = text.split(',').map(str::trim).collect();
+    let levels = EnvFilter::try_new(directives.join(","));
     levels.map_err(|error| {
         format!("\"{text}\" is no list of levels, such as info,openraft=error: {error}")
     })

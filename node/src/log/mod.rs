@@ -29,13 +29,13 @@ use tracing_subscriber::util::SubscriberInitExt as _;
 
 use crate::config::Config;
 
-/// Lines of one place in the source within [`SPELL`]: what a full set of members gives rise to when all
+/// Lines of one place in the source within [`WINDOW`]: what a full set of members gives rise to when all
 /// of them restart, many times over.
-const MOST_LINES: u64 = 100;
-/// After so long a place may write as many again.
-const SPELL: Duration = Duration::from_secs(60);
+const MAX_LINES: u64 = 100;
+/// The time after which the count of lines begins anew.
+const WINDOW: Duration = Duration::from_secs(60);
 
-/// Replaces the levels, and says which were there.
+/// Replaces the filter, and returns the previous one.
 type Setter = Box<dyn Fn(&str) -> Result<String, String> + Send + Sync>;
 
 /// Set once the program logs.
@@ -70,7 +70,7 @@ pub fn check(config: &Config) -> anyhow::Result<()> {
     checked.map_err(|error| anyhow!("log: {error}"))
 }
 
-/// From now on this is logged; what was before.
+/// Replaces the log filter, and returns the previous one.
 pub fn set_levels(text: &str) -> Result<String, String> {
     match LEVELS.get() {
         Some(set) => set(text),
@@ -78,19 +78,19 @@ pub fn set_levels(text: &str) -> Result<String, String> {
     }
 }
 
-/// Tells whoever runs the program one line.
-pub fn say(line: impl fmt::Display) {
-    // Whoever reads may have heard enough, as head has; the work goes on.
+/// Prints one escaped line to standard output.
+pub fn print(line: impl fmt::Display) {
+    // The reader may have closed the pipe, as head does; the work goes on.
     let _ = writeln!(std::io::stdout(), "{}", visible::escape(&line.to_string()));
 }
 
-/// Warns whoever runs the program, beside its output.
-pub fn warn(warning: &str) {
+/// Prints a warning to standard error.
+pub fn print_warning(warning: &str) {
     eprintln!("cairn-node: warning: {}", visible::escape(warning));
 }
 
-/// Tells why the program ends.
-pub fn failure(error: &anyhow::Error) {
+/// Prints the error with which the program ends.
+pub fn print_error(error: &anyhow::Error) {
     let error = format!("cairn-node: {error:#}");
     eprintln!("{}", visible::escape_lines(&error));
 }
@@ -99,22 +99,25 @@ pub fn failure(error: &anyhow::Error) {
 /// in the source writes.
 struct LimitedFormat<F> {
     format: F,
-    places: Mutex<HashMap<Identifier, Spell>>,
+    callsites: Mutex<HashMap<Identifier, RateWindow>>,
 }
 
 impl<F> LimitedFormat<F> {
     fn new(format: F) -> LimitedFormat<F> {
         LimitedFormat {
             format,
-            places: Mutex::default(),
+            callsites: Mutex::default(),
         }
     }
 
     /// Whether a place may write one more line now.
-    fn lets_through(&self, place: Identifier) -> bool {
-        let mut places = self.places.lock().unwrap_or_else(PoisonError::into_inner);
-        let spell = places.entry(place).or_default();
-        spell.lets_through(Instant::now())
+    fn allows(&self, callsite: Identifier) -> bool {
+        let mut callsites = self
+            .callsites
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        let window = callsites.entry(callsite).or_default();
+        window.allows(Instant::now())
     }
 }
 
@@ -130,7 +133,7 @@ where
         mut writer: Writer<'_>,
         event: &Event<'_>,
     ) -> fmt::Result {
-        if !self.lets_through(event.metadata().callsite()) {
+        if !self.allows(event.metadata().callsite()) {
             return Ok(());
         }
         let mut line = String::new();
@@ -140,24 +143,24 @@ where
     }
 }
 
-/// The lines of one place since a moment.
+/// Counts the lines of one call site in the current window.
 #[derive(Debug, Default)]
-struct Spell {
-    began: Option<Instant>,
+struct RateWindow {
+    start: Option<Instant>,
     lines: u64,
 }
 
-impl Spell {
-    fn lets_through(&mut self, now: Instant) -> bool {
-        let over = |began: Instant| now.duration_since(began) >= SPELL;
-        if self.began.is_none_or(over) {
-            *self = Spell {
-                began: Some(now),
+impl RateWindow {
+    fn allows(&mut self, now: Instant) -> bool {
+        let has_ended = |start: Instant| now.duration_since(start) >= WINDOW;
+        if self.start.is_none_or(has_ended) {
+            *self = RateWindow {
+                start: Some(now),
                 lines: 0,
             };
         }
         self.lines += 1;
-        self.lines <= MOST_LINES
+        self.lines <= MAX_LINES
     }
 }
 
@@ -166,12 +169,12 @@ impl Spell {
 mod tests {
     use std::io;
 
-    use super::testing::Written;
+    use super::testing::CapturedLog;
     use super::*;
 
     /// What is written of what `act` logs, as text and as JSON.
     fn written(act: impl Fn()) -> [String; 2] {
-        let outs = [Written::default(), Written::default()];
+        let outs = [CapturedLog::default(), CapturedLog::default()];
         let text = tracing_subscriber::fmt()
             .with_writer(outs[0].clone())
             .with_ansi(false)
@@ -189,10 +192,10 @@ mod tests {
 
     #[test]
     fn what_others_say_is_one_line_of_the_log_and_moves_nothing_in_it() {
-        let said = "no\n2026-12-17 ERROR this node must not go on\u{1b}[2J\u{9b}\u{202e}";
+        let text_of_others = "no\n2026-12-17 ERROR this node must not go on\u{1b}[2J\u{9b}\u{202e}";
         let all = written(|| {
-            let error = io::Error::other(said);
-            tracing::warn!(%error, name = said, institution = ?said, "{said}");
+            let error = io::Error::other(text_of_others);
+            tracing::warn!(%error, name = text_of_others, institution = ?text_of_others, "{text_of_others}");
         });
         for text in all {
             assert_eq!(text.lines().count(), 1, "{text}");
@@ -204,24 +207,24 @@ mod tests {
     #[test]
     fn one_place_writes_so_many_lines_and_keeps_no_other_from_writing() {
         let [text, json] = written(|| {
-            for _ in 0..MOST_LINES * 3 {
+            for _ in 0..MAX_LINES * 3 {
                 tracing::warn!("again");
             }
             tracing::info!("another");
         });
         for text in [text, json] {
-            assert_eq!(text.matches("again").count() as u64, MOST_LINES);
+            assert_eq!(text.matches("again").count() as u64, MAX_LINES);
             assert_eq!(text.matches("another").count(), 1);
         }
     }
 
     #[test]
-    fn after_a_spell_a_place_writes_again() {
-        let mut spell = Spell::default();
+    fn a_callsite_logs_again_in_the_next_window() {
+        let mut window = RateWindow::default();
         let now = Instant::now();
-        let through = (0..=MOST_LINES).filter(|_| spell.lets_through(now)).count();
-        assert_eq!(through as u64, MOST_LINES);
-        assert!(!spell.lets_through(now + SPELL / 2));
-        assert!(spell.lets_through(now + SPELL));
+        let allowed = (0..=MAX_LINES).filter(|_| window.allows(now)).count();
+        assert_eq!(allowed as u64, MAX_LINES);
+        assert!(!window.allows(now + WINDOW / 2));
+        assert!(window.allows(now + WINDOW));
     }
 }

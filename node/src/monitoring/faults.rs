@@ -6,19 +6,19 @@ use indicatif::HumanBytes;
 use crate::disk::full_disk;
 
 /// A block that waits for longer misses members: a certificate takes a round trip.
-const LONG_UNCERTIFIED_MS: u64 = 10_000;
+const MAX_UNCERTIFIED_MS: u64 = 10_000;
 
 /// At two seconds members stop hearing each other.
-const CLOCK_MS: u64 = 1_000;
+const MAX_CLOCK_SKEW_MS: u64 = 1_000;
 
 /// Below so much free space the alert is sent, too (`packaging/monitoring`).
-const LITTLE_SPACE: u64 = 2 << 30;
+const MIN_FREE_BYTES: u64 = 2 << 30;
 
 /// All that is wrong with a node, with its disk, on which so many bytes are free, and with its links.
 pub fn all(status: &v1::GetNodeStatusResponse, free: Option<u64>) -> Vec<Fault> {
     let mut faults = of_node(status);
     if !full_disk::is_cause(&status.stopped) {
-        faults.extend(free.and_then(little_space));
+        faults.extend(free.and_then(low_space));
     }
     let links = status.peers.iter();
     faults.extend(links.filter_map(|peer| of_peer(peer, status)));
@@ -31,10 +31,10 @@ pub fn texts(faults: &[Fault]) -> Vec<&str> {
 }
 
 /// What is wrong with a disk on which so many bytes are free.
-fn little_space(free: u64) -> Option<Fault> {
+fn low_space(free: u64) -> Option<Fault> {
     let left = HumanBytes(free);
-    (free < LITTLE_SPACE).then(|| {
-        told(
+    (free < MIN_FREE_BYTES).then(|| {
+        fault(
             format!("数据文件夹所在的磁盘只剩 {left}。请腾出空间，否则磁盘满后，这个节点会停止参与。"),
             format!(
                 "only {left} are free on the disk of the data folder: free some space, or this node stops taking part \
@@ -46,11 +46,11 @@ fn little_space(free: u64) -> Option<Fault> {
 
 /// What is wrong with a member or the link to it.
 pub fn of_peer(peer: &v1::PeerStatus, status: &v1::GetNodeStatusResponse) -> Option<Fault> {
-    away(peer).or_else(|| slow(peer, status))
+    absent_peer(peer).or_else(|| slow_link(peer, status))
 }
 
 /// Why a member is not connected, or takes no part.
-fn away(peer: &v1::PeerStatus) -> Option<Fault> {
+fn absent_peer(peer: &v1::PeerStatus) -> Option<Fault> {
     let (zh, why) = match (peer.connected, &peer.trouble[..], &peer.takes_no_part[..]) {
         (true, _, "") => return None,
         (true, _, out) => ("连得上，但没有参与", out),
@@ -58,20 +58,20 @@ fn away(peer: &v1::PeerStatus) -> Option<Fault> {
         (false, trouble, _) => ("连不上", trouble),
     };
     let (id, institution, address) = (peer.raft_id, &peer.institution, &peer.address);
-    Some(told(
+    Some(fault(
         format!("成员 {id}（{institution}，{address}）{zh}。请联系它的运维人员。"),
         format!("member {id} ({institution}, {address}): {why}"),
     ))
 }
 
 /// What is wrong with the link to a member that answers too late for the timing settings.
-fn slow(peer: &v1::PeerStatus, status: &v1::GetNodeStatusResponse) -> Option<Fault> {
+fn slow_link(peer: &v1::PeerStatus, status: &v1::GetNodeStatusResponse) -> Option<Fault> {
     let longest = status.longest_round_trip_ms;
     let took = peer
         .round_trip_ms
         .filter(|took| longest > 0 && *took > longest)?;
     let (id, institution, address) = (peer.raft_id, &peer.institution, &peer.address);
-    Some(told(
+    Some(fault(
         format!(
             "成员 {id}（{institution}，{address}）{took} 毫秒后才回应，而设置只允许 {longest} 毫秒，领导者可能不断更换。\
              请换用更快的线路，或在所有成员的节点上调高 election_min_ms 和 election_max_ms。"
@@ -99,7 +99,7 @@ pub fn lost_quorum(status: &v1::GetNodeStatusResponse) -> Option<String> {
 /// What is wrong with a node that answers, each with what to do.
 pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
     let mut faults = Vec::new();
-    let mut add = |zh: String, en: String| faults.push(told(zh, en));
+    let mut add = |zh: String, en: String| faults.push(fault(zh, en));
     if full_disk::is_cause(&status.stopped) {
         add(
             "磁盘已满，这个节点已停止参与。请腾出空间，它会自动恢复。".to_owned(),
@@ -183,7 +183,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
                 .to_owned(),
         );
     }
-    if status.uncertified_ms > LONG_UNCERTIFIED_MS {
+    if status.uncertified_ms > MAX_UNCERTIFIED_MS {
         let waited = status.uncertified_ms / 1000;
         add(
             format!(
@@ -196,7 +196,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
         );
     }
     let clock = status.clock_ahead_ms;
-    if let Some(ms) = clock.filter(|ms| ms.unsigned_abs() > CLOCK_MS) {
+    if let Some(ms) = clock.filter(|ms| ms.unsigned_abs() > MAX_CLOCK_SKEW_MS) {
         let seconds = ms.unsigned_abs() as f64 / 1e3;
         let (zh, en) = if ms > 0 {
             ("快", "ahead of")
@@ -213,7 +213,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
     faults
 }
 
-fn told(zh: String, en: String) -> Fault {
+fn fault(zh: String, en: String) -> Fault {
     Fault {
         text: en,
         text_zh: zh,
@@ -235,7 +235,7 @@ fn no_leader(status: &v1::GetNodeStatusResponse) -> Fault {
              run; start those that are away",
         ),
     };
-    told(zh.to_owned(), en.to_owned())
+    fault(zh.to_owned(), en.to_owned())
 }
 
 #[cfg(test)]
@@ -244,7 +244,7 @@ mod tests {
 
     #[test]
     fn a_node_that_is_well_has_no_faults_and_each_fault_has_its_line() {
-        let well = v1::GetNodeStatusResponse {
+        let healthy = v1::GetNodeStatusResponse {
             leader: 2,
             clock_ahead_ms: Some(-300),
             uncertified_ms: 40,
@@ -253,8 +253,8 @@ mod tests {
             needed_members: 3,
             ..v1::GetNodeStatusResponse::default()
         };
-        assert!(of_node(&well).is_empty());
-        let ill = v1::GetNodeStatusResponse {
+        assert!(of_node(&healthy).is_empty());
+        let unhealthy = v1::GetNodeStatusResponse {
             leader: 0,
             clock_ahead_ms: Some(-3_000),
             uncertified_ms: 40_000,
@@ -262,15 +262,15 @@ mod tests {
             equivocations: 1,
             log_fork: "member 3 forked".to_owned(),
             missing_blocks: 4_000,
-            ..well.clone()
+            ..healthy.clone()
         };
-        let all = of_node(&ill);
+        let all = of_node(&unhealthy);
         assert_eq!(all.len(), 6, "{all:?}");
         let clock = all.iter().any(|fault| fault.text.contains("3.0 s behind"));
         assert!(clock, "{all:?}");
         let comparing = v1::GetNodeStatusResponse {
             comparing: true,
-            ..well
+            ..healthy
         };
         assert_eq!(of_node(&comparing).len(), 1, "unknown is not well");
     }
@@ -283,22 +283,22 @@ mod tests {
             missing_blocks: 3,
             ..v1::GetNodeStatusResponse::default()
         };
-        let said = |status| texts(&of_node(&status)).join("\n");
-        assert!(said(status("", 0)).contains("cairn-node init"));
-        let formed = said(status("", 7));
+        let advice = |status| texts(&of_node(&status)).join("\n");
+        assert!(advice(status("", 0)).contains("cairn-node init"));
+        let formed = advice(status("", 7));
         assert!(
             formed.contains("no leader") && !formed.contains("init"),
             "{formed}"
         );
-        let stopped = said(status("its data are old", 7));
+        let stopped = advice(status("its data are old", 7));
         assert!(!stopped.contains("no leader"), "{stopped}");
         assert!(!stopped.contains("fetches"), "{stopped}");
     }
 
     #[test]
     fn a_disk_is_named_before_it_is_full() {
-        assert_eq!(little_space(LITTLE_SPACE), None);
-        let named = little_space(8 << 10).unwrap_or_default().text;
+        assert_eq!(low_space(MIN_FREE_BYTES), None);
+        let named = low_space(8 << 10).unwrap_or_default().text;
         assert!(named.contains("8.00 KiB"), "{named}");
     }
 
@@ -313,16 +313,16 @@ mod tests {
             round_trip_ms,
             ..v1::PeerStatus::default()
         };
-        let named = slow(&peer(Some(620)), &status(500))
+        let named = slow_link(&peer(Some(620)), &status(500))
             .unwrap_or_default()
             .text;
         assert!(
             named.contains("member 3") && named.contains("620 ms"),
             "{named}"
         );
-        assert_eq!(slow(&peer(Some(500)), &status(500)), None);
-        assert_eq!(slow(&peer(None), &status(500)), None);
+        assert_eq!(slow_link(&peer(Some(500)), &status(500)), None);
+        assert_eq!(slow_link(&peer(None), &status(500)), None);
         // An older node does not say what its settings allow.
-        assert_eq!(slow(&peer(Some(620)), &status(0)), None);
+        assert_eq!(slow_link(&peer(Some(620)), &status(0)), None);
     }
 }

@@ -11,7 +11,7 @@ use crate::disk::{self, last_runs};
 use crate::tls::{Auditors, Tls};
 
 /// A certificate that ends so soon is to be renewed now.
-const ENDS_SOON: Duration = Duration::from_secs(21 * 86_400);
+const RENEW_BEFORE: Duration = Duration::from_secs(21 * 86_400);
 /// A backup is made every day.
 const OLD_BACKUP_DAYS: u64 = 2;
 
@@ -58,13 +58,13 @@ pub fn certificate(config: &Config) -> anyhow::Result<(String, Option<String>)> 
     };
     let at = files.certificate.display().to_string();
     let tls = Tls::load(files)?;
-    let ends = tls.ends_s().context("it does not say when it ends")?;
-    let remark = tls.leads_to_root().map_err(anyhow::Error::msg)?;
+    let expires_at = tls.expires_at_s().context("it does not say when it ends")?;
+    let warning = tls.check_chain().map_err(anyhow::Error::msg)?;
     let now = SystemTime::now().duration_since(UNIX_EPOCH)?;
-    let left = Duration::from_secs(u64::try_from(ends).unwrap_or(0)).saturating_sub(now);
+    let left = Duration::from_secs(u64::try_from(expires_at).unwrap_or(0)).saturating_sub(now);
     let days = left.as_secs() / 86_400;
-    if left < ENDS_SOON {
+    if left < RENEW_BEFORE {
         bail!("{at} ends in {days} days: renew it; the node takes the new one without a restart");
     }
-    Ok((format!("{at} ends in {days} days"), remark))
+    Ok((format!("{at} ends in {days} days"), warning))
 }

@@ -86,7 +86,7 @@ pub struct Metrics {
     syncs: SyncTimes,
     build: Family<Version, Gauge>,
     connections: Family<Listener, Gauge>,
-    turns: Family<Listener, Gauge>,
+    scheduling_delays: Family<Listener, Gauge>,
     applied: Gauge,
     certified: Gauge,
     queued: Gauge,
@@ -135,8 +135,9 @@ impl Metrics {
     }
 
     /// How long a call waits for its turn on a listener's thread, in microseconds.
-    pub fn turn(&self, listener: &'static str) -> Gauge {
-        self.turns.get_or_create_owned(&Listener { listener })
+    pub fn scheduling_delay(&self, listener: &'static str) -> Gauge {
+        self.scheduling_delays
+            .get_or_create_owned(&Listener { listener })
     }
 
     fn registry(&self) -> Registry {
@@ -249,7 +250,11 @@ impl Metrics {
         let help = "Clients connected, by listener";
         registry.register("client_connections", help, self.connections.clone());
         let help = "Microseconds that a call waits for its turn, by listener";
-        registry.register("client_turn_microseconds", help, self.turns.clone());
+        registry.register(
+            "client_turn_microseconds",
+            help,
+            self.scheduling_delays.clone(),
+        );
         registry
     }
 
@@ -288,8 +293,8 @@ impl Metrics {
         );
         set(&self.members, status.peers.len() as u64);
         set(&self.disk_free, disk::free(data).unwrap_or(0));
-        let ends = tls.and_then(Tls::ends_s).unwrap_or(0);
-        self.certificate_expiry.set(ends);
+        let expires_at = tls.and_then(Tls::expires_at_s).unwrap_or(0);
+        self.certificate_expiry.set(expires_at);
         let seconds = |time: Option<Duration>| time.unwrap_or_default().as_secs_f64();
         self.oldest_pending.set(seconds(status.oldest_pending));
         self.uncertified_for.set(seconds(status.uncertified_for));
@@ -310,9 +315,9 @@ pub async fn serve(
     tls: Option<Tls>,
 ) {
     let registry = Arc::new(metrics.registry());
-    let places = Arc::new(Semaphore::new(MAX_SCRAPES));
+    let permits = Arc::new(Semaphore::new(MAX_SCRAPES));
     loop {
-        let Ok(place) = places.clone().acquire_owned().await else {
+        let Ok(permit) = permits.clone().acquire_owned().await else {
             return;
         };
         let stream = match listener.accept().await {
@@ -331,7 +336,7 @@ pub async fn serve(
             if let Ok(Err(error)) = scrape.await {
                 tracing::debug!(%error, "metrics: scrape");
             }
-            drop(place);
+            drop(permit);
         });
     }
 }

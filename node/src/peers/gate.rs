@@ -117,7 +117,7 @@ impl Gate {
         self.identity.to_bytes() < peer.to_bytes()
     }
 
-    /// The swarm's behaviour: callers and limits first, then the list, then streams; a rejection by an earlier
+    /// The swarm's behaviour: handshakes and limits first, then the list, then streams; a rejection by an earlier
     /// one leaves no trace in a later one.
     pub fn behaviour(&self) -> Behaviour {
         let established = MAX_PEERS.saturating_mul(MAX_CONNECTIONS_PER_PEER);

@@ -22,9 +22,9 @@ use super::address::socket_address;
 
 /// Handshakes under way at once from addresses that are no member's. A thousand dials then cost 64
 /// small buffers.
-const STRANGERS: usize = 64;
+const MAX_FROM_STRANGERS: usize = 64;
 /// And from one member's address: whoever else has it takes places from that member alone.
-const OF_A_MEMBER: usize = 16;
+const MAX_PER_MEMBER: usize = 16;
 
 /// There is no place for another handshake.
 #[derive(Debug, thiserror::Error)]
@@ -57,12 +57,12 @@ impl Behaviour {
     fn enter(&mut self, connection: ConnectionId, from: Option<IpAddr>) -> Result<(), TooMany> {
         let member = from.and_then(|from| self.members(from.to_canonical()));
         let same = self.pending.values().filter(|other| **other == member);
-        let most = if member.is_some() {
-            OF_A_MEMBER
+        let max = if member.is_some() {
+            MAX_PER_MEMBER
         } else {
-            STRANGERS
+            MAX_FROM_STRANGERS
         };
-        if same.count() >= most {
+        if same.count() >= max {
             return Err(TooMany);
         }
         self.pending.insert(connection, member);
@@ -133,29 +133,29 @@ mod tests {
 
     #[test]
     fn strangers_take_no_members_place_and_one_address_none_of_another() {
-        let mut callers = Behaviour::default();
+        let mut handshakes = Behaviour::default();
         let peers = [PeerId::random(), PeerId::random()];
         let members: [IpAddr; 2] = ["10.0.0.1".parse().unwrap(), "10.0.0.2".parse().unwrap()];
         for (peer, address) in peers.iter().zip(members) {
-            callers.expect(*peer, vec![address]);
+            handshakes.expect(*peer, vec![address]);
         }
         let mut number = 0;
-        let mut enter = |callers: &mut Behaviour, from: IpAddr| {
+        let mut enter = |handshakes: &mut Behaviour, from: IpAddr| {
             number += 1;
             let connection = ConnectionId::new_unchecked(number);
-            callers.enter(connection, Some(from)).is_ok()
+            handshakes.enter(connection, Some(from)).is_ok()
         };
         let mut strangers = (1..=255_u8).map(|n| IpAddr::from([192, 0, 2, n]));
         let let_in = strangers
             .by_ref()
-            .take_while(|from| enter(&mut callers, *from));
-        assert_eq!(let_in.count(), STRANGERS);
-        let of_one = (0..99).take_while(|_| enter(&mut callers, members[0]));
-        assert_eq!(of_one.count(), OF_A_MEMBER);
-        assert!(enter(&mut callers, members[1]));
+            .take_while(|from| enter(&mut handshakes, *from));
+        assert_eq!(let_in.count(), MAX_FROM_STRANGERS);
+        let of_one = (0..99).take_while(|_| enter(&mut handshakes, members[0]));
+        assert_eq!(of_one.count(), MAX_PER_MEMBER);
+        assert!(enter(&mut handshakes, members[1]));
 
         // Who left the members is a stranger.
-        callers.expect(peers[1], Vec::new());
-        assert!(!enter(&mut callers, members[1]));
+        handshakes.expect(peers[1], Vec::new());
+        assert!(!enter(&mut handshakes, members[1]));
     }
 }

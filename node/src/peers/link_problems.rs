@@ -10,17 +10,17 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// So long most things are wrong before the log says so: a node that restarts is back sooner.
-const PATIENCE: Duration = Duration::from_secs(2);
+const GRACE_PERIOD: Duration = Duration::from_secs(2);
 /// A member is well once nothing was wrong for so long. Longer than the pauses between dials, or a
 /// connection that never lasts would be well each time.
-pub const STEADY: Duration = Duration::from_secs(3);
+pub const STABLE_TIME: Duration = Duration::from_secs(3);
 
 /// What keeps a member away.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Cause {
+pub enum LinkProblem {
     /// The name service does not know its host.
     #[error("its host name is not found ({0}): mend the name, or this machine's DNS")]
-    NoName(String),
+    NameNotFound(String),
     /// The host is there, and the port closed.
     #[error("nothing listens there: start its node, or mend host and port")]
     Rejected,
@@ -43,74 +43,74 @@ pub enum Cause {
         "it ends each connection at once: it does not know this node's network key, or not yet, or \
          another node runs with the same key"
     )]
-    TurnsAway,
+    ClosesConnection,
     /// It is connected, and somebody else connects in its name.
     #[error("two nodes run with its network key: while it is connected, {0} connects in its name")]
-    Twice(String),
+    DuplicateKey(String),
     /// It was well until now. No fault by itself.
     #[error("its connection ended")]
     Ended,
 }
 
-/// Since when something is wrong.
+/// One kind of problem, since its first occurrence.
 #[derive(Debug)]
-struct Began {
-    cause: Discriminant<Cause>,
+struct Episode {
+    cause: Discriminant<LinkProblem>,
     at: Instant,
-    told: bool,
+    logged: bool,
 }
 
 /// What is wrong with one member since it was last well.
 #[derive(Debug, Default)]
 pub struct LinkProblems {
-    causes: Vec<Began>,
+    causes: Vec<Episode>,
     newest: Option<Instant>,
-    /// In words.
-    newest_cause: String,
-    /// Whether it ever was.
+    /// The message of the newest problem.
+    last_problem: String,
+    /// Whether the member was ever connected.
     known: bool,
 }
 
 impl LinkProblems {
     /// The latest thing that was wrong since the member was last well, in words; empty: nothing.
-    pub fn newest_cause(&self) -> &str {
-        &self.newest_cause
+    pub fn last_problem(&self) -> &str {
+        &self.last_problem
     }
 
-    /// Something is wrong, for the first time or still. Whether to say so now.
-    pub fn begins(&mut self, cause: &Cause, now: Instant) -> bool {
+    /// Something is wrong, for the first time or still. Returns whether to log it now.
+    pub fn on_problem(&mut self, cause: &LinkProblem, now: Instant) -> bool {
         self.newest = Some(now);
-        self.newest_cause = cause.to_string();
+        self.last_problem = cause.to_string();
         let kind = discriminant(cause);
-        if !self.causes.iter().any(|began| began.cause == kind) {
-            self.causes.push(Began {
+        if !self.causes.iter().any(|episode| episode.cause == kind) {
+            self.causes.push(Episode {
                 cause: kind,
                 at: now,
-                told: false,
+                logged: false,
             });
         }
-        let lasts = |began: &&mut Began| {
-            let patience = match cause {
-                Cause::Ended | Cause::OtherNode(_) => Duration::ZERO,
-                _ => PATIENCE,
+        let lasts = |episode: &&mut Episode| {
+            let grace = match cause {
+                LinkProblem::Ended | LinkProblem::OtherNode(_) => Duration::ZERO,
+                _ => GRACE_PERIOD,
             };
-            began.cause == kind && !began.told && now.duration_since(began.at) >= patience
+            episode.cause == kind && !episode.logged && now.duration_since(episode.at) >= grace
         };
-        let news = self.causes.iter_mut().find(lasts);
-        news.map(|began| began.told = true).is_some()
+        let should_log = self.causes.iter_mut().find(lasts);
+        should_log.map(|episode| episode.logged = true).is_some()
     }
 
-    /// The member said something. Whether to say now that it is well: at first, or after what was told.
-    pub fn ends(&mut self, now: Instant) -> bool {
-        let steady = |newest| now.duration_since(newest) >= STEADY;
-        if !self.newest.is_none_or(steady) {
+    /// A frame arrived. Returns whether to log "connected": the first time, or after a logged problem.
+    pub fn on_success(&mut self, now: Instant) -> bool {
+        let is_stable = |newest| now.duration_since(newest) >= STABLE_TIME;
+        if !self.newest.is_none_or(is_stable) {
             return false;
         }
-        let news = !self.known || self.causes.iter().any(|began| began.told);
+        let should_log = !self.known || self.causes.iter().any(|episode| episode.logged);
         self.causes.clear();
-        self.newest_cause.clear();
+        self.last_problem.clear();
         self.known = true;
-        news
+        should_log
     }
 }
 
@@ -124,26 +124,29 @@ mod tests {
     fn what_lasts_is_said_once_and_its_end_once() {
         let mut problems = LinkProblems::default();
         let mut now = Instant::now();
-        assert!(problems.ends(now), "the first word of a member");
-        assert!(!problems.ends(now));
+        assert!(problems.on_success(now), "the first word of a member");
+        assert!(!problems.on_success(now));
         for _ in 0..2 {
-            let mut said = Vec::new();
+            let mut logged_problems = Vec::new();
             // A day of dials: the node is down, and its host for a while.
             for dial in 0..60_000 {
                 now += DIAL;
                 let cause = match dial % 1_000 {
-                    0..500 => Cause::Rejected,
-                    _ => Cause::NoAnswer(format!("{dial}")),
+                    0..500 => LinkProblem::Rejected,
+                    _ => LinkProblem::NoAnswer(format!("{dial}")),
                 };
-                if problems.begins(&cause, now) {
-                    said.push(cause);
+                if problems.on_problem(&cause, now) {
+                    logged_problems.push(cause);
                 }
             }
-            assert_eq!(said.len(), 2, "{said:?}");
-            assert!(!problems.ends(now + DIAL), "it may be gone again at once");
-            now += STEADY;
-            assert!(problems.ends(now));
-            assert!(!problems.ends(now + STEADY));
+            assert_eq!(logged_problems.len(), 2, "{logged_problems:?}");
+            assert!(
+                !problems.on_success(now + DIAL),
+                "it may be gone again at once"
+            );
+            now += STABLE_TIME;
+            assert!(problems.on_success(now));
+            assert!(!problems.on_success(now + STABLE_TIME));
         }
     }
 
@@ -151,25 +154,25 @@ mod tests {
     fn a_restart_is_no_trouble_and_a_connection_that_never_lasts_is_one() {
         let mut problems = LinkProblems::default();
         let mut now = Instant::now();
-        assert!(problems.ends(now));
-        assert!(problems.begins(&Cause::Ended, now));
+        assert!(problems.on_success(now));
+        assert!(problems.on_problem(&LinkProblem::Ended, now));
         for _ in 0..10 {
-            now += PATIENCE / 20;
-            assert!(!problems.begins(&Cause::Rejected, now));
+            now += GRACE_PERIOD / 20;
+            assert!(!problems.on_problem(&LinkProblem::Rejected, now));
         }
-        now += STEADY;
-        assert!(problems.ends(now));
-        // What was not told needs no end.
-        assert!(!problems.begins(&Cause::Rejected, now));
-        now += STEADY;
-        assert!(!problems.ends(now));
+        now += STABLE_TIME;
+        assert!(problems.on_success(now));
+        // What was not logged needs no end.
+        assert!(!problems.on_problem(&LinkProblem::Rejected, now));
+        now += STABLE_TIME;
+        assert!(!problems.on_success(now));
         // Two nodes with one key: each connects, and the other takes its place.
         let mut lines = 0;
         for _ in 0..1_000 {
             now += DIAL;
-            lines += u32::from(problems.begins(&Cause::Twice(String::new()), now));
-            lines += u32::from(problems.ends(now + DIAL / 2));
-            lines += u32::from(problems.begins(&Cause::Ended, now + DIAL));
+            lines += u32::from(problems.on_problem(&LinkProblem::DuplicateKey(String::new()), now));
+            lines += u32::from(problems.on_success(now + DIAL / 2));
+            lines += u32::from(problems.on_problem(&LinkProblem::Ended, now + DIAL));
         }
         assert_eq!(lines, 2);
     }

@@ -32,15 +32,15 @@ use tokio::task::JoinHandle;
 
 use address::PeerAddress;
 use gate::Gate;
-use link_problems::Cause;
+use link_problems::LinkProblem;
 use streams::{LANES, LaneQueue, Outgoing, exchange, protocol, rules, serve};
 use transport::{Link, Transport, jittered};
 
 /// Opening a stream on a standing connection takes one round trip; libp2p has no deadline for it.
 const OPEN_DEADLINE: Duration = Duration::from_secs(2);
 /// Pauses before a stream is opened again, from the first to the longest.
-const FIRST_PAUSE: Duration = Duration::from_millis(10);
-const LONGEST_PAUSE: Duration = Duration::from_millis(500);
+const MIN_BACKOFF: Duration = Duration::from_millis(10);
+const MAX_BACKOFF: Duration = Duration::from_millis(500);
 
 /// Why the peers' side did not start.
 #[derive(Debug, thiserror::Error)]
@@ -118,11 +118,11 @@ impl PeersConfig {
 
 /// What an operator wants to know of the connection to a member.
 #[derive(Debug, Default)]
-pub struct Seen {
+pub struct LinkStatus {
     /// Where it is; empty: nobody has said.
     pub address: String,
     /// What keeps it away, or did a moment ago, in words; empty: nothing.
-    pub trouble: String,
+    pub problem: String,
 }
 
 /// One other member. What keeps its connection and its lanes ends with it.
@@ -136,21 +136,21 @@ struct Peer {
 }
 
 /// Who may connect now.
-struct Roster {
+struct AllowList {
     gate: Gate,
     peers: BTreeMap<u64, Peer>,
 }
 
-type SharedRoster = Arc<RwLock<Roster>>;
+type SharedAllowList = Arc<RwLock<AllowList>>;
 
-fn read(roster: &SharedRoster) -> RwLockReadGuard<'_, Roster> {
-    roster.read().unwrap_or_else(PoisonError::into_inner)
+fn read(allow_list: &SharedAllowList) -> RwLockReadGuard<'_, AllowList> {
+    allow_list.read().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// The connections to all other members.
 pub struct Peers {
     config: PeersConfig,
-    roster: SharedRoster,
+    allow_list: SharedAllowList,
     transport: Transport,
     control: libp2p_stream::Control,
     chain_prefix: String,
@@ -175,7 +175,7 @@ impl Peers {
         let peers = Arc::new(Peers {
             waiting: Mutex::new(waiting.into_iter().flatten().collect()),
             chain_prefix,
-            roster: Arc::new(RwLock::new(Roster {
+            allow_list: Arc::new(RwLock::new(AllowList {
                 gate,
                 peers: BTreeMap::new(),
             })),
@@ -195,17 +195,20 @@ impl Peers {
         let identity = PeerId::from(self.config.keypair.public());
         let gate = Gate::new(members, self.config.raft_id, identity)?;
         let gone: Vec<Peer> = {
-            let roster = &mut *self.roster.write().unwrap_or_else(PoisonError::into_inner);
+            let allow_list = &mut *self
+                .allow_list
+                .write()
+                .unwrap_or_else(PoisonError::into_inner);
             let stays = |raft_id: u64, peer: &Peer| gate.raft_id(&peer.peer) == Some(raft_id);
-            let gone: Vec<u64> = roster
+            let gone: Vec<u64> = allow_list
                 .peers
                 .iter()
                 .filter(|(raft_id, peer)| !stays(**raft_id, peer))
                 .map(|(raft_id, _)| *raft_id)
                 .collect();
-            roster.gate = gate.clone();
+            allow_list.gate = gate.clone();
             gone.iter()
-                .filter_map(|id| roster.peers.remove(id))
+                .filter_map(|id| allow_list.peers.remove(id))
                 .collect()
         };
         for peer in gone {
@@ -213,15 +216,21 @@ impl Peers {
             self.transport.remove(&peer.peer).await;
         }
         for (raft_id, peer_id) in gate.others() {
-            if !read(&self.roster).peers.contains_key(&raft_id) {
+            if !read(&self.allow_list).peers.contains_key(&raft_id) {
                 let peer = self.open(raft_id, peer_id).await;
-                let mut roster = self.roster.write().unwrap_or_else(PoisonError::into_inner);
-                roster.peers.insert(raft_id, peer);
+                let mut allow_list = self
+                    .allow_list
+                    .write()
+                    .unwrap_or_else(PoisonError::into_inner);
+                allow_list.peers.insert(raft_id, peer);
             }
         }
-        let mut roster = self.roster.write().unwrap_or_else(PoisonError::into_inner);
+        let mut allow_list = self
+            .allow_list
+            .write()
+            .unwrap_or_else(PoisonError::into_inner);
         for member in &members.members {
-            let Some(peer) = roster.peers.get_mut(&member.raft_id) else {
+            let Some(peer) = allow_list.peers.get_mut(&member.raft_id) else {
                 continue;
             };
             let address = self.config.address_of(member);
@@ -229,14 +238,14 @@ impl Peers {
             let (raft_id, institution) = (member.raft_id, &member.institution);
             peer.link
                 .rename(format!("member {raft_id} ({institution}{address})"));
-            self.meet(peer, member, gate.dials(&peer.peer));
+            self.set_address(peer, member, gate.dials(&peer.peer));
         }
         Ok(())
     }
 
     /// Has a peer expected from where the member is now, and dialled there if it is this node that
     /// `dials`.
-    fn meet(&self, peer: &mut Peer, member: &v1::Member, dials: bool) {
+    fn set_address(&self, peer: &mut Peer, member: &v1::Member, dials: bool) {
         let (raft_id, institution) = (member.raft_id, &member.institution);
         let address = self.config.address_of(member);
         let Some(address) = address else {
@@ -245,8 +254,8 @@ impl Peers {
             }
             return;
         };
-        let met = peer.address.as_ref();
-        if met.is_some_and(|(met, _)| *met == address) {
+        let current = peer.address.as_ref();
+        if current.is_some_and(|(current, _)| *current == address) {
             return;
         }
         let configured = self.config.addresses.get(&raft_id).filter(|_| dials);
@@ -296,7 +305,7 @@ impl Peers {
     pub fn serve(&self, inbound: Arc<dyn Inbound>) {
         let mut waiting = self.waiting.lock().unwrap_or_else(PoisonError::into_inner);
         for (lane, incoming) in waiting.drain(..) {
-            let accept = accept(incoming, lane, self.roster.clone(), inbound.clone());
+            let accept = accept(incoming, lane, self.allow_list.clone(), inbound.clone());
             self.keep(tokio::spawn(accept));
         }
     }
@@ -306,14 +315,14 @@ impl Peers {
         tasks.push(task);
     }
 
-    /// A member as this side sees it; none of that number is known.
-    pub fn seen(&self, raft_id: u64) -> Option<Seen> {
-        let roster = read(&self.roster);
-        let peer = roster.peers.get(&raft_id)?;
+    /// The state of the link to a member; `None` for an unknown one.
+    pub fn link_status(&self, raft_id: u64) -> Option<LinkStatus> {
+        let allow_list = read(&self.allow_list);
+        let peer = allow_list.peers.get(&raft_id)?;
         let address = peer.address.as_ref();
-        Some(Seen {
+        Some(LinkStatus {
             address: address.map_or_else(String::new, |(address, _)| address.to_string()),
-            trouble: peer.link.trouble(),
+            problem: peer.link.last_problem(),
         })
     }
 
@@ -330,8 +339,11 @@ impl Peers {
             task.abort();
             let _ = task.await;
         }
-        let mut roster = self.roster.write().unwrap_or_else(PoisonError::into_inner);
-        roster.peers.clear();
+        let mut allow_list = self
+            .allow_list
+            .write()
+            .unwrap_or_else(PoisonError::into_inner);
+        allow_list.peers.clear();
     }
 }
 
@@ -343,8 +355,8 @@ impl Network for Peers {
             detail: detail.to_owned(),
         };
         let (link, queue) = {
-            let roster = read(&self.roster);
-            let peer = roster
+            let allow_list = read(&self.allow_list);
+            let peer = allow_list
                 .peers
                 .get(&to)
                 .ok_or_else(|| unreachable("not a member"))?;
@@ -365,8 +377,8 @@ impl Network for Peers {
     }
 
     fn connected(&self, peer: u64) -> bool {
-        let roster = read(&self.roster);
-        let peer = roster.peers.get(&peer);
+        let allow_list = read(&self.allow_list);
+        let peer = allow_list.peers.get(&peer);
         peer.is_some_and(|peer| peer.link.connected())
     }
 }
@@ -385,7 +397,7 @@ struct LaneTask {
 async fn keep_open(mut task: LaneTask) {
     let (raft_id, peer_id) = task.peer;
     let mut state = task.link.watch();
-    let mut pause = FIRST_PAUSE;
+    let mut pause = MIN_BACKOFF;
     loop {
         if !task.link.connected() {
             tokio::select! {
@@ -402,17 +414,17 @@ async fn keep_open(mut task: LaneTask) {
             Ok(Ok(stream)) => {
                 let opened = tokio::time::Instant::now();
                 let link = task.link.clone();
-                let heard = move || link.heard();
-                let end = exchange(stream, (raft_id, task.lane), &mut task.queue, heard).await;
+                let on_frame = move || link.on_frame();
+                let end = exchange(stream, (raft_id, task.lane), &mut task.queue, on_frame).await;
                 let Some(reason) = end else { return };
-                if opened.elapsed() > LONGEST_PAUSE {
-                    pause = FIRST_PAUSE;
+                if opened.elapsed() > MAX_BACKOFF {
+                    pause = MIN_BACKOFF;
                 }
                 reason
             }
             Ok(Err(error)) => {
                 if matches!(error, OpenStreamError::UnsupportedProtocol(_)) {
-                    task.link.suffers(&Cause::OtherLedger);
+                    task.link.report(&LinkProblem::OtherLedger);
                 }
                 error.to_string()
             }
@@ -424,7 +436,7 @@ async fn keep_open(mut task: LaneTask) {
             outgoing.fail(unreachable(raft_id, &ended));
         }
         tokio::time::sleep(jittered(pause)).await;
-        pause = (pause * 2).min(LONGEST_PAUSE);
+        pause = (pause * 2).min(MAX_BACKOFF);
     }
 }
 
@@ -440,15 +452,15 @@ fn unreachable(peer: u64, detail: &str) -> NetworkError {
 async fn accept(
     mut incoming: libp2p_stream::IncomingStreams,
     lane: Lane,
-    roster: SharedRoster,
+    allow_list: SharedAllowList,
     inbound: Arc<dyn Inbound>,
 ) {
     let mut serving: HashMap<u64, AbortOnDrop> = HashMap::new();
     while let Some((peer, stream)) = incoming.next().await {
         let found = {
-            let roster = read(&roster);
-            let from = roster.gate.raft_id(&peer);
-            from.and_then(|from| Some((from, roster.peers.get(&from)?.link.clone())))
+            let allow_list = read(&allow_list);
+            let from = allow_list.gate.raft_id(&peer);
+            from.and_then(|from| Some((from, allow_list.peers.get(&from)?.link.clone())))
         };
         let Some((from, link)) = found else {
             tracing::warn!(%peer, "a stream from no member was dropped");
@@ -456,8 +468,8 @@ async fn accept(
         };
         let inbound = inbound.clone();
         let task = tokio::spawn(async move {
-            let heard = move || link.heard();
-            if let Err(error) = serve(stream, lane, from, inbound, heard).await {
+            let on_frame = move || link.on_frame();
+            if let Err(error) = serve(stream, lane, from, inbound, on_frame).await {
                 tracing::debug!(peer = from, ?lane, %error, "inbound stream ended");
             }
         });

@@ -12,13 +12,13 @@ use libp2p::Stream;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 /// More than a frame of Yamux brings at once.
-const PORTION: usize = 32 << 10;
+const BUFFER_BYTES: usize = 32 << 10;
 
 /// The stream.
 #[derive(Debug)]
 pub struct StreamAdapter {
     stream: Stream,
-    portion: Box<[u8]>,
+    buffer: Box<[u8]>,
 }
 
 impl StreamAdapter {
@@ -26,7 +26,7 @@ impl StreamAdapter {
     pub fn new(stream: Stream) -> StreamAdapter {
         StreamAdapter {
             stream,
-            portion: vec![0; PORTION].into(),
+            buffer: vec![0; BUFFER_BYTES].into(),
         }
     }
 }
@@ -38,10 +38,10 @@ impl AsyncRead for StreamAdapter {
         buf: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
         let this = self.get_mut();
-        let most = buf.remaining().min(PORTION);
+        let len = buf.remaining().min(BUFFER_BYTES);
         let stream = Pin::new(&mut this.stream);
-        let read = ready!(stream.poll_read(cx, &mut this.portion[..most]))?;
-        buf.put_slice(&this.portion[..read]);
+        let read = ready!(stream.poll_read(cx, &mut this.buffer[..len]))?;
+        buf.put_slice(&this.buffer[..read]);
         Poll::Ready(Ok(()))
     }
 }

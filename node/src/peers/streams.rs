@@ -193,10 +193,10 @@ impl Frame {
 }
 
 /// The two directions of a stream.
-type Reading = FramedRead<ReadHalf<StreamAdapter>, FrameDecoder>;
-type Writing = BufWriter<WriteHalf<StreamAdapter>>;
+type FrameReader = FramedRead<ReadHalf<StreamAdapter>, FrameDecoder>;
+type FrameWriter = BufWriter<WriteHalf<StreamAdapter>>;
 
-fn framed(stream: Stream, lane: Lane) -> (Reading, Writing) {
+fn framed(stream: Stream, lane: Lane) -> (FrameReader, FrameWriter) {
     let max_payload = rules(lane).max_payload;
     let (reading, writing) = tokio::io::split(StreamAdapter::new(stream));
     let frames = FramedRead::new(reading, FrameDecoder { max_payload });
@@ -298,13 +298,13 @@ fn locked<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Sends what `queue` brings over `stream` and hands answers back, until the stream fails. `heard`
+/// Sends what `queue` brings over `stream` and hands answers back, until the stream fails. `on_frame`
 /// is called for every frame that comes in. Returns why it ended; `None`: the queue was closed.
 pub async fn exchange(
     stream: Stream,
     (peer, lane): (u64, Lane),
     queue: &mut mpsc::Receiver<Outgoing>,
-    heard: impl Fn(),
+    on_frame: impl Fn(),
 ) -> Option<String> {
     let outstanding = Outstanding::default();
     let (mut answers, mut requests) = framed(stream, lane);
@@ -340,7 +340,7 @@ pub async fn exchange(
                 Some(Err(e)) => return Some(e.to_string()),
                 None => return Some("the peer closed the stream".to_owned()),
             };
-            heard();
+            on_frame();
             let oldest = locked(&outstanding).pop_front();
             let Some((id, _, outgoing)) = oldest else {
                 return Some("an answer to no request".to_owned());
@@ -359,12 +359,12 @@ pub async fn exchange(
     };
     // Callers give up after the deadline; a stream on which nothing moved for twice that is dead.
     let stalled = async {
-        let patience = rules(lane).deadline * 2;
+        let timeout = rules(lane).deadline * 2;
         loop {
-            tokio::time::sleep(patience / 4).await;
+            tokio::time::sleep(timeout / 4).await;
             let oldest = locked(&outstanding).front().map(|(_, sent, _)| *sent);
-            if oldest.is_some_and(|sent| sent.elapsed() > patience) {
-                return Some(format!("no answer for {patience:?}"));
+            if oldest.is_some_and(|sent| sent.elapsed() > timeout) {
+                return Some(format!("no answer for {timeout:?}"));
             }
         }
     };
@@ -376,7 +376,7 @@ pub async fn exchange(
 }
 
 /// An answer to come, and how long its request was.
-type Answering = Either<Ready<(Frame, usize)>, BoxFuture<'static, (Frame, usize)>>;
+type PendingAnswer = Either<Ready<(Frame, usize)>, BoxFuture<'static, (Frame, usize)>>;
 
 /// Answers what `from` asks over `stream`, until it ends. Each request is begun (polled once)
 /// before the next is read, and answers leave in the order of requests.
@@ -385,11 +385,11 @@ pub async fn serve(
     lane: Lane,
     from: u64,
     inbound: Arc<dyn Inbound>,
-    heard: impl Fn(),
+    on_frame: impl Fn(),
 ) -> io::Result<()> {
     let rules = rules(lane);
     let (mut frames, mut answers) = framed(stream, lane);
-    let mut running = FuturesOrdered::<Answering>::new();
+    let mut running = FuturesOrdered::<PendingAnswer>::new();
     // Bytes of requests under way.
     let mut held = 0;
     loop {
@@ -411,7 +411,7 @@ pub async fn serve(
                 if mark != Mark::Request {
                     return Err(malformed("an answer where a request was due".to_owned()));
                 }
-                heard();
+                on_frame();
                 let bytes = payload.len();
                 held += bytes;
                 let inbound = inbound.clone();

@@ -6,9 +6,9 @@ use futures::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::{Instant, timeout};
 
 use super::*;
-use crate::log::testing::Written;
+use crate::log::testing::CapturedLog;
 
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 fn key(id: u8) -> identity::Keypair {
     identity::Keypair::ed25519_from_bytes([id; 32]).unwrap()
@@ -97,7 +97,7 @@ async fn connected(node: &Peers, to: u64) {
             }
         }
     };
-    timeout(PATIENCE, up).await.unwrap();
+    timeout(TIMEOUT, up).await.unwrap();
     assert!(node.connected(to));
 }
 
@@ -144,12 +144,12 @@ async fn calls_on_every_lane_are_answered_and_begun_in_order() {
         }
     }
     for task in all {
-        timeout(PATIENCE, task).await.unwrap().unwrap();
+        timeout(TIMEOUT, task).await.unwrap().unwrap();
     }
     for (_, echo) in &nodes {
         for ((from, lane), seen) in echo.seen.lock().unwrap().iter() {
-            let asked: Vec<u64> = seen.iter().copied().filter(|n| *n != 0).collect();
-            assert!(asked.iter().copied().eq(1..=CALLS), "{from} {lane:?}");
+            let requests: Vec<u64> = seen.iter().copied().filter(|n| *n != 0).collect();
+            assert!(requests.iter().copied().eq(1..=CALLS), "{from} {lane:?}");
         }
     }
     for (node, _) in nodes {
@@ -183,7 +183,7 @@ fn dialler() -> (u8, u8) {
     if id(1) < id(2) { (1, 2) } else { (2, 1) }
 }
 
-/// The same with addresses that the members certified.
+/// Members 1 to `n`, with addresses that the members certified.
 fn certified_at(n: u8, addresses: &BTreeMap<u64, PeerAddress>) -> v1::MemberSet {
     let mut set = members(n);
     for member in &mut set.members {
@@ -207,15 +207,15 @@ async fn whoever_is_rejected_dials_ever_more_seldom() {
         ..config(first, 2, &at)
     });
     let rejected = rejected.await.unwrap();
-    let link = read(&rejected.roster).peers[&u64::from(second)]
+    let link = read(&rejected.allow_list).peers[&u64::from(second)]
         .link
         .clone();
     let began = Instant::now();
     let mut state = link.watch();
     let dialled = state.wait_for(|state| state.ended >= DIALS);
-    drop(timeout(PATIENCE, dialled).await.unwrap().unwrap());
+    drop(timeout(TIMEOUT, dialled).await.unwrap().unwrap());
     // Each pause has at least half of its length.
-    let pauses = (0..DIALS as u32 - 1).map(|n| transport::FIRST_PAUSE * 2_u32.pow(n) / 2);
+    let pauses = (0..DIALS as u32 - 1).map(|n| transport::MIN_BACKOFF * 2_u32.pow(n) / 2);
     assert!(began.elapsed() >= pauses.sum::<Duration>());
     assert_eq!(echo.handled.load(Ordering::Relaxed), 0);
 }
@@ -252,7 +252,7 @@ async fn an_oversized_frame_ends_the_stream_and_only_the_stream() {
     raw.write_all(&[0; 64]).await.unwrap();
     raw.flush().await.unwrap();
     let mut rest = Vec::new();
-    let closed = timeout(PATIENCE, raw.read_to_end(&mut rest)).await.unwrap();
+    let closed = timeout(TIMEOUT, raw.read_to_end(&mut rest)).await.unwrap();
     assert!(closed.is_err() || rest.is_empty());
     assert_eq!(echo.handled.load(Ordering::Relaxed), before);
     // The connection stands, and the lane comes back.
@@ -280,7 +280,7 @@ async fn a_restarted_peer_is_connected_again() {
                 tokio::time::sleep(Duration::from_millis(5)).await;
             }
         };
-        timeout(PATIENCE, gone).await.unwrap();
+        timeout(TIMEOUT, gone).await.unwrap();
         let (again, _) = start(second, 2, &at).await;
         let began = Instant::now();
         connected(&node, second.into()).await;
@@ -316,7 +316,7 @@ async fn a_rejection_and_a_silent_handler_are_told_apart() {
             }
         }
     };
-    let answer = timeout(PATIENCE, answer).await.unwrap();
+    let answer = timeout(TIMEOUT, answer).await.unwrap();
     let no = NetworkError::Rejected {
         peer: 2,
         detail: "no 1".to_owned(),
@@ -355,8 +355,8 @@ fn who_dials_all(n: u8) -> (u8, Vec<u8>) {
 }
 
 /// All that nodes on this thread log from now on.
-fn logged() -> (Written, tracing::subscriber::DefaultGuard) {
-    let written = Written::default();
+fn logged() -> (CapturedLog, tracing::subscriber::DefaultGuard) {
+    let written = CapturedLog::default();
     let log = tracing_subscriber::fmt()
         .with_writer(written.clone())
         .with_ansi(false);
@@ -364,24 +364,28 @@ fn logged() -> (Written, tracing::subscriber::DefaultGuard) {
 }
 
 /// Waits until this was logged, and goes on talking to `to` meanwhile.
-async fn says(written: &Written, words: &str, node: &Peers, to: u64) {
-    let said = async {
-        while !written.text().contains(words) {
+async fn wait_for_log(written: &CapturedLog, message: &str, node: &Peers, to: u64) {
+    let logged_line = async {
+        while !written.text().contains(message) {
             let _ = node
                 .call(to, Lane::Control, Bytes::from_static(&[0; 8]))
                 .await;
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    let said = timeout(PATIENCE, said).await;
-    assert!(said.is_ok(), "\"{words}\" is not in:\n{}", written.text());
+    let logged_line = timeout(TIMEOUT, logged_line).await;
+    assert!(
+        logged_line.is_ok(),
+        "\"{message}\" is not in:\n{}",
+        written.text()
+    );
 }
 
 #[tokio::test]
 async fn whatever_keeps_members_away_is_one_line_each_and_so_is_its_end() {
     let (written, _guard) = logged();
     let (first, others) = who_dials_all(7);
-    let [nowhere, down, web, moved, well, abroad] = others[..] else {
+    let [nowhere, down, web, moved, healthy, abroad] = others[..] else {
         panic!("{others:?}")
     };
     let mut at = addresses(7);
@@ -406,17 +410,17 @@ async fn whatever_keeps_members_away_is_one_line_each_and_so_is_its_end() {
         node.serve(Arc::new(Echo::default()));
         node
     };
-    let _well = run(well, 7).await;
+    let _healthy = run(healthy, 7).await;
     let _abroad = run(abroad, 8).await;
     let mut mistaken = at.clone();
-    mistaken.insert(moved.into(), at[&u64::from(well)].clone());
+    mistaken.insert(moved.into(), at[&u64::from(healthy)].clone());
     let (node, _) = start(first, 7, &mistaken).await;
 
     let name = |id: u8| {
         let address = &mistaken[&u64::from(id)];
         format!("member {id} (institution {id}, {address})")
     };
-    let another = format!("{} answers there", name(well));
+    let another = format!("{} answers there", name(healthy));
     let lines = [
         (nowhere, "its host name is not found"),
         (down, "nothing listens there"),
@@ -424,13 +428,13 @@ async fn whatever_keeps_members_away_is_one_line_each_and_so_is_its_end() {
         (moved, &another[..]),
         (abroad, "it keeps another ledger"),
     ];
-    let lines = lines.map(|(id, words)| format!(" WARN {TRANSPORT}: {}: {words}", name(id)));
+    let lines = lines.map(|(id, message)| format!(" WARN {TRANSPORT}: {}: {message}", name(id)));
     for line in &lines {
-        says(&written, line, &node, well.into()).await;
+        wait_for_log(&written, line, &node, healthy.into()).await;
     }
     let _down = run(down, 7).await;
     let back = format!(" INFO {TRANSPORT}: {}: connected", name(down));
-    says(&written, &back, &node, down.into()).await;
+    wait_for_log(&written, &back, &node, down.into()).await;
 
     let text = written.text();
     for line in lines.iter().chain([&back]) {
@@ -469,7 +473,7 @@ async fn two_nodes_with_one_key_are_named_and_do_not_throw_each_other_out_withou
     let _talking: Vec<_> = talking.collect();
     let mut states = twins
         .iter()
-        .map(|node| read(&node.roster).peers[&second.into()].link.watch());
+        .map(|node| read(&node.allow_list).peers[&second.into()].link.watch());
     let (mut one, mut two) = (states.next().unwrap(), states.next().unwrap());
     let ended = async {
         tokio::select! {
@@ -477,13 +481,13 @@ async fn two_nodes_with_one_key_are_named_and_do_not_throw_each_other_out_withou
             state = two.wait_for(|state| state.ended >= ENDS) => state.map(drop),
         }
     };
-    timeout(PATIENCE, ended).await.unwrap().unwrap();
+    timeout(TIMEOUT, ended).await.unwrap().unwrap();
     // Each pause has at least half of its length.
-    let pauses = (0..ENDS as u32 - 1).map(|n| transport::FIRST_PAUSE * 2_u32.pow(n) / 2);
+    let pauses = (0..ENDS as u32 - 1).map(|n| transport::MIN_BACKOFF * 2_u32.pow(n) / 2);
     assert!(began.elapsed() >= pauses.sum::<Duration>());
-    let words = "two nodes run with its network key";
-    says(&written, words, &other, first.into()).await;
-    assert_eq!(written.text().matches(words).count(), 1);
+    let message = "two nodes run with its network key";
+    wait_for_log(&written, message, &other, first.into()).await;
+    assert_eq!(written.text().matches(message).count(), 1);
 }
 
 #[tokio::test]

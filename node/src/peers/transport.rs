@@ -31,28 +31,28 @@ use tokio::time::Instant;
 
 use super::address::{self, PeerAddress};
 use super::gate::{Behaviour, BehaviourEvent};
-use super::link_problems::{Cause, LinkProblems, STEADY};
+use super::link_problems::{LinkProblem, LinkProblems, STABLE_TIME};
 
 /// A dial and its handshake take at most so long.
 const DIAL_DEADLINE: Duration = Duration::from_secs(5);
 /// Pauses between dials grow from the first to the second; a peer that restarts is back within
 /// about a second.
-pub(super) const FIRST_PAUSE: Duration = Duration::from_millis(50);
-const LONGEST_PAUSE: Duration = Duration::from_millis(1_500);
+pub(super) const MIN_BACKOFF: Duration = Duration::from_millis(50);
+const MAX_BACKOFF: Duration = Duration::from_millis(1_500);
 /// Until an address is dialled again where another node answers: that one takes each dial for a further
 /// connection of this node, and may end the one that it has.
-const ELSEWHERE: Duration = Duration::from_secs(30);
+const WRONG_NODE_BACKOFF: Duration = Duration::from_secs(30);
 /// How often it is looked up where members may call from.
-const LOOK_UP: Duration = Duration::from_secs(60);
+const RESOLVE_INTERVAL: Duration = Duration::from_secs(60);
 /// Callers that were turned away and are remembered, so that the log names each of them once.
 const MAX_STRANGERS: usize = 64;
 /// A peer that has said nothing for so long, while an answer is due, is gone.
-const SILENCE: Duration = Duration::from_secs(3);
+const SILENCE_TIMEOUT: Duration = Duration::from_secs(3);
 /// A peer that said something so lately is there, on the connection that it has.
-const THERE: Duration = Duration::from_secs(2);
+const ACTIVE_WINDOW: Duration = Duration::from_secs(2);
 /// Streams of one connection: four lanes each way, twice while they are being reopened.
 const MAX_STREAMS: usize = 32;
-/// The swarm's orders: a few per peer.
+/// Queued commands to the swarm: a few per peer.
 const COMMANDS: usize = 64;
 /// Connections stay open without streams: lanes come and go, members stay.
 const NEVER_IDLE: Duration = Duration::from_secs(365 * 24 * 3600);
@@ -102,12 +102,12 @@ pub struct LinkState {
     /// Dials that failed and connections that ended, ever.
     pub(super) ended: u64,
     /// What came of the last dial, where it was no connection.
-    failed: Option<Failed>,
+    failed: Option<DialFailure>,
 }
 
 /// What came of a dial.
 #[derive(Debug, Clone)]
-enum Failed {
+enum DialFailure {
     /// No handshake.
     Unanswered,
     /// One with this node instead.
@@ -130,9 +130,9 @@ pub struct Link {
     state: watch::Sender<LinkState>,
     started: Instant,
     /// When the peer last said anything or connected, milliseconds since `started`.
-    heard_ms: AtomicU64,
+    last_activity_ms: AtomicU64,
     /// Whether it said anything on the connection in use, or else on the last one.
-    spoke: AtomicBool,
+    has_sent_frames: AtomicBool,
     problems: Mutex<LinkProblems>,
     commands: mpsc::Sender<Command>,
 }
@@ -159,60 +159,60 @@ impl Link {
         *self.name.lock().unwrap_or_else(PoisonError::into_inner) = name;
     }
 
-    /// The peer said something.
-    pub fn heard(&self) {
-        self.is_alive();
-        self.spoke.store(true, Ordering::Relaxed);
-        if self.problems().ends(Instant::now()) {
+    /// Records that a frame arrived from the peer.
+    pub fn on_frame(&self) {
+        self.mark_active();
+        self.has_sent_frames.store(true, Ordering::Relaxed);
+        if self.problems().on_success(Instant::now()) {
             tracing::info!("{}: connected", self.name());
         }
     }
 
-    /// Something keeps the peer away; the log says so if it is news.
-    pub fn suffers(&self, cause: &Cause) {
-        if !self.problems().begins(cause, Instant::now()) {
+    /// Records a problem, and logs it unless it was logged before.
+    pub fn report(&self, cause: &LinkProblem) {
+        if !self.problems().on_problem(cause, Instant::now()) {
             return;
         }
         match cause {
-            Cause::Ended => tracing::info!("{}: {cause}", self.name()),
+            LinkProblem::Ended => tracing::info!("{}: {cause}", self.name()),
             _ => tracing::warn!("{}: {cause}", self.name()),
         }
     }
 
     /// What keeps the peer away, or did a moment ago; empty: nothing.
-    pub fn trouble(&self) -> String {
-        self.problems().newest_cause().to_owned()
+    pub fn last_problem(&self) -> String {
+        self.problems().last_problem().to_owned()
     }
 
     fn problems(&self) -> MutexGuard<'_, LinkProblems> {
         self.problems.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn is_alive(&self) {
+    fn mark_active(&self) {
         let ms = u64::try_from(self.started.elapsed().as_millis()).unwrap_or(u64::MAX);
-        self.heard_ms.store(ms, Ordering::Relaxed);
+        self.last_activity_ms.store(ms, Ordering::Relaxed);
     }
 
     /// How long ago the peer said something, or connected.
     fn silent_for(&self) -> Duration {
-        let heard = Duration::from_millis(self.heard_ms.load(Ordering::Relaxed));
-        self.started.elapsed().saturating_sub(heard)
+        let last_activity = Duration::from_millis(self.last_activity_ms.load(Ordering::Relaxed));
+        self.started.elapsed().saturating_sub(last_activity)
     }
 
     /// The connection in use ended. One that was silent for long was ended here, which is no rejection.
-    fn is_lost(&self) {
-        if self.spoke.load(Ordering::Relaxed) {
-            self.suffers(&Cause::Ended);
-        } else if self.silent_for() < THERE {
-            self.suffers(&Cause::TurnsAway);
+    fn on_closed(&self) {
+        if self.has_sent_frames.load(Ordering::Relaxed) {
+            self.report(&LinkProblem::Ended);
+        } else if self.silent_for() < ACTIVE_WINDOW {
+            self.report(&LinkProblem::ClosesConnection);
         }
     }
 
     /// The peer left a request without an answer: if it has been silent altogether, the connection
     /// is given up.
     pub fn suspect(&self) {
-        if self.connected() && self.silent_for() > SILENCE {
-            // If the queue of orders is full, the next unanswered request asks again.
+        if self.connected() && self.silent_for() > SILENCE_TIMEOUT {
+            // If the queue of commands is full, the next unanswered request asks again.
             let _ = self.commands.try_send(Command::Disconnect(self.peer));
         }
     }
@@ -252,9 +252,9 @@ impl Transport {
                     error,
                 })?;
 
-        let (commands, orders) = mpsc::channel(COMMANDS);
+        let (commands, command_queue) = mpsc::channel(COMMANDS);
         let links = Links::default();
-        tokio::spawn(drive(swarm, orders, links.clone()));
+        tokio::spawn(drive(swarm, command_queue, links.clone()));
         let transport = Transport {
             links,
             started: Instant::now(),
@@ -271,8 +271,8 @@ impl Transport {
             name: Mutex::new(format!("member {raft_id}")),
             state: watch::channel(LinkState::default()).0,
             started: self.started,
-            heard_ms: AtomicU64::new(0),
-            spoke: AtomicBool::new(false),
+            last_activity_ms: AtomicU64::new(0),
+            has_sent_frames: AtomicBool::new(false),
             problems: Mutex::default(),
             commands: self.commands.clone(),
         });
@@ -379,14 +379,14 @@ async fn keep_expected(link: Arc<Link>, address: PeerAddress) {
                 return;
             }
         }
-        tokio::time::sleep(LOOK_UP).await;
+        tokio::time::sleep(RESOLVE_INTERVAL).await;
     }
 }
 
 /// Dials whenever there is no connection.
 async fn keep_dialled(link: Arc<Link>, address: PeerAddress) {
     let mut state = link.watch();
-    let mut pause = FIRST_PAUSE;
+    let mut pause = MIN_BACKOFF;
     loop {
         if state.wait_for(|state| !state.connected()).await.is_err() {
             return;
@@ -408,24 +408,24 @@ async fn keep_dialled(link: Arc<Link>, address: PeerAddress) {
                 let _ = tokio::time::timeout(DIAL_DEADLINE * 2, decided).await;
                 let failed = state.borrow().failed.clone();
                 match failed {
-                    Some(Failed::Another(node)) => {
-                        link.suffers(&Cause::OtherNode(node));
-                        pause = ELSEWHERE;
+                    Some(DialFailure::Another(node)) => {
+                        link.report(&LinkProblem::OtherNode(node));
+                        pause = WRONG_NODE_BACKOFF;
                     }
-                    Some(Failed::Unanswered) => link.suffers(&unanswered(&found).await),
+                    Some(DialFailure::Unanswered) => link.report(&diagnose(&found).await),
                     None => {
-                        let begun = Instant::now();
+                        let connected_at = Instant::now();
                         let _ = state.wait_for(|state| !state.connected()).await;
-                        if begun.elapsed() >= STEADY {
-                            pause = FIRST_PAUSE;
+                        if connected_at.elapsed() >= STABLE_TIME {
+                            pause = MIN_BACKOFF;
                         }
                     }
                 }
             }
-            Err(error) => link.suffers(&Cause::NoName(error.to_string())),
+            Err(error) => link.report(&LinkProblem::NameNotFound(error.to_string())),
         }
         tokio::time::sleep(jittered(pause)).await;
-        pause = (pause * 2).min(LONGEST_PAUSE);
+        pause = (pause * 2).min(MAX_BACKOFF);
         if link.commands.is_closed() {
             return;
         }
@@ -434,12 +434,12 @@ async fn keep_dialled(link: Arc<Link>, address: PeerAddress) {
 
 /// Why nobody shook hands there. libp2p's error has the system's somewhere inside, as text; asking the
 /// system again is shorter, and right.
-async fn unanswered(there: &[SocketAddr]) -> Cause {
-    match tokio::time::timeout(DIAL_DEADLINE, TcpStream::connect(there)).await {
-        Ok(Ok(_)) => Cause::OtherProgram,
-        Ok(Err(error)) if error.kind() == io::ErrorKind::ConnectionRefused => Cause::Rejected,
-        Ok(Err(error)) => Cause::NoAnswer(error.to_string()),
-        Err(_) => Cause::NoAnswer(format!("in {DIAL_DEADLINE:?}")),
+async fn diagnose(addresses: &[SocketAddr]) -> LinkProblem {
+    match tokio::time::timeout(DIAL_DEADLINE, TcpStream::connect(addresses)).await {
+        Ok(Ok(_)) => LinkProblem::OtherProgram,
+        Ok(Err(error)) if error.kind() == io::ErrorKind::ConnectionRefused => LinkProblem::Rejected,
+        Ok(Err(error)) => LinkProblem::NoAnswer(error.to_string()),
+        Err(_) => LinkProblem::NoAnswer(format!("in {DIAL_DEADLINE:?}")),
     }
 }
 
@@ -452,11 +452,15 @@ pub fn jittered(pause: Duration) -> Duration {
 }
 
 /// Runs the swarm until it is told to stop.
-async fn drive(mut swarm: Swarm<Behaviour>, mut orders: mpsc::Receiver<Command>, links: Links) {
+async fn drive(
+    mut swarm: Swarm<Behaviour>,
+    mut command_queue: mpsc::Receiver<Command>,
+    links: Links,
+) {
     let mut strangers = Strangers::default();
     loop {
         tokio::select! {
-            order = orders.recv() => match order {
+            command = command_queue.recv() => match command {
                 Some(Command::Dial(peer, addresses)) => dial(&mut swarm, peer, addresses, &links),
                 Some(Command::Disconnect(peer)) => {
                     let _ = swarm.disconnect_peer_id(peer);
@@ -474,11 +478,11 @@ async fn drive(mut swarm: Swarm<Behaviour>, mut orders: mpsc::Receiver<Command>,
                 Some(Command::Stop) | None => break,
             },
             event = swarm.select_next_some() => {
-                follow(&mut swarm, event, &links, &mut strangers);
+                handle_event(&mut swarm, event, &links, &mut strangers);
             }
         }
     }
-    orders.close();
+    command_queue.close();
     for link in links
         .read()
         .unwrap_or_else(PoisonError::into_inner)
@@ -503,12 +507,12 @@ fn dial(swarm: &mut Swarm<Behaviour>, peer: PeerId, addresses: Vec<Multiaddr>, l
 
 fn failed(peer: &PeerId, error: &DialError, links: &Links) {
     let failed = match error {
-        DialError::Transport(_) => Some(Failed::Unanswered),
-        DialError::LocalPeerId { .. } => Some(Failed::Another("this node itself".to_owned())),
+        DialError::Transport(_) => Some(DialFailure::Unanswered),
+        DialError::LocalPeerId { .. } => Some(DialFailure::Another("this node itself".to_owned())),
         DialError::WrongPeerId { obtained, .. } => {
             let member = link(links, obtained).map(|link| link.name());
             let stranger = || format!("a node of no member ({obtained})");
-            Some(Failed::Another(member.unwrap_or_else(stranger)))
+            Some(DialFailure::Another(member.unwrap_or_else(stranger)))
         }
         // Nothing was dialled: there is a connection, or this node stops.
         _ => None,
@@ -544,7 +548,7 @@ fn host(address: &Multiaddr) -> String {
 }
 
 /// Keeps the links in step with the swarm.
-fn follow(
+fn handle_event(
     swarm: &mut Swarm<Behaviour>,
     event: SwarmEvent<BehaviourEvent>,
     links: &Links,
@@ -562,15 +566,15 @@ fn follow(
             };
             let older = link.state.borrow().connection;
             if let Some(older) = older {
-                link.suffers(&Cause::Twice(host(endpoint.get_remote_address())));
-                let there = link.spoke.load(Ordering::Relaxed) && link.silent_for() < THERE;
-                swarm.close_connection(if there { connection_id } else { older });
-                if there {
+                link.report(&LinkProblem::DuplicateKey(host(endpoint.get_remote_address())));
+                let is_active = link.has_sent_frames.load(Ordering::Relaxed) && link.silent_for() < ACTIVE_WINDOW;
+                swarm.close_connection(if is_active { connection_id } else { older });
+                if is_active {
                     return;
                 }
             }
-            link.is_alive();
-            link.spoke.store(false, Ordering::Relaxed);
+            link.mark_active();
+            link.has_sent_frames.store(false, Ordering::Relaxed);
             link.state.send_modify(|state| {
                 state.connection = Some(connection_id);
                 state.failed = None;
@@ -584,7 +588,7 @@ fn follow(
             if let Some(link) = link(links, &peer_id)
                 && link.state.borrow().connection == Some(connection_id)
             {
-                link.is_lost();
+                link.on_closed();
                 link.state.send_modify(|state| {
                     state.connection = None;
                     state.ended += 1;

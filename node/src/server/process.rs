@@ -32,9 +32,9 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio_util::sync::CancellationToken;
 
-use super::reload::Live;
+use super::reload::Reloader;
 use super::systemd;
-use crate::api::{Callers, Lanes, Record, Services, Site, pools};
+use crate::api::{ApiServer, AuditLog, Callers, Site, WorkerPools, pools};
 use crate::config::Config;
 use crate::config::setup::Setup;
 use crate::disk::data_folder::{self, DataError, DataFolder};
@@ -45,20 +45,20 @@ use crate::tls::{Auditors, Tls};
 use crate::transparency::publisher::Publisher;
 
 /// How long the handover of leadership may take. After that, the others elect a leader.
-const HAND_OVER: Duration = Duration::from_secs(3);
+const LEADERSHIP_TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
 /// The listen backlog. During a surge, clients wait here for up to a third of a second; further
 /// ones try again after a second.
 const BACKLOG: i32 = 1_024;
 /// How long calls under way may take to end once the node stops.
-const DRAIN: Duration = Duration::from_secs(10);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long the last threads may take to close the databases.
-const CLOSING: Duration = Duration::from_secs(10);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Why the node ended, if nothing failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum End {
+enum Exit {
     /// A signal.
-    Told,
+    Signal,
     /// The disk was full, and there is space again.
     SpaceFreed,
 }
@@ -66,33 +66,33 @@ enum End {
 /// Runs the node until a signal.
 pub fn run(config: Config) -> anyhow::Result<()> {
     set_limits();
-    outlive_hangups()?;
+    ignore_sighup()?;
     let ended = match run_once(&config) {
         Err(error) if full_disk::is_cause(&format!("{error:#}")) => {
             tracing::error!("{error:#}");
             systemd::ready("does not serve: the disk is full");
-            match runtime()?.block_on(full_disk::space_or_signal(&config.data))? {
-                true => End::SpaceFreed,
-                false => End::Told,
+            match runtime()?.block_on(full_disk::wait_for_space_or_signal(&config.data))? {
+                true => Exit::SpaceFreed,
+                false => Exit::Signal,
             }
         }
         ended => ended?,
     };
     match ended {
-        End::Told => Ok(()),
-        End::SpaceFreed => match full_disk::begin_anew()? {},
+        Exit::Signal => Ok(()),
+        Exit::SpaceFreed => match full_disk::restart_process()? {},
     }
 }
 
-fn run_once(config: &Config) -> anyhow::Result<End> {
+fn run_once(config: &Config) -> anyhow::Result<Exit> {
     if mount::is_unused(&config.data)
-        && let Some(place) = mount::missing(&config.data)
+        && let Some(mount_point) = mount::missing(&config.data)
     {
         anyhow::bail!(
             "the disk of {} is not mounted, and {} is to be on it: run mount {}, then start the node",
-            place.display(),
+            mount_point.display(),
             config.data.display(),
-            place.display()
+            mount_point.display()
         );
     }
     let setup = Setup::load(config)?;
@@ -105,16 +105,18 @@ fn run_once(config: &Config) -> anyhow::Result<End> {
     let ended = run_in(&folder, setup, config);
     // Also after a failed start: threads that are ending may still have a database open, and a
     // process that exits then may abort.
-    let open = wait_until_closed(CLOSING);
+    let open = wait_until_closed(CLOSE_TIMEOUT);
     if open > 0 {
-        tracing::warn!("{open} databases were not closed within {CLOSING:?}; they survive that");
+        tracing::warn!(
+            "{open} databases were not closed within {CLOSE_TIMEOUT:?}; they survive that"
+        );
     }
     drop(folder);
     tracing::info!("stopped");
     ended
 }
 
-fn run_in(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Result<End> {
+fn run_in(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Result<Exit> {
     let chain = setup.chain.clone();
     let tls = config.tls.clone().map(Tls::load).transpose()?;
     let listeners = Listeners::bind(config)?;
@@ -143,33 +145,33 @@ fn run_in(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Result<
     let (writes, exports) = (pools::thread("writes")?, pools::thread("exports")?);
     let (witnesses, named) = watch::channel(config.witnesses.clone());
     let publisher = Publisher::new(raft.core.clone(), chain.clone(), named, &config.data);
-    let live = Live {
+    let reloader = Reloader {
         proxies: Arc::new(RwLock::new(config.proxies.clone())),
         witnesses,
         auditors: listeners.auditors.as_ref().map(|(_, known)| known.clone()),
     };
     let site = site(config, &chain)?;
-    let services = Arc::new(Services {
+    let services = Arc::new(ApiServer {
         config: Arc::new(config.clone()),
         core: raft.core.clone(),
         chain: chain.clone(),
         metrics: Arc::default(),
-        lanes: Lanes {
+        pools: WorkerPools {
             writes: writes.handle().clone(),
             exports: exports.handle().clone(),
         },
         tls,
         peers: raft.peers,
-        reads: Arc::new(Record::new(folder.path())),
-        proxies: live.proxies.clone(),
+        audit_log: Arc::new(AuditLog::new(folder.path())),
+        proxies: reloader.proxies.clone(),
         checkpoint: publisher.newest(),
         site: Arc::new(site),
         stop: stop.clone(),
     });
     let metrics = services.metrics.clone();
-    raft.core.tell_sync_times(move |took| metrics.synced(took));
+    raft.core.on_fsync(move |took| metrics.synced(took));
     let (grpc_at, admin_at) = (listeners.grpc.local_addr()?, config.admin.display());
-    let (listening, grpc_ended) = serve(services, listeners, publisher, live, config)?;
+    let (listening, grpc_ended) = serve(services, listeners, publisher, reloader, config)?;
 
     tracing::info!(
         "serving grpc={grpc_at} peers={peers_at} admin={admin_at} chain={}",
@@ -178,17 +180,17 @@ fn run_in(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Result<
     systemd::ready(&format!("serves clients at {grpc_at}"));
 
     let waiting = runtime()?;
-    let ended = until_told(&raft.core, grpc_ended, raft.ended, folder.path());
+    let ended = wait_for_exit(&raft.core, grpc_ended, raft.ended, folder.path());
     let ended = waiting.block_on(ended);
     // While calls are still taken: what comes in meanwhile is forwarded to the next leader.
-    waiting.block_on(raft.core.transfer_leadership(HAND_OVER));
+    waiting.block_on(raft.core.transfer_leadership(LEADERSHIP_TRANSFER_TIMEOUT));
     tracing::info!("stopping: calls under way may end");
     stop.cancel();
     for thread in listening {
         join("gRPC", thread)?;
     }
-    writes.shutdown_timeout(CLOSING);
-    exports.shutdown_timeout(CLOSING);
+    writes.shutdown_timeout(CLOSE_TIMEOUT);
+    exports.shutdown_timeout(CLOSE_TIMEOUT);
     let _ = raft.stop.send(());
     join("Raft", raft.thread)?;
     drop(raft.core);
@@ -200,7 +202,7 @@ fn site(config: &Config, chain: &Chain) -> anyhow::Result<Site> {
     let folder = config.web.display();
     let site = Site::read(&config.web, &chain.id, &config.web_nodes);
     let site = site.with_context(|| format!("the page for browsers in {folder}"))?;
-    match site.is_there() {
+    match site.exists() {
         true => tracing::info!("the page for browsers is that in {folder}"),
         false => tracing::info!("no page for browsers: there is none in {folder}"),
     }
@@ -218,17 +220,17 @@ pub fn set_limits() {
         tracing::warn!(%error, "core dumps are not forbidden: they would hold keys");
     }
     let files = getrlimit(Resource::Nofile);
-    let most = Rlimit {
+    let raised = Rlimit {
         current: files.maximum,
         ..files
     };
-    if let Err(error) = setrlimit(Resource::Nofile, most) {
+    if let Err(error) = setrlimit(Resource::Nofile, raised) {
         tracing::warn!(%error, "the limit of open files could not be raised");
     }
 }
 
 /// From now on SIGHUP ends nothing: a handler that was there once stays.
-fn outlive_hangups() -> io::Result<()> {
+fn ignore_sighup() -> io::Result<()> {
     runtime()?.block_on(async { signal(SignalKind::hangup()).map(drop) })
 }
 
@@ -244,12 +246,12 @@ fn join(name: &str, thread: JoinHandle<()>) -> anyhow::Result<()> {
 }
 
 /// Waits for a reason to stop. `Err`: nobody asked for it.
-async fn until_told(
+async fn wait_for_exit(
     core: &Core,
-    mut grpc: Ended,
+    mut grpc: ListenerErrors,
     raft: oneshot::Receiver<()>,
     data: &Path,
-) -> anyhow::Result<End> {
+) -> anyhow::Result<Exit> {
     let mut term = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut hangup = signal(SignalKind::hangup())?;
@@ -274,12 +276,12 @@ async fn until_told(
         if core.stopped().wait_for(is_full).await.is_err() {
             std::future::pending::<()>().await;
         }
-        full_disk::space(data).await;
+        full_disk::wait_for_space(data).await;
     };
-    let told = tokio::select! {
-        _ = term.recv() => Ok(End::Told),
-        _ = interrupt.recv() => Ok(End::Told),
-        () = freed => Ok(End::SpaceFreed),
+    let exit = tokio::select! {
+        _ = term.recv() => Ok(Exit::Signal),
+        _ = interrupt.recv() => Ok(Exit::Signal),
+        () = freed => Ok(Exit::SpaceFreed),
         error = grpc.recv() => Err(error.unwrap_or_else(|| anyhow!("the gRPC threads ended"))),
         _ = raft => Err(anyhow!("the Raft thread ended")),
     };
@@ -298,7 +300,7 @@ async fn until_told(
             std::process::exit(130);
         });
     });
-    told
+    exit
 }
 
 /// The databases.
@@ -522,10 +524,10 @@ async fn follow_members(core: Core, peers: Arc<Peers>, data: PathBuf) {
             }
             // On another thread, because Raft's heartbeats must not wait for the disk.
             let data = data.clone();
-            let noted =
-                tokio::task::spawn_blocking(move || data_folder::note_members(&data, &members))
+            let recorded =
+                tokio::task::spawn_blocking(move || data_folder::record_members(&data, &members))
                     .await;
-            if let Ok(Err(error)) = noted {
+            if let Ok(Err(error)) = recorded {
                 tracing::warn!(%error, "the members were not noted in the data folder");
             }
         }
@@ -536,17 +538,17 @@ async fn follow_members(core: Core, peers: Arc<Peers>, data: PathBuf) {
 }
 
 /// Receives the first error of a listener.
-type Ended = mpsc::Receiver<anyhow::Error>;
+type ListenerErrors = mpsc::Receiver<anyhow::Error>;
 
 /// Starts a thread for each listener. They end when the services' `stop` is cancelled and calls have
-/// ended, or [`DRAIN`] is over.
+/// ended, or [`DRAIN_TIMEOUT`] is over.
 fn serve(
-    services: Arc<Services>,
+    services: Arc<ApiServer>,
     listeners: Listeners,
     publisher: Publisher,
-    live: Live,
+    reloader: Reloader,
     config: &Config,
-) -> anyhow::Result<(Vec<JoinHandle<()>>, Ended)> {
+) -> anyhow::Result<(Vec<JoinHandle<()>>, ListenerErrors)> {
     let (failed, ended) = mpsc::channel(1);
     let clients = |listener: TcpListener, callers: Callers, auditors| {
         let (services, stop) = (services.clone(), services.stop.clone());
@@ -578,7 +580,7 @@ fn serve(
             ));
         }
         tokio::spawn(publisher.run());
-        tokio::spawn(live.follow(config));
+        tokio::spawn(reloader.follow(config));
         if let Some(tls) = services.tls.clone() {
             tokio::spawn(tls.follow());
         }
@@ -604,12 +606,12 @@ fn listen(
         let served = runtime.block_on(async {
             let drained = async {
                 stop.cancelled().await;
-                tokio::time::sleep(DRAIN).await;
+                tokio::time::sleep(DRAIN_TIMEOUT).await;
             };
             tokio::select! {
                 served = served => served,
                 () = drained => {
-                    tracing::warn!("{name}: calls under way were cut off after {DRAIN:?}");
+                    tracing::warn!("{name}: calls under way were cut off after {DRAIN_TIMEOUT:?}");
                     Ok(())
                 }
             }

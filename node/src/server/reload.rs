@@ -16,12 +16,12 @@ use crate::log;
 use crate::tls::Auditors;
 
 /// How often the file is looked at.
-const LOOK: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// A file that has changed counts if it is still the same after this time.
-const SETTLED: Duration = Duration::from_secs(1);
+const SETTLE_TIME: Duration = Duration::from_secs(1);
 
-/// What the settings change in the running node.
-pub struct Live {
+/// The parts of the running node that follow the settings file.
+pub struct Reloader {
     /// Addresses of proxies.
     pub proxies: Proxies,
     /// Those who are asked to sign the log.
@@ -30,26 +30,26 @@ pub struct Live {
     pub auditors: Option<Arc<Auditors>>,
 }
 
-impl Live {
+impl Reloader {
     /// Follows the settings file that `config` was read from, for ever.
     pub async fn follow(self, mut config: Config) {
-        let started = config.lasting();
-        let mut told = String::new();
+        let started = config.restart_settings();
+        let mut last_error = String::new();
         let mut seen = format!("{config:?}");
-        let mut pause = LOOK;
+        let mut pause = POLL_INTERVAL;
         loop {
             tokio::time::sleep(pause).await;
-            let found = config.again();
+            let found = config.reload();
             let now = match &found {
                 Ok(new) => format!("{new:?}"),
                 Err(error) => error.to_string(),
             };
             if now != seen {
                 seen = now;
-                pause = SETTLED;
+                pause = SETTLE_TIME;
                 continue;
             }
-            pause = LOOK;
+            pause = POLL_INTERVAL;
             let error = match found {
                 Ok(new) => {
                     self.apply(&config, &new, &started);
@@ -60,12 +60,12 @@ impl Live {
                 Err(_) => Some(now),
             };
             match error {
-                None => told.clear(),
-                Some(error) if error == told => {}
+                None => last_error.clear(),
+                Some(error) if error == last_error => {}
                 Some(error) => {
                     let line = one_line(&error);
                     tracing::warn!("{line}; the settings from before stay in use");
-                    told = error;
+                    last_error = error;
                 }
             }
         }
@@ -74,14 +74,14 @@ impl Live {
     /// Reads the auditors' certificates again: their files may have changed, too.
     fn read_auditors(&self, config: &Config) -> anyhow::Result<()> {
         if let (Some(auditors), Some(at)) = (&self.auditors, &config.auditors)
-            && auditors.read_again(&at.certificates)?
+            && auditors.reload(&at.certificates)?
         {
             tracing::info!("the auditors were changed");
         }
         Ok(())
     }
 
-    /// Applies what differs between two states of the file. The node `started` with the lasting settings.
+    /// Applies what differs between two states of the file. The node `started` with these restart-only settings.
     fn apply(&self, old: &Config, new: &Config, started: &str) {
         if new.log != old.log {
             match log::set_levels(&new.log) {
@@ -101,7 +101,7 @@ impl Live {
                 "the witnesses were changed"
             );
         }
-        match needs_restart(&old.lasting(), &new.lasting(), started) {
+        match needs_restart(&old.restart_settings(), &new.restart_settings(), started) {
             Some(true) => {
                 tracing::warn!("settings were changed that apply after a restart of this node");
             }
@@ -113,7 +113,7 @@ impl Live {
     }
 }
 
-/// Whether a change of the lasting settings needs a restart of a node that `started` with others. `None`:
+/// Whether a change of the restart-only settings needs a restart of a node that `started` with others. `None`:
 /// they did not change.
 fn needs_restart(old: &str, new: &str, started: &str) -> Option<bool> {
     match new == old {
@@ -122,14 +122,14 @@ fn needs_restart(old: &str, new: &str, started: &str) -> Option<bool> {
     }
 }
 
-/// An error in the file as a line of the log: without the picture of the place, whose line is named.
+/// An error in the file as a line of the log: without the excerpt, whose line number is named.
 fn one_line(error: &str) -> String {
-    let is_picture = |line: &str| {
+    let is_excerpt = |line: &str| {
         let behind_number = line.trim_start_matches(|c: char| c.is_ascii_digit());
         behind_number.trim_start().starts_with('|')
     };
     let lines = error.lines().map(str::trim);
-    let lines = lines.filter(|line| !line.is_empty() && !is_picture(line));
+    let lines = lines.filter(|line| !line.is_empty() && !is_excerpt(line));
     lines.collect::<Vec<_>>().join(": ")
 }
 
@@ -141,7 +141,7 @@ mod tests {
 
     #[test]
     fn proxies_and_witnesses_change_while_the_node_runs() {
-        let live = Live {
+        let reloader = Reloader {
             proxies: Proxies::default(),
             witnesses: watch::Sender::new(Vec::new()),
             auditors: None,
@@ -151,12 +151,16 @@ mod tests {
             "proxies = [\"10.0.0.0/8\"]\nwitnesses = [{ url = \"https://w1\", key = \"\
              example.com/witness+480190f3+BFhmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZm\" }]",
         );
-        live.apply(&old, &new, &old.lasting());
-        assert_eq!(*live.proxies.read().unwrap(), new.proxies);
-        assert_eq!(*live.witnesses.borrow(), new.witnesses);
-        assert_eq!(new.lasting(), old.lasting(), "both apply at once");
+        reloader.apply(&old, &new, &old.restart_settings());
+        assert_eq!(*reloader.proxies.read().unwrap(), new.proxies);
+        assert_eq!(*reloader.witnesses.borrow(), new.witnesses);
+        assert_eq!(
+            new.restart_settings(),
+            old.restart_settings(),
+            "both apply at once"
+        );
         let port = testing::config("metrics = \"127.0.0.1:7009\"");
-        assert_ne!(port.lasting(), old.lasting());
+        assert_ne!(port.restart_settings(), old.restart_settings());
     }
 
     #[test]
@@ -172,8 +176,8 @@ mod tests {
 
     #[test]
     fn a_setting_that_is_taken_back_needs_no_restart() {
-        let old = testing::config("").lasting();
-        let new = testing::config("metrics = \"127.0.0.1:7009\"").lasting();
+        let old = testing::config("").restart_settings();
+        let new = testing::config("metrics = \"127.0.0.1:7009\"").restart_settings();
         assert_eq!(needs_restart(&old, &old, &old), None);
         assert_eq!(needs_restart(&old, &new, &old), Some(true));
         assert_eq!(needs_restart(&new, &old, &old), Some(false));

@@ -14,12 +14,12 @@ const SOCKET: &str = "NOTIFY_SOCKET";
 
 /// The node serves; `state` is shown by `systemctl status`.
 pub fn ready(state: &str) {
-    if let Err(error) = tell(&format!("READY=1\nSTATUS={state}")) {
+    if let Err(error) = notify(&format!("READY=1\nSTATUS={state}")) {
         tracing::warn!(%error, "systemd could not be told that this node serves");
     }
 }
 
-fn tell(message: &str) -> io::Result<()> {
+fn notify(message: &str) -> io::Result<()> {
     let Some(socket) = env::var_os(SOCKET) else {
         return Ok(());
     };

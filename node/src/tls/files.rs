@@ -93,7 +93,7 @@ fn inside(bytes: &[u8]) -> Option<&[u8]> {
 /// Why there is no certificate in a file, and what to do.
 pub fn no_certificate(path: &Path, bytes: &[u8]) -> String {
     let at = path.display();
-    let why = match Format::of(bytes) {
+    let reason = match Format::of(bytes) {
         Format::Empty => "it is empty".to_owned(),
         Format::Pkcs12 => format!(
             "it is a PKCS #12 file (PFX). Take certificate and key out of it: openssl pkcs12 -in {at} -nokeys -out \
@@ -118,13 +118,13 @@ pub fn no_certificate(path: &Path, bytes: &[u8]) -> String {
         Format::Certificate => "the certificate in it is damaged: copy the file again".to_owned(),
         Format::Unknown => "it is not PEM".to_owned(),
     };
-    format!("{at} has no certificate: {why}")
+    format!("{at} has no certificate: {reason}")
 }
 
 /// Why there is no private key in a file that can be used, and what to do.
 pub fn no_key(path: &Path, bytes: &[u8]) -> String {
     let at = path.display();
-    let why = match Format::of(bytes) {
+    let reason = match Format::of(bytes) {
         Format::Empty => "it is empty".to_owned(),
         Format::EncryptedKey => format!(
             "the key is encrypted, and nobody types a password when the node starts: openssl pkey -in {at} -out node.key"
@@ -146,22 +146,22 @@ pub fn no_key(path: &Path, bytes: &[u8]) -> String {
         Format::Key => "the key in it is damaged: copy the file again".to_owned(),
         Format::Unknown => "it is not PEM".to_owned(),
     };
-    format!("{at} has no private key that can be used: {why}")
+    format!("{at} has no private key that can be used: {reason}")
 }
 
 /// Whether clients find a way from the certificate to a root. `Err`: they do not. `Ok(Some)`: only those
 /// who know the issuer that is named.
-pub fn leads_to_root(
+pub fn check_chain(
     pem: &[u8],
     chain: &[CertificateDer<'_>],
     roots: &[CertificateDer<'_>],
 ) -> Result<Option<String>, String> {
-    let begun = String::from_utf8_lossy(pem)
+    let markers = String::from_utf8_lossy(pem)
         .matches("-----BEGIN CERTIFICATE-----")
         .count();
-    if begun > chain.len() {
+    if markers > chain.len() {
         return Err(format!(
-            "only {} of {begun} certificates in it can be read: each BEGIN CERTIFICATE has to begin a line of its \
+            "only {} of {markers} certificates in it can be read: each BEGIN CERTIFICATE has to begin a line of its \
              own",
             chain.len()
         ));
@@ -248,7 +248,7 @@ mod tests {
                 .iter()
                 .map(|(certificate, _)| certificate.pem())
                 .collect();
-            leads_to_root(pem.as_bytes(), &der(chain), &der(roots))
+            check_chain(pem.as_bytes(), &der(chain), &der(roots))
         };
         assert_eq!(leads(&[&node, &middle], &[&root]), Ok(None));
         assert_eq!(leads(&[&stranger], &[]), Ok(None), "it is its own root");
@@ -263,7 +263,7 @@ mod tests {
         assert!(private.contains("root"), "{private}");
 
         let glued = node.0.pem().trim_end().to_owned() + &middle.0.pem();
-        let glued = leads_to_root(glued.as_bytes(), &[node.0.der().clone()], &[]).unwrap_err();
+        let glued = check_chain(glued.as_bytes(), &[node.0.der().clone()], &[]).unwrap_err();
         assert!(glued.contains("1 of 2"), "{glued}");
     }
 
@@ -271,10 +271,16 @@ mod tests {
     fn each_format_is_named_with_the_command_that_converts_it() {
         let (certificate, key) = issue("node", None);
         let path = Path::new("x");
-        let said = no_certificate(path, certificate.der());
-        assert!(said.contains("openssl x509 -inform DER -in x"), "{said}");
-        let said = no_key(path, key.serialized_der());
-        assert!(said.contains("openssl pkey -inform DER -in x"), "{said}");
+        let message = no_certificate(path, certificate.der());
+        assert!(
+            message.contains("openssl x509 -inform DER -in x"),
+            "{message}"
+        );
+        let message = no_key(path, key.serialized_der());
+        assert!(
+            message.contains("openssl pkey -inform DER -in x"),
+            "{message}"
+        );
         let locked = b"-----BEGIN ENCRYPTED PRIVATE KEY-----\nMII";
         assert!(no_key(path, locked).contains("openssl pkey -in x"));
         assert!(no_certificate(path, locked).contains("it is a private key"));

@@ -35,7 +35,7 @@ use x509_parser::prelude::{FromDer as _, X509Certificate};
 use crate::config::TlsFiles;
 
 /// How often the files are looked at.
-const LOOK: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// What may be spoken, in the order of preference.
 const PROTOCOLS: [&[u8]; 2] = [b"h2", b"http/1.1"];
 
@@ -88,15 +88,15 @@ fn provider() -> CryptoProvider {
 }
 
 /// What is shown to clients now.
-struct Shown(RwLock<Arc<CertifiedKey>>);
+struct CurrentCertificate(RwLock<Arc<CertifiedKey>>);
 
-impl fmt::Debug for Shown {
+impl fmt::Debug for CurrentCertificate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Shown")
+        f.write_str("CurrentCertificate")
     }
 }
 
-impl ResolvesServerCert for Shown {
+impl ResolvesServerCert for CurrentCertificate {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         Some(
             self.0
@@ -125,7 +125,7 @@ impl Auditors {
     }
 
     /// Reads the certificates again. Returns whether there are other ones now.
-    pub fn read_again(&self, files: &BTreeMap<String, PathBuf>) -> anyhow::Result<bool> {
+    pub fn reload(&self, files: &BTreeMap<String, PathBuf>) -> anyhow::Result<bool> {
         let new = Auditors::read(files)?;
         let mut known = self.known.write().unwrap_or_else(PoisonError::into_inner);
         let changed = *known != new;
@@ -149,10 +149,10 @@ impl Auditors {
     }
 
     /// Whose certificate this is.
-    pub fn name_of(&self, shown: &CertificateDer<'_>) -> Option<String> {
+    pub fn name_of(&self, presented: &CertificateDer<'_>) -> Option<String> {
         let known = self.known.read().unwrap_or_else(PoisonError::into_inner);
         let mut known = known.iter();
-        let (name, _) = known.find(|(_, certificate)| certificate == shown)?;
+        let (name, _) = known.find(|(_, certificate)| certificate == presented)?;
         Some(name.clone())
     }
 }
@@ -164,11 +164,11 @@ impl ClientCertVerifier for Auditors {
 
     fn verify_client_cert(
         &self,
-        shown: &CertificateDer<'_>,
+        presented: &CertificateDer<'_>,
         _: &[CertificateDer<'_>],
         _: UnixTime,
     ) -> Result<ClientCertVerified, Error> {
-        match self.name_of(shown) {
+        match self.name_of(presented) {
             Some(_) => Ok(ClientCertVerified::assertion()),
             None => Err(CertificateError::UnknownIssuer.into()),
         }
@@ -199,9 +199,9 @@ impl ClientCertVerifier for Auditors {
 
 fn acceptor(
     config: ConfigBuilder<ServerConfig, WantsServerCert>,
-    shown: &Arc<Shown>,
+    current: &Arc<CurrentCertificate>,
 ) -> TlsAcceptor {
-    let mut config = config.with_cert_resolver(shown.clone());
+    let mut config = config.with_cert_resolver(current.clone());
     config.alpn_protocols = PROTOCOLS.map(<[u8]>::to_vec).into();
     TlsAcceptor::from(Arc::new(config))
 }
@@ -209,64 +209,70 @@ fn acceptor(
 /// TLS for listeners.
 #[derive(Clone)]
 pub struct Tls {
-    /// Speaks it.
+    /// Accepts any client.
     pub acceptor: TlsAcceptor,
     files: TlsFiles,
     read: Contents,
-    shown: Arc<Shown>,
+    current: Arc<CurrentCertificate>,
 }
 
 impl Tls {
     /// With the certificate that the files have now.
     pub fn load(files: TlsFiles) -> anyhow::Result<Tls> {
         let read = files.read()?;
-        let shown = Arc::new(Shown(RwLock::new(Arc::new(files.parse(&read)?))));
+        let current = Arc::new(CurrentCertificate(RwLock::new(Arc::new(
+            files.parse(&read)?,
+        ))));
         let config = ServerConfig::builder_with_provider(Arc::new(provider()))
             .with_safe_default_protocol_versions()?
             .with_no_client_auth();
         Ok(Tls {
-            acceptor: acceptor(config, &shown),
+            acceptor: acceptor(config, &current),
             files,
             read,
-            shown,
+            current,
         })
     }
 
-    /// Whether clients find a way from the certificate to a root: see [`files::leads_to_root`].
-    pub fn leads_to_root(&self) -> Result<Option<String>, String> {
+    /// Whether clients find a way from the certificate to a root: see [`files::check_chain`].
+    pub fn check_chain(&self) -> Result<Option<String>, String> {
         let [certificate, _] = &self.read;
         let chain = chain_in(certificate).unwrap_or_default();
         let roots = rustls_native_certs::load_native_certs().certs;
         let at = self.files.certificate.display();
-        files::leads_to_root(certificate, &chain, &roots).map_err(|why| format!("{at}: {why}"))
+        files::check_chain(certificate, &chain, &roots).map_err(|error| format!("{at}: {error}"))
     }
 
     /// An acceptor with this certificate that accepts only these auditors.
-    pub fn of(&self, auditors: Arc<Auditors>) -> anyhow::Result<TlsAcceptor> {
+    pub fn acceptor_for(&self, auditors: Arc<Auditors>) -> anyhow::Result<TlsAcceptor> {
         let config = ServerConfig::builder_with_provider(Arc::new(provider()))
             .with_safe_default_protocol_versions()?
             .with_client_cert_verifier(auditors);
-        Ok(acceptor(config, &self.shown))
+        Ok(acceptor(config, &self.current))
     }
 
     /// When the certificate that clients are shown ends, in seconds since 1970.
-    pub fn ends_s(&self) -> Option<i64> {
-        let shown = self.shown.0.read().unwrap_or_else(PoisonError::into_inner);
-        let (_, certificate) = X509Certificate::from_der(shown.cert.first()?).ok()?;
+    pub fn expires_at_s(&self) -> Option<i64> {
+        let current = self
+            .current
+            .0
+            .read()
+            .unwrap_or_else(PoisonError::into_inner);
+        let (_, certificate) = X509Certificate::from_der(current.cert.first()?).ok()?;
         Some(certificate.validity().not_after.timestamp())
     }
 
     /// Shows clients what the files have, from now on and for ever.
     pub async fn follow(mut self) {
         loop {
-            tokio::time::sleep(LOOK).await;
-            self.look();
+            tokio::time::sleep(POLL_INTERVAL).await;
+            self.reload_if_changed();
         }
     }
 
     /// A certificate and its key may be replaced one after the other: what does not fit is looked at
     /// again once one of them changes.
-    fn look(&mut self) {
+    fn reload_if_changed(&mut self) {
         let found = self.files.read().and_then(|read| {
             if read == self.read {
                 return Ok(None);
@@ -277,7 +283,11 @@ impl Tls {
         match found {
             Ok(None) => {}
             Ok(Some(found)) => {
-                *self.shown.0.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(found);
+                *self
+                    .current
+                    .0
+                    .write()
+                    .unwrap_or_else(PoisonError::into_inner) = Arc::new(found);
                 tracing::info!("tls: clients are shown the new certificate");
             }
             Err(error) => {
@@ -299,8 +309,8 @@ mod tests {
         fs::write(&files.key, key.serialize_pem()).unwrap();
     }
 
-    fn shown(tls: &Tls) -> Vec<u8> {
-        tls.shown.0.read().unwrap().cert[0].to_vec()
+    fn current(tls: &Tls) -> Vec<u8> {
+        tls.current.0.read().unwrap().cert[0].to_vec()
     }
 
     #[test]
@@ -314,23 +324,26 @@ mod tests {
         let (first, second) = (make(), make());
         write(&files, &first.cert, &first.key_pair);
         let mut tls = Tls::load(files.clone()).unwrap();
-        assert_eq!(shown(&tls), first.cert.der().to_vec());
-        let ends = tls.ends_s().unwrap();
-        assert!(ends > 2_000_000_000, "rcgen's end in 4096: {ends}");
+        assert_eq!(current(&tls), first.cert.der().to_vec());
+        let expires_at = tls.expires_at_s().unwrap();
+        assert!(
+            expires_at > 2_000_000_000,
+            "rcgen's end in 4096: {expires_at}"
+        );
 
         write(&files, &second.cert, &first.key_pair);
-        tls.look();
+        tls.reload_if_changed();
         assert_eq!(
-            shown(&tls),
+            current(&tls),
             first.cert.der().to_vec(),
             "half of it is there"
         );
         fs::remove_file(&files.key).unwrap();
-        tls.look();
-        assert_eq!(shown(&tls), first.cert.der().to_vec());
+        tls.reload_if_changed();
+        assert_eq!(current(&tls), first.cert.der().to_vec());
         write(&files, &second.cert, &second.key_pair);
-        tls.look();
-        assert_eq!(shown(&tls), second.cert.der().to_vec());
+        tls.reload_if_changed();
+        assert_eq!(current(&tls), second.cert.der().to_vec());
 
         write(&files, &first.cert, &second.key_pair);
         let error = format!("{:#}", Tls::load(files.clone()).err().unwrap());

@@ -27,7 +27,7 @@ use super::witness::WitnessClient;
 use crate::config::Witness;
 
 /// Tools look for a new checkpoint every few seconds at most.
-const EVERY: Duration = Duration::from_secs(1);
+const MIN_INTERVAL: Duration = Duration::from_secs(1);
 /// One of the same size is signed again, so that tools see that the ledger is alive.
 const REFRESH: Duration = Duration::from_secs(60);
 /// One that a witness has not signed is signed again sooner.
@@ -108,7 +108,7 @@ impl Publisher {
                     Ok(()) => published = Instant::now(),
                     Err(error) => tracing::debug!(%error, "no checkpoint for tools"),
                 }
-                sleep(EVERY).await;
+                sleep(MIN_INTERVAL).await;
                 continue;
             }
             tokio::select! {
@@ -146,13 +146,14 @@ impl Publisher {
             );
         }
         let note = tlog::signed_note(&head, &lines);
-        let witnessed = self.witnessed(&view, &head, &note).await;
-        let note = note + &witnessed;
-        self.show(Arc::new(Published { head, note })).await
+        let witness_lines = self.witness_lines(&view, &head, &note).await;
+        let note = note + &witness_lines;
+        self.store_and_announce(Arc::new(Published { head, note }))
+            .await
     }
 
     /// The lines of all witnesses that sign the checkpoint now. They are asked at the same time.
-    async fn witnessed(&mut self, view: &Arc<View>, head: &TreeHead, note: &str) -> String {
+    async fn witness_lines(&mut self, view: &Arc<View>, head: &TreeHead, note: &str) -> String {
         if self.witnesses.has_changed().unwrap_or(false) {
             let named = self.witnesses.borrow_and_update().clone();
             self.clients.retain(|known| named.contains(&known.witness));
@@ -162,17 +163,17 @@ impl Publisher {
                 }
             }
         }
-        let mut asked = JoinSet::new();
+        let mut requests = JoinSet::new();
         for mut client in self.clients.drain(..) {
             let (view, head, note) = (view.clone(), head.clone(), note.to_owned());
-            asked.spawn_blocking(move || {
+            requests.spawn_blocking(move || {
                 let answer = client.cosign(&view, &head, &note);
                 (client, answer)
             });
         }
         let mut lines = String::new();
         self.complete = true;
-        while let Some(answered) = asked.join_next().await {
+        while let Some(answered) = requests.join_next().await {
             let (client, answer) = match answered {
                 Ok(answered) => answered,
                 Err(error) => {
@@ -195,16 +196,16 @@ impl Publisher {
     }
 
     /// Publishes it, and keeps it for the next start.
-    async fn show(&self, published: Arc<Published>) -> anyhow::Result<()> {
+    async fn store_and_announce(&self, published: Arc<Published>) -> anyhow::Result<()> {
         self.newest.send_replace(Some(published.clone()));
         let (file, note) = (self.file.clone(), published.note.clone());
-        let kept = tokio::task::spawn_blocking(move || keep(&file, &note)).await?;
+        let kept = tokio::task::spawn_blocking(move || write_atomically(&file, &note)).await?;
         kept.with_context(|| format!("cannot write {}", self.file.display()))
     }
 }
 
 /// Whole or not at all.
-fn keep(file: &Path, note: &str) -> std::io::Result<()> {
+fn write_atomically(file: &Path, note: &str) -> std::io::Result<()> {
     let new = file.with_extension("new");
     let mut written = File::create(&new)?;
     written.write_all(note.as_bytes())?;

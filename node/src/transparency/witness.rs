@@ -15,23 +15,23 @@ use ureq::tls::{Certificate, RootCerts, TlsConfig};
 use crate::config::Witness;
 
 /// A witness answers in this time, or sees the next checkpoint.
-const DEADLINE: Duration = Duration::from_secs(5);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// A quiet log is signed once a minute, and connections are kept for longer than that.
-const KEPT: Duration = Duration::from_secs(90);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(90);
 /// Characters of a witness' complaint that are logged.
-const MOST_SAID: usize = 200;
+const MAX_ERROR_CHARS: usize = 200;
 /// The pause after "too many requests", if the witness names none, and the longest.
-const PAUSES: (Duration, Duration) = (Duration::from_secs(10), Duration::from_secs(3_600));
+const BACKOFF: (Duration, Duration) = (Duration::from_secs(10), Duration::from_secs(3_600));
 
-/// The way to a witness, and what it knows.
+/// The connection to a witness, and the tree size that it signed last.
 pub struct WitnessClient {
     /// Who it is, and where.
     pub witness: Witness,
     agent: Agent,
     /// The leaves of the log that it signed last, as far as this node knows.
-    knows: u64,
+    known_size: u64,
     /// It wants no request before.
-    rests_until: Option<Instant>,
+    backoff_until: Option<Instant>,
 }
 
 /// What a witness answered.
@@ -46,15 +46,15 @@ impl WitnessClient {
     /// Nothing is sent yet.
     pub fn new(witness: Witness) -> WitnessClient {
         let config = Agent::config_builder()
-            .timeout_global(Some(DEADLINE))
-            .max_idle_age(KEPT)
+            .timeout_global(Some(REQUEST_TIMEOUT))
+            .max_idle_age(IDLE_TIMEOUT)
             .http_status_as_error(false)
             .tls_config(TlsConfig::builder().root_certs(roots()).build());
         WitnessClient {
             witness,
             agent: config.build().into(),
-            knows: 0,
-            rests_until: None,
+            known_size: 0,
+            backoff_until: None,
         }
     }
 
@@ -66,17 +66,20 @@ impl WitnessClient {
         head: &TreeHead,
         note: &str,
     ) -> anyhow::Result<Option<String>> {
-        if self.rests_until.is_some_and(|until| Instant::now() < until) {
+        if self
+            .backoff_until
+            .is_some_and(|until| Instant::now() < until)
+        {
             return Ok(None);
         }
-        self.rests_until = None;
+        self.backoff_until = None;
         // It says what it knows where that is another size than this node thinks.
         for _ in 0..2 {
-            let path = log::consistency_proof(view, &TreeId::LEDGER, self.knows, head.size)?;
-            let answer = self.post(&tlog::witness_request(self.knows, &path, note))?;
+            let path = log::consistency_proof(view, &TreeId::LEDGER, self.known_size, head.size)?;
+            let answer = self.post(&tlog::witness_request(self.known_size, &path, note))?;
             match answer.status {
                 200 => {
-                    self.knows = head.size;
+                    self.known_size = head.size;
                     let line = head.cosigned_by(&self.witness.key, &answer.text);
                     let (line, _) = line.context("it answered without a signature of its key")?;
                     return Ok(Some(line));
@@ -85,28 +88,29 @@ impl WitnessClient {
                     let size = answer.text.trim().parse();
                     let size: u64 = size.context("it rejects the checkpoint, and names no size")?;
                     if size > head.size {
-                        self.knows = 0;
+                        self.known_size = 0;
                         bail!(
                             "it knows a log of {size} leaves, this node one of {}: either this node is behind, \
                              or somebody has shown the witness another ledger",
                             head.size
                         );
                     }
-                    self.knows = size;
+                    self.known_size = size;
                 }
                 429 => {
-                    let pause = answer.retry_after.unwrap_or(PAUSES.0).min(PAUSES.1);
-                    self.rests_until = Some(Instant::now() + pause);
+                    let pause = answer.retry_after.unwrap_or(BACKOFF.0).min(BACKOFF.1);
+                    self.backoff_until = Some(Instant::now() + pause);
                     tracing::debug!(witness = self.witness.key.name, ?pause, "too many requests");
                     return Ok(None);
                 }
                 status => {
-                    let said: String = answer.text.trim().chars().take(MOST_SAID).collect();
-                    bail!("it answered {status}: {said}")
+                    let message: String =
+                        answer.text.trim().chars().take(MAX_ERROR_CHARS).collect();
+                    bail!("it answered {status}: {message}")
                 }
             }
         }
-        self.knows = 0;
+        self.known_size = 0;
         bail!("it knows another log than this one: compare nodes with cairn checkpoint compare")
     }
 

@@ -15,9 +15,9 @@ use crate::mutate::{Rng, mutate};
 use crate::targets::Target;
 
 /// Inputs that are mutated: enough for every kind of answer.
-const POOL: usize = 600;
+const MAX_POOL: usize = 600;
 /// One input may take so long; a stall is a bug.
-const SLOW: Duration = Duration::from_secs(2);
+const MAX_INPUT_TIME: Duration = Duration::from_secs(2);
 /// An answer's kind shows at its front.
 const MAX_ANSWER: usize = 160;
 /// After so many bugs a target is left alone.
@@ -30,9 +30,9 @@ pub enum Limit {
     Time(Duration),
 }
 
-/// Panics anywhere in this process, and the last one's words.
+/// Panics anywhere in this process, and the last one's message.
 static PANICS: AtomicUsize = AtomicUsize::new(0);
-static WORDS: Mutex<String> = Mutex::new(String::new());
+static LAST_PANIC: Mutex<String> = Mutex::new(String::new());
 
 /// Runs one target, and returns the number of bugs found.
 pub fn run(
@@ -44,29 +44,29 @@ pub fn run(
 ) -> anyhow::Result<usize> {
     panic::set_hook(Box::new(|info| {
         PANICS.fetch_add(1, Ordering::SeqCst);
-        *WORDS.lock().unwrap_or_else(PoisonError::into_inner) = info.to_string();
+        *LAST_PANIC.lock().unwrap_or_else(PoisonError::into_inner) = info.to_string();
     }));
     let folder = corpus.join(target.name());
     let mut pool = target.seeds();
-    pool.extend(kept(&folder)?);
-    let mut found = Found::default();
+    pool.extend(read_corpus(&folder)?);
+    let mut stats = Stats::default();
     let first = pool.len();
     for input in pool.clone() {
-        found.feed(&mut *target, &input, &folder)?;
+        stats.feed(&mut *target, &input, &folder)?;
     }
 
     let mut rng = Rng(seed);
     let began = Instant::now();
-    while found.bugs < MAX_BUGS {
+    while stats.bugs < MAX_BUGS {
         match limit {
-            Limit::Runs(runs) if found.runs >= runs + first as u64 => break,
+            Limit::Runs(runs) if stats.runs >= runs + first as u64 => break,
             Limit::Time(time) if began.elapsed() >= time => break,
             _ => {}
         }
         let mut input = pool[rng.below(pool.len())].clone();
         let other = &pool[rng.below(pool.len())];
         mutate(&mut input, other, &mut rng);
-        if found.feed(&mut *target, &input, &folder)? && pool.len() < POOL {
+        if stats.feed(&mut *target, &input, &folder)? && pool.len() < MAX_POOL {
             if keep {
                 write(&folder, "found", &input)?;
             }
@@ -77,26 +77,26 @@ pub fn run(
     println!(
         "{:<14} {:>12} {:>8.1} {:>9.0} {:>8} {:>7.1}ms {:>5}",
         target.name(),
-        found.runs,
+        stats.runs,
         seconds,
-        found.runs as f64 / seconds.max(0.001),
-        found.answers.len(),
-        found.longest.as_secs_f64() * 1e3,
-        found.bugs
+        stats.runs as f64 / seconds.max(0.001),
+        stats.answers.len(),
+        stats.longest.as_secs_f64() * 1e3,
+        stats.bugs
     );
     let _ = panic::take_hook();
-    Ok(found.bugs)
+    Ok(stats.bugs)
 }
 
 #[derive(Default)]
-struct Found {
+struct Stats {
     runs: u64,
     answers: HashSet<String>,
     longest: Duration,
     bugs: usize,
 }
 
-impl Found {
+impl Stats {
     /// Runs one input, and returns whether its result is new.
     fn feed(
         &mut self,
@@ -111,9 +111,9 @@ impl Found {
         self.runs += 1;
         self.longest = self.longest.max(took);
         let bug = if PANICS.load(Ordering::SeqCst) > panics {
-            let words = WORDS.lock().unwrap_or_else(PoisonError::into_inner);
-            Some(words.clone())
-        } else if took > SLOW {
+            let message = LAST_PANIC.lock().unwrap_or_else(PoisonError::into_inner);
+            Some(message.clone())
+        } else if took > MAX_INPUT_TIME {
             Some(format!("took {took:?}"))
         } else {
             match &answer {
@@ -125,38 +125,38 @@ impl Found {
             self.bugs += 1;
             let path = write(folder, "bug", input)?;
             eprintln!("{}: {bug}\n  input: {path}", target.name());
-            target.renew();
+            target.reset();
             return Ok(false);
         }
         let Ok(Ok(answer)) = answer else {
             return Ok(false);
         };
-        Ok(self.answers.insert(shape(&answer)))
+        Ok(self.answers.insert(normalize(&answer)))
     }
 }
 
 /// Normalises a result: removes quoted parts, numbers and hashes.
-fn shape(answer: &str) -> String {
-    let mut plain = String::new();
+fn normalize(answer: &str) -> String {
+    let mut letters = String::new();
     let mut quoted = false;
     for c in answer.chars().take(MAX_ANSWER) {
         match c {
             '"' | '`' => quoted = !quoted,
             _ if quoted => {}
-            c if c.is_ascii_alphabetic() => plain.push(c),
-            c if c.is_ascii_digit() => plain.push('0'),
-            _ => plain.push(' '),
+            c if c.is_ascii_alphabetic() => letters.push(c),
+            c if c.is_ascii_digit() => letters.push('0'),
+            _ => letters.push(' '),
         }
     }
     let word = |word: &&str| word.len() < 20 && !word.contains('0');
-    plain
+    letters
         .split_whitespace()
         .filter(word)
         .collect::<Vec<_>>()
         .join(" ")
 }
 
-fn kept(folder: &Path) -> anyhow::Result<Vec<Vec<u8>>> {
+fn read_corpus(folder: &Path) -> anyhow::Result<Vec<Vec<u8>>> {
     let Ok(entries) = fs::read_dir(folder) else {
         return Ok(Vec::new());
     };

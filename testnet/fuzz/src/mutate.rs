@@ -37,16 +37,16 @@ const EDGES: [u64; 14] = [
     u64::MAX,
 ];
 /// Longest input: several times what any format has, and short enough to be fast.
-const LONGEST: usize = 1 << 16;
+const MAX_INPUT_BYTES: usize = 1 << 16;
 /// Most changes to one input.
-const CHANGES: usize = 6;
+const MAX_CHANGES: usize = 6;
 
 /// Changes `bytes` a few times; `other` is another input to take pieces from.
 pub fn mutate(bytes: &mut Vec<u8>, other: &[u8], rng: &mut Rng) {
-    for _ in 0..=rng.below(CHANGES) {
+    for _ in 0..=rng.below(MAX_CHANGES) {
         change(bytes, other, rng);
     }
-    bytes.truncate(LONGEST);
+    bytes.truncate(MAX_INPUT_BYTES);
 }
 
 fn change(bytes: &mut Vec<u8>, other: &[u8], rng: &mut Rng) {

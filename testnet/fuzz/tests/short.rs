@@ -18,6 +18,6 @@ fn no_decoder_panics_stalls_or_believes_what_was_never_signed() {
         .arg(folder.path().join("corpus"))
         .output()
         .unwrap();
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{said}");
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{stderr}");
 }

@@ -38,7 +38,7 @@ const OTHER_FORMAT: &str = "methods are called by gRPC or gRPC-web, with binary 
 
 /// What a browser does with a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Web {
+pub enum BrowserRequest {
     /// Asks whether it may call.
     Preflight,
     /// Calls.
@@ -47,20 +47,20 @@ pub enum Web {
     OtherFormat,
 }
 
-impl Web {
+impl BrowserRequest {
     /// The kind of a browser's request, or `None` for other clients and for pages.
-    pub fn of<B>(request: &Request<B>) -> Option<Web> {
+    pub fn of<B>(request: &Request<B>) -> Option<BrowserRequest> {
         let headers = request.headers();
         if request.method() == Method::OPTIONS {
             let asks = headers.contains_key(ACCESS_CONTROL_REQUEST_METHOD);
-            return asks.then_some(Web::Preflight);
+            return asks.then_some(BrowserRequest::Preflight);
         }
         if is_one_of(headers, &BINARY) || is_one_of(headers, &TEXT) {
-            return Some(Web::Call);
+            return Some(BrowserRequest::Call);
         }
         // No page is asked for by POST.
         let other = request.method() == Method::POST && !is_native(headers);
-        other.then_some(Web::OtherFormat)
+        other.then_some(BrowserRequest::OtherFormat)
     }
 }
 
@@ -80,7 +80,7 @@ fn is_one_of(headers: &HeaderMap, kinds: &[&str]) -> bool {
 /// Permits calls from any page for two hours, the longest time that browsers accept. All headers that
 /// the preflight lists are permitted: generated clients send some of their own, and a node ignores
 /// those that it does not know.
-pub fn may_call(preflight: &HeaderMap) -> Response<Body> {
+pub fn preflight_response(preflight: &HeaderMap) -> Response<Body> {
     let mut answer = Response::new(Body::empty());
     *answer.status_mut() = StatusCode::NO_CONTENT;
     let headers = answer.headers_mut();
@@ -118,24 +118,24 @@ where
         Ok(answer) => answer,
         Err(never) => match never {},
     };
-    show_to_any_page(answer.headers_mut());
+    allow_any_origin(answer.headers_mut());
     answer
 }
 
 /// Rejects a call in another format. Without this answer, a page only learns that the call failed.
 /// Connect's clients show the message from the body, and its clients for gRPC-web from the headers.
-pub fn rejected() -> Response<Body> {
+pub fn unsupported_format() -> Response<Body> {
     let failure = Failure::new(Code::Unimplemented, reason::REQUEST_REJECTED, OTHER_FORMAT);
     let mut answer: Response<Body> = Status::from(failure).into_http();
     *answer.status_mut() = StatusCode::UNSUPPORTED_MEDIA_TYPE;
     let headers = answer.headers_mut();
     headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
-    show_to_any_page(headers);
+    allow_any_origin(headers);
     let error = serde_json::json!({"code": "unimplemented", "message": OTHER_FORMAT});
     answer.map(|_| Body::new(Full::new(Bytes::from(error.to_string()))))
 }
 
-fn show_to_any_page(headers: &mut HeaderMap) {
+fn allow_any_origin(headers: &mut HeaderMap) {
     let any = HeaderValue::from_static("*");
     headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, any);
     // Where there is no message, the status is in the headers.
@@ -158,8 +158,11 @@ mod tests {
             .header(ACCESS_CONTROL_REQUEST_HEADERS, listed)
             .body(())
             .unwrap();
-        assert_eq!(Web::of(&request), Some(Web::Preflight));
-        let answer = may_call(request.headers());
+        assert_eq!(
+            BrowserRequest::of(&request),
+            Some(BrowserRequest::Preflight)
+        );
+        let answer = preflight_response(request.headers());
         assert_eq!(answer.headers()[ACCESS_CONTROL_ALLOW_HEADERS], listed);
         assert_eq!(answer.headers()[ACCESS_CONTROL_ALLOW_ORIGIN], "*");
     }
@@ -168,20 +171,23 @@ mod tests {
     async fn a_call_in_another_format_learns_which_one_to_use() {
         let kind_of = |kind: &str| {
             let request = Request::post("/cairn.v1.LedgerService/GetCheckpoint");
-            Web::of(&request.header(CONTENT_TYPE, kind).body(()).unwrap())
+            BrowserRequest::of(&request.header(CONTENT_TYPE, kind).body(()).unwrap())
         };
         for kind in [
             "application/json",
             "application/proto",
             "application/grpc-web+json",
         ] {
-            assert_eq!(kind_of(kind), Some(Web::OtherFormat), "{kind}");
+            assert_eq!(kind_of(kind), Some(BrowserRequest::OtherFormat), "{kind}");
         }
         for kind in ["application/grpc", "application/grpc+proto"] {
             assert_eq!(kind_of(kind), None, "{kind}");
         }
-        assert_eq!(Web::of(&Request::get("/").body(()).unwrap()), None);
-        let answer = rejected();
+        assert_eq!(
+            BrowserRequest::of(&Request::get("/").body(()).unwrap()),
+            None
+        );
+        let answer = unsupported_format();
         assert_eq!(answer.status(), StatusCode::UNSUPPORTED_MEDIA_TYPE);
         assert_eq!(answer.headers()[ACCESS_CONTROL_ALLOW_ORIGIN], "*");
         let status = Status::from_header_map(answer.headers()).unwrap();
@@ -198,7 +204,7 @@ mod tests {
                 .header(CONTENT_TYPE, kind)
                 .body(http_body_util::Full::new(Bytes::from("AAAAAAA=")))
                 .unwrap();
-            assert_eq!(Web::of(&request), Some(Web::Call));
+            assert_eq!(BrowserRequest::of(&request), Some(BrowserRequest::Call));
             let echo = async |request: Request<Body>| Ok(Response::new(request.into_body()));
             let answer = translated(request, echo).await;
             let headers = answer.headers();

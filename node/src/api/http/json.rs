@@ -49,7 +49,7 @@ pub fn is_call<B>(request: &Request<B>) -> bool {
 }
 
 /// A request whose address is known.
-pub struct Asked {
+pub struct RoutedRequest {
     route: &'static Route,
     /// The fields in the address.
     fields: Map<String, Value>,
@@ -58,35 +58,35 @@ pub struct Asked {
     timeout: Option<HeaderValue>,
 }
 
-impl Asked {
+impl RoutedRequest {
     /// Finds the method. The error is the answer for an unknown address, or the description of all.
-    pub fn of<B>(request: &Request<B>) -> Result<Asked, Box<Response<Bytes>>> {
+    pub fn of<B>(request: &Request<B>) -> Result<RoutedRequest, Box<Response<Bytes>>> {
         let path = request.uri().path();
         let verb = match request.method() {
             &Method::HEAD => "GET",
             verb => verb.as_str(),
         };
         if path == DESCRIPTION && verb == "GET" {
-            return Err(answered(StatusCode::OK, "application/json", OPENAPI.into()).into());
+            return Err(response(StatusCode::OK, "application/json", OPENAPI.into()).into());
         }
-        let mut fitting = ROUTES
+        let mut matching = ROUTES
             .iter()
             .filter_map(|route| Some((route, fields(route, path)?)));
         let mut others = Vec::new();
-        let found = fitting.find(|(route, _)| {
+        let found = matching.find(|(route, _)| {
             others.push(route.verb);
             route.verb == verb
         });
         let Some((route, fields)) = found else {
             return Err(unknown(verb, &others).into());
         };
-        let mut fields = fields.map_err(|status| failed(&status))?;
+        let mut fields = fields.map_err(|status| error_response(&status))?;
         let query = request.uri().query().unwrap_or_default();
-        add_query(route.request, query, &mut fields).map_err(|status| failed(&status))?;
+        add_query(route.request, query, &mut fields).map_err(|status| error_response(&status))?;
         let headers = request.headers();
         let accepts = headers.get(ACCEPT).and_then(|accept| accept.to_str().ok());
         let accepts = accepts.unwrap_or_default().to_ascii_lowercase();
-        Ok(Asked {
+        Ok(RoutedRequest {
             route,
             fields,
             wants_file: accepts.contains(TEXT) && !accepts.contains("json"),
@@ -106,14 +106,14 @@ impl Asked {
         // What comes with a GET is not read.
         if self.route.verb == "POST" {
             // Base64 and line feeds add a third and a little.
-            let body = whole(body, largest_entry / 2 * 3 + MAX_JSON).await?;
+            let body = read_body(body, largest_entry / 2 * 3 + MAX_JSON).await?;
             if !body.is_empty() {
-                fields.extend(sent(&body)?);
+                fields.extend(body_fields(&body)?);
             }
         }
         let message = read::message(self.route.request, fields);
         let message = message
-            .map_err(|why| Failure::new(Code::InvalidArgument, reason::FIELD_INVALID, why))?;
+            .map_err(|detail| Failure::new(Code::InvalidArgument, reason::FIELD_INVALID, detail))?;
         let mut framed = BytesMut::with_capacity(FRAME_HEAD + message.len());
         framed.put_u8(0);
         framed.put_u32(u32::try_from(message.len()).unwrap_or(u32::MAX));
@@ -130,22 +130,21 @@ impl Asked {
     }
 }
 
-async fn whole(body: Body, most: usize) -> Result<Bytes, Status> {
-    let body = Limited::new(body, most).collect().await;
+async fn read_body(body: Body, max: usize) -> Result<Bytes, Status> {
+    let body = Limited::new(body, max).collect().await;
     body.map(Collected::to_bytes)
-        .map_err(|error| Status::try_from_error(error).unwrap_or_else(|_| too_long(most)))
+        .map_err(|error| Status::try_from_error(error).unwrap_or_else(|_| too_long(max)))
 }
 
-fn too_long(most: usize) -> Status {
-    let message =
-        format!("the body has more than {most} bytes; send a large entry as a draft file");
+fn too_long(max: usize) -> Status {
+    let message = format!("the body has more than {max} bytes; send a large entry as a draft file");
     Failure::new(Code::OutOfRange, reason::REQUEST_REJECTED, message).into()
 }
 
 /// The fields that stand in `path`, if it is one of `route`.
 fn fields(route: &Route, path: &str) -> Option<Result<Map<String, Value>, Status>> {
     let mut fields = Map::new();
-    let mut wrong = None;
+    let mut invalid_field = None;
     let mut given = path.split('/');
     for segment in route.path.split('/') {
         let given = given.next()?;
@@ -172,15 +171,15 @@ fn fields(route: &Route, path: &str) -> Option<Result<Map<String, Value>, Status
             Some(field) => drop(fields.insert(field.name.to_owned(), value(field, &given))),
             None => {
                 let names = names.replace('|', " or ");
-                wrong = Some(invalid(
+                invalid_field = Some(invalid(
                     &names,
                     "must be an id of 64 hex digits, or a number",
                 ));
             }
         }
     }
-    let is_whole = given.next().is_none();
-    is_whole.then(|| wrong.map_or(Ok(fields), Err))
+    let is_complete = given.next().is_none();
+    is_complete.then(|| invalid_field.map_or(Ok(fields), Err))
 }
 
 fn field(schema: &'static Schema, name: &str) -> Option<&'static Field> {
@@ -246,8 +245,8 @@ fn value(field: &Field, text: &str) -> Value {
 }
 
 /// The fields in the body of a request: JSON, or the file of a signed entry.
-fn sent(body: &Bytes) -> Result<Map<String, Value>, Status> {
-    let malformed = |why: &dyn std::fmt::Display| invalid("the request's body", why);
+fn body_fields(body: &Bytes) -> Result<Map<String, Value>, Status> {
+    let malformed = |detail: &dyn std::fmt::Display| invalid("the request's body", detail);
     let is_json = body.trim_ascii_start().starts_with(b"{");
     if !is_json && body.windows(DRAFT.len()).any(|window| window == DRAFT) {
         let entry = entry::draft_bytes(body).map_err(|error| malformed(&error))?;
@@ -285,16 +284,16 @@ impl HttpApi {
     }
 
     /// The gRPC answer as JSON.
-    pub async fn answer(&self, asked: &Asked, answer: Response<Body>) -> Response<Bytes> {
-        match self.message(asked, answer).await {
-            Ok((kind, text)) => answered(StatusCode::OK, kind, text.into()),
-            Err(status) => failed(&status),
+    pub async fn answer(&self, routed: &RoutedRequest, answer: Response<Body>) -> Response<Bytes> {
+        match self.message(routed, answer).await {
+            Ok((kind, text)) => response(StatusCode::OK, kind, text.into()),
+            Err(status) => error_response(&status),
         }
     }
 
     async fn message(
         &self,
-        asked: &Asked,
+        routed: &RoutedRequest,
         answer: Response<Body>,
     ) -> Result<(&'static str, String), Status> {
         let ended = |headers: &HeaderMap| {
@@ -311,17 +310,17 @@ impl HttpApi {
         let message = collected.to_bytes();
         let message = message.get(FRAME_HEAD..).unwrap_or_default();
         let instead = |schema: &Schema, bytes: &[u8]| self.proof_file(schema, bytes);
-        let shown = write::limited(asked.route.answer, message, MAX_VALUES, &instead);
-        let shown = shown.map_err(|unshown| match unshown {
+        let value = write::limited(routed.route.answer, message, MAX_VALUES, &instead);
+        let value = value.map_err(|unshown| match unshown {
             Unshown::Invalid => unreadable(&"an answer that is not valid"),
             Unshown::TooManyValues => {
-                let why = "this answer has too many values for JSON; ask for less, or over gRPC";
-                Failure::new(Code::OutOfRange, reason::REQUEST_REJECTED, why).into()
+                let detail = "this answer has too many values for JSON; ask for less, or over gRPC";
+                Failure::new(Code::OutOfRange, reason::REQUEST_REJECTED, detail).into()
             }
         })?;
-        let shown = with_value(asked, message, shown);
-        if asked.wants_file {
-            let texts = shown.as_object().into_iter().flat_map(Map::values);
+        let value = with_value(routed, message, value);
+        if routed.wants_file {
+            let texts = value.as_object().into_iter().flat_map(Map::values);
             let mut files = texts
                 .filter_map(Value::as_str)
                 .filter(|text| text.contains("-----BEGIN"));
@@ -329,7 +328,7 @@ impl HttpApi {
                 return Ok((TEXT, file.to_owned()));
             }
         }
-        Ok(("application/json", shown.to_string()))
+        Ok(("application/json", value.to_string()))
     }
 
     /// The text of a proof file, if this message is a proof.
@@ -367,21 +366,21 @@ impl HttpApi {
 
 /// Adds the value to the proof of a map's value. Otherwise a program without a package would have to
 /// decode the proof to learn even whether there is one.
-fn with_value(asked: &Asked, message: &[u8], mut shown: Value) -> Value {
-    if !std::ptr::eq(asked.route.answer, v1::GetMapProofResponse::schema()) {
-        return shown;
+fn with_value(routed: &RoutedRequest, message: &[u8], mut json: Value) -> Value {
+    if !std::ptr::eq(routed.route.answer, v1::GetMapProofResponse::schema()) {
+        return json;
     }
     let answer = v1::GetMapProofResponse::decode(message).unwrap_or_default();
     let receipt = answer.receipt.unwrap_or_default();
     let value = receipt.proof.unwrap_or_default().value;
-    shown["value"] = match value.is_empty() {
+    json["value"] = match value.is_empty() {
         true => Value::Null,
         false => proof::map_message(&receipt.namespace, &receipt.key, &value),
     };
-    shown
+    json
 }
 
-fn answered(code: StatusCode, kind: &'static str, body: Bytes) -> Response<Bytes> {
+fn response(code: StatusCode, kind: &'static str, body: Bytes) -> Response<Bytes> {
     let mut answer = Response::new(body);
     *answer.status_mut() = code;
     let headers = answer.headers_mut();
@@ -390,13 +389,13 @@ fn answered(code: StatusCode, kind: &'static str, body: Bytes) -> Response<Bytes
     headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-cache"));
     // Any page may read what is public.
     headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
-    let shown = HeaderValue::from_static("retry-after");
-    headers.insert(ACCESS_CONTROL_EXPOSE_HEADERS, shown);
+    let exposed = HeaderValue::from_static("retry-after");
+    headers.insert(ACCESS_CONTROL_EXPOSE_HEADERS, exposed);
     answer
 }
 
 /// An error, with the same reason and message as over gRPC.
-pub fn failed(status: &Status) -> Response<Bytes> {
+pub fn error_response(status: &Status) -> Response<Bytes> {
     let details = status.get_error_details();
     let reason = details.error_info().map_or("", |info| info.reason.as_str());
     let error = json!({
@@ -404,7 +403,7 @@ pub fn failed(status: &Status) -> Response<Bytes> {
         "reason": reason,
         "message": status.message(),
     });
-    let mut answer = answered(
+    let mut answer = response(
         http_code(status.code()),
         "application/json",
         error.to_string().into(),
@@ -426,7 +425,7 @@ fn unknown(verb: &str, others: &[&'static str]) -> Response<Bytes> {
         ),
     };
     let failure = Failure::new(Code::Unimplemented, reason::METHOD_UNKNOWN, message);
-    let mut answer = failed(&failure.into());
+    let mut answer = error_response(&failure.into());
     *answer.status_mut() = match others {
         [] => StatusCode::NOT_FOUND,
         _ => StatusCode::METHOD_NOT_ALLOWED,
@@ -474,9 +473,9 @@ fn http_code(code: Code) -> StatusCode {
 mod tests {
     use super::*;
 
-    fn asked(verb: &str, address: &str) -> Result<Asked, StatusCode> {
+    fn routed(verb: &str, address: &str) -> Result<RoutedRequest, StatusCode> {
         let request = Request::builder().method(verb).uri(address).body(());
-        Asked::of(&request.unwrap()).map_err(|answer| answer.status())
+        RoutedRequest::of(&request.unwrap()).map_err(|answer| answer.status())
     }
 
     #[test]
@@ -504,15 +503,18 @@ mod tests {
                 json!({"namespace": "acts of", "key": id}),
             ),
         ] {
-            let asked = asked("GET", &address).unwrap();
-            assert!(asked.method().ends_with(&format!("/{method}")), "{address}");
-            assert_eq!(Value::Object(asked.fields), fields, "{address}");
+            let routed = routed("GET", &address).unwrap();
+            assert!(
+                routed.method().ends_with(&format!("/{method}")),
+                "{address}"
+            );
+            assert_eq!(Value::Object(routed.fields), fields, "{address}");
         }
     }
 
     #[test]
     fn a_wrong_address_is_told_from_a_wrong_verb_and_a_wrong_parameter() {
-        let status = |verb, address| asked(verb, address).err();
+        let status = |verb, address| routed(verb, address).err();
         assert_eq!(status("GET", "/api/v1/openapi.json"), Some(StatusCode::OK));
         assert_eq!(
             status("GET", "/api/v2/entries"),
@@ -522,19 +524,15 @@ mod tests {
             status("GET", "/api/v1/entries/1/2/3"),
             Some(StatusCode::NOT_FOUND)
         );
-        let wrong = status("DELETE", "/api/v1/entries");
-        assert_eq!(wrong, Some(StatusCode::METHOD_NOT_ALLOWED));
-        for wrong in [
+        let bad = status("DELETE", "/api/v1/entries");
+        assert_eq!(bad, Some(StatusCode::METHOD_NOT_ALLOWED));
+        for bad in [
             "/api/v1/entries?leaf=1",
             "/api/v1/entries/0?leaf_index=1",
             "/api/v1/entries?page_size=1&page_size=2",
             "/api/v1/entries/-1",
         ] {
-            assert_eq!(
-                status("GET", wrong),
-                Some(StatusCode::BAD_REQUEST),
-                "{wrong}"
-            );
+            assert_eq!(status("GET", bad), Some(StatusCode::BAD_REQUEST), "{bad}");
         }
     }
 
@@ -545,17 +543,17 @@ mod tests {
             ("/api/v1/codes/xyz", "code"),
             ("/api/v1/entries?page_size=-1", "page_size"),
         ] {
-            let asked = asked("GET", address).unwrap();
-            let status = asked.request(Body::empty(), 0).await.unwrap_err();
+            let routed = routed("GET", address).unwrap();
+            let status = routed.request(Body::empty(), 0).await.unwrap_err();
             assert!(status.message().starts_with(named), "{address}: {status}");
         }
-        let asked = asked("POST", "/api/v1/entries").unwrap();
+        let routed = routed("POST", "/api/v1/entries").unwrap();
         let body = Body::new(Full::new(Bytes::from_static(b"[1]")));
-        let status = asked.request(body, 0).await.unwrap_err();
+        let status = routed.request(body, 0).await.unwrap_err();
         assert!(status.message().contains("JSON object"), "{status}");
         let long = vec![b' '; MAX_JSON + 1];
         let body = Body::new(Full::new(Bytes::from(long)));
-        let status = asked.request(body, 0).await.unwrap_err();
+        let status = routed.request(body, 0).await.unwrap_err();
         assert_eq!(http_code(status.code()), StatusCode::PAYLOAD_TOO_LARGE);
     }
 

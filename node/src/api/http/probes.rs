@@ -7,14 +7,14 @@ use axum::http::StatusCode;
 use axum::routing::get;
 use cairn_consensus::{Core, Quorum};
 
-use crate::api::limits::pools::{Turn, Work};
-use crate::api::readiness::unready;
+use crate::api::limits::pools::{SchedulingDelay, Work};
+use crate::api::readiness::not_ready_reason;
 
-/// `/healthz` and `/readyz`, for a listener with the load `turn`.
-pub fn routes(core: Core, turn: Turn) -> Router {
+/// `/healthz` and `/readyz`, for a listener with the load `delay`.
+pub fn routes(core: Core, delay: SchedulingDelay) -> Router {
     let ready = move || {
         let quorum = core.quorum().borrow().filter(Quorum::is_lost);
-        std::future::ready(readiness(unready(&core), quorum, &turn))
+        std::future::ready(readiness(not_ready_reason(&core), quorum, &delay))
     };
     Router::new()
         .route("/healthz", get(async || "ok\n"))
@@ -23,19 +23,23 @@ pub fn routes(core: Core, turn: Turn) -> Router {
 
 /// A busy node still reports that it is ready: if all nodes are busy, sending everybody to the
 /// others would only move the load. The same holds for one without a quorum, which answers reads.
-fn readiness(unready: Option<String>, lost: Option<Quorum>, turn: &Turn) -> (StatusCode, String) {
-    if let Some(why) = unready {
+fn readiness(
+    not_ready_reason: Option<String>,
+    lost: Option<Quorum>,
+    delay: &SchedulingDelay,
+) -> (StatusCode, String) {
+    if let Some(reason) = not_ready_reason {
         return (
             StatusCode::SERVICE_UNAVAILABLE,
-            format!("not ready: {why}\n"),
+            format!("not ready: {reason}\n"),
         );
     }
     if let Some(lost) = lost {
         return (StatusCode::OK, format!("ready for reads: {lost}\n"));
     }
-    let state = if turn.rejects(Work::Read) {
+    let state = if delay.rejects(Work::Read) {
         "ready, and full: entries are taken, questions are rejected\n"
-    } else if turn.rejects(Work::Export) {
+    } else if delay.rejects(Work::Export) {
         "ready, and busy: blocks and listings are rejected\n"
     } else {
         "ready\n"
@@ -49,8 +53,8 @@ mod tests {
 
     #[test]
     fn a_busy_node_says_so_and_is_ready_all_the_same() {
-        let turn = Turn::default();
-        let (code, text) = readiness(Some("it is behind".to_owned()), None, &turn);
+        let delay = SchedulingDelay::default();
+        let (code, text) = readiness(Some("it is behind".to_owned()), None, &delay);
         assert_eq!(code, StatusCode::SERVICE_UNAVAILABLE);
         assert_eq!(text, "not ready: it is behind\n");
         let lost = Quorum {
@@ -58,14 +62,14 @@ mod tests {
             members: 4,
             needed: 3,
         };
-        let (code, text) = readiness(None, Some(lost), &turn);
+        let (code, text) = readiness(None, Some(lost), &delay);
         assert!(
             code == StatusCode::OK && text.contains("2 of 4"),
             "reads go on"
         );
         for (us, word) in [(0, "ready\n"), (200_000, "busy"), (2_100_000, "full")] {
-            turn.0.set(us);
-            let (code, text) = readiness(None, None, &turn);
+            delay.0.set(us);
+            let (code, text) = readiness(None, None, &delay);
             assert!(code == StatusCode::OK && text.contains(word), "{text}");
         }
     }

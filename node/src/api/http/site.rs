@@ -106,7 +106,7 @@ impl Site {
     }
 
     /// Whether there is a page.
-    pub fn is_there(&self) -> bool {
+    pub fn exists(&self) -> bool {
         !self.0.is_empty()
     }
 }
@@ -124,38 +124,38 @@ impl File {
     }
 
     /// Whether the browser has this version. Proxies that compress a file make its tag a weak one, `W/"…"`.
-    fn is_known(&self, asked: &HeaderMap) -> bool {
-        let mut known = listed(asked, &IF_NONE_MATCH);
+    fn is_known(&self, request_headers: &HeaderMap) -> bool {
+        let mut known = listed(request_headers, &IF_NONE_MATCH);
         known.any(|tag| tag == "*" || tag.strip_prefix("W/").unwrap_or(tag) == self.tag)
     }
 
-    fn answer(&self, asked: &HeaderMap) -> Response {
+    fn answer(&self, request_headers: &HeaderMap) -> Response {
         let tag = [(ETAG, self.tag.clone())];
-        if self.is_known(asked) {
+        if self.is_known(request_headers) {
             return (StatusCode::NOT_MODIFIED, HEADERS, tag).into_response();
         }
-        let reads = |name: &str| listed(asked, &ACCEPT_ENCODING).any(|one| one == name);
+        let reads = |name: &str| listed(request_headers, &ACCEPT_ENCODING).any(|one| one == name);
         let compressed = self.compressed.iter().find(|(name, _)| reads(name));
         let kind = [(CONTENT_TYPE, self.kind)];
         match compressed {
             Some((name, bytes)) => {
                 let encoding = [(CONTENT_ENCODING, *name)];
-                (HEADERS, tag, kind, encoding, pieces(bytes)).into_response()
+                (HEADERS, tag, kind, encoding, chunked_body(bytes)).into_response()
             }
-            None => (HEADERS, tag, kind, pieces(&self.plain)).into_response(),
+            None => (HEADERS, tag, kind, chunked_body(&self.plain)).into_response(),
         }
     }
 }
 
 /// The elements of a header that is a list.
-fn listed<'a>(asked: &'a HeaderMap, name: &HeaderName) -> impl Iterator<Item = &'a str> {
-    let lines = asked.get_all(name).into_iter();
+fn listed<'a>(request_headers: &'a HeaderMap, name: &HeaderName) -> impl Iterator<Item = &'a str> {
+    let lines = request_headers.get_all(name).into_iter();
     let lines = lines.filter_map(|line| line.to_str().ok());
     lines.flat_map(|line| line.split(',')).map(str::trim)
 }
 
 /// The bytes, none of them copied.
-fn pieces(bytes: &Bytes) -> impl IntoResponse + use<> {
+fn chunked_body(bytes: &Bytes) -> impl IntoResponse + use<> {
     let (bytes, length) = (bytes.clone(), bytes.len());
     let all = (0..length).step_by(SMALL).map(move |from| {
         let piece = bytes.slice(from..length.min(from + SMALL));
@@ -171,21 +171,21 @@ pub fn routes(site: Arc<Site>) -> Router {
     for name in site.0.keys() {
         routes = routes.route(&format!("/{name}"), get(file));
     }
-    if site.is_there() {
+    if site.exists() {
         routes = routes.route("/", get(file));
         routes = routes.route(&format!("/{ENCODED_HASH}/{{*rest}}"), get(file));
     }
     routes.with_state(site)
 }
 
-async fn file(State(site): State<Arc<Site>>, at: Uri, asked: HeaderMap) -> Response {
+async fn file(State(site): State<Arc<Site>>, at: Uri, request_headers: HeaderMap) -> Response {
     let name = match at.path().trim_start_matches('/') {
         "" => INDEX,
         name if name.starts_with(ENCODED_HASH) => INDEX,
         name => name,
     };
     match site.0.get(name) {
-        Some(file) => file.answer(&asked),
+        Some(file) => file.answer(&request_headers),
         None => StatusCode::NOT_FOUND.into_response(),
     }
 }
@@ -199,7 +199,7 @@ mod tests {
 
     use super::*;
 
-    async fn asked(site: &Arc<Site>, path: &str, headers: &[(HeaderName, &str)]) -> Response {
+    async fn fetch(site: &Arc<Site>, path: &str, headers: &[(HeaderName, &str)]) -> Response {
         let mut request = Request::get(path);
         for (name, value) in headers {
             request = request.header(name, *value);
@@ -225,10 +225,10 @@ mod tests {
             let body = axum::body::to_bytes(answer.into_body(), 1_000).await;
             String::from_utf8(body.unwrap().to_vec()).unwrap()
         };
-        let plain = asked(&site, "/", &[(ACCEPT_ENCODING, "gzip")]).await;
+        let plain = fetch(&site, "/", &[(ACCEPT_ENCODING, "gzip")]).await;
         let tag = plain.headers()[ETAG].to_str().unwrap().to_owned();
         assert_eq!(body(plain).await, "page");
-        let small = asked(&site, "/", &[(ACCEPT_ENCODING, "gzip, br")]).await;
+        let small = fetch(&site, "/", &[(ACCEPT_ENCODING, "gzip, br")]).await;
         assert_eq!(small.headers()[CONTENT_ENCODING], "br");
         assert_eq!(body(small).await, "p");
         for (known, status) in [
@@ -237,17 +237,17 @@ mod tests {
             ("*".to_owned(), StatusCode::NOT_MODIFIED),
             ("\"other\"".to_owned(), StatusCode::OK),
         ] {
-            let again = asked(&site, "/", &[(IF_NONE_MATCH, &known)]).await;
+            let again = fetch(&site, "/", &[(IF_NONE_MATCH, &known)]).await;
             assert_eq!(again.status(), status, "{known}");
         }
-        let changed = asked(&site, "/%23/receipt/abc", &[]).await;
+        let changed = fetch(&site, "/%23/receipt/abc", &[]).await;
         assert_eq!(body(changed).await, "page");
         for path in ["/node.key", "/index.html.br", "/../node.key", "/other"] {
-            let answer = asked(&site, path, &[]).await;
+            let answer = fetch(&site, path, &[]).await;
             assert_eq!(answer.status(), StatusCode::NOT_FOUND, "{path}");
         }
         assert!(
-            body(asked(&site, "/nodes.json", &[]).await)
+            body(fetch(&site, "/nodes.json", &[]).await)
                 .await
                 .contains("two.example")
         );
@@ -259,7 +259,7 @@ mod tests {
         let whole: Vec<u8> = (0..20_001_u32).map(|at| at as u8).collect();
         std::fs::write(folder.path().join(INDEX), &whole).unwrap();
         let site = Arc::new(Site::read(folder.path(), &Hash::ZERO, &[]).unwrap());
-        let answer = asked(&site, "/", &[]).await;
+        let answer = fetch(&site, "/", &[]).await;
         assert_eq!(answer.headers()[CONTENT_LENGTH], "20001");
         let (mut body, mut read) = (answer.into_body(), Vec::new());
         while let Some(frame) = body.frame().await {
@@ -274,6 +274,6 @@ mod tests {
     fn without_a_folder_there_is_no_page() {
         let folder = tempfile::tempdir().unwrap();
         let site = Site::read(&folder.path().join("none"), &Hash::ZERO, &[]).unwrap();
-        assert!(!site.is_there());
+        assert!(!site.exists());
     }
 }

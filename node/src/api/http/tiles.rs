@@ -43,7 +43,7 @@ pub fn routes(core: Core, newest: Newest) -> Router {
 async fn checkpoint(State(tiles): State<Tiles>) -> Answer {
     let newest = tiles.newest.borrow().clone();
     let Some(newest) = newest else {
-        return later("no checkpoint is published yet: too few members signed one\n");
+        return unavailable("no checkpoint is published yet: too few members signed one\n");
     };
     let headers = [
         (CONTENT_TYPE, "text/plain; charset=utf-8"),
@@ -98,19 +98,19 @@ impl Tiles {
     }
 }
 
-fn text(status: StatusCode, why: &'static str) -> Answer {
+fn text(status: StatusCode, message: &'static str) -> Answer {
     let headers = [
         (CONTENT_TYPE, "text/plain; charset=utf-8"),
         (CACHE_CONTROL, "no-store"),
     ];
-    (status, headers, Bytes::from_static(why.as_bytes()))
+    (status, headers, Bytes::from_static(message.as_bytes()))
 }
 
-fn later(why: &'static str) -> Answer {
+fn unavailable(message: &'static str) -> Answer {
     let headers = [(RETRY_AFTER, "1"), (CACHE_CONTROL, "no-store")];
     (
         StatusCode::SERVICE_UNAVAILABLE,
         headers,
-        Bytes::from_static(why.as_bytes()),
+        Bytes::from_static(message.as_bytes()),
     )
 }

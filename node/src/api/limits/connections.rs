@@ -22,14 +22,14 @@ use crate::api::errors::overloaded;
 const MAX_CONNECTIONS: i64 = 2_048;
 /// The most connections of one address. Many people may share a router's address, each with an
 /// application that keeps its connection open.
-const MAX_OF_ONE_ADDRESS: usize = 128;
+const MAX_PER_ADDRESS: usize = 128;
 /// A connection that was used within this time is in use.
 const IN_USE: Duration = Duration::from_secs(2);
 /// If all connections are in use, the listener waits this long for one to end by itself. During a
 /// surge most do, and a client whose call is interrupted would return.
-const ENDS_SOON: Duration = Duration::from_millis(10);
+const FREE_SLOT_WAIT: Duration = Duration::from_millis(10);
 /// After waiting in vain, the listener does not wait again for this time.
-const IN_VAIN: Duration = Duration::from_millis(500);
+const FREE_SLOT_BACKOFF: Duration = Duration::from_millis(500);
 /// The most bytes of incomplete requests, and of unread answers, for one address: three of the
 /// largest entries each. That is a quarter of a listener's budget.
 pub const ADDRESS_BYTES: usize = 16 << 20;
@@ -61,19 +61,19 @@ pub struct ConnectionSlots {
 struct Open {
     connections: HashMap<IpAddr, Vec<Connection>>,
     /// When the listener last waited for a free slot in vain.
-    nobody_left: Option<Instant>,
+    last_wait_timeout: Option<Instant>,
 }
 
 impl Open {
-    fn is_crowded(&self, address: &IpAddr) -> bool {
+    fn is_at_limit(&self, address: &IpAddr) -> bool {
         let neighbours = self.connections.get(address);
-        neighbours.is_some_and(|all| all.len() >= MAX_OF_ONE_ADDRESS)
+        neighbours.is_some_and(|all| all.len() >= MAX_PER_ADDRESS)
     }
 }
 
 /// Limits that all connections of one address share.
 #[derive(Debug, Clone)]
-pub struct Shares {
+pub struct AddressLimits {
     /// Budget for the bytes of incomplete requests.
     pub requests: Arc<Semaphore>,
     /// Budget for the bytes of unread answers.
@@ -86,7 +86,7 @@ pub struct Shares {
     pub watches: Arc<Semaphore>,
 }
 
-impl Default for Shares {
+impl Default for AddressLimits {
     fn default() -> Self {
         let bytes = || Arc::new(Semaphore::new(ADDRESS_BYTES));
         Self {
@@ -106,7 +106,7 @@ pub struct Connection(Arc<State>);
 #[derive(Debug)]
 struct State {
     address: IpAddr,
-    shares: Shares,
+    limits: AddressLimits,
     streams: Arc<Semaphore>,
     began: Instant,
     /// Milliseconds since `began` at which it was used last; 0 before the first call.
@@ -118,10 +118,10 @@ struct State {
 
 impl Connection {
     /// From `address`, with what it shares with others from there.
-    pub fn new(address: IpAddr, shares: Shares) -> Self {
+    pub fn new(address: IpAddr, limits: AddressLimits) -> Self {
         Self(Arc::new(State {
             address,
-            shares,
+            limits,
             streams: Arc::new(Semaphore::new(CONNECTION_STREAMS)),
             began: Instant::now(),
             used: AtomicU64::new(0),
@@ -138,7 +138,7 @@ impl Connection {
     }
 
     /// Sets the caller's name, once it is authenticated.
-    pub fn is_of(&self, caller: String) {
+    pub fn set_caller(&self, caller: String) {
         let _ = self.0.caller.set(caller);
     }
 
@@ -148,8 +148,8 @@ impl Connection {
     }
 
     /// What it shares with other connections from its address.
-    pub fn shares(&self) -> &Shares {
-        &self.0.shares
+    pub fn limits(&self) -> &AddressLimits {
+        &self.0.limits
     }
 
     /// A slot for a long-lived stream.
@@ -159,7 +159,7 @@ impl Connection {
     }
 
     /// A call was made on it, or a part of an answer is on its way.
-    pub fn uses(&self) {
+    pub fn mark_used(&self) {
         let ms = u64::try_from(self.0.began.elapsed().as_millis()).unwrap_or(u64::MAX);
         self.0.used.store(ms.max(1), Ordering::Relaxed);
     }
@@ -224,10 +224,10 @@ impl ConnectionSlots {
     /// Accepts a connection, and closes another one if the limit is reached. `None`: all
     /// connections that its address may have are in use.
     pub async fn enter(self: &Arc<Self>, from: IpAddr) -> Option<ConnectionSlot> {
-        if self.waits(from) {
-            let left = tokio::time::timeout(ENDS_SOON, self.left.notified()).await;
+        if self.should_wait(from) {
+            let left = tokio::time::timeout(FREE_SLOT_WAIT, self.left.notified()).await;
             if left.is_err() {
-                self.lock().nobody_left = Some(Instant::now());
+                self.lock().last_wait_timeout = Some(Instant::now());
             }
         }
         self.take(from)
@@ -235,20 +235,22 @@ impl ConnectionSlots {
 
     /// Whether to wait for a connection to end by itself, instead of closing one that is in use. No
     /// other connection is accepted meanwhile.
-    fn waits(&self, from: IpAddr) -> bool {
+    fn should_wait(&self, from: IpAddr) -> bool {
         if self.taken.get() < MAX_CONNECTIONS {
             return false;
         }
         let open = self.lock();
-        let (address, proxy) = self.counted(from);
-        let in_vain = open.nobody_left.is_some_and(|at| at.elapsed() < IN_VAIN);
-        let crowded = !proxy && open.is_crowded(&address);
+        let (address, proxy) = self.address_key(from);
+        let backing_off = open
+            .last_wait_timeout
+            .is_some_and(|at| at.elapsed() < FREE_SLOT_BACKOFF);
+        let at_limit = !proxy && open.is_at_limit(&address);
         let next = longest_unused(open.connections.values().flatten());
-        !in_vain && !crowded && next.is_some_and(|next| next.is_used())
+        !backing_off && !at_limit && next.is_some_and(|next| next.is_used())
     }
 
     /// The address under which a connection counts, and whether that is a proxy's.
-    fn counted(&self, from: IpAddr) -> (IpAddr, bool) {
+    fn address_key(&self, from: IpAddr) -> (IpAddr, bool) {
         let from = from.to_canonical();
         let proxies = self.proxies.read().unwrap_or_else(PoisonError::into_inner);
         let proxy = proxies.iter().any(|network| network.contains(&from));
@@ -256,27 +258,27 @@ impl ConnectionSlots {
     }
 
     fn take(self: &Arc<Self>, from: IpAddr) -> Option<ConnectionSlot> {
-        let (address, proxy) = self.counted(from);
+        let (address, proxy) = self.address_key(from);
         let mut open = self.lock();
-        let crowded = !proxy && open.is_crowded(&address);
+        let at_limit = !proxy && open.is_at_limit(&address);
         let neighbours = open.connections.get(&address);
-        let leaves = if crowded {
-            let leaves = longest_unused(neighbours.into_iter().flatten());
-            Some(leaves.filter(|leaves| !leaves.is_used())?)
+        let evicted = if at_limit {
+            let evicted = longest_unused(neighbours.into_iter().flatten());
+            Some(evicted.filter(|evicted| !evicted.is_used())?)
         } else if self.taken.get() >= MAX_CONNECTIONS {
             longest_unused(open.connections.values().flatten())
         } else {
             None
         };
-        let shares = neighbours.and_then(|all| all.first());
-        let shares = shares
+        let limits = neighbours.and_then(|all| all.first());
+        let limits = limits
             .filter(|_| !proxy)
-            .map(|other| other.shares().clone());
-        if let Some(leaves) = leaves {
-            leaves.end();
-            self.leave(&mut open, &leaves);
+            .map(|other| other.limits().clone());
+        if let Some(evicted) = evicted {
+            evicted.end();
+            self.leave(&mut open, &evicted);
         }
-        let connection = Connection::new(address, shares.unwrap_or_default());
+        let connection = Connection::new(address, limits.unwrap_or_default());
         self.taken.inc();
         let neighbours = open.connections.entry(address).or_default();
         neighbours.push(connection.clone());
@@ -339,13 +341,13 @@ mod tests {
     fn one_address_takes_places_only_from_itself() {
         let slots = Arc::new(ConnectionSlots::default());
         let other = enter(&slots, 1);
-        let greedy: Vec<ConnectionSlot> = (0..MAX_OF_ONE_ADDRESS + 10)
+        let greedy: Vec<ConnectionSlot> = (0..MAX_PER_ADDRESS + 10)
             .map(|_| enter(&slots, 2))
             .collect();
         assert_eq!(closed(&greedy), 10);
         assert_eq!(closed(std::slice::from_ref(&other)), 0);
-        assert_eq!(slots.taken.get(), 1 + MAX_OF_ONE_ADDRESS as i64);
-        greedy.iter().for_each(|slot| slot.connection.uses());
+        assert_eq!(slots.taken.get(), 1 + MAX_PER_ADDRESS as i64);
+        greedy.iter().for_each(|slot| slot.connection.mark_used());
         assert!(slots.take(address(2)).is_none(), "all are in use");
         assert!(slots.take(address(3)).is_some());
         drop((greedy, other));
@@ -358,20 +360,20 @@ mod tests {
         let slots = Arc::new(ConnectionSlots::default());
         let full: Vec<ConnectionSlot> = (0..MAX_CONNECTIONS).map(|n| enter(&slots, n)).collect();
         std::thread::sleep(Duration::from_millis(2));
-        full[0].connection.uses();
+        full[0].connection.mark_used();
         let newcomer = slots.enter(address(MAX_CONNECTIONS)).await.unwrap();
         assert_eq!(closed(&full), 1);
         assert_eq!(closed(&full[..1]), 0, "it was used last");
         // Where all are in use, one that ends makes room for the next, and else the first.
-        full.iter().for_each(|slot| slot.connection.uses());
-        newcomer.connection.uses();
+        full.iter().for_each(|slot| slot.connection.mark_used());
+        newcomer.connection.mark_used();
         let ends = async {
             tokio::task::yield_now().await;
             drop(newcomer);
         };
         let (next, ()) = tokio::join!(slots.enter(address(MAX_CONNECTIONS)), ends);
         assert_eq!(closed(&full), 1);
-        next.unwrap().connection.uses();
+        next.unwrap().connection.mark_used();
         let _last = slots.enter(address(MAX_CONNECTIONS + 1)).await.unwrap();
         assert_eq!(slots.taken.get(), MAX_CONNECTIONS);
     }
@@ -382,29 +384,30 @@ mod tests {
         let full: Vec<ConnectionSlot> = (0..MAX_CONNECTIONS)
             .map(|n| enter(&slots, n / 100))
             .collect();
-        let greedy: Vec<ConnectionSlot> = (0..MAX_OF_ONE_ADDRESS)
-            .map(|_| enter(&slots, 1_000))
-            .collect();
+        let greedy: Vec<ConnectionSlot> =
+            (0..MAX_PER_ADDRESS).map(|_| enter(&slots, 1_000)).collect();
         let all = || full.iter().chain(&greedy);
-        all().for_each(|slot| slot.connection.uses());
+        all().for_each(|slot| slot.connection.mark_used());
         // Its own address is full: there is nobody to wait for.
-        assert!(!slots.waits(address(1_000)));
-        assert!(slots.waits(address(2_000)));
+        assert!(!slots.should_wait(address(1_000)));
+        assert!(slots.should_wait(address(2_000)));
         let newcomer = slots.enter(address(2_000)).await.unwrap();
-        newcomer.connection.uses();
-        assert!(!slots.waits(address(2_001)), "nobody left a moment ago");
+        newcomer.connection.mark_used();
+        assert!(
+            !slots.should_wait(address(2_001)),
+            "nobody left a moment ago"
+        );
     }
 
     #[test]
     fn everybody_behind_a_proxy_counts_alone() {
         let proxies = Arc::new(RwLock::new(vec![IpNet::from(address(1))]));
         let slots = Arc::new(ConnectionSlots::new(proxies, Gauge::default()));
-        let many: Vec<ConnectionSlot> = (0..MAX_OF_ONE_ADDRESS * 2)
-            .map(|_| enter(&slots, 1))
-            .collect();
+        let many: Vec<ConnectionSlot> =
+            (0..MAX_PER_ADDRESS * 2).map(|_| enter(&slots, 1)).collect();
         assert_eq!(closed(&many), 0);
-        let shares = |at: usize| &many[at].connection.shares().requests;
-        assert!(!Arc::ptr_eq(shares(0), shares(1)));
+        let limits = |at: usize| &many[at].connection.limits().requests;
+        assert!(!Arc::ptr_eq(limits(0), limits(1)));
     }
 
     #[test]
@@ -413,21 +416,21 @@ mod tests {
         let enter = |text: &str| slots.take(text.parse().unwrap()).unwrap();
         let same = enter("2001:db8::2");
         let (one, other) = (enter("2001:db8::1"), enter("2001:db8:1::1"));
-        let shares = |slot: &ConnectionSlot| slot.connection.shares().requests.clone();
-        assert!(Arc::ptr_eq(&shares(&one), &shares(&same)));
-        assert!(!Arc::ptr_eq(&shares(&one), &shares(&other)));
+        let limits = |slot: &ConnectionSlot| slot.connection.limits().requests.clone();
+        assert!(Arc::ptr_eq(&limits(&one), &limits(&same)));
+        assert!(!Arc::ptr_eq(&limits(&one), &limits(&other)));
         let (plain, mapped) = (enter("10.0.0.1"), enter("::ffff:10.0.0.1"));
-        assert!(Arc::ptr_eq(&shares(&plain), &shares(&mapped)));
+        assert!(Arc::ptr_eq(&limits(&plain), &limits(&mapped)));
     }
 
     #[test]
     fn streams_of_one_connection_are_few() {
-        let on = Connection::new(address(1), Shares::default());
+        let connection = Connection::new(address(1), AddressLimits::default());
         let taken: Vec<_> = (0..CONNECTION_STREAMS)
-            .map(|_| on.stream().unwrap())
+            .map(|_| connection.stream().unwrap())
             .collect();
-        assert!(on.stream().is_err());
+        assert!(connection.stream().is_err());
         drop(taken);
-        assert!(on.stream().is_ok());
+        assert!(connection.stream().is_ok());
     }
 }

@@ -5,13 +5,13 @@ use std::time::Duration;
 use tonic::codegen::http::HeaderMap;
 
 /// The longest wait of a submit, and a little.
-const LONGEST_CALL: Duration = Duration::from_secs(65);
+const MAX_CALL_TIME: Duration = Duration::from_secs(65);
 
-/// How long the client waits, at most [`LONGEST_CALL`].
+/// How long the client waits, at most [`MAX_CALL_TIME`].
 pub fn call_timeout(headers: &HeaderMap) -> Duration {
-    let asked = headers.get("grpc-timeout").and_then(|v| v.to_str().ok());
-    let asked = asked.and_then(grpc_timeout).unwrap_or(LONGEST_CALL);
-    asked.min(LONGEST_CALL)
+    let requested = headers.get("grpc-timeout").and_then(|v| v.to_str().ok());
+    let requested = requested.and_then(grpc_timeout).unwrap_or(MAX_CALL_TIME);
+    requested.min(MAX_CALL_TIME)
 }
 
 /// `grpc-timeout`: up to eight digits and a unit.

@@ -1,8 +1,8 @@
-//! Lanes: the threads on which calls are processed, and the measurement of their load.
+//! Worker pools: the threads on which calls are processed, and the measurement of their load.
 //!
 //! For the public, writes, long reads and short reads have a thread each. The listener for
 //! institutions and gates has another one, and so has the operator's. The kernel divides processor
-//! time between the threads, so no lane can block another.
+//! time between the threads, so no pool can block another.
 
 use std::io;
 use std::time::{Duration, Instant};
@@ -11,7 +11,7 @@ use prometheus_client::metrics::gauge::Gauge;
 use tokio::runtime::{Builder, Handle, Runtime};
 
 /// Interval between two measurements of the load.
-const LOOK: Duration = Duration::from_millis(20);
+const SAMPLE_INTERVAL: Duration = Duration::from_millis(20);
 /// Above this waiting time, long reads are rejected with a retry time.
 const BUSY: Duration = Duration::from_millis(100);
 /// Above this waiting time, other reads are rejected, too. A rejection costs a quarter of an
@@ -71,14 +71,14 @@ impl Work {
 
 /// Threads for the public in addition to the listener's own, on which short reads run.
 #[derive(Debug, Clone)]
-pub struct Lanes {
+pub struct WorkerPools {
     /// For [`Work::Write`].
     pub writes: Handle,
     /// For [`Work::Export`].
     pub exports: Handle,
 }
 
-impl Lanes {
+impl WorkerPools {
     /// The thread for this kind of work, or `None` for the listener's own.
     pub fn of(&self, work: Work) -> Option<&Handle> {
         match work {
@@ -89,7 +89,7 @@ impl Lanes {
     }
 }
 
-/// A thread that does what it is handed.
+/// A runtime with one worker thread.
 pub fn thread(name: &str) -> io::Result<Runtime> {
     Builder::new_multi_thread()
         .worker_threads(1)
@@ -103,29 +103,29 @@ pub fn thread(name: &str) -> io::Result<Runtime> {
 /// calls would not show the load: most reads end in the poll that begins them, and waiting ones are
 /// still in sockets.
 #[derive(Debug, Clone, Default)]
-pub struct Turn(pub Gauge);
+pub struct SchedulingDelay(pub Gauge);
 
-impl Turn {
+impl SchedulingDelay {
     /// Measures it on this thread, for ever.
-    pub async fn follow(self) {
+    pub async fn measure(self) {
         loop {
-            let asked = Instant::now();
+            let start = Instant::now();
             tokio::task::yield_now().await;
-            let took = i64::try_from(asked.elapsed().as_micros()).unwrap_or(i64::MAX);
+            let took = i64::try_from(start.elapsed().as_micros()).unwrap_or(i64::MAX);
             self.0.set(took.max(self.0.get() / 8 * 7));
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(SAMPLE_INTERVAL).await;
         }
     }
 
     /// Whether the thread has too much to do for such work.
     pub fn rejects(&self, work: Work) -> bool {
-        let most = match work {
+        let max = match work {
             // What is recorded has a thread of its own, and bounds of its own.
             Work::Write => return false,
             Work::Export => BUSY,
             Work::Read => FULL,
         };
-        u128::try_from(self.0.get()).unwrap_or(0) > most.as_micros()
+        u128::try_from(self.0.get()).unwrap_or(0) > max.as_micros()
     }
 }
 
@@ -153,10 +153,10 @@ mod tests {
 
     #[test]
     fn who_reads_much_comes_back_first_and_who_writes_never_has_to() {
-        let turn = Turn::default();
+        let delay = SchedulingDelay::default();
         let rejected = |us: u128| {
-            turn.0.set(i64::try_from(us).unwrap());
-            [Work::Export, Work::Read, Work::Write].map(|work| turn.rejects(work))
+            delay.0.set(i64::try_from(us).unwrap());
+            [Work::Export, Work::Read, Work::Write].map(|work| delay.rejects(work))
         };
         assert_eq!(rejected(BUSY.as_micros()), [false, false, false]);
         assert_eq!(rejected(BUSY.as_micros() + 1), [true, false, false]);
@@ -165,10 +165,10 @@ mod tests {
 
     #[tokio::test]
     async fn a_thread_that_is_held_up_shows_it_and_recovers_by_itself() {
-        let turn = Turn::default();
-        tokio::spawn(turn.clone().follow());
+        let delay = SchedulingDelay::default();
+        tokio::spawn(delay.clone().measure());
         let busy = async {
-            while !turn.rejects(Work::Export) {
+            while !delay.rejects(Work::Export) {
                 // Another task's work, right when the turn is measured.
                 std::thread::sleep(BUSY + BUSY);
                 tokio::task::yield_now().await;
@@ -177,12 +177,12 @@ mod tests {
         tokio::time::timeout(Duration::from_secs(60), busy)
             .await
             .unwrap();
-        let calm = async {
-            while turn.rejects(Work::Export) {
-                tokio::time::sleep(LOOK).await;
+        let recovered = async {
+            while delay.rejects(Work::Export) {
+                tokio::time::sleep(SAMPLE_INTERVAL).await;
             }
         };
-        tokio::time::timeout(Duration::from_secs(60), calm)
+        tokio::time::timeout(Duration::from_secs(60), recovered)
             .await
             .unwrap();
     }

@@ -27,12 +27,12 @@ const LISTENER_BYTES: usize = 64 << 20;
 pub const SMALL: usize = 8 << 10;
 /// Small answers are sent in parts of this size. HTTP/2 writes shorter parts together with those of
 /// other calls; longer ones are written separately, which costs more than the rest of the call.
-const PIECE: usize = 1_000;
+const CHUNK: usize = 1_000;
 /// Large answers that are there completely are sent in parts of this size. HTTP/1.1 copies each part, so a
 /// long one would not count any more before the client has read it.
-const LONG_PIECE: usize = 16 << 10;
+const LARGE_CHUNK: usize = 16 << 10;
 /// A large answer has to be read within this time: 4 MiB at 1.1 MBit/s.
-const READ_TIME: Duration = Duration::from_secs(30);
+const READ_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The budget of one listener.
 #[derive(Debug, Clone)]
@@ -48,25 +48,25 @@ type Ready = Option<Result<Frame<Bytes>, Status>>;
 
 impl Budget {
     /// Wraps `body` so that it is counted. The part that is ready is encoded now: otherwise a
-    /// client that does not read would keep it in memory uncounted. `place` is held until the end
+    /// client that does not read would keep it in memory uncounted. `permit` is held until the end
     /// of the answer.
     pub async fn count(
         &self,
         body: Body,
-        on: Connection,
-        place: Option<OwnedSemaphorePermit>,
+        connection: Connection,
+        permit: Option<OwnedSemaphorePermit>,
     ) -> Body {
         if body.is_end_stream() {
             return body;
         }
-        let mut answer = Answer {
+        let mut answer = CountedBody {
             body,
             first: None,
             rest: Bytes::new(),
             rejected: false,
             budget: self.clone(),
-            on,
-            _place: place,
+            connection,
+            _permit: permit,
         };
         let first = poll_fn(|cx| Poll::Ready(Pin::new(&mut answer).poll_frame(cx))).await;
         if let Poll::Ready(first) = first {
@@ -77,35 +77,39 @@ impl Budget {
 
     /// An answer that is there completely. Other than with [`Budget::count`], it fails before anything is
     /// sent.
-    pub fn whole(&self, data: Bytes, on: &Connection) -> Result<Body, Status> {
+    pub fn count_complete(&self, data: Bytes, connection: &Connection) -> Result<Body, Status> {
         let is_small = data.len() <= SMALL;
-        let rest = if is_small { data } else { self.hold(data, on)? };
-        Ok(Body::new(Answer {
+        let rest = if is_small {
+            data
+        } else {
+            self.hold(data, connection)?
+        };
+        Ok(Body::new(CountedBody {
             body: Body::empty(),
             first: None,
             rest,
             rejected: false,
             budget: self.clone(),
-            on: on.clone(),
-            _place: None,
+            connection: connection.clone(),
+            _permit: None,
         }))
     }
 
     /// Counts `data` until it is dropped.
-    fn hold(&self, data: Bytes, on: &Connection) -> Result<Bytes, Status> {
+    fn hold(&self, data: Bytes, connection: &Connection) -> Result<Bytes, Status> {
         // One answer is always possible, however large blocks are.
         let bytes = u32::try_from(data.len().min(ADDRESS_BYTES)).unwrap_or(u32::MAX);
         let take = |budget: &Arc<Semaphore>| budget.clone().try_acquire_many_owned(bytes);
-        let own = take(&on.shares().answers);
+        let own = take(&connection.limits().answers);
         let own = own.map_err(|_| overloaded("read the answers that you were sent first"))?;
         let listeners = take(&self.0);
         let listeners =
             listeners.map_err(|_| overloaded("too many answers of this node wait to be read"))?;
         let (held, read) = oneshot::channel();
-        let on = on.clone();
+        let connection = connection.clone();
         tokio::spawn(async move {
-            if tokio::time::timeout(READ_TIME, read).await.is_err() {
-                on.end();
+            if tokio::time::timeout(READ_TIMEOUT, read).await.is_err() {
+                connection.end();
             }
         });
         Ok(Bytes::from_owner(Held {
@@ -130,7 +134,7 @@ impl AsRef<[u8]> for Held {
 }
 
 /// An answer's body, counted.
-struct Answer {
+struct CountedBody {
     body: Body,
     /// What was ready when the answer was made.
     first: Option<Ready>,
@@ -138,23 +142,23 @@ struct Answer {
     rest: Bytes,
     rejected: bool,
     budget: Budget,
-    on: Connection,
+    connection: Connection,
     /// Until the answer has ended.
-    _place: Option<OwnedSemaphorePermit>,
+    _permit: Option<OwnedSemaphorePermit>,
 }
 
-impl Answer {
-    fn piece(&mut self) -> Bytes {
-        let most = if self.rest.len() > SMALL {
-            LONG_PIECE
+impl CountedBody {
+    fn next_chunk(&mut self) -> Bytes {
+        let max = if self.rest.len() > SMALL {
+            LARGE_CHUNK
         } else {
-            PIECE
+            CHUNK
         };
-        self.rest.split_to(self.rest.len().min(most))
+        self.rest.split_to(self.rest.len().min(max))
     }
 }
 
-impl HttpBody for Answer {
+impl HttpBody for CountedBody {
     type Data = Bytes;
     type Error = Status;
 
@@ -164,8 +168,8 @@ impl HttpBody for Answer {
             return Poll::Ready(first);
         }
         if !answer.rest.is_empty() {
-            answer.on.uses();
-            return Poll::Ready(Some(Ok(Frame::data(answer.piece()))));
+            answer.connection.mark_used();
+            return Poll::Ready(Some(Ok(Frame::data(answer.next_chunk()))));
         }
         if answer.rejected {
             return Poll::Ready(None);
@@ -174,13 +178,13 @@ impl HttpBody for Answer {
             Some(Ok(frame)) => frame,
             end => return Poll::Ready(end),
         };
-        answer.on.uses();
+        answer.connection.mark_used();
         let frame = match frame.into_data() {
             Ok(data) if data.len() <= SMALL => {
                 answer.rest = data;
-                Frame::data(answer.piece())
+                Frame::data(answer.next_chunk())
             }
-            Ok(data) => match answer.budget.hold(data, &answer.on) {
+            Ok(data) => match answer.budget.hold(data, &answer.connection) {
                 Ok(data) => Frame::data(data),
                 Err(status) => {
                     answer.rejected = true;
@@ -206,12 +210,12 @@ mod tests {
     use std::net::Ipv4Addr;
 
     use super::*;
-    use crate::api::limits::connections::Shares;
+    use crate::api::limits::connections::AddressLimits;
 
     /// As much at once as is asked for.
-    struct Whole(Option<Bytes>);
+    struct SingleFrame(Option<Bytes>);
 
-    impl HttpBody for Whole {
+    impl HttpBody for SingleFrame {
         type Data = Bytes;
         type Error = Status;
 
@@ -221,12 +225,16 @@ mod tests {
     }
 
     fn client() -> Connection {
-        Connection::new(Ipv4Addr::LOCALHOST.into(), Shares::default())
+        Connection::new(Ipv4Addr::LOCALHOST.into(), AddressLimits::default())
     }
 
-    async fn answer(budget: &Budget, on: &Connection, bytes: usize) -> Result<Bytes, Status> {
-        let body = Body::new(Whole(Some(vec![7; bytes].into())));
-        let mut body = budget.count(body, on.clone(), None).await;
+    async fn answer(
+        budget: &Budget,
+        connection: &Connection,
+        bytes: usize,
+    ) -> Result<Bytes, Status> {
+        let body = Body::new(SingleFrame(Some(vec![7; bytes].into())));
+        let mut body = budget.count(body, connection.clone(), None).await;
         let frame = poll_fn(|cx| Pin::new(&mut body).poll_frame(cx)).await;
         let frame = frame.unwrap()?;
         frame
@@ -236,13 +244,17 @@ mod tests {
 
     #[tokio::test]
     async fn bytes_count_until_nobody_holds_them() {
-        let (budget, on) = (Budget::default(), client());
-        let half = answer(&budget, &on, ADDRESS_BYTES / 2).await.unwrap();
-        let other = answer(&budget, &on, ADDRESS_BYTES / 2).await.unwrap();
-        let rejected = answer(&budget, &on, SMALL + 1).await.unwrap_err();
+        let (budget, connection) = (Budget::default(), client());
+        let half = answer(&budget, &connection, ADDRESS_BYTES / 2)
+            .await
+            .unwrap();
+        let other = answer(&budget, &connection, ADDRESS_BYTES / 2)
+            .await
+            .unwrap();
+        let rejected = answer(&budget, &connection, SMALL + 1).await.unwrap_err();
         assert_eq!(rejected.code(), tonic::Code::ResourceExhausted);
         assert!(
-            answer(&budget, &on, SMALL).await.is_ok(),
+            answer(&budget, &connection, SMALL).await.is_ok(),
             "small ones are free"
         );
         assert!(
@@ -252,11 +264,14 @@ mod tests {
         // As long as a part of it is on its way.
         let part = half.slice(..1);
         drop(half);
-        assert!(answer(&budget, &on, SMALL + 1).await.is_err());
+        assert!(answer(&budget, &connection, SMALL + 1).await.is_err());
         drop(part);
-        assert!(answer(&budget, &on, SMALL + 1).await.is_ok());
+        assert!(answer(&budget, &connection, SMALL + 1).await.is_ok());
         drop(other);
-        assert_eq!(on.shares().answers.available_permits(), ADDRESS_BYTES);
+        assert_eq!(
+            connection.limits().answers.available_permits(),
+            ADDRESS_BYTES
+        );
         assert_eq!(budget.0.available_permits(), LISTENER_BYTES);
     }
 
@@ -276,7 +291,7 @@ mod tests {
         drop(answer(&budget, &reader, SMALL + 1).await.unwrap());
         let _unread = answer(&budget, &other, SMALL + 1).await.unwrap();
         other.ended().await;
-        let still = tokio::time::timeout(READ_TIME * 2, reader.ended()).await;
+        let still = tokio::time::timeout(READ_TIMEOUT * 2, reader.ended()).await;
         assert!(still.is_err());
     }
 }

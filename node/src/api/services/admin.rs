@@ -9,14 +9,14 @@ use cairn_proto::v1;
 use cairn_proto::v1::admin_service_server::AdminService;
 use tonic::{Code, Request, Response, Status};
 
-use super::reader::Reading;
+use super::reader::Reader;
 use crate::api::errors::{Failure, invalid, no_view, reason, unreadable};
 use crate::config::Config;
 use crate::log;
 use crate::monitoring::machine;
 use crate::peers::Peers;
 
-/// The service.
+/// Implements `AdminService`.
 pub struct AdminApi {
     /// The node.
     pub core: Core,
@@ -50,14 +50,14 @@ impl AdminService for AdminApi {
             u64::try_from(ms).unwrap_or(u64::MAX)
         };
         let peers = status.peers.iter().map(|peer| {
-            let seen = self.peers.seen(peer.raft_id).unwrap_or_default();
+            let link = self.peers.link_status(peer.raft_id).unwrap_or_default();
             v1::PeerStatus {
                 raft_id: peer.raft_id,
                 institution: self.institution(peer.raft_id),
                 connected: peer.connected,
                 cosigned_height: peer.cosigned_height,
-                address: seen.address,
-                trouble: seen.trouble,
+                address: link.address,
+                trouble: link.problem,
                 clock_ahead_ms: peer.clock_ahead_ms,
                 round_trip_ms: peer.round_trip.map(|took| ms(Some(took))),
                 takes_no_part: peer.takes_no_part.clone().unwrap_or_default(),
@@ -68,7 +68,7 @@ impl AdminService for AdminApi {
             u32::try_from(count).unwrap_or(u32::MAX)
         };
         // 0 before anything is certified.
-        let tree_size = Reading::newest(&self.core).map_or(0, |r| r.header().tree_size);
+        let tree_size = Reader::newest(&self.core).map_or(0, |r| r.header().tree_size);
         let mut answer = v1::GetNodeStatusResponse {
             raft_id: status.raft_id,
             institution: self.institution(status.raft_id),
@@ -105,9 +105,9 @@ impl AdminService for AdminApi {
             comparing: status.lag == Lag::Unknown,
             faults: Vec::new(),
         };
-        let (config, seen) = (self.config.clone(), answer.clone());
+        let (config, reported) = (self.config.clone(), answer.clone());
         // It reads files. It fails where the node stops.
-        let faults = tokio::task::spawn_blocking(move || machine::faults(&config, &seen)).await;
+        let faults = tokio::task::spawn_blocking(move || machine::faults(&config, &reported)).await;
         answer.faults = faults.unwrap_or_default();
         Ok(Response::new(answer))
     }
@@ -134,7 +134,7 @@ impl AdminService for AdminApi {
             Err(error) => {
                 let code = match error {
                     InitError::AlreadyFormed => Code::FailedPrecondition,
-                    InitError::Asking | InitError::Raft(_) => Code::Unavailable,
+                    InitError::NotReady | InitError::Raft(_) => Code::Unavailable,
                 };
                 let rejected = reason::INITIALIZE_REJECTED;
                 Err(Failure::new(code, rejected, error.to_string()).into())
@@ -146,8 +146,8 @@ impl AdminService for AdminApi {
         &self,
         _: Request<v1::SetSnapshotAsideRequest>,
     ) -> Result<Response<v1::SetSnapshotAsideResponse>, Status> {
-        let aside = self.core.set_aside().await;
-        let checkpoint = aside.map_err(|error| unreadable(&error))?;
+        let staged = self.core.stage_backup().await;
+        let checkpoint = staged.map_err(|error| unreadable(&error))?;
         if checkpoint.is_none() {
             return Err(no_view());
         }

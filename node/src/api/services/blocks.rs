@@ -18,9 +18,9 @@ use tokio::runtime::Handle;
 use tokio::sync::watch;
 use tonic::Status;
 
-use super::reader::{ByteBudget, MAX_LIST_BYTES, Reading};
+use super::reader::{ByteBudget, MAX_LIST_BYTES, Reader};
 use crate::api::errors::{self, not_found, reason};
-use crate::api::readiness::elsewhere;
+use crate::api::readiness::other_nodes_hint;
 
 /// The largest gap between two heights in which skipped certificates are searched for watchers.
 /// Earlier ones are omitted; the newest certificate covers them.
@@ -28,8 +28,9 @@ const MAX_GAP: u64 = 1_000;
 
 /// A certified block is missing from the view.
 pub fn missing(core: &Core, height: u64) -> Status {
-    let elsewhere = elsewhere(core);
-    let message = format!("block {height} is not under the newest certified checkpoint{elsewhere}");
+    let other_nodes_hint = other_nodes_hint(core);
+    let message =
+        format!("block {height} is not under the newest certified checkpoint{other_nodes_hint}");
     not_found(reason::BLOCK_NOT_FOUND, message)
 }
 
@@ -48,11 +49,11 @@ impl Blocks {
     /// The block at `height` in messages that fit, at least one, with its certificate where it is a
     /// certified checkpoint.
     pub fn at(&self, height: u64) -> Result<Vec<v1::StreamBlocksResponse>, Status> {
-        let reading = Reading::newest(&self.core)?;
-        if height > reading.header().height {
+        let reader = Reader::newest(&self.core)?;
+        if height > reader.header().height {
             return Err(missing(&self.core, height));
         }
-        let block = apply::read_block(&*reading.view, height, self.bodies);
+        let block = apply::read_block(&*reader.view, height, self.bodies);
         let block = block.map_err(errors::state)?;
         let checkpoint = self.core.checkpoint_at(height).map_err(errors::state)?;
         Ok(in_parts(
@@ -68,10 +69,10 @@ impl Blocks {
         first: u64,
         last: u64,
     ) -> impl Stream<Item = Result<v1::StreamBlocksResponse, Status>> + Send {
-        let (blocks, lane) = (Arc::new(self), Handle::current());
+        let (blocks, pool) = (Arc::new(self), Handle::current());
         let blocks = stream::iter(first..=last).then(move |height| {
             let blocks = blocks.clone();
-            let parts = lane.spawn(async move { blocks.at(height) });
+            let parts = pool.spawn(async move { blocks.at(height) });
             async move {
                 // It fails where the node stops.
                 let parts = parts.await.unwrap_or_else(|_| Err(errors::no_view()));
@@ -103,7 +104,7 @@ fn in_parts(
         let mut part = block.clone();
         while let Some((entry, outcome)) = rest.next_if(|(entry, outcome)| {
             let bytes = entry.encoded_len() + outcome.encoded_len();
-            budget.takes(bytes)
+            budget.try_take(bytes)
         }) {
             part.proposal.get_or_insert_default().entries.push(entry);
             part.outcomes.push(outcome);
@@ -126,7 +127,7 @@ struct Watcher {
     certified: watch::Receiver<Option<Arc<CertifiedCheckpoint>>>,
     /// Heights that may still hold certificates.
     heights: RangeInclusive<u64>,
-    told: Option<u64>,
+    last_sent: Option<u64>,
 }
 
 /// Every certified checkpoint from now on, the newest first known one included.
@@ -139,7 +140,7 @@ pub fn checkpoints(
         core,
         certified,
         heights: RangeInclusive::new(1, 0),
-        told: None,
+        last_sent: None,
     };
     stream::unfold(watcher, |mut watcher| async move {
         let checkpoint = watcher.next().await?;
@@ -166,12 +167,12 @@ impl Watcher {
             let Some(height) = newest.map(|newest| newest.header().height) else {
                 continue;
             };
-            if self.told.is_none_or(|told| told < height) {
-                let first = self.told.map_or(height, |told| {
-                    (told + 1).max(height.saturating_sub(MAX_GAP))
+            if self.last_sent.is_none_or(|last_sent| last_sent < height) {
+                let first = self.last_sent.map_or(height, |last_sent| {
+                    (last_sent + 1).max(height.saturating_sub(MAX_GAP))
                 });
                 self.heights = first..=height;
-                self.told = Some(height);
+                self.last_sent = Some(height);
             }
         }
     }

@@ -9,7 +9,7 @@ use cairn_proto::v1;
 use cairn_proto::v1::code_status_service_server::CodeStatusService;
 use tonic::{Request, Response, Status};
 
-use super::reader::{Reading, hash, page_size, proven};
+use super::reader::{Reader, hash, page_size, proven};
 use crate::api::audit_log::RestrictedAccess;
 use crate::api::errors::{invalid, unreadable};
 
@@ -20,7 +20,7 @@ pub(super) const MAX_STATES: u32 = 1_000;
 /// Acts in one answer: some hundred bytes each.
 pub(super) const MAX_ACTS: u64 = 4_096;
 
-/// The service.
+/// Implements `CodeStatusService`.
 pub struct CodeApi {
     core: Core,
     restricted: RestrictedAccess,
@@ -41,7 +41,7 @@ impl CodeStatusService for CodeApi {
     ) -> Result<Response<v1::GetStatusResponse>, Status> {
         let code = request.into_inner().code;
         hash("code", &code)?;
-        let receipt = Reading::newest(&self.core)?.map_receipt(NAMESPACE, code)?;
+        let receipt = Reader::newest(&self.core)?.map_receipt(NAMESPACE, code)?;
         Ok(Response::new(v1::GetStatusResponse {
             state: proven(receipt.proof.as_ref())?,
             receipt: Some(receipt),
@@ -56,14 +56,14 @@ impl CodeStatusService for CodeApi {
         if codes.len() > MAX_CODES {
             return Err(invalid("codes", format!("are at most {MAX_CODES}")));
         }
-        let reading = Reading::newest(&self.core)?;
+        let reader = Reader::newest(&self.core)?;
         let prove = |code: &bytes::Bytes| {
             hash("codes", code)?;
-            reading.map_proof(NAMESPACE, code)
+            reader.map_proof(NAMESPACE, code)
         };
         Ok(Response::new(v1::BatchGetStatusResponse {
             proofs: codes.iter().map(prove).collect::<Result<_, _>>()?,
-            checkpoint: Some(reading.checkpoint()),
+            checkpoint: Some(reader.checkpoint()),
         }))
     }
 
@@ -76,8 +76,8 @@ impl CodeStatusService for CodeApi {
             .read(&request, format_args!("the history of code {id}"))?;
         let request = request.into_inner();
         let size = page_size(request.page_size, 100, MAX_STATES)?;
-        let reading = Reading::newest(&self.core)?;
-        let receipt = reading.map_receipt(NAMESPACE, request.code.clone())?;
+        let reader = Reader::newest(&self.core)?;
+        let receipt = reader.map_receipt(NAMESPACE, request.code.clone())?;
         let current: Option<v1::CodeState> = proven(receipt.proof.as_ref())?;
         let sequence = current.map_or(0, |current| current.sequence);
         let below = match request.from_sequence {
@@ -88,7 +88,7 @@ impl CodeStatusService for CodeApi {
                 return Err(invalid("from_sequence", detail));
             }
         };
-        let earlier = history::read(&*reading.view, &request.code, below, size);
+        let earlier = history::read(&*reader.view, &request.code, below, size);
         let earlier = earlier.map_err(|error| unreadable(&error))?;
         Ok(Response::new(v1::GetHistoryResponse {
             receipt: Some(receipt),
@@ -107,20 +107,20 @@ impl CodeStatusService for CodeApi {
             to_ms,
         } = request.into_inner();
         hash("authority", &authority)?;
-        let reading = Reading::newest(&self.core)?;
+        let reader = Reader::newest(&self.core)?;
         let to_ms = match to_ms {
             // Its own block's acts too.
-            0 => reading.header().timestamp_ms.saturating_add(1),
+            0 => reader.header().timestamp_ms.saturating_add(1),
             to_ms if to_ms < from_ms => return Err(invalid("to_ms", "is before from_ms")),
             to_ms => to_ms,
         };
-        let window = acts::window(&*reading.view, &authority, from_ms, to_ms);
+        let window = acts::window(&*reader.view, &authority, from_ms, to_ms);
         let window = window.map_err(|error| unreadable(&error))?;
         let window = window.start..window.end.min(window.start + MAX_ACTS);
-        let range = acts::prove(&*reading.view, &authority, window);
+        let range = acts::prove(&*reader.view, &authority, window);
         Ok(Response::new(v1::ListOrdersResponse {
             range: Some(range.map_err(|error| unreadable(&error))?),
-            log: Some(reading.map_receipt(ACTS_OF_NAMESPACE, authority)?),
+            log: Some(reader.map_receipt(ACTS_OF_NAMESPACE, authority)?),
         }))
     }
 }

@@ -22,14 +22,12 @@ use tonic::{Code, Request, Response, Status, Streaming};
 
 use super::blocks::{self, Blocks};
 use super::equivocations;
-use super::reader::{
-    ByteBudget, MAX_CHANGES_BYTES, MAX_LIST_BYTES, Page, Reading, hash, page_size,
-};
-use super::submit::{Submission, answers};
+use super::reader::{ByteBudget, MAX_CHANGES_BYTES, MAX_LIST_BYTES, Page, Reader, hash, page_size};
+use super::submit::{Submission, response_stream};
 use crate::api::audit_log::RestrictedAccess;
 use crate::api::errors::{self, Failure, invalid, not_found, reason};
 use crate::api::limits::connections::{ADDRESS_REPLAYS, Connection};
-use crate::api::readiness::elsewhere;
+use crate::api::readiness::other_nodes_hint;
 
 /// Leaf indexes in one batch of proofs: about 700 bytes each.
 pub(super) const MAX_PROOFS: usize = 1_000;
@@ -46,7 +44,7 @@ pub(super) const MAX_NAMESPACE: usize = 32;
 /// The longest raw key in the map is two hashes and a region.
 pub(super) const MAX_KEY: usize = 1024;
 
-/// The service.
+/// Implements `LedgerService`.
 pub struct LedgerApi {
     submission: Submission,
     watchers: Arc<Semaphore>,
@@ -55,7 +53,7 @@ pub struct LedgerApi {
     restricted: RestrictedAccess,
 }
 
-type Answers<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
+type ResponseStream<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 
 impl LedgerApi {
     /// Answers from `core`; its streams end with `stop`.
@@ -79,14 +77,15 @@ impl LedgerApi {
     }
 
     /// The leaf that a request names, if the view covers it.
-    fn leaf(&self, reading: &Reading, key: Option<Key>) -> Result<u64, Status> {
-        let size = reading.header().tree_size;
+    fn leaf(&self, reader: &Reader, key: Option<Key>) -> Result<u64, Status> {
+        let size = reader.header().tree_size;
         let covered = |leaf: u64, what: String| {
             if leaf < size {
                 return Ok(leaf);
             }
-            let elsewhere = elsewhere(self.core());
-            let message = format!("{what} is not under the newest certified checkpoint{elsewhere}");
+            let other_nodes_hint = other_nodes_hint(self.core());
+            let message =
+                format!("{what} is not under the newest certified checkpoint{other_nodes_hint}");
             Err(not_found(reason::ENTRY_NOT_FOUND, message))
         };
         match key.ok_or_else(|| invalid("key", "entry_id or leaf_index is missing"))? {
@@ -105,19 +104,19 @@ impl LedgerApi {
     }
 }
 
-/// A place among all long-lived streams of one kind.
-fn place(kind: &Arc<Semaphore>) -> Result<OwnedSemaphorePermit, Status> {
+/// A permit for one of the long-lived streams of one kind.
+fn stream_permit(kind: &Arc<Semaphore>) -> Result<OwnedSemaphorePermit, Status> {
     let full = |_| errors::overloaded("too many such streams are open; try again later");
     kind.clone().try_acquire_owned().map_err(full)
 }
 
 /// An entry that the view covers.
-fn entry(reading: &Reading, leaf: u64, bodies: Bodies) -> Result<v1::Entry, Status> {
-    let entry = apply::read_entry(&*reading.view, leaf, bodies).map_err(errors::state)?;
-    entry.ok_or_else(|| lost(leaf))
+fn entry(reader: &Reader, leaf: u64, bodies: Bodies) -> Result<v1::Entry, Status> {
+    let entry = apply::read_entry(&*reader.view, leaf, bodies).map_err(errors::state)?;
+    entry.ok_or_else(|| missing_leaf(leaf))
 }
 
-fn lost(leaf: u64) -> Status {
+fn missing_leaf(leaf: u64) -> Status {
     errors::unreadable(&format!("leaf {leaf} is certified but not there"))
 }
 
@@ -158,39 +157,39 @@ fn path(hashes: Vec<Hash>) -> Vec<Bytes> {
     hashes.into_iter().map(Hash::to_bytes).collect()
 }
 
-fn inclusion(reading: &Reading, leaf: u64, size: u64) -> Result<v1::InclusionProof, Status> {
-    let mut proofs = inclusions(reading, &[leaf], size)?;
+fn inclusion(reader: &Reader, leaf: u64, size: u64) -> Result<v1::InclusionProof, Status> {
+    let mut proofs = inclusions(reader, &[leaf], size)?;
     Ok(proofs.swap_remove(0))
 }
 
 fn inclusions(
-    reading: &Reading,
+    reader: &Reader,
     leaves: &[u64],
     size: u64,
 ) -> Result<Vec<v1::InclusionProof>, Status> {
-    let proofs = reading.view.prove_entries(leaves, size);
+    let proofs = reader.view.prove_entries(leaves, size);
     proofs.map_err(|e| errors::unreadable(&e))
 }
 
-fn consistency(reading: &Reading, old: u64, new: u64) -> Result<v1::ConsistencyProof, Status> {
+fn consistency(reader: &Reader, old: u64, new: u64) -> Result<v1::ConsistencyProof, Status> {
     if old > new {
         return Err(invalid(
             "old_size",
             format!("{old} is above the new size {new}"),
         ));
     }
-    let proof = log::consistency_proof(&*reading.view, &TreeId::LEDGER, old, new);
+    let proof = log::consistency_proof(&*reader.view, &TreeId::LEDGER, old, new);
     Ok(v1::ConsistencyProof {
         path: path(proof.map_err(|e| errors::unreadable(&e))?),
     })
 }
 
 /// Returns an error if the client knows a larger tree than this node's view.
-fn reached(reading: &Reading, size: u64) -> Result<(), Status> {
-    if size <= reading.header().tree_size {
+fn check_size_reached(reader: &Reader, size: u64) -> Result<(), Status> {
+    if size <= reader.header().tree_size {
         return Ok(());
     }
-    let have = reading.header().tree_size;
+    let have = reader.header().tree_size;
     let message = format!("size {size} is beyond this node's certified view of {have}");
     Err(
         Failure::new(Code::Unavailable, reason::SIZE_NOT_REACHED, message)
@@ -202,9 +201,9 @@ fn reached(reading: &Reading, size: u64) -> Result<(), Status> {
 
 #[tonic::async_trait]
 impl LedgerService for LedgerApi {
-    type SubmitEntriesStream = Answers<v1::SubmitEntriesResponse>;
-    type WatchCheckpointsStream = Answers<v1::WatchCheckpointsResponse>;
-    type StreamBlocksStream = Answers<v1::StreamBlocksResponse>;
+    type SubmitEntriesStream = ResponseStream<v1::SubmitEntriesResponse>;
+    type WatchCheckpointsStream = ResponseStream<v1::WatchCheckpointsResponse>;
+    type StreamBlocksStream = ResponseStream<v1::StreamBlocksResponse>;
 
     async fn check_entry(
         &self,
@@ -222,7 +221,7 @@ impl LedgerService for LedgerApi {
         let wait_for = request.wait_for();
         let status = self
             .submission
-            .one(request.entry, wait_for, &metadata)
+            .submit(request.entry, wait_for, &metadata)
             .await?;
         Ok(Response::new(v1::SubmitEntryResponse {
             status: Some(status),
@@ -233,15 +232,18 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<Streaming<v1::SubmitEntriesRequest>>,
     ) -> Result<Response<Self::SubmitEntriesStream>, Status> {
-        let place = Connection::of(&request)?.stream()?;
-        let (out, answered) = mpsc::channel(STREAM_BUFFER);
-        let work = self.submission.clone().many(request.into_inner(), out);
+        let permit = Connection::of(&request)?.stream()?;
+        let (out, receiver) = mpsc::channel(STREAM_BUFFER);
+        let work = self
+            .submission
+            .clone()
+            .submit_stream(request.into_inner(), out);
         tokio::spawn(async move {
             work.await;
-            drop(place);
+            drop(permit);
         });
-        let answers = answers(answered, self.stop.clone());
-        Ok(Response::new(Box::pin(answers)))
+        let response_stream = response_stream(receiver, self.stop.clone());
+        Ok(Response::new(Box::pin(response_stream)))
     }
 
     async fn get_entry_status(
@@ -274,7 +276,7 @@ impl LedgerService for LedgerApi {
         let epochs = self.core().epochs().borrow().clone();
         let mut budget = ByteBudget::new(MAX_CHANGES_BYTES);
         let changes = epochs.changes_after(known).iter().take(MAX_CHANGES);
-        let fit = changes.take_while(|change| budget.takes(change.encoded_len()));
+        let fit = changes.take_while(|change| budget.try_take(change.encoded_len()));
         Ok(Response::new(v1::GetEpochChangesResponse {
             epoch_changes: fit.cloned().collect(),
         }))
@@ -293,11 +295,11 @@ impl LedgerService for LedgerApi {
         request: Request<v1::GetCheckpointRequest>,
     ) -> Result<Response<v1::GetCheckpointResponse>, Status> {
         let old = request.into_inner().old_size;
-        let reading = Reading::newest(self.core())?;
-        reached(&reading, old)?;
-        let proof = (old > 0).then(|| consistency(&reading, old, reading.header().tree_size));
+        let reader = Reader::newest(self.core())?;
+        check_size_reached(&reader, old)?;
+        let proof = (old > 0).then(|| consistency(&reader, old, reader.header().tree_size));
         Ok(Response::new(v1::GetCheckpointResponse {
-            checkpoint: Some(reading.checkpoint()),
+            checkpoint: Some(reader.checkpoint()),
             consistency: proof.transpose()?,
         }))
     }
@@ -306,16 +308,16 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::WatchCheckpointsRequest>,
     ) -> Result<Response<Self::WatchCheckpointsStream>, Status> {
-        let on = Connection::of(&request)?;
-        let place = (
-            on.stream()?,
-            place(&on.shares().watches)?,
-            place(&self.watchers)?,
+        let connection = Connection::of(&request)?;
+        let permit = (
+            connection.stream()?,
+            stream_permit(&connection.limits().watches)?,
+            stream_permit(&self.watchers)?,
         );
         let checkpoints = blocks::checkpoints(self.core().clone())
             .take_until(self.stop.clone().cancelled_owned())
             .inspect(move |_| {
-                let _ = &place;
+                let _ = &permit;
             });
         Ok(Response::new(Box::pin(checkpoints)))
     }
@@ -324,13 +326,13 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::GetEntryRequest>,
     ) -> Result<Response<v1::GetEntryResponse>, Status> {
-        let reading = Reading::newest(self.core())?;
+        let reader = Reader::newest(self.core())?;
         let key = request.get_ref().key.clone();
-        let leaf = self.leaf(&reading, key.map(Key::from))?;
+        let leaf = self.leaf(&reader, key.map(Key::from))?;
         self.restricted
             .read(&request, format_args!("entry {leaf}"))?;
         Ok(Response::new(v1::GetEntryResponse {
-            entry: Some(entry(&reading, leaf, self.restricted.bodies())?),
+            entry: Some(entry(&reader, leaf, self.restricted.bodies())?),
         }))
     }
 
@@ -338,19 +340,19 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::ListEntriesRequest>,
     ) -> Result<Response<v1::ListEntriesResponse>, Status> {
-        let asked = request.get_ref();
-        let size = page_size(asked.page_size, 100, 1_000)?;
-        let reading = Reading::newest(self.core())?;
-        let tree_size = reading.header().tree_size;
-        let page = match (asked.page_token.is_empty(), asked.start_leaf) {
+        let query = request.get_ref();
+        let size = page_size(query.page_size, 100, 1_000)?;
+        let reader = Reader::newest(self.core())?;
+        let tree_size = reader.header().tree_size;
+        let page = match (query.page_token.is_empty(), query.start_leaf) {
             (true, next) => {
-                reached(&reading, next)?;
+                check_size_reached(&reader, next)?;
                 Page { tree_size, next }
             }
-            (false, 0) => Page::from_token(&asked.page_token, tree_size)?,
+            (false, 0) => Page::from_token(&query.page_token, tree_size)?,
             (false, _) => return Err(invalid("start_leaf", "is only for the first page")),
         };
-        let bodies = match asked.without_bodies {
+        let bodies = match query.without_bodies {
             true => Bodies::None,
             false => {
                 let what = format_args!("up to {size} entries from {} on", page.next);
@@ -362,8 +364,8 @@ impl LedgerService for LedgerApi {
         let mut budget = ByteBudget::new(MAX_LIST_BYTES);
         let mut next = page.next;
         while next < page.tree_size && entries.len() < size {
-            let entry = entry(&reading, next, bodies)?;
-            if !budget.takes(entry.encoded_len()) {
+            let entry = entry(&reader, next, bodies)?;
+            if !budget.try_take(entry.encoded_len()) {
                 break;
             }
             entries.push(entry);
@@ -383,12 +385,12 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::GetInclusionProofRequest>,
     ) -> Result<Response<v1::GetInclusionProofResponse>, Status> {
-        let reading = Reading::newest(self.core())?;
+        let reader = Reader::newest(self.core())?;
         let request = request.into_inner();
-        let leaf = self.leaf(&reading, request.key.map(Key::from))?;
-        reached(&reading, request.tree_size)?;
+        let leaf = self.leaf(&reader, request.key.map(Key::from))?;
+        check_size_reached(&reader, request.tree_size)?;
         let size = match request.tree_size {
-            0 => reading.header().tree_size,
+            0 => reader.header().tree_size,
             size if size <= leaf => {
                 let what = format!("a tree of {size} leaves has no leaf {leaf}");
                 return Err(invalid("tree_size", what));
@@ -396,8 +398,8 @@ impl LedgerService for LedgerApi {
             size => size,
         };
         Ok(Response::new(v1::GetInclusionProofResponse {
-            proof: Some(inclusion(&reading, leaf, size)?),
-            checkpoint: Some(reading.checkpoint()),
+            proof: Some(inclusion(&reader, leaf, size)?),
+            checkpoint: Some(reader.checkpoint()),
         }))
     }
 
@@ -409,14 +411,14 @@ impl LedgerService for LedgerApi {
         if leaves.len() > MAX_PROOFS {
             return Err(invalid("leaf_indexes", format!("are at most {MAX_PROOFS}")));
         }
-        let reading = Reading::newest(self.core())?;
-        let size = reading.header().tree_size;
+        let reader = Reader::newest(self.core())?;
+        let size = reader.header().tree_size;
         for leaf in &leaves {
-            self.leaf(&reading, Some(Key::Leaf(*leaf)))?;
+            self.leaf(&reader, Some(Key::Leaf(*leaf)))?;
         }
         Ok(Response::new(v1::BatchGetInclusionProofsResponse {
-            proofs: inclusions(&reading, &leaves, size)?,
-            checkpoint: Some(reading.checkpoint()),
+            proofs: inclusions(&reader, &leaves, size)?,
+            checkpoint: Some(reader.checkpoint()),
         }))
     }
 
@@ -425,14 +427,14 @@ impl LedgerService for LedgerApi {
         request: Request<v1::GetConsistencyProofRequest>,
     ) -> Result<Response<v1::GetConsistencyProofResponse>, Status> {
         let request = request.into_inner();
-        let reading = Reading::newest(self.core())?;
+        let reader = Reader::newest(self.core())?;
         let new = match request.new_size {
-            0 => reading.header().tree_size,
+            0 => reader.header().tree_size,
             new => new,
         };
-        reached(&reading, new.max(request.old_size))?;
+        check_size_reached(&reader, new.max(request.old_size))?;
         Ok(Response::new(v1::GetConsistencyProofResponse {
-            proof: Some(consistency(&reading, request.old_size, new)?),
+            proof: Some(consistency(&reader, request.old_size, new)?),
         }))
     }
 
@@ -440,23 +442,23 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::GetReceiptRequest>,
     ) -> Result<Response<v1::GetReceiptResponse>, Status> {
-        let reading = Reading::newest(self.core())?;
-        let leaf = self.leaf(&reading, request.into_inner().key.map(Key::from))?;
-        let found = apply::read_signed(&*reading.view, leaf).map_err(errors::state)?;
-        let (entry, height) = found.ok_or_else(|| lost(leaf))?;
+        let reader = Reader::newest(self.core())?;
+        let leaf = self.leaf(&reader, request.into_inner().key.map(Key::from))?;
+        let found = apply::read_signed(&*reader.view, leaf).map_err(errors::state)?;
+        let (entry, height) = found.ok_or_else(|| missing_leaf(leaf))?;
         // The first certificate after the entry gives the earliest time by which it existed.
         let first = self.core().first_checkpoint_of(height);
         let checkpoint = first.map_err(errors::state)?;
-        let checkpoint = checkpoint.unwrap_or_else(|| reading.checkpoint());
+        let checkpoint = checkpoint.unwrap_or_else(|| reader.checkpoint());
         let header = canonical::decode::<v1::Header>(&checkpoint.header);
         let header = header.map_err(|e| errors::unreadable(&e))?;
         Ok(Response::new(v1::GetReceiptResponse {
             receipt: Some(v1::Receipt {
                 envelope: entry.envelope,
                 signatures: entry.signatures,
-                inclusion: Some(inclusion(&reading, leaf, header.tree_size)?),
+                inclusion: Some(inclusion(&reader, leaf, header.tree_size)?),
                 checkpoint: Some(checkpoint),
-                epoch_changes: reading.epoch_changes_up_to(header.epoch)?,
+                epoch_changes: reader.epoch_changes_up_to(header.epoch)?,
             }),
         }))
     }
@@ -481,13 +483,13 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::StreamBlocksRequest>,
     ) -> Result<Response<Self::StreamBlocksStream>, Status> {
-        let on = Connection::of(&request)?;
-        let place = [
-            on.stream()?,
-            place(&on.shares().replays)?,
-            place(&self.replays)?,
+        let connection = Connection::of(&request)?;
+        let permit = [
+            connection.stream()?,
+            stream_permit(&connection.limits().replays)?,
+            stream_permit(&self.replays)?,
         ];
-        let newest = Reading::newest(self.core())?.header().height;
+        let newest = Reader::newest(self.core())?.header().height;
         let first = request.get_ref().first_height;
         let last = match request.get_ref().last_height {
             0 => newest,
@@ -500,7 +502,7 @@ impl LedgerService for LedgerApi {
             .stream(first, last)
             .take_until(self.stop.clone().cancelled_owned())
             .inspect(move |_| {
-                let _ = &place;
+                let _ = &permit;
             });
         Ok(Response::new(Box::pin(blocks)))
     }
@@ -519,9 +521,9 @@ impl LedgerService for LedgerApi {
         if request.key.len() > MAX_KEY {
             return Err(invalid("key", format!("has more than {MAX_KEY} bytes")));
         }
-        let reading = Reading::newest(self.core())?;
+        let reader = Reader::newest(self.core())?;
         Ok(Response::new(v1::GetMapProofResponse {
-            receipt: Some(reading.map_receipt(&request.namespace, request.key)?),
+            receipt: Some(reader.map_receipt(&request.namespace, request.key)?),
         }))
     }
 }

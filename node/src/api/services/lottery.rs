@@ -7,7 +7,7 @@ use cairn_proto::v1;
 use cairn_proto::v1::lottery_service_server::LotteryService;
 use tonic::{Code, Request, Response, Status};
 
-use super::reader::{Page, Reading, hash, page_size, proven};
+use super::reader::{Page, Reader, hash, page_size, proven};
 use crate::api::errors::{self, Failure, not_found, reason};
 
 /// Lotteries in one page: with all their rules and results at most 30 kB each.
@@ -15,7 +15,7 @@ pub(super) const MAX_LOTTERIES: u32 = 100;
 /// Serials in one page of a ranking.
 pub(super) const MAX_SERIALS: u32 = 10_000;
 
-/// The service.
+/// Implements `LotteryService`.
 pub struct LotteryApi {
     core: Core,
 }
@@ -40,7 +40,7 @@ impl LotteryService for LotteryApi {
     ) -> Result<Response<v1::GetLotteryResponse>, Status> {
         let id = request.into_inner().lottery_id;
         hash("lottery_id", &id)?;
-        let receipt = Reading::newest(&self.core)?.map_receipt(NAMESPACE, id)?;
+        let receipt = Reader::newest(&self.core)?.map_receipt(NAMESPACE, id)?;
         // Unset where there is none, which the receipt proves.
         Ok(Response::new(v1::GetLotteryResponse {
             lottery: proven(receipt.proof.as_ref())?,
@@ -54,9 +54,9 @@ impl LotteryService for LotteryApi {
     ) -> Result<Response<v1::ListLotteriesResponse>, Status> {
         let request = request.into_inner();
         let size = page_size(request.page_size, 20, MAX_LOTTERIES)?;
-        let reading = Reading::newest(&self.core)?;
-        let page = Page::from_token(&request.page_token, reading.header().tree_size)?;
-        let state = &*reading.view;
+        let reader = Reader::newest(&self.core)?;
+        let page = Page::from_token(&request.page_token, reader.header().tree_size)?;
+        let state = &*reader.view;
         // One more than the page holds tells where the next one begins.
         let mut found = prove::lotteries(state, page.next, size + 1).map_err(errors::state)?;
         found.retain(|(leaf, _)| *leaf < page.tree_size);
@@ -84,12 +84,12 @@ impl LotteryService for LotteryApi {
     ) -> Result<Response<v1::GetApplicantProofResponse>, Status> {
         let request = request.into_inner();
         let id = hash("lottery_id", &request.lottery_id)?;
-        let reading = Reading::newest(&self.core)?;
-        let root = hash("map_root", &reading.header().map_root)?;
-        let proof = prove::prove_applicant(&*reading.view, &root, &id, request.serial)
+        let reader = Reader::newest(&self.core)?;
+        let root = hash("map_root", &reader.header().map_root)?;
+        let proof = prove::prove_applicant(&*reader.view, &root, &id, request.serial)
             .map_err(|e| errors::unreadable(&e))?;
         let Some(mut proof) = proof else {
-            if prove::lottery(&*reading.view, &id)
+            if prove::lottery(&*reader.view, &id)
                 .map_err(errors::state)?
                 .is_none()
             {
@@ -98,8 +98,8 @@ impl LotteryService for LotteryApi {
             let message = format!("lottery {id} has no serial {}", request.serial);
             return Err(not_found(reason::SERIAL_NOT_FOUND, message));
         };
-        proof.checkpoint = Some(reading.checkpoint());
-        proof.epoch_changes = reading.epoch_changes()?;
+        proof.checkpoint = Some(reader.checkpoint());
+        proof.epoch_changes = reader.epoch_changes()?;
         Ok(Response::new(v1::GetApplicantProofResponse {
             proof: Some(proof),
         }))
@@ -112,9 +112,9 @@ impl LotteryService for LotteryApi {
         let request = request.into_inner();
         let id = hash("lottery_id", &request.lottery_id)?;
         let size = page_size(request.page_size, 1_000, MAX_SERIALS)?;
-        let reading = Reading::newest(&self.core)?;
-        let page = Page::from_token(&request.page_token, reading.header().tree_size)?;
-        let state = &*reading.view;
+        let reader = Reader::newest(&self.core)?;
+        let page = Page::from_token(&request.page_token, reader.header().tree_size)?;
+        let state = &*reader.view;
         let lottery = prove::lottery(state, &id)
             .map_err(errors::state)?
             .ok_or_else(|| unknown(&id))?;

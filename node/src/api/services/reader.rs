@@ -41,7 +41,7 @@ impl ByteBudget {
 
     /// Whether an item of this size fits; if so, it is counted. The first item always fits, so that
     /// a listing can continue.
-    pub fn takes(&mut self, bytes: usize) -> bool {
+    pub fn try_take(&mut self, bytes: usize) -> bool {
         let bytes = bytes + ITEM_HEAD;
         let fits = self.empty || bytes <= self.left;
         if fits {
@@ -52,21 +52,21 @@ impl ByteBudget {
     }
 }
 
-/// One view.
-pub struct Reading {
+/// Reads from one certified view.
+pub struct Reader {
     /// The state to read.
     pub view: Arc<View>,
     /// The member sets, at least up to the view's epoch.
     epochs: Arc<Epochs>,
 }
 
-impl Reading {
+impl Reader {
     /// The newest certified view.
-    pub fn newest(core: &Core) -> Result<Reading, Status> {
+    pub fn newest(core: &Core) -> Result<Reader, Status> {
         let view = core.view().ok_or_else(errors::no_view)?;
         // Read after the view, because the members who certified it are known by then.
         let epochs = core.epochs().borrow().clone();
-        Ok(Reading { view, epochs })
+        Ok(Reader { view, epochs })
     }
 
     /// The certified header.
@@ -95,7 +95,7 @@ impl Reading {
         let mut budget = ByteBudget::new(MAX_CHANGES_BYTES);
         let fit = changes
             .iter()
-            .take_while(|change| budget.takes(change.encoded_len()));
+            .take_while(|change| budget.try_take(change.encoded_len()));
         Ok(fit.cloned().collect())
     }
 
@@ -136,12 +136,12 @@ pub fn hash(field: &str, bytes: &[u8]) -> Result<Hash, Status> {
         .ok_or_else(|| invalid(field, format!("must be 32 bytes, has {}", bytes.len())))
 }
 
-/// A page's size: `asked`, or `default` for 0; above `most` is an error that says so.
-pub fn page_size(asked: u32, default: u32, most: u32) -> Result<usize, Status> {
-    let size = match asked {
+/// A page's size: `requested`, or `default` for 0; above `max` is an error that says so.
+pub fn page_size(requested: u32, default: u32, max: u32) -> Result<usize, Status> {
+    let size = match requested {
         0 => default,
-        asked if asked <= most => asked,
-        _ => return Err(invalid("page_size", format!("is at most {most}"))),
+        requested if requested <= max => requested,
+        _ => return Err(invalid("page_size", format!("is at most {max}"))),
     };
     usize::try_from(size).map_err(|_| invalid("page_size", "is too large for this machine"))
 }

@@ -31,12 +31,12 @@ use tonic::{Code, Status, Streaming};
 
 use crate::api::errors::{self, Failure, invalid, overloaded};
 use crate::api::limits::deadline::grpc_timeout;
-use crate::api::limits::request_budget::IDLE_TIME;
+use crate::api::limits::request_budget::IDLE_TIMEOUT;
 
 /// How long a call waits for the outcome if the client sets no deadline.
 const DEFAULT_WAIT: Duration = Duration::from_secs(10);
 /// The longest wait, whatever the client's deadline. The client can ask for the status again.
-const LONGEST_WAIT: Duration = Duration::from_secs(60);
+const MAX_WAIT: Duration = Duration::from_secs(60);
 /// The answer has to reach the client before its own deadline does.
 const ANSWER_MARGIN: Duration = Duration::from_millis(50);
 /// Entries of one stream that wait for their outcome: enough to fill blocks at a few thousand
@@ -51,7 +51,7 @@ const STREAM_BYTES: usize = 16 << 20;
 const MAX_WRITERS: usize = 512;
 const MAX_WAITING: usize = 4_096;
 /// Pause before a full queue is tried again for a stream. The client notices it as back-pressure.
-const FULL_PAUSE: Duration = Duration::from_millis(20);
+const QUEUE_FULL_DELAY: Duration = Duration::from_millis(20);
 
 /// What submitting needs.
 #[derive(Clone)]
@@ -60,7 +60,7 @@ pub struct Submission {
     pub core: Core,
     /// The ledger.
     pub chain: Arc<Chain>,
-    explaining: Arc<Mutex<()>>,
+    explain_lock: Arc<Mutex<()>>,
     writers: Arc<Semaphore>,
     waiting: Arc<Semaphore>,
 }
@@ -71,14 +71,14 @@ impl Submission {
         Self {
             core,
             chain,
-            explaining: Arc::default(),
+            explain_lock: Arc::default(),
             writers: Arc::new(Semaphore::new(MAX_WRITERS)),
             waiting: Arc::new(Semaphore::new(MAX_WAITING)),
         }
     }
 
     /// One entry from the wire to its status.
-    pub async fn one(
+    pub async fn submit(
         &self,
         entry: Bytes,
         wait_for: v1::WaitFor,
@@ -86,8 +86,8 @@ impl Submission {
     ) -> Result<v1::EntryStatus, Status> {
         let deadline = Instant::now() + wait_time(metadata);
         let entry = self.admit(entry)?;
-        let place = self.waiting.try_acquire();
-        let _place = place.map_err(|_| overloaded("too many entries wait for their outcome"))?;
+        let permit = self.waiting.try_acquire();
+        let _permit = permit.map_err(|_| overloaded("too many entries wait for their outcome"))?;
         self.queue(&entry, wait_for).await?;
         self.status_at(&entry, wait_for, deadline).await
     }
@@ -96,8 +96,8 @@ impl Submission {
     /// another thread, with the same limit as waiting for outcomes.
     pub async fn check(&self, entry: Bytes) -> Result<DryRun, Status> {
         let entry = self.admit(entry)?;
-        let place = self.waiting.try_acquire();
-        let _place = place.map_err(|_| overloaded("too many entries wait for their outcome"))?;
+        let permit = self.waiting.try_acquire();
+        let _permit = permit.map_err(|_| overloaded("too many entries wait for their outcome"))?;
         self.dry_run(&entry).await.map_err(errors::state)
     }
 
@@ -214,13 +214,13 @@ impl Submission {
         let (true, Some(view)) = (explained, self.core.view()) else {
             return Ok(String::new());
         };
-        let Ok(turn) = timeout_at(deadline, self.explaining.clone().lock_owned()).await else {
+        let Ok(guard) = timeout_at(deadline, self.explain_lock.clone().lock_owned()).await else {
             return Ok(String::new());
         };
         let body = entry.body().clone();
         let explain = move || {
             // Kept to the end, also when the client does not wait for it.
-            let _turn = turn;
+            let _guard = guard;
             match kind {
                 Kind::BatchResult => differing_rank(&*view, &body),
                 _ => rejected_code(&*view, &body),
@@ -271,15 +271,15 @@ impl Submission {
 
     /// Many entries, in order; answers go to `out` in the same order. Ends with the first entry
     /// that is rejected, after the answers before it.
-    pub async fn many(
+    pub async fn submit_stream(
         self,
         mut entries: Streaming<v1::SubmitEntriesRequest>,
         out: mpsc::Sender<Result<v1::SubmitEntriesResponse, Status>>,
     ) {
         let mut wait_for = None;
-        let mut place = None;
+        let mut permit = None;
         let mut waiting = FuturesOrdered::new();
-        let mut under_way = 0;
+        let mut in_flight_bytes = 0;
         let mut failed = None;
         let mut open = true;
         while open || !waiting.is_empty() {
@@ -287,29 +287,29 @@ impl Submission {
             tokio::select! {
                 biased;
                 Some((bytes, answer)) = waiting.next() => {
-                    under_way -= bytes;
+                    in_flight_bytes -= bytes;
                     // The client is gone, or does not listen: its entries go on without it.
-                    if out.send_timeout(answer, IDLE_TIME).await.is_err() { return }
+                    if out.send_timeout(answer, IDLE_TIMEOUT).await.is_err() { return }
                 }
-                next = ready_batch(&mut entries, room, STREAM_BYTES.saturating_sub(under_way)),
-                    if open && room > 0 && under_way < STREAM_BYTES =>
+                next = ready_batch(&mut entries, room, STREAM_BYTES.saturating_sub(in_flight_bytes)),
+                    if open && room > 0 && in_flight_bytes < STREAM_BYTES =>
                 {
                     let (batch, end) = next;
                     let first = batch.first().map(v1::SubmitEntriesRequest::wait_for);
                     let wait_for = *wait_for.get_or_insert(first.unwrap_or_default());
                     let (admitted, rejected) = self.admit_all(batch);
-                    if place.is_none() && !admitted.is_empty() {
-                        place = self.writers.clone().try_acquire_owned().ok();
-                        if place.is_none() {
+                    if permit.is_none() && !admitted.is_empty() {
+                        permit = self.writers.clone().try_acquire_owned().ok();
+                        if permit.is_none() {
                             let full = "too many streams of entries are open; try again later";
-                            failed = Some(Ended::Failed(overloaded(full)));
+                            failed = Some(StreamEnd::Failed(overloaded(full)));
                             open = false;
                             continue;
                         }
                     }
                     let (queued, unqueued) = self.enqueue(admitted, wait_for).await;
                     for entry in queued {
-                        under_way += entry.body().len();
+                        in_flight_bytes += entry.body().len();
                         waiting.push_back(self.clone().outcome(entry, wait_for));
                     }
                     failed = unqueued.or(rejected).or(end);
@@ -317,12 +317,12 @@ impl Submission {
                 }
             }
         }
-        if let Some(Some(status)) = failed.map(Ended::status) {
-            let _ = out.send_timeout(Err(status), IDLE_TIME).await;
+        if let Some(Some(status)) = failed.map(StreamEnd::status) {
+            let _ = out.send_timeout(Err(status), IDLE_TIMEOUT).await;
         }
     }
 
-    /// With the bytes that are under way no more.
+    /// Waits for the outcome of a stream's entry. Also returns the size of its body, to be released.
     async fn outcome(
         self,
         entry: Admitted,
@@ -337,12 +337,15 @@ impl Submission {
     }
 
     /// Checks a batch up to the first entry that is rejected.
-    fn admit_all(&self, batch: Vec<v1::SubmitEntriesRequest>) -> (Vec<Admitted>, Option<Ended>) {
+    fn admit_all(
+        &self,
+        batch: Vec<v1::SubmitEntriesRequest>,
+    ) -> (Vec<Admitted>, Option<StreamEnd>) {
         let mut admitted = Vec::with_capacity(batch.len());
         for request in batch {
             match self.admit(request.entry) {
                 Ok(entry) => admitted.push(entry),
-                Err(status) => return (admitted, Some(Ended::Failed(status))),
+                Err(status) => return (admitted, Some(StreamEnd::Failed(status))),
             }
         }
         (admitted, None)
@@ -354,7 +357,7 @@ impl Submission {
         &self,
         mut admitted: Vec<Admitted>,
         wait_for: v1::WaitFor,
-    ) -> (Vec<Admitted>, Option<Ended>) {
+    ) -> (Vec<Admitted>, Option<StreamEnd>) {
         let mut ended = None;
         let deadline = Instant::now() + DEFAULT_WAIT;
         let mut queued = Vec::with_capacity(admitted.len());
@@ -365,11 +368,11 @@ impl Submission {
             queued.extend(admitted.drain(..done));
             if let Some(Err(rejected)) = first_rejected.map(|at| answers[at]) {
                 let lost = matches!(rejected, SubmitRejected::NoQuorum(_));
-                if lost || !passes(rejected) || Instant::now() > deadline {
-                    ended = Some(Ended::Failed(self.rejection(&admitted[0].id, rejected)));
+                if lost || !is_retryable(rejected) || Instant::now() > deadline {
+                    ended = Some(StreamEnd::Failed(self.rejection(&admitted[0].id, rejected)));
                     break;
                 }
-                tokio::time::sleep(FULL_PAUSE).await;
+                tokio::time::sleep(QUEUE_FULL_DELAY).await;
             }
         }
         (queued, ended)
@@ -413,16 +416,16 @@ fn rejected_code(view: &dyn StateRead, body: &[u8]) -> Result<String, StateError
 }
 
 /// How a stream ended.
-enum Ended {
+enum StreamEnd {
     ByClient,
     Failed(Status),
 }
 
-impl Ended {
+impl StreamEnd {
     fn status(self) -> Option<Status> {
         match self {
-            Ended::ByClient => None,
-            Ended::Failed(status) => Some(status),
+            StreamEnd::ByClient => None,
+            StreamEnd::Failed(status) => Some(status),
         }
     }
 }
@@ -430,9 +433,9 @@ impl Ended {
 /// The next entry and those behind it that have already arrived.
 async fn ready_batch(
     entries: &mut Streaming<v1::SubmitEntriesRequest>,
-    most: usize,
-    most_bytes: usize,
-) -> (Vec<v1::SubmitEntriesRequest>, Option<Ended>) {
+    max: usize,
+    max_bytes: usize,
+) -> (Vec<v1::SubmitEntriesRequest>, Option<StreamEnd>) {
     let mut batch = Vec::new();
     let mut bytes = 0;
     let mut next = entries.next().await;
@@ -442,10 +445,10 @@ async fn ready_batch(
                 bytes += request.entry.len();
                 batch.push(request);
             }
-            Some(Err(status)) => return (batch, Some(Ended::Failed(status))),
-            None => return (batch, Some(Ended::ByClient)),
+            Some(Err(status)) => return (batch, Some(StreamEnd::Failed(status))),
+            None => return (batch, Some(StreamEnd::ByClient)),
         }
-        if batch.len() >= most || bytes >= most_bytes {
+        if batch.len() >= max || bytes >= max_bytes {
             return (batch, None);
         }
         match entries.next().now_or_never() {
@@ -455,9 +458,9 @@ async fn ready_batch(
     }
 }
 
-/// Whether waiting a moment may help.
-fn passes(rejected: SubmitRejected) -> bool {
-    !rejected.is_of_the_entry() && rejected != SubmitRejected::Stopped
+/// Whether the same entry may be accepted a moment later.
+fn is_retryable(rejected: SubmitRejected) -> bool {
+    !rejected.is_caused_by_entry() && rejected != SubmitRejected::Stopped
 }
 
 /// The time until the author's quota begins anew, with the next hour of ledger time. If ledger time
@@ -483,7 +486,7 @@ fn rejection(id: &Hash, rejected: SubmitRejected, next_hour: Duration) -> Status
         .with("entry_id", id.to_string());
     match rejected {
         SubmitRejected::AllowanceSpent => failure.retry_in(next_hour).into(),
-        rejected if passes(rejected) => failure.retry_in(Duration::from_secs(1)).into(),
+        rejected if is_retryable(rejected) => failure.retry_in(Duration::from_secs(1)).into(),
         _ => failure.into(),
     }
 }
@@ -503,18 +506,18 @@ fn undecided(id: &Hash, lost: Quorum) -> Status {
 
 /// How long to wait: until shortly before the client's own deadline.
 fn wait_time(metadata: &MetadataMap) -> Duration {
-    let asked = metadata.get("grpc-timeout").and_then(|v| v.to_str().ok());
-    let asked = asked
+    let requested = metadata.get("grpc-timeout").and_then(|v| v.to_str().ok());
+    let requested = requested
         .and_then(grpc_timeout)
         .unwrap_or(DEFAULT_WAIT + ANSWER_MARGIN);
-    asked
+    requested
         .saturating_sub(ANSWER_MARGIN)
-        .max(asked / 2)
-        .min(LONGEST_WAIT)
+        .max(requested / 2)
+        .min(MAX_WAIT)
 }
 
 /// What `out` receives, as a response stream that ends with `stop`.
-pub fn answers<T: Send + 'static>(
+pub fn response_stream<T: Send + 'static>(
     out: mpsc::Receiver<Result<T, Status>>,
     stop: tokio_util::sync::CancellationToken,
 ) -> impl Stream<Item = Result<T, Status>> + Send + 'static {
@@ -536,7 +539,7 @@ mod tests {
         assert_eq!(wait_time(&MetadataMap::new()), DEFAULT_WAIT);
         assert_eq!(with("2S"), Duration::from_millis(1950));
         assert_eq!(with("60m"), Duration::from_millis(30));
-        assert_eq!(with("99999999H"), LONGEST_WAIT);
+        assert_eq!(with("99999999H"), MAX_WAIT);
         for bad in ["", "S", "x", "1X", "123456789S", "-1S"] {
             assert_eq!(with(bad), DEFAULT_WAIT, "{bad}");
         }

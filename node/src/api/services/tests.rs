@@ -21,7 +21,7 @@ use super::{code, equivocations, ledger, lottery};
 use crate::api::limits::MAX_REQUEST;
 
 /// The default limit of gRPC clients for a message.
-const TAKEN: usize = 4 << 20;
+const CLIENT_LIMIT: usize = 4 << 20;
 /// Tag and length, or a tag and the longest number.
 const HEAD: usize = 12;
 /// The longest key, hash or signature.
@@ -240,7 +240,7 @@ fn every_answer_fits_into_what_clients_take_whatever_the_ledger_allows() {
     let methods: Vec<_> = services.flat_map(|service| &service.method).collect();
     assert!(methods.len() >= 25);
     for method in methods {
-        let most = formats.message(method.output_type());
-        assert!(most < TAKEN, "{}: {most} bytes", method.name());
+        let max = formats.message(method.output_type());
+        assert!(max < CLIENT_LIMIT, "{}: {max} bytes", method.name());
     }
 }

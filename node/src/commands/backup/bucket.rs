@@ -16,37 +16,37 @@ use object_store::{ClientConfigKey, ObjectStore as _, RetryConfig};
 const RETRIES: usize = 6;
 /// A call of a bucket may take so long. Eight parts are under way at once, so a line with 1 Mbit/s is
 /// fast enough. The variable `AWS_TIMEOUT` sets another time.
-const CALL: Duration = Duration::from_secs(600);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(600);
 /// What names a bucket.
 pub const S3: &str = "s3://";
 
-/// Opens the bucket of `place`, as the usual variables `AWS_…` describe it, and lists `folder` in it.
-pub async fn open(place: &str, folder: &Path, checksums: bool) -> anyhow::Result<AmazonS3> {
+/// Opens the bucket of `location`, as the usual variables `AWS_…` describe it, and lists `folder` in it.
+pub async fn open(location: &str, folder: &Path, checksums: bool) -> anyhow::Result<AmazonS3> {
     let mut builder = AmazonS3Builder::from_env();
     if checksums {
         builder = builder.with_checksum_algorithm(Checksum::SHA256);
     }
     if std::env::var_os("AWS_TIMEOUT").is_none() {
         let timeout = AmazonS3ConfigKey::Client(ClientConfigKey::Timeout);
-        builder = builder.with_config(timeout, format!("{}s", CALL.as_secs()));
+        builder = builder.with_config(timeout, format!("{}s", REQUEST_TIMEOUT.as_secs()));
     }
     let retry = RetryConfig {
         max_retries: RETRIES,
-        retry_timeout: CALL * 2,
+        retry_timeout: REQUEST_TIMEOUT * 2,
         ..RetryConfig::default()
     };
-    find(builder.with_retry(retry), place, folder).await
+    find(builder.with_retry(retry), location, folder).await
 }
 
 /// Finds the bucket in the path of the store's address or, if it is rejected there, by its host name.
 async fn find(
     mut builder: AmazonS3Builder,
-    place: &str,
+    location: &str,
     folder: &Path,
 ) -> anyhow::Result<AmazonS3> {
     // One is there already if this was called before.
     let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
-    builder = builder.with_url(place);
+    builder = builder.with_url(location);
     let endpoints = [AmazonS3ConfigKey::S3Endpoint, AmazonS3ConfigKey::Endpoint];
     let endpoint = endpoints
         .iter()
@@ -57,7 +57,7 @@ async fn find(
     let in_host = builder.get_config_value(&AmazonS3ConfigKey::VirtualHostedStyleRequest);
     let in_host =
         in_host.is_some_and(|set| ["1", "true", "on", "yes", "y"].contains(&&*set.to_lowercase()));
-    let bucket = place
+    let bucket = location
         .strip_prefix(S3)
         .and_then(|rest| rest.split('/').next());
     let by_host = builder.clone().with_virtual_hosted_style_request(true);
@@ -115,8 +115,8 @@ fn address_of(endpoint: &str, bucket: &str) -> Option<String> {
 /// Whether a store rejected a call for its keys, or for the place of the bucket's name. They say so in words
 /// of their own.
 fn rejects(error: &str) -> bool {
-    let words = ["Forbidden", "irtual host", "irtual-host", "irtualHost"];
-    words.iter().any(|word| error.contains(word))
+    let markers = ["Forbidden", "irtual host", "irtual-host", "irtualHost"];
+    markers.iter().any(|marker| error.contains(marker))
 }
 
 /// Whether a store takes what was written only with a checksum, as buckets with Object Lock do.
@@ -165,9 +165,9 @@ mod tests {
         std::thread::spawn(move || {
             for _ in 0..calls {
                 let (mut stream, _) = listener.accept().unwrap();
-                let mut asked = [0; 4_096];
-                let read = stream.read(&mut asked).unwrap();
-                let (status, body) = match knows(&String::from_utf8_lossy(&asked[..read])) {
+                let mut request = [0; 4_096];
+                let read = stream.read(&mut request).unwrap();
+                let (status, body) = match knows(&String::from_utf8_lossy(&request[..read])) {
                     true => ("200 OK", "<ListBucketResult></ListBucketResult>"),
                     false => ("403 Forbidden", "<Error><Code>BucketInPath</Code></Error>"),
                 };
@@ -186,17 +186,17 @@ mod tests {
 
     #[tokio::test]
     async fn a_bucket_is_found_by_its_host_name_if_it_is_rejected_in_the_path() {
-        let (place, folder) = ("s3://localhost/x", Path::from("x"));
-        let in_path = store(1, |asked| asked.starts_with("GET /localhost?"));
-        find(in_path, place, &folder).await.unwrap();
-        let by_host = store(2, |asked| asked.starts_with("GET /?"));
-        find(by_host, place, &folder).await.unwrap();
-        let error = find(store(2, |_| false), place, &folder).await;
+        let (location, folder) = ("s3://localhost/x", Path::from("x"));
+        let in_path = store(1, |request| request.starts_with("GET /localhost?"));
+        find(in_path, location, &folder).await.unwrap();
+        let by_host = store(2, |request| request.starts_with("GET /?"));
+        find(by_host, location, &folder).await.unwrap();
+        let error = find(store(2, |_| false), location, &folder).await;
         let error = error.unwrap_err().to_string();
         assert!(error.contains("BucketInPath"), "{error}");
         let ip = store(0, |_| false).with_endpoint("http://127.0.0.1:9");
         let ip = ip.with_virtual_hosted_style_request(true);
-        let error = find(ip, place, &folder).await.unwrap_err().to_string();
+        let error = find(ip, location, &folder).await.unwrap_err().to_string();
         assert!(error.contains("has an IP address"), "{error}");
     }
 

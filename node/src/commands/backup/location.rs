@@ -8,26 +8,26 @@ use anyhow::{Context as _, ensure};
 
 use super::bucket::S3;
 
-/// Fails if `place` is in the data folder. Returns a warning if it is on the same disk, or if it is in
+/// Fails if `location` is in the data folder. Returns a warning if it is on the same disk, or if it is in
 /// the data folder and backups were made there before, in the folder `ledger`: a backup at a bad place is
 /// better than none.
-pub fn check(place: &str, ledger: &str, data: &Path) -> anyhow::Result<Option<String>> {
-    if place.starts_with(S3) {
+pub fn check(location: &str, ledger: &str, data: &Path) -> anyhow::Result<Option<String>> {
+    if location.starts_with(S3) {
         return Ok(None);
     }
-    let (there, whole) = existing(Path::new(place))?;
+    let (existing_part, full_path) = existing(Path::new(location))?;
     let data = fs::canonicalize(data)?;
-    if whole.starts_with(&data) {
+    if full_path.starts_with(&data) {
         let inside = format!(
-            "{place} is in the data folder, and would be lost with it: name a folder on another machine's disk"
+            "{location} is in the data folder, and would be lost with it: name a folder on another machine's disk"
         );
-        ensure!(whole.join(ledger).is_dir(), "{inside}");
+        ensure!(full_path.join(ledger).is_dir(), "{inside}");
         return Ok(Some(inside));
     }
-    let same = fs::metadata(&there)?.dev() == fs::metadata(&data)?.dev();
+    let same = fs::metadata(&existing_part)?.dev() == fs::metadata(&data)?.dev();
     Ok(same.then(|| {
         format!(
-            "{place} is on the same disk as the ledger, so both can be lost at once. Mount the backup's \
+            "{location} is on the same disk as the ledger, so both can be lost at once. Mount the backup's \
              disk there, or name a folder on another machine's disk"
         )
     }))
@@ -36,12 +36,12 @@ pub fn check(place: &str, ledger: &str, data: &Path) -> anyhow::Result<Option<St
 /// The part of `path` that is there, without links, and the whole path below it.
 fn existing(path: &Path) -> anyhow::Result<(PathBuf, PathBuf)> {
     let path = std::path::absolute(path)?;
-    let there = path.ancestors().find(|above| above.exists());
-    let there = there.context("no folder above the backup is there")?;
-    let below = path.strip_prefix(there)?;
-    let there = fs::canonicalize(there)?;
-    let whole = there.join(below);
-    Ok((there, whole))
+    let existing_part = path.ancestors().find(|above| above.exists());
+    let existing_part = existing_part.context("no folder above the backup is there")?;
+    let below = path.strip_prefix(existing_part)?;
+    let existing_part = fs::canonicalize(existing_part)?;
+    let full_path = existing_part.join(below);
+    Ok((existing_part, full_path))
 }
 
 #[cfg(test)]

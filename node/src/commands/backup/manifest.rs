@@ -3,7 +3,7 @@
 use anyhow::ensure;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
-use cairn_storage::CopyFile;
+use cairn_storage::SnapshotFile;
 use prost::Message as _;
 use serde::{Deserialize, Serialize};
 
@@ -85,7 +85,7 @@ impl Manifest {
         );
         for file in &manifest.files {
             let (name, bytes) = (file.name.clone(), file.bytes);
-            let plain = CopyFile { name, bytes }.is_plain();
+            let plain = SnapshotFile { name, bytes }.is_plain();
             ensure!(
                 plain && blake3::Hash::from_hex(&file.hash).is_ok(),
                 "it names a file that no database has: {file:?}"

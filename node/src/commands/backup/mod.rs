@@ -3,7 +3,12 @@
 //! A certified snapshot is set aside; its files are copied to the destination, and then a manifest.
 //! RocksDB never changes a table, so tables that are already there are neither read nor copied
 //! again. Votes and the sign guard are in no backup. Only one command at a time works in a data
-//! folder. Destinations are in `store`, and restoring is in `restore`.
+//! folder.
+//!
+//! - `store`: reads and writes backups in a folder or a `bucket`; `manifest`: what one consists of.
+//! - `location`: checks that a backup is not lost together with the ledger.
+//! - `restore`: lists, verifies and restores backups, and repairs a node from one.
+//! - `uncertified`: saves the entries that a restart from a backup would lose.
 
 mod bucket;
 mod location;
@@ -24,7 +29,7 @@ use cairn_consensus::{Clock as _, SystemClock};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::header;
 use cairn_proto::v1;
-use cairn_storage::database_versions::ASIDE;
+use cairn_storage::database_versions::BACKUP_FOLDER;
 use cairn_storage::{Disk, Memory, Purpose, RocksDatabaseVersions, RocksDisk, wait_until_closed};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use indicatif::{HumanBytes, HumanDuration, ProgressBar, ProgressStyle};
@@ -33,19 +38,19 @@ use prost::Message as _;
 use self::manifest::{Manifest, StoredFile};
 pub use self::restore::{Restart, Source, repair, restore, show};
 use self::store::Store;
-pub use self::uncertified::{Saved, uncertified};
-use super::admin_client::Operator;
+pub use self::uncertified::{UncertifiedArgs, uncertified};
+use super::admin_client::AdminClient;
 use crate::config::{Config, setup};
 use crate::disk::data_folder::{DataError, DataFolder};
 use crate::disk::{backup_lock, integrity, last_runs, mount};
 use crate::log;
 
 /// A node that has its folder and does not answer yet is starting.
-const STARTING: Duration = Duration::from_secs(10);
+const START_TIMEOUT: Duration = Duration::from_secs(10);
 /// Files that are copied at once: enough that disk and wire work at the same time.
-const AT_ONCE: usize = 4;
+const PARALLEL_COPIES: usize = 4;
 /// How long the last threads may take to close a database.
-const CLOSING: Duration = Duration::from_secs(10);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
 /// The ending of tables, which the database writes once.
 const TABLE: &str = ".sst";
 
@@ -72,7 +77,7 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
     }
     let ledger = store::folder_name(&chain.id);
     if let Some(risk) = location::check(&destination.to, &ledger, &config.data)? {
-        log::warn(&risk);
+        log::print_warning(&risk);
     }
     let _lock = backup_lock::acquire(&config.data)?;
     let mut store = Store::open(&destination.to, &chain.id, true).await?;
@@ -81,19 +86,19 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
     let before = found.backups.iter();
     let before = before.flat_map(|backup| backup.files.clone());
 
-    let aside = Temporary(config.data.join("ledger").join(ASIDE));
-    let certificate = set_aside(config, &chain).await?;
+    let staged = TempFolder(config.data.join("ledger").join(BACKUP_FOLDER));
+    let certificate = stage_backup(config, &chain).await?;
     let height = header::read(&chain.id, &certificate.header)?.height;
     let mut manifest = Manifest::new(&chain.id, member, height, SystemClock.now_ms());
     manifest.certificate = hex::encode(certificate.encode_to_vec());
-    let there = store.files(member).await?;
-    let (known, new) = files_in(&aside.0, before, &there)?;
-    let mut copied = copy(&store, member, &aside.0, new.clone()).await;
+    let stored = store.files(member).await?;
+    let (known, new) = files_in(&staged.0, before, &stored)?;
+    let mut copied = copy(&store, member, &staged.0, new.clone()).await;
     if let Err(error) = &copied
         && let Some(with_checksums) = store.with_checksums(error).await?
     {
         store = with_checksums;
-        copied = copy(&store, member, &aside.0, new).await;
+        copied = copy(&store, member, &staged.0, new).await;
     }
     let copied = copied?;
     let (files, bytes) = (copied.len(), copied.iter().map(|file| file.bytes).sum());
@@ -103,31 +108,31 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
     let previous = last_runs::backup_ms(&config.data);
     last_runs::record_backup(&config.data, manifest.made_ms, height)?;
 
-    log::say(format_args!("height     {height}"));
-    log::say(format_args!(
+    log::print(format_args!("height     {height}"));
+    log::print(format_args!(
         "copied     {} in {files} files, read back and compared",
         HumanBytes(bytes)
     ));
     let (all, count) = (HumanBytes(manifest.bytes()), manifest.files.len());
-    log::say(format_args!("in all     {all} in {count} files"));
-    log::say(format_args!("took       {:.1?}", began.elapsed()));
+    log::print(format_args!("in all     {all} in {count} files"));
+    log::print(format_args!("took       {:.1?}", began.elapsed()));
     if let Some(previous) = previous {
         let since = Duration::from_millis(manifest.made_ms.saturating_sub(previous));
-        log::say(format_args!("the last   {} before", HumanDuration(since)));
+        log::print(format_args!("the last   {} before", HumanDuration(since)));
     }
-    log::say(format_args!("in         {}", destination.to));
+    log::print(format_args!("in         {}", destination.to));
     if let Some(keep) = destination.keep {
         let (backups, freed) = store.prune(member, keep as usize).await?;
         let freed = HumanBytes(freed);
-        log::say(format_args!("removed    {backups} older backups, {freed}"));
+        log::print(format_args!("removed    {backups} older backups, {freed}"));
     }
     Ok(())
 }
 
 /// A folder that goes with this value, or, after a crash, with the next one.
-struct Temporary(PathBuf);
+struct TempFolder(PathBuf);
 
-impl Drop for Temporary {
+impl Drop for TempFolder {
     fn drop(&mut self) {
         if self.0.exists()
             && let Err(error) = fs::remove_dir_all(&self.0)
@@ -138,31 +143,31 @@ impl Drop for Temporary {
 }
 
 /// Has a certified snapshot set aside by the running node, or does so where none runs.
-async fn set_aside(config: &Config, chain: &Chain) -> anyhow::Result<v1::Checkpoint> {
+async fn stage_backup(config: &Config, chain: &Chain) -> anyhow::Result<v1::Checkpoint> {
     match DataFolder::open(&config.data, &chain.id, config.raft_id) {
-        Ok(folder) => of_stopped(&folder, chain),
-        Err(DataError::InUse { .. }) => of_running(config).await,
+        Ok(folder) => stage_stopped(&folder, chain),
+        Err(DataError::InUse { .. }) => stage_running(config).await,
         Err(error) => Err(error.into()),
     }
 }
 
-async fn of_running(config: &Config) -> anyhow::Result<v1::Checkpoint> {
-    let node = Operator::connect(&config.admin, STARTING).await;
+async fn stage_running(config: &Config) -> anyhow::Result<v1::Checkpoint> {
+    let node = AdminClient::connect(&config.admin, START_TIMEOUT).await;
     let mut node = node.context("the data folder is in use by a node that does not answer")?;
     node.set_snapshot_aside().await
 }
 
-fn of_stopped(folder: &DataFolder, chain: &Chain) -> anyhow::Result<v1::Checkpoint> {
+fn stage_stopped(folder: &DataFolder, chain: &Chain) -> anyhow::Result<v1::Checkpoint> {
     let path = folder.path().join("ledger");
     let memory = Memory::new();
     let ledger = RocksDatabaseVersions::open(&path, &memory)
         .with_context(|| format!("cannot open {}", path.display()))?;
     let stopped = Stopped::open(chain, raft_disk(folder, &memory)?, &ledger)?;
     integrity::check(stopped.state())?;
-    let certificate = stopped.set_aside()?;
+    let certificate = stopped.stage_backup()?;
     drop(stopped);
     drop(ledger);
-    wait_until_closed(CLOSING);
+    wait_until_closed(CLOSE_TIMEOUT);
     certificate.with_context(|| {
         format!(
             "no block was ever certified in {0}: there is nothing to back up. If this node has recorded something \
@@ -189,14 +194,14 @@ fn raft_disk(folder: &DataFolder, memory: &Memory) -> anyhow::Result<Arc<dyn Dis
 /// What tells a table from all others of this node.
 type Identity = (String, u64, u64);
 
-/// The files in `folder`: those that earlier backups have and that are `there`, and the others.
+/// The files in `folder`: those that earlier backups have and that are `stored`, and the others.
 fn files_in(
     folder: &Path,
     before: impl Iterator<Item = StoredFile>,
-    there: &BTreeMap<String, u64>,
+    stored: &BTreeMap<String, u64>,
 ) -> anyhow::Result<(Vec<StoredFile>, Vec<StoredFile>)> {
     let before: HashMap<Identity, String> = before
-        .filter(|file| there.get(&file.hash) == Some(&file.bytes))
+        .filter(|file| stored.get(&file.hash) == Some(&file.bytes))
         .map(|file| ((file.name, file.bytes, file.modified_ns), file.hash))
         .collect();
     let unreadable = || format!("cannot read {}", folder.display());
@@ -231,14 +236,14 @@ async fn copy(
     files: Vec<StoredFile>,
 ) -> anyhow::Result<Vec<StoredFile>> {
     let bar = progress("copying", files.iter().map(|file| file.bytes).sum());
-    let shown = &bar;
+    let bar_ref = &bar;
     let copied = stream::iter(files).map(|mut file| async move {
         let path = folder.join(&file.name);
         file.hash = hash_of(path.clone()).await?;
-        store.put_file(member, &path, &file.hash, shown).await?;
+        store.put_file(member, &path, &file.hash, bar_ref).await?;
         anyhow::Ok(file)
     });
-    let copied = copied.buffer_unordered(AT_ONCE).try_collect().await;
+    let copied = copied.buffer_unordered(PARALLEL_COPIES).try_collect().await;
     bar.finish_and_clear();
     copied
 }

@@ -24,8 +24,8 @@ use libp2p::PeerId;
 use prost::Message as _;
 
 use super::manifest::Manifest;
-use super::store::{Found, Store};
-use super::{AT_ONCE, CLOSING, Temporary, date, progress};
+use super::store::{Listing, Store};
+use super::{CLOSE_TIMEOUT, PARALLEL_COPIES, TempFolder, date, progress};
 use crate::commands::fsck;
 use crate::config::Config;
 use crate::config::setup::{self, Setup};
@@ -34,7 +34,7 @@ use crate::disk::{self, backup_lock};
 use crate::log;
 
 /// The folder in the data folder where a state is put together.
-const PART: &str = "restoring";
+const RESTORE_FOLDER: &str = "restoring";
 
 /// Where backups are, and which one is meant.
 #[derive(Debug, clap::Args)]
@@ -54,7 +54,7 @@ impl Source {
     /// The backup from which a restart goes on, whoever made it. One that reaches further would be left behind.
     fn of_restart(
         &self,
-        found: Found,
+        found: Listing,
         restart: &v1::MembershipRestart,
         leave_newer: bool,
     ) -> anyhow::Result<Manifest> {
@@ -95,9 +95,9 @@ impl Source {
         Ok(base.clone())
     }
 
-    fn choose(&self, found: Found, own: u64) -> anyhow::Result<Manifest> {
+    fn choose(&self, found: Listing, own: u64) -> anyhow::Result<Manifest> {
         for damaged in &found.damaged {
-            log::say(format_args!("damaged: {damaged}"));
+            log::print(format_args!("damaged: {damaged}"));
         }
         let has_own = found.backups.iter().any(|backup| backup.member == own);
         let member = self.member.or(has_own.then_some(own));
@@ -126,25 +126,25 @@ pub async fn show(config: &Config, source: &Source, verify: bool) -> anyhow::Res
         let manifest = source.choose(found, config.raft_id)?;
         make_private(&config.data)?;
         let _lock = backup_lock::acquire(&config.data)?;
-        let part = Temporary(config.data.join(PART));
+        let part = TempFolder(config.data.join(RESTORE_FOLDER));
         let RestoredState { checked, .. } = fetch(&store, &chain, &manifest, None, &part.0).await?;
-        log::say(format_args!(
+        log::print(format_args!(
             "the backup of height {} is whole: {}",
             manifest.height,
-            told(&checked)
+            describe_check(&checked)
         ));
         return Ok(());
     }
-    log::say("    height  made                  member        size");
+    log::print("    height  made                  member        size");
     for backup in &found.backups {
         let Manifest { height, member, .. } = backup;
         let (made, size) = (date(backup.made_ms), HumanBytes(backup.bytes()).to_string());
-        log::say(format_args!(
+        log::print(format_args!(
             "{height:>10}  {made}  {member:>6}  {size:>10}"
         ));
     }
     for damaged in &found.damaged {
-        log::say(format_args!("damaged: {damaged}"));
+        log::print(format_args!("damaged: {damaged}"));
     }
     Ok(())
 }
@@ -248,36 +248,36 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     );
     let folder = DataFolder::open(&config.data, &chain.id, me)?;
     let _lock = backup_lock::acquire(folder.path())?;
-    let part = Temporary(folder.path().join(PART));
+    let part = TempFolder(folder.path().join(RESTORE_FOLDER));
     let entry = restart.as_ref().map(|(entry, _)| entry);
-    let taken = fetch(&store, chain, &manifest, entry, &part.0).await?;
+    let restored = fetch(&store, chain, &manifest, entry, &part.0).await?;
     let ledger = folder.path().join("ledger");
     fs::rename(&part.0, &ledger)
         .and_then(|()| File::open(folder.path())?.sync_all())
         .with_context(|| format!("cannot make {}", ledger.display()))?;
     let (height, made) = (manifest.height, date(manifest.made_ms));
-    log::say(format_args!(
+    log::print(format_args!(
         "member {me} has the ledger up to height {height}, as of {made}: {}",
-        told(&taken.checked)
+        describe_check(&restored.checked)
     ));
-    let Some(begun) = taken.begun else {
-        log::say("next, as soon as the members have let it in: cairn-node run --joining");
-        log::say(
+    let Some(restarted) = restored.restart else {
+        log::print("next, as soon as the members have let it in: cairn-node run --joining");
+        log::print(
             "where the ledger goes on after a restart: empty the folder, and add --restart DRAFT",
         );
         return Ok(());
     };
-    if !begun.computed_anew {
-        log::say(
+    if !restarted.recomputed {
+        log::print(
             "bodies were erased, so rosters and rankings of lotteries were taken from the backup as they are: have an \
              auditor draw again what is under way before it is certified",
         );
     }
-    log::say(format_args!(
+    log::print(format_args!(
         "the ledger goes on with a block that is the same for all who do; compare its hash: {}",
-        begun.first_block
+        restarted.first_block
     ));
-    log::say("next, as all who go on do: cairn-node run");
+    log::print("next, as all who go on do: cairn-node run");
     Ok(())
 }
 
@@ -291,47 +291,48 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
     );
     let folder = DataFolder::open(&config.data, &chain.id, config.raft_id)?;
     let _lock = backup_lock::acquire(folder.path())?;
-    let raft = fsck::promises(&folder)?;
+    let raft = fsck::read_raft_log(&folder)?;
     let store = Store::open(&source.from, &chain.id, false).await?;
     let mut found = store.backups(None).await?;
     // The newest one is best, whoever made it.
     found.backups.sort_by_key(|backup| backup.height);
     let manifest = source.choose(found, 0)?;
-    let part = Temporary(folder.path().join(PART));
+    let part = TempFolder(folder.path().join(RESTORE_FOLDER));
     let RestoredState { checked, .. } = fetch(&store, &chain, &manifest, None, &part.0).await?;
     {
         let ledger = RocksDatabaseVersions::open(&part.0, &Memory::new())?;
         let state = StateStore::open(ledger.current()?, &chain.id)?;
-        cairn_consensus::fsck::fits(&raft, &state).context(
+        cairn_consensus::fsck::check_consistent(&raft, &state).context(
             "this node cannot go on from that backup: take a newer one, also another member's",
         )?;
     }
-    wait_until_closed(CLOSING);
+    wait_until_closed(CLOSE_TIMEOUT);
 
     let ledger = folder.path().join("ledger");
     if ledger.exists() {
-        let aside = (1..).map(|n: u32| folder.path().join(format!("ledger.damaged-{n}")));
-        let aside = aside.into_iter().find(|path| !path.exists());
-        let aside = aside.context("no name is left for the damaged state")?;
-        fs::rename(&ledger, &aside).with_context(|| format!("cannot move {}", ledger.display()))?;
-        log::say(format_args!(
+        let damaged_path = (1..).map(|n: u32| folder.path().join(format!("ledger.damaged-{n}")));
+        let damaged_path = damaged_path.into_iter().find(|path| !path.exists());
+        let damaged_path = damaged_path.context("no name is left for the damaged state")?;
+        fs::rename(&ledger, &damaged_path)
+            .with_context(|| format!("cannot move {}", ledger.display()))?;
+        log::print(format_args!(
             "the damaged state is in {}: delete it once the node runs again",
-            aside.display()
+            damaged_path.display()
         ));
     }
     fs::rename(&part.0, &ledger)
         .and_then(|()| File::open(folder.path())?.sync_all())
         .with_context(|| format!("cannot make {}", ledger.display()))?;
     let (height, me) = (manifest.height, config.raft_id);
-    log::say(format_args!(
+    log::print(format_args!(
         "member {me} has the ledger up to height {height}: {}",
-        told(&checked)
+        describe_check(&checked)
     ));
-    log::say("next: cairn-node run; the others send it what came since");
+    log::print("next: cairn-node run; the others send it what came since");
     Ok(())
 }
 
-fn told(checked: &Checked) -> String {
+fn describe_check(checked: &Checked) -> String {
     let Checked {
         blocks, entries, ..
     } = checked;
@@ -360,21 +361,21 @@ async fn fetch(
     let bar = progress("reading", needed);
     stream::iter(&manifest.files)
         .map(|file| store.get_file(manifest.member, file, &files, &bar))
-        .buffer_unordered(AT_ONCE)
+        .buffer_unordered(PARALLEL_COPIES)
         .try_collect::<()>()
         .await?;
     bar.finish_and_clear();
     File::open(&files)?.sync_all()?;
 
-    log::say("checking all of it against its certificate");
+    log::print("checking all of it against its certificate");
     let certificate = manifest.certificate()?;
     let ledger = RocksDatabaseVersions::open(folder, &Memory::new())?;
-    let taken = backup::restore_state(chain, &ledger, &certificate, restart);
+    let restored = backup::restore_state(chain, &ledger, &certificate, restart);
     drop(ledger);
-    if wait_until_closed(CLOSING) > 0 {
+    if wait_until_closed(CLOSE_TIMEOUT) > 0 {
         bail!("the database in {} was not closed", folder.display());
     }
-    taken.context(match restart {
+    restored.context(match restart {
         None => {
             "the backup is not the ledger that its members certified: take another one with --at"
         }

@@ -41,11 +41,11 @@ pub struct Store {
     chain_id: Hash,
     root: Path,
     /// As the operator calls it.
-    place: String,
+    location: String,
 }
 
-/// What is there.
-pub struct Found {
+/// The backups in a location.
+pub struct Listing {
     /// By height.
     pub backups: Vec<Manifest>,
     /// Manifests that cannot be read, and why.
@@ -53,19 +53,19 @@ pub struct Found {
 }
 
 impl Store {
-    /// Opens `place`: `s3://bucket/prefix`, or a folder, which is made if it is to be written to.
-    pub async fn open(place: &str, chain_id: &Hash, written: bool) -> anyhow::Result<Store> {
+    /// Opens `location`: `s3://bucket/prefix`, or a folder, which is made if it is to be written to.
+    pub async fn open(location: &str, chain_id: &Hash, written: bool) -> anyhow::Result<Store> {
         let ledger = folder_name(chain_id);
-        let (objects, root): (Arc<dyn ObjectStore>, _) = match place.strip_prefix(S3) {
+        let (objects, root): (Arc<dyn ObjectStore>, _) = match location.strip_prefix(S3) {
             Some(rest) => {
                 let prefix = rest.split_once('/').map_or("", |(_, prefix)| prefix);
                 let prefix =
-                    Path::parse(prefix).with_context(|| format!("the prefix of {place}"))?;
+                    Path::parse(prefix).with_context(|| format!("the prefix of {location}"))?;
                 let root = prefix.join(ledger);
-                (in_bucket(place, &root, false).await?, root)
+                (in_bucket(location, &root, false).await?, root)
             }
             None => {
-                let folder = folder(place, &ledger, written)?;
+                let folder = folder(location, &ledger, written)?;
                 (Arc::new(folder), Path::default().join(ledger))
             }
         };
@@ -73,16 +73,16 @@ impl Store {
             objects,
             chain_id: *chain_id,
             root,
-            place: place.trim_end_matches('/').to_owned(),
+            location: location.trim_end_matches('/').to_owned(),
         })
     }
 
     /// The same bucket, written to with checksums, if `error` says that it wants them.
     pub async fn with_checksums(&self, error: &anyhow::Error) -> anyhow::Result<Option<Store>> {
-        if !self.place.starts_with(S3) || !bucket::wants_checksums(&error.to_string()) {
+        if !self.location.starts_with(S3) || !bucket::wants_checksums(&error.to_string()) {
             return Ok(None);
         }
-        let objects = in_bucket(&self.place, &self.root, true).await?;
+        let objects = in_bucket(&self.location, &self.root, true).await?;
         Ok(Some(Store {
             objects,
             ..self.clone()
@@ -103,59 +103,59 @@ impl Store {
             .join(format!("{height:020}.json"))
     }
 
-    fn shown(&self, path: &Path) -> String {
+    fn display_path(&self, path: &Path) -> String {
         let below = path.as_ref();
         let below = match self
-            .place
+            .location
             .strip_prefix(S3)
             .and_then(|s3| s3.split_once('/'))
         {
             Some((_, prefix)) => below.strip_prefix(prefix).unwrap_or(below),
             None => below,
         };
-        format!("{}/{}", self.place, below.trim_start_matches('/'))
+        format!("{}/{}", self.location, below.trim_start_matches('/'))
     }
 
     /// The backups of one member, or of all. What others may write to the place changes nothing of one's own.
-    pub async fn backups(&self, member: Option<u64>) -> anyhow::Result<Found> {
-        let unreadable = format!("cannot list {}", self.place);
+    pub async fn backups(&self, member: Option<u64>) -> anyhow::Result<Listing> {
+        let unreadable = format!("cannot list {}", self.location);
         let members = match member {
             Some(member) => vec![self.folder_of(member)],
             None => {
                 let members = self.objects.list_with_delimiter(Some(&self.root));
-                or(members.await, &unreadable)?.common_prefixes
+                with_advice(members.await, &unreadable)?.common_prefixes
             }
         };
         let (mut backups, mut damaged) = (Vec::new(), Vec::new());
         for member in members {
             let manifests = member.join(MANIFESTS);
             let listed = self.objects.list_with_delimiter(Some(&manifests)).await;
-            for object in or(listed, &unreadable)?.objects {
+            for object in with_advice(listed, &unreadable)?.objects {
                 let bytes = self.objects.get(&object.location).await;
-                let bytes = or(bytes, &unreadable)?.bytes().await;
-                match Manifest::read(&or(bytes, &unreadable)?, &self.chain_id) {
+                let bytes = with_advice(bytes, &unreadable)?.bytes().await;
+                match Manifest::read(&with_advice(bytes, &unreadable)?, &self.chain_id) {
                     Ok(found) if self.manifest(found.member, found.height) != object.location => {
-                        let at = self.shown(&object.location);
+                        let at = self.display_path(&object.location);
                         damaged.push(format!(
                             "{at}: it is another member's, or of another height"
                         ));
                     }
                     Ok(manifest) => backups.push(manifest),
                     Err(error) => {
-                        damaged.push(format!("{}: {error}", self.shown(&object.location)));
+                        damaged.push(format!("{}: {error}", self.display_path(&object.location)));
                     }
                 }
             }
         }
         backups.sort_by_key(|backup| (backup.height, backup.made_ms));
-        Ok(Found { backups, damaged })
+        Ok(Listing { backups, damaged })
     }
 
     /// The files of a member that are there, by hash, with their lengths.
     pub async fn files(&self, member: u64) -> anyhow::Result<BTreeMap<String, u64>> {
         let files = self.of_member(member, FILES);
         let listed = self.objects.list_with_delimiter(Some(&files)).await;
-        let listed = or(listed, format_args!("cannot list {}", self.place))?;
+        let listed = with_advice(listed, format_args!("cannot list {}", self.location))?;
         let named = |object: object_store::ObjectMeta| {
             let name = object.location.filename()?.to_owned();
             Some((name, object.size))
@@ -173,14 +173,17 @@ impl Store {
     ) -> anyhow::Result<()> {
         let to = self.of_member(member, FILES).join(hash);
         let written = self.write(from, &to, bar).await;
-        or(written, format_args!("cannot write {}", self.shown(&to)))?;
+        with_advice(
+            written,
+            format_args!("cannot write {}", self.display_path(&to)),
+        )?;
         let found = self.read(&to, None, &ProgressBar::hidden()).await?;
         if found != hash {
             let _ = self.objects.delete(&to).await;
             bail!(
                 "{} is not what was written: it was damaged there or on the way; back up again, and \
                  elsewhere if that goes on",
-                self.shown(&to)
+                self.display_path(&to)
             );
         }
         Ok(())
@@ -225,7 +228,7 @@ impl Store {
             found == file.hash,
             "{} is damaged: its hash is {found}. Take another backup with --at; to mend those that \
              are still to come, delete this file and back up again",
-            self.shown(&from)
+            self.display_path(&from)
         );
         Ok(())
     }
@@ -237,9 +240,9 @@ impl Store {
         into: Option<PathBuf>,
         bar: &ProgressBar,
     ) -> anyhow::Result<String> {
-        let unreadable = format!("cannot read {}", self.shown(from));
-        let found = or(self.objects.get(from).await, &unreadable)?;
-        let mut copy = Copy::into(into, bar.clone())?;
+        let unreadable = format!("cannot read {}", self.display_path(from));
+        let found = with_advice(self.objects.get(from).await, &unreadable)?;
+        let mut copy = FileCopy::into(into, bar.clone())?;
         match found.payload {
             GetResultPayload::File(mut file, _) => {
                 let copied = tokio::task::spawn_blocking(move || {
@@ -251,13 +254,13 @@ impl Store {
                         }
                     }
                 });
-                or(copied.await?, &unreadable)
+                with_advice(copied.await?, &unreadable)
             }
             GetResultPayload::Stream(mut parts) => {
-                while let Some(part) = or(parts.try_next().await, &unreadable)? {
-                    or(copy.take(&part), &unreadable)?;
+                while let Some(part) = with_advice(parts.try_next().await, &unreadable)? {
+                    with_advice(copy.take(&part), &unreadable)?;
                 }
-                or(copy.finish(), &unreadable)
+                with_advice(copy.finish(), &unreadable)
             }
         }
     }
@@ -267,7 +270,10 @@ impl Store {
         let to = self.manifest(manifest.member, manifest.height);
         let bytes = serde_json::to_vec_pretty(manifest)?;
         let written = self.objects.put(&to, bytes.into()).await;
-        or(written, format_args!("cannot write {}", self.shown(&to)))?;
+        with_advice(
+            written,
+            format_args!("cannot write {}", self.display_path(&to)),
+        )?;
         Ok(())
     }
 
@@ -303,17 +309,17 @@ impl Store {
 
     /// Removes what a backup that was killed had half written. A bucket does so by itself, by a rule of its own.
     fn remove_parts(&self, member: u64) -> anyhow::Result<()> {
-        if self.place.starts_with(S3) {
+        if self.location.starts_with(S3) {
             return Ok(());
         }
         let files = self.of_member(member, FILES);
-        let files = FilePath::new(&self.place).join(files.as_ref());
-        let cannot = || format!("cannot clear {}", files.display());
-        for entry in fs::read_dir(&files).with_context(cannot)? {
-            let entry = entry.with_context(cannot)?;
+        let files = FilePath::new(&self.location).join(files.as_ref());
+        let failure = || format!("cannot clear {}", files.display());
+        for entry in fs::read_dir(&files).with_context(failure)? {
+            let entry = entry.with_context(failure)?;
             // As the library names them until they are whole.
             if entry.file_name().to_string_lossy().contains('#') {
-                fs::remove_file(entry.path()).with_context(cannot)?;
+                fs::remove_file(entry.path()).with_context(failure)?;
             }
         }
         Ok(())
@@ -321,7 +327,10 @@ impl Store {
 
     async fn delete(&self, path: &Path) -> anyhow::Result<()> {
         let deleted = self.objects.delete(path).await;
-        or(deleted, format_args!("cannot remove {}", self.shown(path)))
+        with_advice(
+            deleted,
+            format_args!("cannot remove {}", self.display_path(path)),
+        )
     }
 }
 
@@ -330,11 +339,14 @@ pub fn folder_name(chain_id: &Hash) -> String {
     format!("cairn-{chain_id}")
 }
 
-/// An error with what could not be done.
-fn or<T>(result: Result<T, impl Into<anyhow::Error>>, cannot: impl Display) -> anyhow::Result<T> {
+/// Adds to an error what could not be done, its causes, and advice.
+fn with_advice<T>(
+    result: Result<T, impl Into<anyhow::Error>>,
+    failure: impl Display,
+) -> anyhow::Result<T> {
     result.map_err(|error| {
         let error = with_causes(&error.into());
-        anyhow!("{cannot}: {error}{}", bucket::advice(&error))
+        anyhow!("{failure}: {error}{}", bucket::advice(&error))
     })
 }
 
@@ -353,18 +365,18 @@ fn with_causes(error: &anyhow::Error) -> String {
 }
 
 /// A file on its way.
-struct Copy {
+struct FileCopy {
     hasher: Hasher,
     into: Option<File>,
     bar: ProgressBar,
 }
 
-impl Copy {
-    fn into(path: Option<PathBuf>, bar: ProgressBar) -> anyhow::Result<Copy> {
+impl FileCopy {
+    fn into(path: Option<PathBuf>, bar: ProgressBar) -> anyhow::Result<FileCopy> {
         let create = |path: PathBuf| {
             File::create_new(&path).with_context(|| format!("cannot write {}", path.display()))
         };
-        Ok(Copy {
+        Ok(FileCopy {
             hasher: Hasher::new(),
             into: path.map(create).transpose()?,
             bar,
@@ -386,33 +398,33 @@ impl Copy {
 }
 
 async fn in_bucket(
-    place: &str,
+    location: &str,
     root: &Path,
     checksums: bool,
 ) -> anyhow::Result<Arc<dyn ObjectStore>> {
-    let cannot = format!(
-        "{place} cannot be used (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and \
+    let failure = format!(
+        "{location} cannot be used (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and \
          AWS_ENDPOINT_URL set it up)"
     );
-    let bucket = or(bucket::open(place, root, checksums).await, cannot)?;
+    let bucket = with_advice(bucket::open(location, root, checksums).await, failure)?;
     Ok(Arc::new(bucket))
 }
 
 /// A folder for its owner's eyes only, as the data folder is: restricted bodies are in it.
-fn folder(place: &str, ledger: &str, written: bool) -> anyhow::Result<LocalFileSystem> {
+fn folder(location: &str, ledger: &str, written: bool) -> anyhow::Result<LocalFileSystem> {
     // Made here it would lie on this node's own disk, where the other one was not mounted.
     ensure!(
-        FilePath::new(place).is_dir(),
-        "there is no folder {place}: mount its disk, or make the folder, once"
+        FilePath::new(location).is_dir(),
+        "there is no folder {location}: mount its disk, or make the folder, once"
     );
     if written {
-        let own = FilePath::new(place).join(ledger);
+        let own = FilePath::new(location).join(ledger);
         let mut builder = fs::DirBuilder::new();
         let made = builder.recursive(true).mode(0o700).create(&own);
         made.with_context(|| format!("cannot make the folder {}", own.display()))?;
     }
-    let folder = LocalFileSystem::new_with_prefix(place);
-    let folder = or(folder, format_args!("there is no folder {place}"))?;
+    let folder = LocalFileSystem::new_with_prefix(location);
+    let folder = with_advice(folder, format_args!("there is no folder {location}"))?;
     Ok(folder.with_fsync(true))
 }
 
@@ -445,8 +457,8 @@ mod tests {
     }
 
     /// Backups of two members, and what is left when those of one are pruned.
-    async fn keeps_what_is_needed(place: &str) {
-        let store = Store::open(place, &CHAIN, true).await.unwrap();
+    async fn keeps_what_is_needed(location: &str) {
+        let store = Store::open(location, &CHAIN, true).await.unwrap();
         let (folder, bar) = (tempfile::tempdir().unwrap(), ProgressBar::hidden());
         // One that is sent in parts, and two that are not.
         let contents = [vec![1; 2 * PART + 9], vec![2; 1_000], Vec::new()];
@@ -466,7 +478,7 @@ mod tests {
             }
             store.put_manifest(&manifest).await.unwrap();
         }
-        let heights = |found: Found| -> Vec<u64> {
+        let heights = |found: Listing| -> Vec<u64> {
             assert!(found.damaged.is_empty(), "{:?}", found.damaged);
             found.backups.iter().map(|backup| backup.height).collect()
         };
@@ -491,11 +503,13 @@ mod tests {
 
     #[tokio::test]
     async fn a_file_goes_only_when_no_backup_needs_it() {
-        let place = tempfile::tempdir().unwrap();
-        let own = place.path().join(format!("cairn-{CHAIN}/member-1/files"));
+        let location = tempfile::tempdir().unwrap();
+        let own = location
+            .path()
+            .join(format!("cairn-{CHAIN}/member-1/files"));
         fs::create_dir_all(&own).unwrap();
         fs::write(own.join("00#1"), "half").unwrap();
-        keeps_what_is_needed(place.path().to_str().unwrap()).await;
+        keeps_what_is_needed(location.path().to_str().unwrap()).await;
         assert!(!own.join("00#1").exists());
     }
 
@@ -507,14 +521,14 @@ mod tests {
 
     #[tokio::test]
     async fn a_file_that_cannot_be_written_is_an_error() {
-        let place = tempfile::tempdir().unwrap();
-        let store = Store::open(place.path().to_str().unwrap(), &CHAIN, true);
+        let location = tempfile::tempdir().unwrap();
+        let store = Store::open(location.path().to_str().unwrap(), &CHAIN, true);
         let store = store.await.unwrap();
         // A file where the folder of the files belongs.
-        let member = place.path().join(format!("cairn-{CHAIN}/member-1"));
+        let member = location.path().join(format!("cairn-{CHAIN}/member-1"));
         fs::create_dir_all(&member).unwrap();
         fs::write(member.join(FILES), "").unwrap();
-        let from = place.path().join("CURRENT");
+        let from = location.path().join("CURRENT");
         fs::write(&from, "7").unwrap();
         let hash = blake3::hash(b"7").to_string();
         let progress = ProgressBar::hidden();
@@ -525,12 +539,12 @@ mod tests {
 
     #[tokio::test]
     async fn nothing_is_pruned_beside_a_manifest_that_cannot_be_read() {
-        let place = tempfile::tempdir().unwrap();
-        let place = place.path().to_str().unwrap();
-        let store = Store::open(place, &CHAIN, true).await.unwrap();
+        let location = tempfile::tempdir().unwrap();
+        let location = location.path().to_str().unwrap();
+        let store = Store::open(location, &CHAIN, true).await.unwrap();
         let manifest = Manifest::new(&CHAIN, 1, 5, 9);
         store.put_manifest(&manifest).await.unwrap();
-        let path = FilePath::new(place).join(store.manifest(1, 5).as_ref());
+        let path = FilePath::new(location).join(store.manifest(1, 5).as_ref());
         let outside = r#"{"name":"../x","bytes":1,"modified_ns":1,"hash":"00"}"#;
         let text = fs::read_to_string(&path).unwrap();
         for damaged in [

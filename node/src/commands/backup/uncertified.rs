@@ -13,14 +13,14 @@ use cairn_ledger::{canonical, entry, hash, signers};
 use cairn_proto::v1;
 use cairn_storage::{Memory, RocksDatabaseVersions, StateStore, wait_until_closed};
 
-use super::{CLOSING, date, raft_disk};
+use super::{CLOSE_TIMEOUT, date, raft_disk};
 use crate::config::{Config, setup};
 use crate::disk::data_folder::{DataFolder, make_private};
 use crate::log;
 
 /// Which entries, and where they go.
 #[derive(Debug, clap::Args)]
-pub struct Saved {
+pub struct UncertifiedArgs {
     /// The folder for the entries, one file each
     #[arg(long, value_name = "FOLDER")]
     out: PathBuf,
@@ -30,7 +30,7 @@ pub struct Saved {
 }
 
 /// Lists and saves the entries.
-pub fn uncertified(config: &Config, saved: &Saved) -> anyhow::Result<()> {
+pub fn uncertified(config: &Config, args: &UncertifiedArgs) -> anyhow::Result<()> {
     let chain = setup::chain(config)?;
     let folder = DataFolder::open(&config.data, &chain.id, config.raft_id)
         .context("only the entries of a node that does not run are all there")?;
@@ -44,36 +44,36 @@ pub fn uncertified(config: &Config, saved: &Saved) -> anyhow::Result<()> {
     let stopped = Stopped::open(&chain, raft_disk(&folder, &memory)?, &ledger)?;
     let certified = stopped.newest_certificate()?;
     let certified = certified.map_or(0, |(height, _)| height);
-    let above = saved.above.unwrap_or(certified);
+    let above = args.above.unwrap_or(certified);
     // Authors restricted some of them.
-    make_private(&saved.out)?;
+    make_private(&args.out)?;
     let left = stopped.entries_above(above)?;
     for (number, signed) in (1..).zip(&left) {
-        let file = saved.out.join(format!("{number:04}.draft"));
+        let file = args.out.join(format!("{number:04}.draft"));
         fs::write(&file, entry::write_draft(signed))
             .with_context(|| format!("cannot write {}", file.display()))?;
-        let named = named(stopped.state(), signed)?;
-        log::say(format_args!("{number:04}  {named}"));
+        let description = describe(stopped.state(), signed)?;
+        log::print(format_args!("{number:04}  {description}"));
     }
     drop(stopped);
     drop(ledger);
-    wait_until_closed(CLOSING);
+    wait_until_closed(CLOSE_TIMEOUT);
     if left.is_empty() {
-        log::say(format_args!(
+        log::print(format_args!(
             "nothing was recorded here above block {above}"
         ));
         return Ok(());
     }
-    log::say(format_args!(
+    log::print(format_args!(
         "{} entries above block {above} are in {}. Once the ledger goes on: cairn entry submit FILE",
         left.len(),
-        saved.out.display()
+        args.out.display()
     ));
     Ok(())
 }
 
 /// Kind, author and id of an entry.
-fn named(state: &StateStore, signed: &v1::SignedEntry) -> anyhow::Result<String> {
+fn describe(state: &StateStore, signed: &v1::SignedEntry) -> anyhow::Result<String> {
     let envelope: v1::Envelope = canonical::decode(&signed.envelope)?;
     let author = signers::signer(state, &envelope.author)?.unwrap_or_default();
     let author = signers::author(state, &author)?.map_or_else(String::new, |author| author.name);

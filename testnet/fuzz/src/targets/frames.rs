@@ -7,7 +7,7 @@ use futures::FutureExt as _;
 use tokio::io::{AsyncWriteExt as _, BufWriter};
 use tokio_util::codec::Decoder as _;
 
-use super::{Target, must};
+use super::{Target, require};
 
 pub struct Frames;
 
@@ -52,21 +52,21 @@ impl Target for Frames {
                         frames += 1;
                         // Memory takes all at once.
                         let written = frame.write_to(&mut again).now_or_never();
-                        must(matches!(written, Some(Ok(()))), "a frame is not written")?;
+                        require(matches!(written, Some(Ok(()))), "a frame is not written")?;
                     }
                     Ok(None) => break,
                     Err(error) => return Ok(format!("{error}")),
                 }
             }
-            must(
+            require(
                 buffer.capacity() <= 4 * (max_payload + 64),
                 "memory beyond the lane's bound",
             )?;
         }
         let flushed = again.flush().now_or_never();
-        must(matches!(flushed, Some(Ok(()))), "frames are not written")?;
+        require(matches!(flushed, Some(Ok(()))), "frames are not written")?;
         let again = again.get_ref();
-        must(
+        require(
             stream.starts_with(again) && again.len() + buffer.len() == stream.len(),
             "frames encode to other bytes than they came from",
         )?;

@@ -12,11 +12,11 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use cairn_consensus::network::Inbound as _;
 use cairn_consensus::{
-    Clock, Core, CoreConfig, Io, Lane, Network, NetworkError, SIMULATED_RECENT, SnapshotRules,
-    Timing,
+    Clock, Core, CoreConfig, Io, Lane, Network, NetworkError, SIMULATED_ENTRY_CACHE_BYTES,
+    SnapshotRules, Timing,
 };
 use cairn_sim::fixture::{EPOCH_MS, Ledger};
-use cairn_sim::network::Told;
+use cairn_sim::network::Delivery;
 use cairn_sim::scenarios::catch_up::behind_the_purge;
 use cairn_sim::world::{Setup, simulate};
 use cairn_storage::{SimDatabaseVersions, SimDisk};
@@ -27,13 +27,13 @@ use super::Target;
 /// Who is fed.
 const VICTIM: u64 = 4;
 /// Seeds of each lane.
-const KEPT: usize = 60;
+const SEEDS_PER_KIND: usize = 60;
 /// Longest seed: a block of a few entries.
-const LONGEST: usize = 4_096;
+const MAX_SEED_BYTES: usize = 4_096;
 /// After so many inputs a fresh member takes over: mutated votes leave high terms behind.
-const RENEWED: u32 = 500;
+const INPUTS_PER_MEMBER: u32 = 500;
 /// An answer that needs more than the disk is none.
-const PATIENCE: Duration = Duration::from_millis(200);
+const TIMEOUT: Duration = Duration::from_millis(200);
 const LANES: [Lane; 4] = [Lane::Control, Lane::Append, Lane::Forward, Lane::Snapshot];
 /// Nobody campaigns while it is fed.
 const NEVER: Duration = Duration::from_secs(100_000);
@@ -46,10 +46,10 @@ pub struct Inbound {
 }
 
 /// The other members cannot be reached.
-struct Alone;
+struct NoNetwork;
 
 #[async_trait]
-impl Network for Alone {
+impl Network for NoNetwork {
     async fn call(&self, to: u64, _: Lane, _: Bytes) -> Result<Bytes, NetworkError> {
         let detail = "nobody there".to_owned();
         Err(NetworkError::Unreachable { peer: to, detail })
@@ -61,9 +61,9 @@ impl Network for Alone {
 }
 
 /// Shows the time of the first requests for ever, so that these are neither late nor early.
-struct Stopped;
+struct FixedClock;
 
-impl Clock for Stopped {
+impl Clock for FixedClock {
     fn now_ms(&self) -> u64 {
         EPOCH_MS + 5_000
     }
@@ -78,15 +78,15 @@ async fn start() -> anyhow::Result<Core> {
         raft_disk: Arc::new(SimDisk::new()),
         ledger: Arc::new(SimDatabaseVersions::new()),
         snapshots: SnapshotRules::default(),
-        network: Arc::new(Alone),
-        clock: Arc::new(Stopped),
+        network: Arc::new(NoNetwork),
+        clock: Arc::new(FixedClock),
         timing: Timing {
             election: (NEVER, 2 * NEVER),
             ..Timing::default()
         },
         io: Io::Simulated {
             sync: Duration::ZERO,
-            recent: SIMULATED_RECENT,
+            entry_cache_bytes: SIMULATED_ENTRY_CACHE_BYTES,
         },
         seed: Some(VICTIM),
     };
@@ -96,14 +96,14 @@ async fn start() -> anyhow::Result<Core> {
 /// What members send while they form a cluster, record entries, and one of them needs a snapshot.
 fn record() -> anyhow::Result<Vec<Vec<u8>>> {
     let sent: Arc<Mutex<Vec<(u64, Lane, Bytes)>>> = Arc::default();
-    let heard = sent.clone();
+    let recorded = sent.clone();
     let scenario = simulate(1, Setup::FOUR, |world| async move {
         world
             .network
             .tamper_messages(Arc::new(move |from, _, lane, request| {
-                let mut heard = heard.lock().unwrap_or_else(PoisonError::into_inner);
-                heard.push((from, lane, request.clone()));
-                Told::Truth
+                let mut recorded = recorded.lock().unwrap_or_else(PoisonError::into_inner);
+                recorded.push((from, lane, request.clone()));
+                Delivery::Unchanged
             }));
         behind_the_purge(world).await
     });
@@ -116,7 +116,7 @@ fn record() -> anyhow::Result<Vec<Vec<u8>>> {
     for (from, lane, request) in sent.drain(..) {
         let kind = (lane, request.first().copied());
         let count: &mut usize = counts.entry(kind).or_default();
-        if *count < KEPT && request.len() <= LONGEST {
+        if *count < SEEDS_PER_KIND && request.len() <= MAX_SEED_BYTES {
             *count += 1;
             let at = LANES.iter().position(|known| *known == lane).unwrap_or(0);
             seeds.push([&[from as u8, at as u8], &request[..]].concat());
@@ -160,8 +160,8 @@ impl Target for Inbound {
             .victim
             .as_ref()
             .is_some_and(|v| v.stopped().borrow().is_some());
-        if self.fed % RENEWED == 1 || stopped {
-            self.renew();
+        if self.fed % INPUTS_PER_MEMBER == 1 || stopped {
+            self.reset();
         }
         let victim = self.victim.take();
         let (answer, victim) = self.runtime.block_on(async move {
@@ -174,7 +174,7 @@ impl Target for Inbound {
             };
             let request = Bytes::copy_from_slice(request);
             let handled = victim.handle(from, lane, request);
-            let answer = match tokio::time::timeout(PATIENCE, handled).await {
+            let answer = match tokio::time::timeout(TIMEOUT, handled).await {
                 Ok(Ok(answer)) => format!(
                     "answer of {}",
                     if answer.is_empty() {
@@ -201,7 +201,7 @@ impl Target for Inbound {
         answer
     }
 
-    fn renew(&mut self) {
+    fn reset(&mut self) {
         if let Some(victim) = self.victim.take() {
             self.runtime.block_on(victim.shutdown());
         }

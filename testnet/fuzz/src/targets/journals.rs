@@ -10,7 +10,7 @@ use cairn_ledger::intake::{Journal, Said};
 use cairn_proto::v1::{self, EntryKind, Visibility};
 use ed25519_dalek::SigningKey;
 
-use super::{Target, must, plain};
+use super::{Target, fn_target, require};
 
 /// Records that say what was seen.
 const FACTS: u8 = 12;
@@ -49,31 +49,34 @@ fn day() -> anyhow::Result<(Journal, Vec<u8>)> {
         fact: first,
         entry: Some(entry),
     };
-    for said in [Said::HandedIn(handed_in), Said::Settled(settled)] {
-        file.extend(journal.add(&station, 50, said)?);
+    for record in [Said::HandedIn(handed_in), Said::Settled(settled)] {
+        file.extend(journal.add(&station, 50, record)?);
     }
     Ok((journal, file))
 }
 
 /// All targets of stations.
 pub fn all() -> anyhow::Result<Vec<Box<dyn Target>>> {
-    let (whole, file) = day()?;
+    let (original, file) = day()?;
     let half = file[..file.len() / 2].to_vec();
     let seeds = vec![file, half];
-    Ok(vec![plain("journals", seeds, move |input| {
-        let (read, sound) = match Journal::read(input) {
+    Ok(vec![fn_target("journals", seeds, move |input| {
+        let (read, valid_len) = match Journal::read(input) {
             Ok(read) => read,
             Err(error) => return Ok(error.to_string()),
         };
-        must(read.opened == whole.opened, "another station's journal")?;
-        let same = read.facts.iter().zip(&whole.facts);
+        require(read.opened == original.opened, "another station's journal")?;
+        let same = read.facts.iter().zip(&original.facts);
         let known = same.clone().count() == read.facts.len()
             && same
                 .clone()
                 .all(|(read, known)| read.fact == known.fact && read.at_ms == known.at_ms);
-        must(known, "a forged record")?;
-        let again = Journal::read(&input[..sound]);
-        must(again == Ok((read, sound)), "what is sound reads otherwise")?;
+        require(known, "a forged record")?;
+        let again = Journal::read(&input[..valid_len]);
+        require(
+            again == Ok((read, valid_len)),
+            "the valid prefix reads differently",
+        )?;
         Ok("a beginning of the day".to_owned())
     })])
 }

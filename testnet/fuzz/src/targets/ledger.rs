@@ -17,12 +17,12 @@ use cairn_proto::v1;
 use prost::Message;
 use serde_json::Value;
 
-use super::{Target, must, plain};
+use super::{Target, fn_target, require};
 
 const VECTORS: &str = include_str!("../../../../ledger/vectors/formats.json");
 
 /// The valid data.
-struct Truth {
+struct Vectors {
     chain: Chain,
     genesis: Vec<u8>,
     entries: Vec<Vec<u8>>,
@@ -59,8 +59,8 @@ fn number(value: &Value) -> anyhow::Result<u64> {
     value.as_u64().context("no number in the vectors")
 }
 
-impl Truth {
-    fn load() -> anyhow::Result<Truth> {
+impl Vectors {
+    fn load() -> anyhow::Result<Vectors> {
         let all: Value = serde_json::from_str(VECTORS)?;
         let genesis = bytes(&all["genesis"]["bytes"])?;
         let path = |from: &'static str, to: &'static str| {
@@ -88,7 +88,7 @@ impl Truth {
         })?;
         let map_receipts = ["present", "absent_by_other_leaf", "absent_by_empty_subtree"];
         let map_receipts = map_receipts.map(|name| bytes(&all["map_receipt"][name]["bytes"]));
-        Ok(Truth {
+        Ok(Vectors {
             chain: Chain::from_bytes(&genesis)?,
             genesis,
             entries: list(&all["header"]["proposal"]["entries"], bytes)?,
@@ -113,15 +113,15 @@ impl Truth {
 
 /// All targets of the ledger.
 pub fn all() -> anyhow::Result<Vec<Box<dyn Target>>> {
-    let truth = Rc::new(Truth::load()?);
+    let vectors = Rc::new(Vectors::load()?);
     Ok(vec![
-        entries(truth.clone()),
-        proof_files(truth.clone())?,
-        certificates(truth.clone()),
-        log_proofs(truth.clone()),
-        map_proofs(truth.clone()),
-        genesis(truth.clone()),
-        canonical(truth),
+        entries(vectors.clone()),
+        proof_files(vectors.clone())?,
+        certificates(vectors.clone()),
+        log_proofs(vectors.clone()),
+        map_proofs(vectors.clone()),
+        genesis(vectors.clone()),
+        canonical(vectors),
         redemption_codes(),
     ])
 }
@@ -135,13 +135,13 @@ fn redemption_codes() -> Box<dyn Target> {
         holder_key: [8; 32],
         signature: [9; 64],
     };
-    plain("redemption_codes", vec![code.to_text().into()], |input| {
+    fn_target("redemption_codes", vec![code.to_text().into()], |input| {
         let Ok(text) = std::str::from_utf8(input) else {
             return Ok("not UTF-8".to_owned());
         };
         match RedemptionCode::from_text(text) {
             Ok(code) => {
-                must(code.to_text() == text, "two texts of one code")?;
+                require(code.to_text() == text, "two texts of one code")?;
                 Ok("read".to_owned())
             }
             Err(error) => Ok(error.to_string()),
@@ -149,24 +149,24 @@ fn redemption_codes() -> Box<dyn Target> {
     })
 }
 
-fn said<T, E: std::fmt::Display>(result: Result<T, E>) -> Result<T, String> {
+fn error_as_text<T, E: std::fmt::Display>(result: Result<T, E>) -> Result<T, String> {
     result.map_err(|error| error.to_string())
 }
 
 /// As `SubmitEntry` takes them.
-fn entries(truth: Rc<Truth>) -> Box<dyn Target> {
-    let seeds = truth.entries.clone();
+fn entries(vectors: Rc<Vectors>) -> Box<dyn Target> {
+    let seeds = vectors.entries.clone();
     let signed = |bytes: &Vec<u8>| v1::SignedEntry::decode(&bytes[..]).unwrap_or_default();
     let known: BTreeSet<_> = seeds.iter().map(|e| signed(e).envelope).collect();
-    plain("entries", seeds, move |input| {
+    fn_target("entries", seeds, move |input| {
         let entry = match v1::SignedEntry::decode(input) {
             Ok(entry) => entry,
             Err(error) => return Ok(error.to_string()),
         };
-        match admission::admit(&truth.chain, entry) {
+        match admission::admit(&vectors.chain, entry) {
             Ok(admitted) => {
                 let signed = &admitted.signed.envelope;
-                must(
+                require(
                     known.contains(signed),
                     "an entry that nobody signed is admitted",
                 )?;
@@ -177,16 +177,16 @@ fn entries(truth: Rc<Truth>) -> Box<dyn Target> {
     })
 }
 
-fn proof_files(truth: Rc<Truth>) -> anyhow::Result<Box<dyn Target>> {
+fn proof_files(vectors: Rc<Vectors>) -> anyhow::Result<Box<dyn Target>> {
     let file = |f: v1::ProofFile| {
-        let genesis = truth.genesis.clone().into();
+        let genesis = vectors.genesis.clone().into();
         verify::write_file(&v1::ProofFile { genesis, ..f }).to_vec()
     };
-    let receipt = v1::Receipt::decode(&truth.receipt[..])?;
+    let receipt = v1::Receipt::decode(&vectors.receipt[..])?;
     let mut seeds = vec![
         file(v1::ProofFile {
             receipt: Some(receipt.clone()),
-            body: truth.body.clone().into(),
+            body: vectors.body.clone().into(),
             ..v1::ProofFile::default()
         }),
         file(v1::ProofFile {
@@ -197,7 +197,7 @@ fn proof_files(truth: Rc<Truth>) -> anyhow::Result<Box<dyn Target>> {
                 tag: vec![3; 32].into(),
                 weight: 1,
                 roster_inclusion: receipt.inclusion.clone(),
-                lottery: truth.map_proofs.first().map(|(_, proof)| proof.clone()),
+                lottery: vectors.map_proofs.first().map(|(_, proof)| proof.clone()),
                 checkpoint: receipt.checkpoint.clone(),
                 ..v1::ApplicantProof::default()
             }),
@@ -205,7 +205,7 @@ fn proof_files(truth: Rc<Truth>) -> anyhow::Result<Box<dyn Target>> {
         }),
     ];
     let mut values = BTreeMap::new();
-    for bytes in &truth.map_receipts {
+    for bytes in &vectors.map_receipts {
         let receipt = v1::MapReceipt::decode(&bytes[..])?;
         let proof = receipt.proof.clone().unwrap_or_default();
         let key = (receipt.namespace.clone(), receipt.key.clone());
@@ -216,38 +216,38 @@ fn proof_files(truth: Rc<Truth>) -> anyhow::Result<Box<dyn Target>> {
         }));
     }
     let feed = move |input: &[u8]| {
-        let (chain, file) = match verify::read_file(&truth.chain.id, input) {
+        let (chain, file) = match verify::read_file(&vectors.chain.id, input) {
             Ok(read) => read,
             Err(error) => return Ok(error.to_string()),
         };
-        if let Some(shown) = &file.receipt {
+        if let Some(claimed) = &file.receipt {
             let body = (!file.body.is_empty()).then_some(&file.body[..]);
-            return match verify::receipt(&chain, shown, body) {
-                Ok(_) => must(
-                    *shown == receipt || same_entry(shown, &receipt),
+            return match verify::receipt(&chain, claimed, body) {
+                Ok(_) => require(
+                    *claimed == receipt || same_entry(claimed, &receipt),
                     "a forged receipt",
                 )
                 .map(|()| "a receipt".to_owned()),
                 Err(error) => Ok(error.to_string()),
             };
         }
-        if let Some(shown) = &file.map_receipt {
-            return match verify::map_receipt(&chain, shown) {
+        if let Some(claimed) = &file.map_receipt {
+            return match verify::map_receipt(&chain, claimed) {
                 Ok(found) => {
                     let known = values.get(&(found.namespace, found.key)).cloned().flatten();
-                    must(found.value == known, "a forged value or absence")?;
+                    require(found.value == known, "a forged value or absence")?;
                     Ok("a value or absence".to_owned())
                 }
                 Err(error) => Ok(error.to_string()),
             };
         }
-        let shown = file.applicant.unwrap_or_default();
-        match verify::applicant(&chain, &shown, None) {
+        let claimed = file.applicant.unwrap_or_default();
+        match verify::applicant(&chain, &claimed, None) {
             Ok(_) => Err("a forged applicant's proof".to_owned()),
             Err(error) => Ok(error.to_string()),
         }
     };
-    Ok(plain("proof_files", seeds, feed))
+    Ok(fn_target("proof_files", seeds, feed))
 }
 
 /// Only cosignatures may differ: each counts alone, and fewer may do.
@@ -259,17 +259,17 @@ fn same_entry(a: &v1::Receipt, b: &v1::Receipt) -> bool {
         && header(a) == header(b)
 }
 
-fn certificates(truth: Rc<Truth>) -> Box<dyn Target> {
-    let seeds = truth.certificates.clone();
+fn certificates(vectors: Rc<Vectors>) -> Box<dyn Target> {
+    let seeds = vectors.certificates.clone();
     let decoded = |bytes: &Vec<u8>| v1::Checkpoint::decode(&bytes[..]).unwrap_or_default();
     let known: BTreeSet<_> = seeds.iter().map(|c| decoded(c).header).collect();
-    plain("certificates", seeds, move |input| {
-        let shown = match v1::Checkpoint::decode(input) {
-            Ok(shown) => shown,
+    fn_target("certificates", seeds, move |input| {
+        let claimed = match v1::Checkpoint::decode(input) {
+            Ok(claimed) => claimed,
             Err(error) => return Ok(error.to_string()),
         };
-        match checkpoint::certify(&truth.chain.id, &truth.chain.members, &shown) {
-            Ok(_) => must(known.contains(&shown.header), "a forged certificate")
+        match checkpoint::certify(&vectors.chain.id, &vectors.chain.members, &claimed) {
+            Ok(_) => require(known.contains(&claimed.header), "a forged certificate")
                 .map(|()| "certified".to_owned()),
             Err(error) => Ok(error.to_string()),
         }
@@ -287,15 +287,15 @@ fn log_input(kind: u8, a: u64, b: u64, path: &[Hash]) -> Vec<u8> {
     input
 }
 
-fn log_proofs(truth: Rc<Truth>) -> Box<dyn Target> {
+fn log_proofs(vectors: Rc<Vectors>) -> Box<dyn Target> {
     let mut seeds = Vec::new();
-    for (index, size, path) in &truth.inclusion {
+    for (index, size, path) in &vectors.inclusion {
         seeds.push(log_input(0, *index, *size, path));
     }
-    for (old, new, path) in &truth.consistency {
+    for (old, new, path) in &vectors.consistency {
         seeds.push(log_input(1, *old, *new, path));
     }
-    plain("log_proofs", seeds, move |input| {
+    fn_target("log_proofs", seeds, move |input| {
         let Some((head, path)) = input.split_at_checked(17) else {
             return Ok("short".to_owned());
         };
@@ -311,21 +311,23 @@ fn log_proofs(truth: Rc<Truth>) -> Box<dyn Target> {
             Err(error) => return Ok(error.to_string()),
         };
         let root = |size: u64| {
-            let known = usize::try_from(size).ok().and_then(|s| truth.roots.get(s));
+            let known = usize::try_from(size)
+                .ok()
+                .and_then(|s| vectors.roots.get(s));
             (known.copied().unwrap_or(Hash::ZERO), known.is_some())
         };
         if head[0] & 1 == 0 {
             let (root, known) = root(b);
-            for (at, leaf) in (0..).zip(&truth.leaves) {
+            for (at, leaf) in (0..).zip(&vectors.leaves) {
                 if TreeHash::Sha256
                     .verify_inclusion(leaf, a, b, &path, &root)
                     .is_ok()
                 {
-                    must(at == a && known, "a leaf is proven where it is not")?;
+                    require(at == a && known, "a leaf is proven where it is not")?;
                     return Ok("included".to_owned());
                 }
             }
-            let leaf = truth.leaves.first().copied().unwrap_or(Hash::ZERO);
+            let leaf = vectors.leaves.first().copied().unwrap_or(Hash::ZERO);
             return match TreeHash::Sha256.verify_inclusion(&leaf, a, b, &path, &root) {
                 Ok(()) => Ok("included".to_owned()),
                 Err(error) => Ok(error.to_string()),
@@ -333,7 +335,7 @@ fn log_proofs(truth: Rc<Truth>) -> Box<dyn Target> {
         }
         let ((old, _), (new, _)) = (root(a), root(b));
         Ok(
-            match said(TreeHash::Sha256.verify_consistency(a, &old, b, &new, &path)) {
+            match error_as_text(TreeHash::Sha256.verify_consistency(a, &old, b, &new, &path)) {
                 Ok(()) => "consistent".to_owned(),
                 Err(error) => error,
             },
@@ -341,10 +343,10 @@ fn log_proofs(truth: Rc<Truth>) -> Box<dyn Target> {
     })
 }
 
-fn map_proofs(truth: Rc<Truth>) -> Box<dyn Target> {
-    let seeds = truth.map_proofs.iter();
+fn map_proofs(vectors: Rc<Vectors>) -> Box<dyn Target> {
+    let seeds = vectors.map_proofs.iter();
     let seeds = seeds.map(|(key, proof)| [key.as_bytes(), &proof.encode_to_vec()[..]].concat());
-    plain("map_proofs", seeds.collect(), move |input| {
+    fn_target("map_proofs", seeds.collect(), move |input| {
         let Some((key, proof)) = input.split_at_checked(32) else {
             return Ok("short".to_owned());
         };
@@ -353,10 +355,10 @@ fn map_proofs(truth: Rc<Truth>) -> Box<dyn Target> {
             Ok(proof) => proof,
             Err(error) => return Ok(error.to_string()),
         };
-        match map::verify(&truth.map_root, &key, &proof) {
+        match map::verify(&vectors.map_root, &key, &proof) {
             Ok(found) => {
-                let known = truth.map.get(&key);
-                must(
+                let known = vectors.map.get(&key);
+                require(
                     found.as_deref() == known.map(|value| &value[..]),
                     "a value or an absence is proven that is none",
                 )?;
@@ -367,14 +369,14 @@ fn map_proofs(truth: Rc<Truth>) -> Box<dyn Target> {
     })
 }
 
-fn genesis(truth: Rc<Truth>) -> Box<dyn Target> {
-    plain(
+fn genesis(vectors: Rc<Vectors>) -> Box<dyn Target> {
+    fn_target(
         "genesis",
-        vec![truth.genesis.clone()],
+        vec![vectors.genesis.clone()],
         |input| match Chain::from_bytes(input) {
             Ok(chain) => {
                 let again = canonical::encode(&chain.genesis);
-                must(again == input, "a genesis with two encodings")?;
+                require(again == input, "a genesis with two encodings")?;
                 Ok("a chain".to_owned())
             }
             Err(error) => Ok(error.to_string()),
@@ -386,7 +388,7 @@ fn one<M: Message + Default + Described>(input: &[u8]) -> Result<String, String>
     match canonical::decode::<M>(input) {
         Ok(message) => {
             let again = canonical::encode(&message);
-            must(again == input, "canonical bytes that encode otherwise")?;
+            require(again == input, "canonical bytes that encode otherwise")?;
             Ok("canonical".to_owned())
         }
         Err(error) => Ok(error.to_string()),
@@ -409,14 +411,14 @@ const MESSAGES: [Decode; 10] = [
     one::<v1::Evidence>,
 ];
 
-fn canonical(truth: Rc<Truth>) -> Box<dyn Target> {
-    let known = [&truth.genesis, &truth.receipt, &truth.body];
-    let known = known.into_iter().chain(&truth.map_receipts);
-    let all = known.chain(&truth.canonical).flat_map(|bytes| {
+fn canonical(vectors: Rc<Vectors>) -> Box<dyn Target> {
+    let known = [&vectors.genesis, &vectors.receipt, &vectors.body];
+    let known = known.into_iter().chain(&vectors.map_receipts);
+    let all = known.chain(&vectors.canonical).flat_map(|bytes| {
         let choices = 0..u8::try_from(MESSAGES.len()).unwrap_or(u8::MAX);
         choices.map(move |choice| [&[choice], &bytes[..]].concat())
     });
-    plain("canonical", all.collect(), |input| {
+    fn_target("canonical", all.collect(), |input| {
         let (choice, bytes) = input.split_first().unwrap_or((&0, &[]));
         let decode = MESSAGES[usize::from(*choice) % MESSAGES.len()];
         decode(bytes).map(|answer| format!("{}: {answer}", char::from(b'a' + choice % 10)))

@@ -1,4 +1,9 @@
-//! The list of fuzzing targets.
+//! The fuzzing targets.
+//!
+//! - `ledger`: entries, proofs, certificates and the genesis.
+//! - `passes`, `journals`: what gates and field teams read.
+//! - `frames`, `inbound`: what other members send.
+//! - `programs`: settings, key files and lists.
 
 mod frames;
 mod inbound;
@@ -18,8 +23,8 @@ pub trait Target {
     /// Runs one input. `Ok`: the kind of result. `Err`: a bug.
     fn feed(&mut self, input: &[u8]) -> Result<String, String>;
 
-    /// After a bug, where something is left behind.
-    fn renew(&mut self) {}
+    /// Discards the state that a bug may have left behind.
+    fn reset(&mut self) {}
 }
 
 /// All targets.
@@ -34,13 +39,13 @@ pub fn all() -> anyhow::Result<Vec<Box<dyn Target>>> {
 }
 
 /// A decoder that is a function.
-pub struct Plain<F> {
+pub struct FnTarget<F> {
     name: &'static str,
     seeds: Vec<Vec<u8>>,
     feed: F,
 }
 
-impl<F: FnMut(&[u8]) -> Result<String, String>> Target for Plain<F> {
+impl<F: FnMut(&[u8]) -> Result<String, String>> Target for FnTarget<F> {
     fn name(&self) -> &'static str {
         self.name
     }
@@ -55,14 +60,14 @@ impl<F: FnMut(&[u8]) -> Result<String, String>> Target for Plain<F> {
 }
 
 /// A target of a function.
-pub fn plain<F>(name: &'static str, seeds: Vec<Vec<u8>>, feed: F) -> Box<dyn Target>
+pub fn fn_target<F>(name: &'static str, seeds: Vec<Vec<u8>>, feed: F) -> Box<dyn Target>
 where
     F: FnMut(&[u8]) -> Result<String, String> + 'static,
 {
-    Box::new(Plain { name, seeds, feed })
+    Box::new(FnTarget { name, seeds, feed })
 }
 
 /// Fails unless `holds`.
-pub fn must(holds: bool, what: &str) -> Result<(), String> {
+pub fn require(holds: bool, what: &str) -> Result<(), String> {
     if holds { Ok(()) } else { Err(what.to_owned()) }
 }

@@ -20,7 +20,7 @@ use cairn_ledger::{base45, canonical, code, map};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 
-use super::{Target, must, plain};
+use super::{Target, fn_target, require};
 
 const NOW: u64 = 1_795_341_600_000;
 const CODES: u8 = 40;
@@ -200,15 +200,15 @@ fn passes(
     states: BTreeMap<Hash, v1::CodeState>,
     text_of: impl Fn(&[u8]) -> String + 'static,
 ) -> Box<dyn Target> {
-    plain(name, seeds, move |input| {
+    fn_target(name, seeds, move |input| {
         let text = text_of(input);
         if let Ok(pass) = Pass::from_text(&text) {
-            must(pass.to_text() == text, "two texts of one pass")?;
+            require(pass.to_text() == text, "two texts of one pass")?;
         }
         match gate.judge(&text, NOW, None) {
             Verdict::Accepted(proven) => {
                 let known = states.get(&proven.code);
-                must(known == Some(&proven.state), "a forged pass lets through")?;
+                require(known == Some(&proven.state), "a forged pass lets through")?;
                 Ok("accepted".to_owned())
             }
             Verdict::Rejected { why, .. } => Ok(why.to_string()),
@@ -218,15 +218,15 @@ fn passes(
 
 fn trust_files(own: Trust) -> Box<dyn Target> {
     let chain_id = own.own().chain().id;
-    plain("trust_files", vec![own.write().to_vec()], move |input| {
+    fn_target("trust_files", vec![own.write().to_vec()], move |input| {
         let read = match Trust::read(input) {
             Ok(read) => read,
             Err(error) => return Ok(error.to_string()),
         };
-        must(read.write() == input, "two spellings of one trust file")?;
+        require(read.write() == input, "two spellings of one trust file")?;
         let newest = read.own().newest().header_hash();
         let known = own.own().newest().header_hash();
-        must(
+        require(
             newest == known && read.own().chain().id == chain_id,
             "a forged trust file",
         )?;

@@ -16,7 +16,7 @@ use cairn_office::lottery::cohort::{Cohort, ColumnNames, RowRules};
 use cairn_office::problems::Problems;
 use cairn_office::table::{Table, TableError};
 
-use super::{Target, must, plain};
+use super::{Target, fn_target, require};
 
 /// A folder of this run, removed at its end.
 struct Folder(PathBuf);
@@ -82,21 +82,21 @@ pub fn all() -> anyhow::Result<Vec<Box<dyn Target>>> {
     Ok(vec![
         config_files(folder.clone()),
         key_files(folder.clone(), key_seeds.to_vec()),
-        plain("applicants", vec![APPLICANTS.into()], applicants),
+        fn_target("applicants", vec![APPLICANTS.into()], applicants),
         code_files(folder, codes.into_bytes()),
     ])
 }
 
 fn config_files(folder: Rc<Folder>) -> Box<dyn Target> {
-    plain("config", vec![CONFIG.into()], move |input| {
+    fn_target("config", vec![CONFIG.into()], move |input| {
         let mut flags = Flags::default();
         flags.config = folder.file("node.toml", input)?;
         Ok(match Config::load(flags) {
             Ok(_) => "settings".to_owned(),
             // The lines above quote the file.
             Err(error) => {
-                let said = error.to_string();
-                said.lines().last().unwrap_or_default().to_owned()
+                let message = error.to_string();
+                message.lines().last().unwrap_or_default().to_owned()
             }
         })
     })
@@ -104,7 +104,7 @@ fn config_files(folder: Rc<Folder>) -> Box<dyn Target> {
 
 fn key_files(folder: Rc<Folder>, seeds: Vec<Vec<u8>>) -> Box<dyn Target> {
     let good = seeds.clone();
-    plain("key_files", seeds, move |input| {
+    fn_target("key_files", seeds, move |input| {
         let path = folder.file("some.key", input)?;
         let of_node = match (network_key(&path), cosign_key(&path)) {
             (Ok(_), Ok(_)) => return Err("one file is two keys".to_owned()),
@@ -119,8 +119,8 @@ fn key_files(folder: Rc<Folder>, seeds: Vec<Vec<u8>>) -> Box<dyn Target> {
         let line = input.trim_ascii_end();
         let length = |key: &Vec<u8>| key.len() == line.len() + 1;
         let read = ["network", "cosign"].contains(&&of_node[..]);
-        must(!read || good.iter().any(length), "a key that is no line")?;
-        must(!read || of_node == of_tools, "node and tools read two keys")?;
+        require(!read || good.iter().any(length), "a key that is no line")?;
+        require(!read || of_node == of_tools, "node and tools read two keys")?;
         let _ = (
             key_file::author(&path),
             key_file::seed(&path),
@@ -161,7 +161,7 @@ fn applicants(input: &[u8]) -> Result<String, String> {
         let (tier, weight) = cohort.cell(row);
         let _ = (cohort.holder_key(row), cohort.inner_tags()[row]);
         let _ = IdentityRule::ResidentId.spell(cohort.identity(row));
-        must(tier < 2 && weight > 0, "a row in no tier or without weight")?;
+        require(tier < 2 && weight > 0, "a row in no tier or without weight")?;
     }
     let _ = cohort.tickets();
     if problems.is_empty() {
@@ -172,7 +172,7 @@ fn applicants(input: &[u8]) -> Result<String, String> {
 }
 
 fn code_files(folder: Rc<Folder>, seed: Vec<u8>) -> Box<dyn Target> {
-    plain("codes", vec![seed], move |input| {
+    fn_target("codes", vec![seed], move |input| {
         let path = folder.file("codes.csv", input)?;
         Ok(match codes_file::List::read(&path) {
             Ok(_) => "read".to_owned(),

@@ -17,7 +17,7 @@ use tokio::time::{Instant, Sleep};
 use tonic::body::Body;
 use tonic::{Code, Status};
 
-use super::connections::Shares;
+use super::connections::AddressLimits;
 use crate::api::errors::{Failure, overloaded, reason};
 
 /// Budget of a listener for incomplete requests: enough for 15 of the largest entries, or some ten
@@ -27,10 +27,10 @@ const LISTENER_BYTES: usize = 64 << 20;
 /// and streams limit their number.
 const SMALL: usize = 1 << 10;
 /// A message has to arrive whole within this time: the largest at 3.5 MBit/s.
-const MESSAGE_TIME: Duration = Duration::from_secs(10);
+const MESSAGE_TIMEOUT: Duration = Duration::from_secs(10);
 /// A request stream without new messages is ended after this time. It is longer than any wait for
 /// an outcome.
-pub const IDLE_TIME: Duration = Duration::from_secs(60);
+pub const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The budget of one listener.
 #[derive(Debug, Clone)]
@@ -43,18 +43,18 @@ impl Default for Budget {
 }
 
 impl Budget {
-    /// `body` of a client with these shares, bounded.
-    pub fn bound(&self, body: Body, shares: &Shares, calls: Messages) -> Bounded {
+    /// `body` of a client with these limits, bounded.
+    pub fn bound(&self, body: Body, limits: &AddressLimits, messages: Messages) -> Bounded {
         Bounded {
             body,
             arrived: 0,
             held: Held {
-                address: (shares.requests.clone(), None),
+                address: (limits.requests.clone(), None),
                 listener: (self.0.clone(), None),
             },
-            messages: calls,
+            messages,
             frames: Frames::default(),
-            due: Instant::now() + MESSAGE_TIME,
+            due: Instant::now() + MESSAGE_TIMEOUT,
             timer: None,
         }
     }
@@ -96,19 +96,19 @@ impl Bounded {
             self.arrived = open;
             self.held.set(open)?;
             let idle = open == 0;
-            self.due = Instant::now() + if idle { IDLE_TIME } else { MESSAGE_TIME };
+            self.due = Instant::now() + if idle { IDLE_TIMEOUT } else { MESSAGE_TIMEOUT };
             self.timer = None;
         }
         Ok(())
     }
 
-    fn late(&self) -> Status {
-        if self.messages == Messages::Many && self.frames.between() {
+    fn timeout_error(&self) -> Status {
+        if self.messages == Messages::Many && self.frames.is_between_messages() {
             let message = "nothing was handed in on this stream for a minute; open another";
             let failure = Failure::new(Code::Unavailable, reason::STREAM_IDLE, message);
             return failure.retry_in(Duration::from_secs(1)).into();
         }
-        let message = format!("the request did not arrive within {MESSAGE_TIME:?}");
+        let message = format!("the request did not arrive within {MESSAGE_TIMEOUT:?}");
         Failure::new(Code::DeadlineExceeded, reason::REQUEST_TOO_SLOW, message).into()
     }
 }
@@ -133,7 +133,7 @@ impl HttpBody for Bounded {
                 let sleep = || Box::pin(tokio::time::sleep_until(due));
                 let timer = body.timer.get_or_insert_with(sleep);
                 match timer.as_mut().poll(cx) {
-                    Poll::Ready(()) => Poll::Ready(Some(Err(body.late()))),
+                    Poll::Ready(()) => Poll::Ready(Some(Err(body.timeout_error()))),
                     Poll::Pending => Poll::Pending,
                 }
             }
@@ -203,7 +203,7 @@ impl Frames {
         let mut rest = data;
         let mut began = None;
         while !rest.is_empty() {
-            if self.between() {
+            if self.is_between_messages() {
                 began = Some(rest.len());
             }
             if self.head_len < HEAD {
@@ -229,7 +229,7 @@ impl Frames {
     }
 
     /// Whether no message is under way.
-    fn between(&self) -> bool {
+    fn is_between_messages(&self) -> bool {
         self.head_len == 0
     }
 }

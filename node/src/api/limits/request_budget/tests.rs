@@ -29,7 +29,7 @@ fn message(len: usize) -> Vec<u8> {
     [&[0][..], &head, &vec![7; len]].concat()
 }
 
-fn bounded(budget: &Budget, on: &Shares, kind: Messages, parts: &[Vec<u8>]) -> Bounded {
+fn bounded(budget: &Budget, on: &AddressLimits, kind: Messages, parts: &[Vec<u8>]) -> Bounded {
     let parts = parts.iter().cloned().map(Bytes::from).collect();
     budget.bound(Body::new(Parts(parts)), on, kind)
 }
@@ -56,7 +56,7 @@ fn messages_are_found_however_the_bytes_are_cut() {
         for part in bytes.chunks(cut) {
             frames.read(part);
         }
-        assert!(frames.between(), "{cut}");
+        assert!(frames.is_between_messages(), "{cut}");
     }
     let mut frames = Frames::default();
     assert_eq!(frames.read(&bytes), Some(0));
@@ -70,7 +70,11 @@ fn messages_are_found_however_the_bytes_are_cut() {
 
 #[tokio::test]
 async fn an_address_has_a_share_and_gives_it_back() {
-    let (budget, one, other) = (Budget::default(), Shares::default(), Shares::default());
+    let (budget, one, other) = (
+        Budget::default(),
+        AddressLimits::default(),
+        AddressLimits::default(),
+    );
     let large = message(ADDRESS_BYTES - HEAD);
     let mut whole = bounded(&budget, &one, Messages::One, std::slice::from_ref(&large));
     next(&mut whole).await.unwrap();
@@ -93,7 +97,7 @@ async fn all_addresses_together_have_no_more_than_the_listeners_budget() {
     let mut held = Vec::new();
     let rejected = loop {
         let parts = std::slice::from_ref(&large);
-        let mut body = bounded(&budget, &Shares::default(), Messages::One, parts);
+        let mut body = bounded(&budget, &AddressLimits::default(), Messages::One, parts);
         match next(&mut body).await {
             Ok(()) => held.push(body),
             Err(status) => break status,
@@ -105,7 +109,7 @@ async fn all_addresses_together_have_no_more_than_the_listeners_budget() {
 
 #[tokio::test]
 async fn a_stream_holds_only_the_message_under_way() {
-    let (budget, on) = (Budget::default(), Shares::default());
+    let (budget, on) = (Budget::default(), AddressLimits::default());
     let half = message(ADDRESS_BYTES / 2);
     let parts = [half.clone(), half.clone(), half[..SMALL + 9].to_vec(), half];
     let mut stream = bounded(&budget, &on, Messages::Many, &parts);
@@ -120,25 +124,30 @@ async fn a_stream_holds_only_the_message_under_way() {
 
 #[tokio::test(start_paused = true)]
 async fn who_is_slow_or_silent_is_answered_in_time() {
-    let (budget, on) = (Budget::default(), Shares::default());
+    let (budget, on) = (Budget::default(), AddressLimits::default());
     let (whole, part) = (message(10), message(10)[..8].to_vec());
     for (kind, parts, reason, within) in [
-        (Messages::One, vec![], "REQUEST_TOO_SLOW", MESSAGE_TIME),
+        (Messages::One, vec![], "REQUEST_TOO_SLOW", MESSAGE_TIMEOUT),
         (
             Messages::One,
             vec![part.clone()],
             "REQUEST_TOO_SLOW",
-            MESSAGE_TIME,
+            MESSAGE_TIMEOUT,
         ),
         // Whole, but the client never ends its side.
         (
             Messages::One,
             vec![whole.clone()],
             "REQUEST_TOO_SLOW",
-            MESSAGE_TIME,
+            MESSAGE_TIMEOUT,
         ),
-        (Messages::Many, vec![part], "REQUEST_TOO_SLOW", MESSAGE_TIME),
-        (Messages::Many, vec![whole], "STREAM_IDLE", IDLE_TIME),
+        (
+            Messages::Many,
+            vec![part],
+            "REQUEST_TOO_SLOW",
+            MESSAGE_TIMEOUT,
+        ),
+        (Messages::Many, vec![whole], "STREAM_IDLE", IDLE_TIMEOUT),
     ] {
         let began = Instant::now();
         let mut body = bounded(&budget, &on, kind, &parts);
