@@ -74,7 +74,7 @@ impl RestrictedAccess {
         };
         let appended = audit_log.append(Connection::of(request)?.caller(), what);
         appended.map_err(|error| {
-            tracing::error!(%error, "a read of what is restricted could not be put on record");
+            tracing::error!(%error, "cannot write the audit log of restricted reads");
             let message =
                 "this read cannot be put on record, so nothing is shown; the node's log says why";
             Failure::new(Code::Unavailable, reason::READ_NOT_RECORDED, message).into()

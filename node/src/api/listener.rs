@@ -175,15 +175,15 @@ impl Listener {
                         }
                         self.serve_http(stream, connection, due, &stop).await;
                     }
-                    Ok(Ok(None)) => tracing::debug!("a browser was sent to https://"),
-                    Ok(Err(error)) => tracing::debug!(%error, "no TLS"),
-                    Err(_) => tracing::debug!("TLS took too long"),
+                    Ok(Ok(None)) => tracing::debug!("redirected a browser to https://"),
+                    Ok(Err(error)) => tracing::debug!(%error, "TLS handshake failed"),
+                    Err(_) => tracing::debug!("TLS handshake timed out"),
                 },
             }
         };
         tokio::select! {
             () = serving => {}
-            () = connection.ended() => tracing::debug!("a connection makes room"),
+            () = connection.ended() => tracing::debug!("connection closed by a limit"),
         }
     }
 

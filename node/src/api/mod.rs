@@ -129,7 +129,7 @@ impl ApiServer {
             (Callers::Operator, ..) | (_, None, None) => None,
             (_, Some(tls), None) => Some(tls.acceptor.clone()),
             (_, Some(tls), Some(auditors)) => Some(tls.acceptor_for(auditors.clone())?),
-            (_, None, Some(_)) => anyhow::bail!("auditors are spoken to over TLS only"),
+            (_, None, Some(_)) => anyhow::bail!("auditors are served over TLS only"),
         };
         let connections = self.metrics.connections(callers.name());
         let listener = Listener {

@@ -226,7 +226,7 @@ fn ports(config: &Config) -> anyhow::Result<String> {
 /// How soon a member's port answers: that is one round trip, which may take so `longest`.
 fn round_trip(address: &str, longest: Duration) -> anyhow::Result<Duration> {
     let mut found = address.to_socket_addrs().with_context(|| {
-        format!("the name in {address} is not found: mend it, or this machine's DNS")
+        format!("the name in {address} is not found: fix it, or this machine's DNS")
     })?;
     let at = found.next().context("the name has no address")?;
     let began = Instant::now();

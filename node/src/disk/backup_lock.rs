@@ -46,7 +46,7 @@ pub fn wait(data: &Path) -> anyhow::Result<bool> {
     match file.try_lock() {
         Ok(()) => Ok(false),
         Err(TryLockError::WouldBlock) => {
-            tracing::info!("a backup works in the data folder: this node starts when it has ended");
+            tracing::info!("waiting for a backup that is using the data folder");
             file.lock()?;
             Ok(true)
         }

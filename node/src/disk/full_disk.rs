@@ -42,7 +42,7 @@ pub async fn wait_for_space(data: &Path) {
             break;
         }
     }
-    tracing::info!("there is space on the disk again: this node starts anew");
+    tracing::info!("there is space on the disk again: restarting");
 }
 
 /// Like [`wait_for_space`], for a node that did not start. Returns false if it was told to stop.
@@ -65,7 +65,7 @@ pub fn restart_process() -> anyhow::Result<Infallible> {
         program.arg0(name);
     }
     let error = program.args(args).exec();
-    Err(error).context("this node could not start itself anew: restart it")
+    Err(error).context("this node could not restart itself: restart it")
 }
 
 #[cfg(test)]

@@ -53,7 +53,7 @@ pub fn certificate(config: &Config) -> anyhow::Result<(String, Option<String>)> 
         Auditors::load(&auditors.certificates)?;
     }
     let Some(files) = config.tls.clone() else {
-        let found = "none: clients are spoken to in the clear";
+        let found = "none: connections of clients are not encrypted";
         return Ok((found.to_owned(), None));
     };
     let at = files.certificate.display().to_string();

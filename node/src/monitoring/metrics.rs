@@ -324,7 +324,7 @@ pub async fn serve(
             Ok((stream, _)) => stream,
             Err(error) => {
                 // Out of file descriptors, most likely: not worth a busy loop.
-                tracing::warn!(%error, "metrics: accept");
+                tracing::warn!(%error, "metrics: cannot accept a connection");
                 tokio::time::sleep(Duration::from_secs(1)).await;
                 continue;
             }
@@ -334,7 +334,7 @@ pub async fn serve(
         tokio::spawn(async move {
             let scrape = tokio::time::timeout(SCRAPE_DEADLINE, answer(stream, &registry));
             if let Ok(Err(error)) = scrape.await {
-                tracing::debug!(%error, "metrics: scrape");
+                tracing::debug!(%error, "metrics: scrape failed");
             }
             drop(permit);
         });

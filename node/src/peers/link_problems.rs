@@ -19,19 +19,19 @@ pub const STABLE_TIME: Duration = Duration::from_secs(3);
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LinkProblem {
     /// The name service does not know its host.
-    #[error("its host name is not found ({0}): mend the name, or this machine's DNS")]
+    #[error("its host name is not found ({0}): fix the name, or this machine's DNS")]
     NameNotFound(String),
     /// The host is there, and the port closed.
-    #[error("nothing listens there: start its node, or mend host and port")]
+    #[error("nothing listens there: start its node, or fix host and port")]
     Rejected,
     /// Neither a connection nor a rejection.
-    #[error("no answer from there ({0}): look at host and port, and at firewalls on the way")]
+    #[error("no answer from there ({0}): check host, port and firewalls")]
     NoAnswer(String),
     /// A connection, and no handshake.
-    #[error("what listens there does not speak as a node: mend the port, or its node hangs")]
+    #[error("what listens there does not speak as a node: fix the port, or its node hangs")]
     OtherProgram,
     /// A handshake with another key.
-    #[error("{0} answers there: mend host and port, or the network key of that node")]
+    #[error("{0} answers there: fix host and port, or the network key of that node")]
     OtherNode(String),
     /// It has no lane of this ledger.
     #[error(

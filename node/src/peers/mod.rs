@@ -212,7 +212,7 @@ impl Peers {
                 .collect()
         };
         for peer in gone {
-            tracing::info!(peer = %peer.peer, "no member any more: let in no more");
+            tracing::info!(peer = %peer.peer, "peer removed: no longer a member");
             self.transport.remove(&peer.peer).await;
         }
         for (raft_id, peer_id) in gate.others() {
@@ -265,8 +265,7 @@ impl Peers {
                 institution,
                 %configured,
                 certified = %address,
-                "the members certified another address than peers has: theirs is dialled; mend the \
-                 setting"
+                "the members certified another address than peers has: dialling the certified one; fix the setting"
             );
         }
         let mut tasks = vec![self.transport.keep_expected(&peer.link, address.clone())];
@@ -463,7 +462,7 @@ async fn accept(
             from.and_then(|from| Some((from, allow_list.peers.get(&from)?.link.clone())))
         };
         let Some((from, link)) = found else {
-            tracing::warn!(%peer, "a stream from no member was dropped");
+            tracing::warn!(%peer, "dropped a stream from a non-member");
             continue;
         };
         let inbound = inbound.clone();

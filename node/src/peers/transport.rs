@@ -611,11 +611,11 @@ fn handle_event(
                 from = %send_back_addr,
                 peer = peer_id.map(|peer| peer.to_string()),
                 %error,
-                "connection refused; this caller is not named again soon"
+                "connection refused; further ones from this host are not logged for a while"
             );
         }
         SwarmEvent::ListenerError { error, .. } => {
-            tracing::warn!(%error, "listener for peers");
+            tracing::warn!(%error, "the listener for peers failed");
         }
         SwarmEvent::ListenerClosed { reason, .. } => {
             tracing::error!(

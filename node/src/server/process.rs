@@ -184,7 +184,7 @@ fn run_in(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Result<
     let ended = waiting.block_on(ended);
     // While calls are still taken: what comes in meanwhile is forwarded to the next leader.
     waiting.block_on(raft.core.transfer_leadership(LEADERSHIP_TRANSFER_TIMEOUT));
-    tracing::info!("stopping: calls under way may end");
+    tracing::info!("stopping: draining calls in progress");
     stop.cancel();
     for thread in listening {
         join("gRPC", thread)?;
@@ -203,7 +203,7 @@ fn site(config: &Config, chain: &Chain) -> anyhow::Result<Site> {
     let site = Site::read(&config.web, &chain.id, &config.web_nodes);
     let site = site.with_context(|| format!("the page for browsers in {folder}"))?;
     match site.exists() {
-        true => tracing::info!("the page for browsers is that in {folder}"),
+        true => tracing::info!("page for browsers loaded from {folder}"),
         false => tracing::info!("no page for browsers: there is none in {folder}"),
     }
     Ok(site)
@@ -217,7 +217,7 @@ pub fn set_limits() {
         maximum: Some(0),
     };
     if let Err(error) = setrlimit(Resource::Core, no_dumps) {
-        tracing::warn!(%error, "core dumps are not forbidden: they would hold keys");
+        tracing::warn!(%error, "cannot disable core dumps, which would contain keys");
     }
     let files = getrlimit(Resource::Nofile);
     let raised = Rlimit {
@@ -257,7 +257,7 @@ async fn wait_for_exit(
     let mut hangup = signal(SignalKind::hangup())?;
     tokio::spawn(async move {
         while hangup.recv().await.is_some() {
-            tracing::info!("SIGHUP: this node goes on; it looks at its settings every few seconds");
+            tracing::info!("SIGHUP ignored: settings are reloaded every few seconds");
         }
     });
     let alarm = core.clone();
@@ -296,7 +296,7 @@ async fn wait_for_exit(
                 return;
             };
             tokio::select! { _ = term.recv() => {}, _ = interrupt.recv() => {} }
-            tracing::warn!("a second signal: ending at once");
+            tracing::warn!("second signal: exiting immediately");
             std::process::exit(130);
         });
     });
@@ -528,7 +528,7 @@ async fn follow_members(core: Core, peers: Arc<Peers>, data: PathBuf) {
                 tokio::task::spawn_blocking(move || data_folder::record_members(&data, &members))
                     .await;
             if let Ok(Err(error)) = recorded {
-                tracing::warn!(%error, "the members were not noted in the data folder");
+                tracing::warn!(%error, "cannot record the members in the data folder");
             }
         }
         if reachable.changed().await.is_err() {
@@ -611,7 +611,7 @@ fn listen(
             tokio::select! {
                 served = served => served,
                 () = drained => {
-                    tracing::warn!("{name}: calls under way were cut off after {DRAIN_TIMEOUT:?}");
+                    tracing::warn!("{name}: calls in progress were aborted after {DRAIN_TIMEOUT:?}");
                     Ok(())
                 }
             }

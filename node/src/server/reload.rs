@@ -64,7 +64,7 @@ impl Reloader {
                 Some(error) if error == last_error => {}
                 Some(error) => {
                     let line = one_line(&error);
-                    tracing::warn!("{line}; the settings from before stay in use");
+                    tracing::warn!("{line}; keeping the previous settings");
                     last_error = error;
                 }
             }
@@ -76,7 +76,7 @@ impl Reloader {
         if let (Some(auditors), Some(at)) = (&self.auditors, &config.auditors)
             && auditors.reload(&at.certificates)?
         {
-            tracing::info!("the auditors were changed");
+            tracing::info!("auditors reloaded");
         }
         Ok(())
     }
@@ -85,21 +85,18 @@ impl Reloader {
     fn apply(&self, old: &Config, new: &Config, started: &str) {
         if new.log != old.log {
             match log::set_levels(&new.log) {
-                Ok(_) => tracing::info!(levels = new.log, "the settings changed what is logged"),
-                Err(error) => tracing::warn!("log: {error}; the levels from before stay in use"),
+                Ok(_) => tracing::info!(levels = new.log, "log levels reloaded"),
+                Err(error) => tracing::warn!("log: {error}; keeping the previous levels"),
             }
         }
         if new.proxies != old.proxies {
             let mut proxies = self.proxies.write().unwrap_or_else(PoisonError::into_inner);
             proxies.clone_from(&new.proxies);
-            tracing::info!(?proxies, "the proxies were changed");
+            tracing::info!(?proxies, "proxies reloaded");
         }
         if new.witnesses != old.witnesses {
             self.witnesses.send_replace(new.witnesses.clone());
-            tracing::info!(
-                witnesses = new.witnesses.len(),
-                "the witnesses were changed"
-            );
+            tracing::info!(witnesses = new.witnesses.len(), "witnesses reloaded");
         }
         match needs_restart(&old.restart_settings(), &new.restart_settings(), started) {
             Some(true) => {

@@ -15,7 +15,7 @@ const SOCKET: &str = "NOTIFY_SOCKET";
 /// The node serves; `state` is shown by `systemctl status`.
 pub fn ready(state: &str) {
     if let Err(error) = notify(&format!("READY=1\nSTATUS={state}")) {
-        tracing::warn!(%error, "systemd could not be told that this node serves");
+        tracing::warn!(%error, "cannot notify systemd");
     }
 }
 

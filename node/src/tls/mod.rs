@@ -288,10 +288,10 @@ impl Tls {
                     .0
                     .write()
                     .unwrap_or_else(PoisonError::into_inner) = Arc::new(found);
-                tracing::info!("tls: clients are shown the new certificate");
+                tracing::info!("tls: certificate reloaded");
             }
             Err(error) => {
-                tracing::warn!("{error:#}; clients are shown the certificate from before");
+                tracing::warn!("{error:#}; keeping the previous certificate");
             }
         }
     }

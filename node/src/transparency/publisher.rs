@@ -106,7 +106,7 @@ impl Publisher {
             if grown || Instant::now() >= due {
                 match self.publish().await {
                     Ok(()) => published = Instant::now(),
-                    Err(error) => tracing::debug!(%error, "no checkpoint for tools"),
+                    Err(error) => tracing::debug!(%error, "checkpoint not published"),
                 }
                 sleep(MIN_INTERVAL).await;
                 continue;
@@ -177,7 +177,7 @@ impl Publisher {
             let (client, answer) = match answered {
                 Ok(answered) => answered,
                 Err(error) => {
-                    tracing::error!(%error, "a witness is asked no more until the settings change");
+                    tracing::error!(%error, "witness disabled until the settings change");
                     continue;
                 }
             };

@@ -118,7 +118,7 @@ impl AdminService for AdminApi {
     ) -> Result<Response<v1::SetLogLevelsResponse>, Status> {
         let levels = request.into_inner().levels;
         let before = log::set_levels(&levels).map_err(|detail| invalid("levels", detail))?;
-        tracing::info!(levels, before, "the operator changed what is logged");
+        tracing::info!(levels, before, "log levels changed by the operator");
         Ok(Response::new(v1::SetLogLevelsResponse { before }))
     }
 
@@ -151,7 +151,7 @@ impl AdminService for AdminApi {
         if checkpoint.is_none() {
             return Err(no_view());
         }
-        tracing::info!("a snapshot of the state was set aside for a backup");
+        tracing::info!("snapshot staged for a backup");
         Ok(Response::new(v1::SetSnapshotAsideResponse { checkpoint }))
     }
 }

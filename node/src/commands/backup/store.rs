@@ -226,8 +226,7 @@ impl Store {
         let found = self.read(&from, Some(folder.join(&file.name)), bar).await?;
         ensure!(
             found == file.hash,
-            "{} is damaged: its hash is {found}. Take another backup with --at; to mend those that \
-             are still to come, delete this file and back up again",
+            "{} is damaged: its hash is {found}. Take another backup with --at; to fix future backups, delete this file and back up again",
             self.display_path(&from)
         );
         Ok(())
