@@ -12,15 +12,11 @@ use cairn_consensus::{Core, Quorum, SubmitRejected};
 use cairn_ledger::admission::{self, AdmissionError, Admitted};
 use cairn_ledger::allowance::HOUR_MS;
 use cairn_ledger::apply::{self, DryRun};
-use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
-use cairn_ledger::code::Rejected;
-use cairn_ledger::code::rules::first_rejected;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds;
-use cairn_ledger::lottery::prove;
 use cairn_ledger::signers;
-use cairn_ledger::state::{StateError, StateRead};
+use cairn_ledger::state::StateError;
 use cairn_proto::v1;
 use futures::stream::FuturesOrdered;
 use futures::{FutureExt, Stream, StreamExt};
@@ -177,11 +173,10 @@ impl Submission {
         }
     }
 
-    /// Details of a rejection for the author: the invalid field, the rank at which a batch differs
-    /// from the draw, or the health code that prevents an order from taking effect. `known` are
-    /// those that the rule gave. The rest is computed here, not in each block: an order has up to a
-    /// million codes, and anybody can submit a rejected chunk again, so this runs on another
-    /// thread, for one client at a time.
+    /// Details of a rejection for the author. `known` are those that the rule gave. Those of bulk
+    /// entries come from the kind's explainer, here and not in each block. That may read a million
+    /// rows, and anybody can submit a rejected entry again, so it runs on another thread, for one
+    /// client at a time.
     async fn detail(
         &self,
         status: &v1::EntryStatus,
@@ -189,7 +184,6 @@ impl Submission {
         known: Option<String>,
         deadline: Instant,
     ) -> Result<String, StateError> {
-        use v1::{EntryKind as Kind, RejectReason as Reason};
         if status.state() != v1::EntryState::Rejected {
             return Ok(String::new());
         }
@@ -204,14 +198,8 @@ impl Submission {
             let same = rejection.filter(|rejection| rejection.reason == status.reason());
             return Ok(same.map(|rejection| rejection.detail).unwrap_or_default());
         }
-        let explained = match status.reason() {
-            Reason::BatchMismatch => kind == Kind::BatchResult,
-            Reason::CodeUnknown | Reason::CodeOtherRegion | Reason::CodeStaleSequence => {
-                kind == Kind::StatusChunk
-            }
-            _ => false,
-        };
-        let (true, Some(view)) = (explained, self.core.view()) else {
+        let explainer = kinds::explainer(kind, status.reason());
+        let (Some(explainer), Some(view)) = (explainer, self.core.view()) else {
             return Ok(String::new());
         };
         let Ok(guard) = timeout_at(deadline, self.explain_lock.clone().lock_owned()).await else {
@@ -221,10 +209,7 @@ impl Submission {
         let explain = move || {
             // Kept to the end, also when the client does not wait for it.
             let _guard = guard;
-            match kind {
-                Kind::BatchResult => differing_rank(&*view, &body),
-                _ => rejected_code(&*view, &body),
-            }
+            explainer(&*view, &body)
         };
         // It fails where the node stops.
         let explained = tokio::task::spawn_blocking(explain).await;
@@ -383,36 +368,6 @@ impl Submission {
         let ledger_ms = newest.map_or(0, |view| view.checkpoint().header().timestamp_ms);
         rejection(id, rejected, next_hour(self.core.now_ms(), ledger_ms))
     }
-}
-
-fn differing_rank(view: &dyn StateRead, body: &[u8]) -> Result<String, StateError> {
-    let Ok(batch) = canonical::decode::<v1::BatchResult>(body) else {
-        return Ok(String::new());
-    };
-    let id = Hash::from_slice(&batch.lottery_id).unwrap_or_default();
-    let rank = prove::first_difference(view, &id, &batch)?;
-    // Batches and ranks are said from 1, as in all words to people.
-    let (tier, number) = (batch.tier, u64::from(batch.batch) + 1);
-    let said = |rank| format!("batch {number} of tier {tier} differs from the draw at rank {rank}");
-    Ok(rank.map(|rank| said(rank + 1)).unwrap_or_default())
-}
-
-fn rejected_code(view: &dyn StateRead, body: &[u8]) -> Result<String, StateError> {
-    let Ok(last) = canonical::decode::<v1::StatusChunk>(body) else {
-        return Ok(String::new());
-    };
-    let said = |rejected: Rejected| {
-        let (code, expected) = (hex::encode(rejected.code), rejected.expected);
-        match (rejected.reason, rejected.found) {
-            (v1::RejectReason::CodeStaleSequence, Some(found)) => {
-                format!("code {code} has sequence {found}, the order expects {expected}")
-            }
-            (v1::RejectReason::CodeOtherRegion, _) => format!("code {code} is of another region"),
-            _ => format!("code {code} was never issued"),
-        }
-    };
-    let rejected = first_rejected(view, &last)?;
-    Ok(rejected.map(said).unwrap_or_default())
 }
 
 /// How a stream ended.
