@@ -23,13 +23,11 @@ mod pending;
 mod raft;
 mod recovery;
 mod snapshot;
+mod threads;
 mod types;
 
 pub use crate::core::Core;
-pub use crate::core::config::{
-    CoreConfig, InitError, Io, SIMULATED_RECENT, SNAPSHOT_EVERY_BLOCKS, SNAPSHOT_EVERY_BYTES,
-    SnapshotRules, StartError,
-};
+pub use crate::core::config::{CoreConfig, InitError, StartError};
 pub use crate::core::lag::Lag;
 pub use crate::core::status::{CoreStatus, PeerView};
 pub use crate::cosign::CosignError;
@@ -37,10 +35,12 @@ pub use crate::network::{
     Clock, Inbound, Lane, MAX_FRAME_BYTES, Network, NetworkError, SystemClock,
 };
 pub use crate::peers::quorum::Quorum;
-pub use crate::pending::queue::SubmitRejected;
+pub use crate::pending::rejected::SubmitRejected;
 pub use crate::raft::snapshot_transfer::receive::STALLED_AFTER;
 pub use crate::raft::timing::Timing;
 pub use crate::recovery::{backup, fsck, stopped};
+pub use crate::snapshot::rules::{SNAPSHOT_EVERY_BLOCKS, SNAPSHOT_EVERY_BYTES, SnapshotRules};
+pub use crate::threads::{Io, SIMULATED_RECENT};
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::sync::{Mutex, MutexGuard, PoisonError};

@@ -2,7 +2,6 @@
 
 use std::io;
 use std::sync::Arc;
-use std::time::Duration;
 
 use cairn_ledger::chain::Chain;
 use cairn_ledger::members;
@@ -15,52 +14,11 @@ use ed25519_dalek::SigningKey;
 use crate::cosign::CosignError;
 use crate::network::{Clock, MAX_FRAME_BYTES, Network};
 use crate::raft::timing::Timing;
-
-/// The number of blocks between two snapshots: a few minutes at some 50 blocks per second. This
-/// keeps the Raft log of small blocks short.
-pub const SNAPSHOT_EVERY_BLOCKS: u64 = 5_000;
-/// The bytes of proposals between two snapshots. The Raft log holds at most about twice as much.
-/// Each snapshot flushes a memtable, which takes the apply thread about 0.2 s.
-pub const SNAPSHOT_EVERY_BYTES: u64 = 64 << 20;
-
-/// When snapshots are made.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct SnapshotRules {
-    /// Blocks since the last snapshot.
-    pub every_blocks: u64,
-    /// Bytes of proposals since the last snapshot.
-    pub every_bytes: u64,
-}
-
-impl Default for SnapshotRules {
-    fn default() -> Self {
-        Self {
-            every_blocks: SNAPSHOT_EVERY_BLOCKS,
-            every_bytes: SNAPSHOT_EVERY_BYTES,
-        }
-    }
-}
+use crate::snapshot::rules::SnapshotRules;
+use crate::threads::Io;
 
 /// The largest block that fits into an append with its other fields.
 const MAX_BLOCK_BYTES: usize = MAX_FRAME_BYTES - (1 << 20);
-
-/// How many bytes of Raft's newest entries a simulated member keeps in memory. This is so little
-/// that it also reads entries from disk.
-pub const SIMULATED_RECENT: usize = 4 << 10;
-
-/// Whether work is done on other threads.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Io {
-    /// Apply and sync have their own threads, and forwarded signatures are verified on others.
-    Threads,
-    /// Everything runs as tasks on the calling runtime.
-    Simulated {
-        /// How long a sync takes.
-        sync: Duration,
-        /// How many bytes of Raft's newest entries stay in memory: [`SIMULATED_RECENT`], or 0.
-        recent: usize,
-    },
-}
 
 /// The parts and settings of a node's consensus.
 pub struct CoreConfig {
@@ -215,18 +173,5 @@ pub(crate) fn check_identity(store: &LogStore, raft_id: u64) -> Result<(), Start
                 detail: "not 8 bytes",
             })),
         },
-    }
-}
-
-/// Runs work that may take long on another thread or, in the simulator, on the current one.
-pub(crate) async fn off_thread<T: Send + 'static>(
-    io: Io,
-    work: impl FnOnce() -> io::Result<T> + Send + 'static,
-) -> io::Result<T> {
-    match io {
-        Io::Simulated { .. } => work(),
-        Io::Threads => tokio::task::spawn_blocking(work)
-            .await
-            .map_err(io::Error::other)?,
     }
 }

@@ -28,12 +28,12 @@ use serde::Serialize;
 
 use crate::core::shared::Shared;
 use crate::cosign::gossip;
-use crate::leadership::{lost_leader, relay};
+use crate::leadership::lost_leader;
 use crate::network::Lane;
 use crate::ordering::sequencer::timestamp_of;
 use crate::peers::message_checks::configuration::{Path, strangers};
 use crate::peers::message_checks::{Claim as _, Sent, clocks, contradicts, speaks};
-use crate::raft::network::Kind;
+use crate::peers::request_kind::Kind;
 use crate::types::{LogId, Membership, Types, to_bytes};
 
 /// The most membership changes in one answer. Each has at most 15 kB, and an answer on this lane
@@ -87,7 +87,7 @@ pub(crate) async fn handle(
                 Kind::Epochs => epochs(shared, &body),
                 Kind::RollbackCheck => rollback_check(shared, from).await,
                 Kind::TreeHead => tree_head(shared, &body),
-                Kind::Cosignatures => relay::answer(shared, &body),
+                Kind::Cosignatures => cosignatures(shared, &body),
             }
         }
     }
@@ -260,6 +260,18 @@ fn cosignature(shared: &Shared, from: u64, body: Bytes) -> Result<Bytes, String>
             Err(stopped_for(None))
         }
     }
+}
+
+/// The answer to a member that lacks cosignatures: those that this node has, and the members that
+/// it reaches.
+fn cosignatures(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
+    let request = v1::CosignaturesRequest::decode(body).map_err(|error| error.to_string())?;
+    let hash = Hash::from_slice(&request.header_hash).ok_or("a header hash has 32 bytes")?;
+    let answer = v1::CosignaturesResponse {
+        cosignatures: shared.cosigner.cosignatures_of(request.height, &hash),
+        reached: shared.links.reached().into_iter().collect(),
+    };
+    Ok(answer.encode_to_vec().into())
 }
 
 fn epochs(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {

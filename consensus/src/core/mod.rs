@@ -61,7 +61,8 @@ use crate::peers::members_clock::MembersClock;
 use crate::peers::message_checks::{FastClockLeaders, MessageChecks};
 use crate::peers::quorum::Quorum;
 use crate::pending::admitted::AdmittedCache;
-use crate::pending::queue::{Queue, SubmitRejected};
+use crate::pending::queue::Queue;
+use crate::pending::rejected::SubmitRejected;
 use crate::pending::tracker::Tracker;
 use crate::raft::handle::{self, Leadership};
 use crate::raft::log::RaftLog;
@@ -466,7 +467,7 @@ impl Core {
         &self,
         height: u64,
     ) -> Result<Vec<v1::TreeHeadSignatures>, CosignError> {
-        tree_heads::ask(&self.shared, height).await
+        tree_heads::ask(&self.shared.cosigner, &*self.shared.network, height).await
     }
 
     /// The epochs that this node knows, with their members and certified changes.

@@ -7,20 +7,17 @@ use cairn_ledger::apply;
 use cairn_ledger::checkpoint::{self, CertifiedCheckpoint, CertifyError};
 use cairn_ledger::epochs::Epochs;
 use cairn_ledger::equivocation;
-use cairn_ledger::hash::Hash;
-use cairn_ledger::header;
 use cairn_ledger::policy;
 use cairn_ledger::state::StateError;
 use cairn_proto::v1;
 use cairn_storage::EquivocationKey;
 use tokio::time::Instant;
 
-use super::{Candidate, CosignError, Cosigner, Inner, MAX_EARLY, times};
-use crate::cosign::evidence;
+use super::verify::CosignatureCheck;
+use super::{Candidate, CosignError, Cosigner, Inner, MAX_EARLY, evidence, times};
 use crate::locked;
 use crate::network::Clock as _;
 use crate::peers::log_throttle::ComplaintKind;
-use crate::peers::message_checks::Bounds;
 
 impl Cosigner {
     /// Handles the cosignature of another member. The answer contains this node's cosignature of
@@ -58,54 +55,6 @@ impl Cosigner {
             cosignature: Some(cosignature.clone()),
             header: candidate.header_bytes.clone(),
         })
-    }
-
-    /// Checks that `notice` is a valid cosignature of `member` for the header in it.
-    pub(super) fn check(&self, member: u64, notice: &v1::CosignatureNotice) -> CosignatureCheck {
-        let checked = self.try_check(member, notice);
-        if checked == CosignatureCheck::Invalid
-            && let Some(times) = self.complaints.of(member, ComplaintKind::Cosignature)
-        {
-            tracing::warn!(
-                member,
-                notice.height,
-                times,
-                "a member sent an invalid cosignature"
-            );
-        }
-        checked
-    }
-
-    pub(super) fn try_check(
-        &self,
-        member: u64,
-        notice: &v1::CosignatureNotice,
-    ) -> CosignatureCheck {
-        let (Some(hash), Some(cosignature), Ok(header)) = (
-            Hash::from_slice(&notice.header_hash),
-            &notice.cosignature,
-            header::read(&self.chain.id, &notice.header),
-        ) else {
-            return CosignatureCheck::Invalid;
-        };
-        let agrees = checkpoint::header_hash(&notice.header) == hash
-            && header.height == notice.height
-            && Bounds::now(&self.chain, &*self.clock)
-                .entry(header.height)
-                .is_ok();
-        if !agrees || !checkpoint::is_well_formed(cosignature) {
-            return CosignatureCheck::Invalid;
-        }
-        let epochs = self.epochs.borrow().clone();
-        let Some(members) = epochs.set(header.epoch) else {
-            return CosignatureCheck::UnknownEpoch;
-        };
-        let signer = checkpoint::verify_cosignature_once(&self.chain, members, &hash, cosignature);
-        if signer.is_ok_and(|signer| signer.raft_id == member) {
-            CosignatureCheck::Valid
-        } else {
-            CosignatureCheck::Invalid
-        }
     }
 
     /// Stores a cosignature for a block that this node has not computed yet.
@@ -343,15 +292,6 @@ impl Cosigner {
     fn header_at(&self, height: u64) -> Result<Option<Bytes>, CosignError> {
         Ok(apply::header_at(&*self.store, height)?)
     }
-}
-
-/// The result of checking a cosignature.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum CosignatureCheck {
-    Valid,
-    Invalid,
-    /// The header belongs to an epoch that this node does not know yet.
-    UnknownEpoch,
 }
 
 pub(super) fn certify(

@@ -17,7 +17,7 @@ use tokio::time::Instant;
 use crate::cosign::{CosignError, Cosigner};
 use crate::network::{Lane, Network, NetworkError};
 use crate::peers::links::Links;
-use crate::raft::network::Kind;
+use crate::peers::request_kind::Kind;
 
 /// A cosignature without an answer after this time is sent again.
 const DEADLINE: Duration = Duration::from_secs(1);

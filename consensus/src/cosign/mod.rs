@@ -11,11 +11,22 @@
 //! - A member's cosignature of another header than this node's is stored as evidence and reported,
 //!   and never counts.
 //!
-//! The sequencer and the rules decide which blocks are checkpoints. `gossip` sends the
-//! cosignatures.
+//! The sequencer and the rules decide which blocks are checkpoints. This file signs them;
+//! the other modules:
+//!
+//! - `gossip`: sends this member's cosignatures to all others.
+//! - `verify`, `collect`: verify those of the others, and collect them into certificates.
+//! - `relay`: cosignatures that come through a third member.
+//! - `evidence`: proofs that a member cosigned two headers at one height.
+//! - `observer`: the newest cosignature of each member.
+//! - `epochs`: which members cosign, across membership changes.
+//! - `times`: cosignatures from clocks that were wrong.
+//! - `tree_heads`: signatures for other transparency log tools.
+//! - `progress`, `error`: what the sequencer and the core learn of all this.
 
 mod collect;
 mod epochs;
+mod error;
 mod evidence;
 pub(crate) mod gossip;
 mod observer;
@@ -26,6 +37,7 @@ mod relay;
 mod tests;
 mod times;
 pub(crate) mod tree_heads;
+mod verify;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -45,14 +57,14 @@ use ed25519_dalek::SigningKey;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use self::collect::CosignatureCheck;
 pub(crate) use self::epochs::{held, others};
+pub use self::error::CosignError;
+use self::evidence::Contradictions;
 use self::observer::Observer;
 pub(crate) use self::observer::RollbackVerdict;
-pub use self::progress::CosignError;
 pub(crate) use self::progress::Progress;
 pub(crate) use self::relay::Wanted;
-use crate::cosign::evidence::Contradictions;
+use self::verify::CosignatureCheck;
 use crate::ledger_state::LedgerState;
 use crate::locked;
 use crate::peers::heights::Heights;

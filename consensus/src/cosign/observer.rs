@@ -5,7 +5,10 @@
 //! write is not synced by itself, but with the next sync of the log. When a node starts, it asks
 //! the others for its own newest cosignature. An answer counts only if that cosignature is valid,
 //! so a lying member stops nobody. "No cosignature" and "height 0", the genesis, are different
-//! answers. Whom to ask, and for how long, is in `rollback`.
+//! answers. Whom to ask, and for how long, is in `recovery::rollback`.
+//!
+//! These cosignatures also show how far ledger time and the clocks have come. So a timestamp in the
+//! Raft log that is ahead of real time is accepted if clocks were wrong when it was made.
 
 use std::collections::BTreeMap;
 
@@ -15,10 +18,11 @@ use cairn_proto::v1;
 use cairn_storage::{Durability, LogError, LogStore, Slot};
 use prost::Message as _;
 
-use super::collect::CosignatureCheck;
-use super::{CosignError, Cosigner};
+use super::verify::CosignatureCheck;
+use super::{CosignError, Cosigner, others};
 use crate::locked;
 use crate::peers::log_throttle::ComplaintKind;
+use crate::peers::message_checks::clocks::MAX_AHEAD_MS;
 
 /// The newest cosignature of each member.
 #[derive(Debug, Default)]
@@ -149,5 +153,39 @@ impl Cosigner {
             shown_by,
             seen: notice.height,
         })
+    }
+}
+
+/// A timestamp counts only if more than one other member cosigned it, because one may lie.
+const MORE_THAN_ONE: usize = 2;
+
+/// The timestamp of the newest block that `member` cosigned.
+fn ledger_time(observer: &Observer, member: u64) -> u64 {
+    let header = observer.of(member).map(|notice| notice.header.clone());
+    let header = header.and_then(|header| v1::Header::decode(header).ok());
+    header.map_or(0, |header| header.timestamp_ms)
+}
+
+impl Cosigner {
+    /// The latest timestamp that an honest leader may have made. Ledger time has reached it,
+    /// according to blocks that this member or more than one other cosigned; or clocks had reached
+    /// it, namely this member's own at its last cosignature, or the members' time since this node's
+    /// start (`shown_ms`).
+    pub(crate) fn latest_stamp_ms(&self, shown_ms: u64) -> u64 {
+        let epochs = self.epochs.borrow().clone();
+        let inner = locked(&self.inner);
+        let others = others(&epochs, self.me);
+        let mut times: Vec<u64> = others.map(|id| ledger_time(&inner.observer, id)).collect();
+        times.sort_unstable();
+        let enough = MORE_THAN_ONE.max(times.len() / 2);
+        let place = times.len().checked_sub(enough);
+        let ledger_ms = place.map_or(0, |place| times[place]);
+        let ledger_ms = ledger_ms.max(ledger_time(&inner.observer, self.me));
+        let own = inner.observer.of(self.me);
+        let own_ms = own.and_then(|notice| notice.cosignature.as_ref());
+        let shown_ms = shown_ms.max(own_ms.map_or(0, |cosignature| cosignature.cosigned_at_ms));
+        // Nothing is added to ledger time here: otherwise a leader could advance it without limit
+        // in small steps.
+        ledger_ms.max(shown_ms.saturating_add(MAX_AHEAD_MS))
     }
 }

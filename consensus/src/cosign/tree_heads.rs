@@ -11,10 +11,9 @@ use cairn_proto::v1;
 use futures::future::join_all;
 use prost::Message as _;
 
-use crate::core::shared::Shared;
 use crate::cosign::{CosignError, Cosigner, others};
-use crate::network::Lane;
-use crate::raft::network::Kind;
+use crate::network::{Lane, Network};
+use crate::peers::request_kind::Kind;
 
 /// The deadline for an answer. Without it, the member's signature is missing in this tree head.
 const DEADLINE: Duration = Duration::from_secs(1);
@@ -40,14 +39,15 @@ impl Cosigner {
 
 /// The signatures of all members that answer, beginning with this one.
 pub(crate) async fn ask(
-    shared: &Shared,
+    cosigner: &Cosigner,
+    network: &dyn Network,
     height: u64,
 ) -> Result<Vec<v1::TreeHeadSignatures>, CosignError> {
-    let own = shared.cosigner.sign_tree_head(height)?;
+    let own = cosigner.sign_tree_head(height)?;
     let request = Kind::TreeHead.frame(&v1::TreeHeadRequest { height }.encode_to_vec());
-    let epochs = shared.cosigner.epochs().borrow().clone();
-    let answers = others(&epochs, shared.me).map(|member| {
-        let call = shared.network.call(member, Lane::Control, request.clone());
+    let epochs = cosigner.epochs().borrow().clone();
+    let answers = others(&epochs, cosigner.me).map(|member| {
+        let call = network.call(member, Lane::Control, request.clone());
         async {
             let answer = tokio::time::timeout(DEADLINE, call).await.ok()?.ok()?;
             v1::TreeHeadSignatures::decode(answer).ok()

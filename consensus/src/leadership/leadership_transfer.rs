@@ -16,8 +16,7 @@ use tokio::time::Instant;
 
 use crate::locked;
 use crate::network::Network;
-use crate::raft::handle::RaftHandle;
-use crate::recovery::rollback::vote_for_nobody;
+use crate::raft::handle::{RaftHandle, vote_for_nobody};
 
 /// How long a member may take to become the leader when it is asked to: one round of votes.
 const TRANSFER: Duration = Duration::from_millis(1_000);

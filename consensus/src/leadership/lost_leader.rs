@@ -19,8 +19,7 @@ use tokio::time::Instant;
 use crate::network::Network;
 use crate::peers::links::Links;
 use crate::peers::message_checks::MessageChecks;
-use crate::raft::handle::{Leadership, RaftHandle};
-use crate::recovery::rollback::NOBODY;
+use crate::raft::handle::{Leadership, NOBODY, RaftHandle};
 use crate::types::Types;
 
 /// A closed connection is opened again at once if the leader still runs. This time is shorter than

@@ -12,8 +12,6 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
-use cairn_ledger::hash::Hash;
 use cairn_ledger::policy;
 use cairn_proto::v1;
 use futures::stream::{FuturesUnordered, StreamExt as _};
@@ -21,13 +19,12 @@ use prost::Message as _;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::core::shared::Shared;
 use crate::cosign::{CosignError, Cosigner, Wanted, gossip, others};
 use crate::leadership::leadership_transfer::HandOver;
 use crate::network::{Lane, Network};
 use crate::peers::links::Links;
+use crate::peers::request_kind::Kind;
 use crate::raft::handle::Leadership;
-use crate::raft::network::Kind;
 
 /// How long to wait for a certificate before asking the others. Over the slowest link that the
 /// default settings allow, a certificate takes three round trips.
@@ -158,18 +155,6 @@ fn better_placed(members: &v1::MemberSet, leader: &Placed, others: &[Placed]) ->
         .filter(|other| policy::satisfies(members, &reached(other)))
         .max_by_key(|other| (reached(other).len(), Reverse(other.0)))
         .map(|(id, _)| *id)
-}
-
-/// The answer to a member that lacks cosignatures: those that this node has, and the members that
-/// it reaches.
-pub(crate) fn answer(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
-    let request = v1::CosignaturesRequest::decode(body).map_err(|error| error.to_string())?;
-    let hash = Hash::from_slice(&request.header_hash).ok_or("a header hash has 32 bytes")?;
-    let answer = v1::CosignaturesResponse {
-        cosignatures: shared.cosigner.cosignatures_of(request.height, &hash),
-        reached: shared.links.reached().into_iter().collect(),
-    };
-    Ok(answer.encode_to_vec().into())
 }
 
 #[cfg(test)]

@@ -22,9 +22,9 @@ use tokio::time::Instant;
 use crate::cosign::Cosigner;
 use crate::leadership::leadership_transfer::HandOver;
 use crate::network::{Lane, Network, NetworkError};
+use crate::peers::request_kind::Kind;
 use crate::raft::handle::{Leadership, RaftHandle};
 use crate::raft::log::Durable;
-use crate::raft::network::Kind;
 
 /// The interval at which a leader checks itself.
 const LOOK_EVERY: Duration = Duration::from_millis(50);

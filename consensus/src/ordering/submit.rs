@@ -18,15 +18,16 @@ use tokio::sync::watch;
 use tokio::task::JoinError;
 use tokio::time::Instant;
 
-use crate::core::config::Io;
 use crate::cosign::Cosigner;
 use crate::network::{Clock, Lane, Network};
 use crate::peers::log_throttle::ComplaintKind;
 use crate::peers::quorum::Quorum;
 use crate::pending::admitted::AdmittedCache;
-use crate::pending::queue::{Queue, SubmitRejected};
+use crate::pending::queue::Queue;
+use crate::pending::rejected::SubmitRejected;
 use crate::pending::tracker::{PendingEntry, Tracker};
 use crate::raft::handle::Leadership;
+use crate::threads::Io;
 use cairn_storage::StateStore;
 
 /// The most entries in a forwarded batch. It is far shorter than a frame may be, so that a slow

@@ -14,3 +14,4 @@ pub(crate) mod log_throttle;
 pub(crate) mod members_clock;
 pub(crate) mod message_checks;
 pub(crate) mod quorum;
+pub(crate) mod request_kind;

@@ -8,4 +8,5 @@
 
 pub(crate) mod admitted;
 pub(crate) mod queue;
+pub(crate) mod rejected;
 pub(crate) mod tracker;

@@ -5,12 +5,14 @@ use std::sync::Arc;
 
 use openraft::ServerState;
 use openraft::async_runtime::watch::WatchReceiver as _;
+use openraft::raft::VoteRequest;
+use openraft::type_config::alias::CommittedLeaderIdOf;
 use tokio::sync::watch;
 
 use crate::peers::message_checks::MessageChecks;
 use crate::raft::log_hashes::LogHashes;
 use crate::raft::state_machine::StateMachine;
-use crate::types::Types;
+use crate::types::{LogId, Types, Vote};
 
 /// openraft's handle.
 pub(crate) type RaftHandle = openraft::Raft<Types, StateMachine>;
@@ -87,5 +89,32 @@ pub(crate) async fn shut_down_when(raft: RaftHandle, mut stopped: watch::Receive
         && let Err(error) = raft.shutdown().await
     {
         tracing::warn!(%error, "Raft did not end by itself");
+    }
+}
+
+/// No member has this `raft_id`. A vote for it uses up this node's vote in a term.
+pub(crate) const NOBODY: u64 = 0;
+
+/// Makes this node vote for nobody in `term`, so that it neither votes nor starts an election in
+/// this term or an earlier one. If it leads in an earlier one, it stops leading. Returns false if
+/// Raft has ended.
+///
+/// Raft records this vote like any other. The node still follows a leader of the term.
+pub(crate) async fn vote_for_nobody(raft: &RaftHandle, term: u64) -> bool {
+    loop {
+        let own = |state: &openraft::RaftState<Types>| state.vote_ref().leader_id.term;
+        match raft.with_raft_state(own).await {
+            Ok(own) if own >= term => return true,
+            Ok(_) => {}
+            Err(_) => return false,
+        }
+        // With the highest log id and the flag for a leadership transfer, Raft always accepts this
+        // request.
+        let log_id = LogId::new(CommittedLeaderIdOf::<Types>::new(u64::MAX), u64::MAX);
+        let mut request = VoteRequest::new(Vote::new(term, NOBODY), Some(log_id));
+        request.leadership_transfer = true;
+        if raft.vote(request).await.is_err() {
+            return false;
+        }
     }
 }

@@ -19,10 +19,10 @@ use openraft::storage::{IOFlushed, RaftLogReader, RaftLogStorage};
 use openraft::{LogState, OptionalSend};
 use tokio::sync::watch;
 
-use crate::core::config::Io;
 use crate::locked;
 use crate::raft::entry_cache::Recent;
 use crate::raft::log_hashes::LogHashes;
+use crate::threads::Io;
 use crate::types::{Entry, LogId, MAX_APPEND_BYTES, Types, Vote, from_bytes, to_bytes, to_record};
 
 /// The most callbacks that wait for the sync thread. openraft has far fewer at a time.

@@ -27,8 +27,8 @@ use crate::cosign::{Cosigner, gossip, others};
 use crate::network::{Lane, Network};
 use crate::peers::links::Links;
 use crate::peers::log_throttle::ComplaintKind;
+use crate::peers::request_kind::Kind;
 use crate::raft::handle::RaftHandle;
-use crate::raft::network::Kind;
 use crate::types::StoredMembership;
 
 /// How often the configuration is checked if no change was reported.

@@ -2,7 +2,7 @@
 //!
 //! Appends are pipelined in order on their own lane, with limits on their number and bytes, and a
 //! deadline for progress. Heartbeats, votes, pre-votes and leadership transfers use the control
-//! lane, where appends cannot delay them. Snapshots have their own lane (`send`).
+//! lane, where appends cannot delay them. Snapshots have their own lane (`snapshot_transfer`).
 
 use std::collections::VecDeque;
 use std::future::Future;
@@ -10,7 +10,6 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::{BufMut, Bytes, BytesMut};
 use futures::Stream;
 use futures::future::Either;
 use futures::stream::{FuturesOrdered, StreamExt};
@@ -29,12 +28,13 @@ use openraft::{EmptyNode, OptionalSend, RPCTypes, RaftNetworkFactory, RaftNetwor
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::core::config::Io;
 use crate::network::{Lane, Network, NetworkError};
 use crate::peers::message_checks::{Claim, MessageChecks, Sent};
+use crate::peers::request_kind::Kind;
 use crate::raft::log_hashes::LogHashes;
 use crate::raft::snapshot_transfer::send;
 use crate::snapshot::{SnapshotData, Snapshots};
+use crate::threads::Io;
 use crate::types::{Entry, LogId, Types, Vote, to_bytes};
 
 /// The most appends to one peer that wait for their answers: enough to use a link fully during a
@@ -43,46 +43,6 @@ pub const MAX_APPENDS_IN_FLIGHT: usize = 8;
 
 /// An append stream is restarted if its oldest request has no answer after this time.
 pub const PROGRESS_DEADLINE: Duration = Duration::from_secs(5);
-
-/// The kind of a request, in the first byte on the control and append lanes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[repr(u8)]
-pub(crate) enum Kind {
-    Vote = 1,
-    PreVote = 2,
-    Append = 3,
-    TransferLeader = 4,
-    Cosignature = 5,
-    Epochs = 6,
-    RollbackCheck = 7,
-    TreeHead = 8,
-    Cosignatures = 9,
-}
-
-impl Kind {
-    pub(crate) fn split(request: &Bytes) -> Option<(Kind, Bytes)> {
-        let kind = match request.first()? {
-            1 => Kind::Vote,
-            2 => Kind::PreVote,
-            3 => Kind::Append,
-            4 => Kind::TransferLeader,
-            5 => Kind::Cosignature,
-            6 => Kind::Epochs,
-            7 => Kind::RollbackCheck,
-            8 => Kind::TreeHead,
-            9 => Kind::Cosignatures,
-            _ => return None,
-        };
-        Some((kind, request.slice(1..)))
-    }
-
-    pub(crate) fn frame(self, body: &[u8]) -> Bytes {
-        let mut frame = BytesMut::with_capacity(1 + body.len());
-        frame.put_u8(self as u8);
-        frame.put_slice(body);
-        frame.freeze()
-    }
-}
 
 /// Creates a client for each peer.
 pub struct RaftNetworks {
@@ -154,22 +114,6 @@ type Failure = RPCError<Types>;
 type Answer = Result<AppendEntriesResponse<Types>, Failure>;
 
 impl Peer {
-    pub(crate) fn target(&self) -> u64 {
-        self.target
-    }
-
-    pub(crate) fn network(&self) -> &Arc<dyn Network> {
-        &self.network
-    }
-
-    pub(crate) fn snapshots(&self) -> &Arc<Snapshots> {
-        &self.snapshots
-    }
-
-    pub(crate) fn io(&self) -> Io {
-        self.io
-    }
-
     async fn call<Q: Claim + Serialize, A: Claim + DeserializeOwned>(
         &self,
         lane: Lane,
@@ -291,7 +235,13 @@ impl RaftNetworkV2<Types> for Peer {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
-        send::send(self, vote, snapshot, cancel).await
+        let peer = send::Destination {
+            target: self.target,
+            network: self.network.clone(),
+            snapshots: self.snapshots.clone(),
+            io: self.io,
+        };
+        send::send(&peer, vote, snapshot, cancel).await
     }
 
     async fn transfer_leader(

@@ -6,9 +6,9 @@ use std::time::Duration;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use tokio::sync::watch;
 
-use crate::core::config::{Io, off_thread};
 use crate::raft::handle::RaftHandle;
 use crate::snapshot::Snapshots;
+use crate::threads::{Io, off_thread};
 use crate::types::LogId;
 
 /// How long to wait for the end of a purge, which is only logged.

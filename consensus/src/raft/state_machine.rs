@@ -20,9 +20,9 @@ use tokio::sync::{mpsc, oneshot, watch};
 
 use crate::apply::applier::{Applier, ReadEntry};
 use crate::apply::installer::Installer;
-use crate::core::config::{Io, off_thread};
 use crate::raft::log::Durable;
 use crate::snapshot::{RaftSnapshot, SnapshotData, Snapshots};
+use crate::threads::{Io, off_thread};
 use crate::types::{Applied, Entry, LogId, SnapshotMeta, StoredMembership, Types};
 
 /// The most entries in a batch for the apply thread: enough that the cost of a batch does not

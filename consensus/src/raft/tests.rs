@@ -20,7 +20,6 @@ use tokio::sync::watch;
 
 use crate::apply::applier::{self, Applier};
 use crate::apply::installer::Installer;
-use crate::core::config::{Io, SIMULATED_RECENT, SnapshotRules};
 use crate::cosign::Cosigner;
 use crate::ledger_state::LedgerState;
 use crate::network::SystemClock;
@@ -28,6 +27,8 @@ use crate::peers::members_clock::MembersClock;
 use crate::raft::log::{Durable, RaftLog};
 use crate::raft::state_machine::StateMachine;
 use crate::snapshot::Snapshots;
+use crate::snapshot::rules::SnapshotRules;
+use crate::threads::{Io, SIMULATED_RECENT};
 use crate::types::{Runtime, Types};
 
 /// The folder of one test, which is removed at its end.

@@ -26,12 +26,12 @@ use cairn_storage::{DatabaseVersions, StateStore};
 use tokio::time::Instant;
 
 use crate::apply::applier::ensure_genesis;
-use crate::apply::installer::{check_state, rejected};
-use crate::core::config::{Io, off_thread};
 use crate::cosign;
 use crate::peers::message_checks::configuration::{Path, strangers};
 use crate::recovery::replay::{Replay, log_id, position_of};
+use crate::snapshot::verify::{check_state, rejected};
 use crate::snapshot::{Snapshots, certificate_in};
+use crate::threads::{Io, off_thread};
 use crate::types::{Membership, Position, StoredMembership, place_of, to_bytes};
 
 /// How long to wait for a certified checkpoint of the current state. A busy ledger certifies

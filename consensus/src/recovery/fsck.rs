@@ -14,9 +14,9 @@ use cairn_ledger::foreign::{self, Checked};
 use cairn_ledger::{apply, checkpoint};
 use cairn_storage::{Disk, Guarded, LogStore, SignGuard, StateStore};
 
-use crate::apply::installer::{check_certificates, rejected};
 use crate::recovery::replay::{each_entry, position_of};
 use crate::secret;
+use crate::snapshot::verify::{check_certificates, rejected};
 
 /// What an undamaged Raft log contains.
 #[derive(Debug, Clone)]

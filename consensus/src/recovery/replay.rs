@@ -18,8 +18,8 @@ use openraft::EntryPayload;
 use openraft::type_config::alias::CommittedLeaderIdOf;
 use prost::Message as _;
 
-use crate::apply::installer::rejected;
 use crate::secret;
+use crate::snapshot::verify::rejected;
 use crate::types::{
     Entry, LogId, Position, StoredMembership, Types, from_bytes, place_of, to_bytes,
 };

@@ -19,8 +19,6 @@ use std::time::Duration;
 use cairn_proto::v1;
 use futures::stream::{FuturesUnordered, StreamExt};
 use openraft::async_runtime::watch::WatchReceiver as _;
-use openraft::raft::VoteRequest;
-use openraft::type_config::alias::CommittedLeaderIdOf;
 use prost::Message as _;
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -28,9 +26,9 @@ use tokio::time::Instant;
 use crate::cosign::{CosignError, Cosigner, RollbackVerdict, gossip, others};
 use crate::network::{Lane, Network};
 use crate::peers::message_checks::MessageChecks;
-use crate::raft::handle::RaftHandle;
-use crate::raft::network::Kind;
-use crate::types::{LogId, Types, Vote, place_of};
+use crate::peers::request_kind::Kind;
+use crate::raft::handle::{RaftHandle, vote_for_nobody};
+use crate::types::place_of;
 
 /// The deadline for an answer, after which the member is asked again.
 const DEADLINE: Duration = Duration::from_secs(1);
@@ -38,8 +36,6 @@ const DEADLINE: Duration = Duration::from_secs(1);
 const PAUSE: Duration = Duration::from_millis(100);
 /// After this time, the log says that this node waits, and for which members.
 const PATIENCE: Duration = Duration::from_secs(10);
-/// No member has this `raft_id`. A vote for it uses up this node's vote in a term.
-pub(crate) const NOBODY: u64 = 0;
 
 /// Asks the other members what this node voted for and signed.
 pub(crate) struct RollbackCheck {
@@ -153,30 +149,6 @@ impl RollbackCheck {
                 return (member, answer);
             }
             tokio::time::sleep(PAUSE).await;
-        }
-    }
-}
-
-/// Makes this node vote for nobody in `term`, so that it neither votes nor starts an election in
-/// this term or an earlier one. If it leads in an earlier one, it stops leading. Returns false if
-/// Raft has ended.
-///
-/// Raft records this vote like any other. The node still follows a leader of the term.
-pub(crate) async fn vote_for_nobody(raft: &RaftHandle, term: u64) -> bool {
-    loop {
-        let own = |state: &openraft::RaftState<Types>| state.vote_ref().leader_id.term;
-        match raft.with_raft_state(own).await {
-            Ok(own) if own >= term => return true,
-            Ok(_) => {}
-            Err(_) => return false,
-        }
-        // With the highest log id and the flag for a leadership transfer, Raft always accepts this
-        // request.
-        let log_id = LogId::new(CommittedLeaderIdOf::<Types>::new(u64::MAX), u64::MAX);
-        let mut request = VoteRequest::new(Vote::new(term, NOBODY), Some(log_id));
-        request.leadership_transfer = true;
-        if raft.vote(request).await.is_err() {
-            return false;
         }
     }
 }

@@ -20,9 +20,9 @@ use cairn_storage::{DatabaseVersions, Disk, LogStore, StateStore};
 use openraft::EntryPayload;
 
 use crate::apply::applier::ensure_genesis;
-use crate::apply::installer::rejected;
 use crate::cosign;
 use crate::recovery::replay::{Replay, each_entry, position_of};
+use crate::snapshot::verify::rejected;
 
 /// The disks of a stopped node.
 pub struct Stopped<'a> {

@@ -11,8 +11,8 @@ use cairn_ledger::apply::{self, Place};
 use tokio::time::Instant;
 
 use super::{Snapshots, StoredSnapshot};
-use crate::core::config::{Io, off_thread};
 use crate::locked;
+use crate::threads::{Io, off_thread};
 use crate::types::{Position, from_bytes, place_of};
 
 /// Before a snapshot is sent, a new one is made if the newest one is behind by this fraction of the

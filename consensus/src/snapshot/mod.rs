@@ -6,10 +6,16 @@
 //! newer snapshot finds the log after it. A snapshot that is being sent is kept, with the log after
 //! it. The Raft database, with votes and sign guard, is in no snapshot.
 //!
-//! Files and folders are in `cairn_storage::database_versions`, sending in `raft_network`,
-//! receiving in `receiver`, verification in `installer`, and purging in `purge`.
+//! Files and folders are in `cairn_storage::database_versions`, sending and receiving in
+//! `raft::snapshot_transfer`, installing in `apply::installer`, and purging in `raft::purge`.
+//!
+//! - `rules`: how often snapshots are made.
+//! - `fresh`: a new snapshot for a member that needs one.
+//! - `verify`: verifies a received snapshot or a backup.
 
 mod fresh;
+pub(crate) mod rules;
+pub(crate) mod verify;
 
 use std::fmt;
 use std::io;
@@ -23,8 +29,8 @@ use prost::Message as _;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 
-use crate::core::config::SnapshotRules;
 use crate::locked;
+use crate::snapshot::rules::SnapshotRules;
 use crate::types::{Position, SnapshotMeta, from_bytes, to_bytes};
 
 /// How many snapshots are kept. The newest is sent, and the log is purged below the oldest.

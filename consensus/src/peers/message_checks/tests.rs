@@ -1,7 +1,7 @@
 use openraft::type_config::alias::CommittedLeaderIdOf;
 
 use super::*;
-use crate::raft::snapshot_transfer::send::Request;
+use crate::raft::snapshot_transfer::Request;
 use crate::types::{Entry, Membership, SnapshotMeta, StoredMembership, to_bytes};
 
 const HOUR_MS: u64 = 3_600_000;

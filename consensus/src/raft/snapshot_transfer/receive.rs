@@ -2,7 +2,7 @@
 //!
 //! Only the leader that this node follows may send one. There is one transfer at a time, into its
 //! own database version, with no more bytes than were announced and than fit on the disk. Frames
-//! come in order, and are acknowledged once they are on disk. [`installer::check`] verifies all of
+//! come in order, and are acknowledged once they are on disk. [`verify::check`] verifies all of
 //! the snapshot against its certificate before it is used, and Raft continues from the log index in
 //! the certified header.
 //!
@@ -25,14 +25,13 @@ use tokio::task::JoinHandle;
 use tokio::time::Instant;
 
 use crate::apply::applier::Applier;
-use crate::apply::installer;
-use crate::core::config::{Io, off_thread};
 use crate::cosign::Cosigner;
 use crate::peers::message_checks::configuration::{Path, strangers};
 use crate::peers::message_checks::{MessageChecks, contradicts};
 use crate::raft::handle::RaftHandle;
-use crate::raft::snapshot_transfer::send::{Answer, Request};
-use crate::snapshot::{Checked, RaftSnapshot, SnapshotData};
+use crate::raft::snapshot_transfer::{Answer, Request};
+use crate::snapshot::{Checked, RaftSnapshot, SnapshotData, verify};
+use crate::threads::{Io, off_thread};
 use crate::types::{SnapshotMeta, StoredMembership, Types, Vote, place_of, to_bytes};
 
 /// The most files in a snapshot. At 64 MiB each, this allows some terabytes.
@@ -378,7 +377,7 @@ impl Receiver {
         let (store, meta) = (self.store.clone(), now.meta.clone());
         let work = move || {
             let disk = versions.received().map_err(io::Error::other)?;
-            installer::check(&chain, &disk, &certified, &meta, &store)
+            verify::check(&chain, &disk, &certified, &meta, &store)
         };
         Ok(match self.io {
             Io::Threads => tokio::task::spawn_blocking(work),

@@ -6,6 +6,7 @@
 //! keep the snapshot and the Raft log after it until then.
 
 use std::future::Future;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -13,14 +14,13 @@ use futures::stream::{FuturesOrdered, StreamExt};
 use openraft::errors::{ReplicationClosed, StreamingError, Unreachable};
 use openraft::raft::SnapshotResponse;
 use prost::Message as _;
-use serde::{Deserialize, Serialize};
 
-use crate::core::config::off_thread;
-use crate::network::Lane;
-use crate::peers::message_checks::Claim;
-use crate::raft::network::Peer;
-use crate::snapshot::{RaftSnapshot, SnapshotData, StoredSnapshot};
-use crate::types::{LogId, Payload, SnapshotMeta, Types, Vote, from_bytes, to_bytes};
+use super::{Answer, Request};
+use crate::network::{Lane, Network};
+use crate::snapshot::{RaftSnapshot, SnapshotData, Snapshots, StoredSnapshot};
+use crate::threads::Io;
+use crate::threads::off_thread;
+use crate::types::{Payload, Types, Vote, from_bytes, to_bytes};
 
 /// Bytes of a file in one frame: an eighth of the lane's limit, so that a frame is acknowledged in
 /// time over a slow link.
@@ -34,60 +34,12 @@ const CHECKED_A_SECOND: u64 = 4 << 20;
 /// The time that a receiver may need in addition. If it takes longer, the transfer is abandoned.
 const CHECK_BEGINS_WITHIN: Duration = Duration::from_secs(60);
 
-/// A request of the sender.
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) enum Request {
-    /// Offers a snapshot. The answer says from where on to send it.
-    Offer {
-        meta: SnapshotMeta,
-        /// An encoded `cairn.v1.Checkpoint`.
-        certificate: Vec<u8>,
-        /// The names and lengths of the files.
-        files: Vec<(String, u64)>,
-    },
-    /// A part of the file with the index `file`.
-    Chunk {
-        transfer: u64,
-        file: u32,
-        offset: u64,
-        bytes: Payload,
-    },
-    /// Everything is sent. Asks the receiver to verify and install it.
-    Finish { transfer: u64 },
-}
-
-/// An answer of the receiver.
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) enum Answer {
-    /// Continue sending from here.
-    Go {
-        transfer: u64,
-        file: u32,
-        offset: u64,
-    },
-    /// The snapshot is being verified.
-    Checking,
-    /// The snapshot is installed, or is not needed.
-    Done,
-}
-
-/// These requests contain no vote. The receiver checks that they come from the leader that it
-/// follows.
-impl Claim for Request {
-    fn vote(&self) -> Option<&Vote> {
-        None
-    }
-
-    fn log_ids(&self) -> impl Iterator<Item = &LogId> {
-        let meta = match self {
-            Request::Offer { meta, .. } => Some(meta),
-            Request::Chunk { .. } | Request::Finish { .. } => None,
-        };
-        meta.into_iter().flat_map(|meta| {
-            let members = meta.last_membership.log_id().iter();
-            meta.last_log_id.iter().chain(members)
-        })
-    }
+/// The member that a snapshot is sent to, and what sending needs.
+pub(crate) struct Destination {
+    pub(crate) target: u64,
+    pub(crate) network: Arc<dyn Network>,
+    pub(crate) snapshots: Arc<Snapshots>,
+    pub(crate) io: Io,
 }
 
 type Failure = StreamingError<Types>;
@@ -98,7 +50,7 @@ fn unreachable(detail: impl ToString) -> Failure {
 
 /// Sends `snapshot`, until it is installed or `cancel` is ready.
 pub(crate) async fn send(
-    peer: &Peer,
+    peer: &Destination,
     vote: Vote,
     snapshot: RaftSnapshot,
     cancel: impl Future<Output = ReplicationClosed>,
@@ -111,13 +63,13 @@ pub(crate) async fn send(
     };
     // Raft tries again every second while a member is away. A new snapshot for each attempt would
     // cost disk space and shorten the log, which the member may need when it returns.
-    if !peer.network().connected(peer.target()) {
+    if !peer.network.connected(peer.target) {
         return Err(unreachable("not connected"));
     }
     // This may be a newer snapshot than the one that Raft knows, after which Raft will continue
     // with the log. Raft's is held until the end, so that the log after it is kept.
     let sent = async {
-        let fresh = peer.snapshots().fresh(&snapshot, peer.io()).await;
+        let fresh = peer.snapshots.fresh(&snapshot, peer.io).await;
         let snapshot = &fresh.map_err(unreachable)?;
         Sending { peer, snapshot }.run().await?;
         Ok(SnapshotResponse::new(vote))
@@ -125,7 +77,7 @@ pub(crate) async fn send(
     tokio::select! {
         sent = sent => {
             if let Err(error) = &sent {
-                tracing::warn!(to = peer.target(), %error, "a snapshot of the state was not sent");
+                tracing::warn!(to = peer.target, %error, "a snapshot of the state was not sent");
             }
             sent
         }
@@ -134,7 +86,7 @@ pub(crate) async fn send(
 }
 
 struct Sending<'a> {
-    peer: &'a Peer,
+    peer: &'a Destination,
     snapshot: &'a StoredSnapshot,
 }
 
@@ -145,13 +97,13 @@ impl Sending<'_> {
     }
 
     async fn call(&self, request: Bytes) -> Result<Answer, Failure> {
-        let (network, to) = (self.peer.network(), self.peer.target());
+        let (network, to) = (&self.peer.network, self.peer.target);
         let answer = network.call(to, Lane::Snapshot, request).await;
         from_bytes(&answer.map_err(unreachable)?).map_err(unreachable)
     }
 
     async fn run(&self) -> Result<(), Failure> {
-        let versions = self.peer.snapshots().versions();
+        let versions = self.peer.snapshots.versions();
         let files = versions.files(self.snapshot.height).map_err(unreachable)?;
         let files: Vec<(String, u64)> = files.into_iter().map(|f| (f.name, f.bytes)).collect();
         let offer = Request::Offer {
@@ -174,7 +126,7 @@ impl Sending<'_> {
         };
         let bytes = files.iter().map(|(_, bytes)| bytes).sum::<u64>();
         tracing::info!(
-            to = self.peer.target(),
+            to = self.peer.target,
             height = self.snapshot.height,
             bytes,
             file,
@@ -238,9 +190,9 @@ impl Sending<'_> {
     }
 
     async fn read(&self, name: String, offset: u64) -> Result<Bytes, Failure> {
-        let versions = self.peer.snapshots().versions().clone();
+        let versions = self.peer.snapshots.versions().clone();
         let height = self.snapshot.height;
-        off_thread(self.peer.io(), move || {
+        off_thread(self.peer.io, move || {
             versions
                 .read_file(height, &name, offset, CHUNK_BYTES)
                 .map_err(std::io::Error::other)

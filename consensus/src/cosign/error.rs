@@ -1,0 +1,85 @@
+//! Errors of cosigning. Each of them stops the node.
+
+use cairn_ledger::hash::Hash;
+use cairn_ledger::state::StateError;
+use cairn_storage::{GuardRejected, LogError, StoreError};
+
+/// Why a node must stop.
+#[derive(Debug, thiserror::Error)]
+pub enum CosignError {
+    /// This node computed another header than the one that it signed at this height. Keep its
+    /// folder for an investigation, and replace the node under a new `raft_id`.
+    #[error("block {height} is {computed} here, but this node signed {signed}")]
+    Contradiction {
+        /// The height of the block.
+        height: u64,
+        /// The hash in the sign guard.
+        signed: Hash,
+        /// The hash that this node computed.
+        computed: Hash,
+    },
+    /// The members certified another header than the one that this node computed.
+    #[error("block {height} is {computed} here, but the members certified {certified}")]
+    Diverged {
+        /// The height of the block.
+        height: u64,
+        /// The hash in the certificate.
+        certified: Hash,
+        /// The hash that this node computed.
+        computed: Hash,
+    },
+    /// This node signed a header that is missing in its sign guard.
+    #[error(
+        "this node's data is older than what it signed: its sign guard holds {}, and member {shown_by} \
+         has its cosignature of block {seen}. {}. Only if the newer data are lost for good, keep these \
+         folders, and replace this node under a new raft_id (cairn member propose)",
+        Held(*.held),
+        newer_data(*.held)
+    )]
+    Older {
+        /// The height in the sign guard, if there is one.
+        held: Option<u64>,
+        /// The member that sent the cosignature, or this node if its own ledger has it.
+        shown_by: u64,
+        /// The height of the cosigned header.
+        seen: u64,
+    },
+    /// A record beside the Raft log could not be read or written.
+    #[error("the Raft log: {0}")]
+    Log(#[from] LogError),
+    /// The sign guard rejected a header, or could not record it.
+    #[error("the sign guard: {0}")]
+    Guard(#[from] GuardRejected),
+    /// The state could not be read or written.
+    #[error(transparent)]
+    State(#[from] StateError),
+    /// The state could not be written.
+    #[error(transparent)]
+    Store(#[from] StoreError),
+}
+
+/// Where the newer data of a node may be, and what to do.
+fn newer_data(held: Option<u64>) -> &'static str {
+    match held {
+        None => {
+            "Probably its data disk is not mounted, or data names another folder: stop the node, mount \
+             the disk, and start it again"
+        }
+        Some(_) => {
+            "These folders are an old copy: stop the node, look for the newer folder, also on a disk that \
+             is not mounted, and start the node on that one"
+        }
+    }
+}
+
+/// The height in a sign guard, for messages.
+struct Held(Option<u64>);
+
+impl std::fmt::Display for Held {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self.0 {
+            None => write!(f, "nothing"),
+            Some(height) => write!(f, "block {height}"),
+        }
+    }
+}

@@ -1,0 +1,128 @@
+//! The reasons for which a submitted entry is not queued.
+
+use crate::peers::quorum::Quorum;
+
+/// Why an entry was not queued. It may be submitted again later, to any node.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum SubmitRejected {
+    /// Too few members answer. Submit the entry again later.
+    #[error("{0}; submit the entry again when more members run")]
+    NoQuorum(Quorum),
+    /// No leader is known; an election takes about a second.
+    #[error("no leader is known; try again in a second")]
+    NoLeader,
+    /// The leader, or this node, has too many entries waiting. Try again later.
+    #[error("the queue is full; try again later")]
+    QueueFull,
+    /// Too many blocks are committed but not certified, because cosigning members are missing.
+    #[error("too much is committed but uncertified; cosigning members are missing")]
+    TailTooLong,
+    /// The leader did not answer. Whether it queued the entry is unknown; submitting it again is
+    /// safe.
+    #[error("the leader did not answer; submitting again is safe")]
+    Unreachable,
+    /// The leader's admission rejected the entry.
+    #[error("the leader's admission rejected the entry")]
+    Invalid,
+    /// An approval that the rules require is missing. A block would leave the entry out.
+    #[error("not all have approved whose approval the rules ask for; add it and submit again")]
+    ApprovalMissing,
+    /// A key that signed belongs to no registered author. A block would leave the entry out.
+    #[error(
+        "a key that signed is no author's, or was replaced or revoked; sign with the key in use, or have the members register its office: cairn entry new author-register"
+    )]
+    SignerUnknown,
+    /// Somebody approved whose approval the rules do not require. A block would leave the entry
+    /// out.
+    #[error("somebody approved whose approval the rules do not ask for; leave it out")]
+    ApprovalUnexpected,
+    /// The author has used up its hourly quota. Blocks leave out its entries until the next full
+    /// hour.
+    #[error(
+        "this author had as much recorded, or rejected, as anybody may in an hour; mend what was rejected, and submit again after the next full hour"
+    )]
+    AllowanceSpent,
+    /// The ledger's edition of the rules does not know the entry's kind, or one of its fields.
+    #[error(
+        "the ledger's rules do not know this entry yet; leave out what is new in it, or have the members change to a later edition: cairn rules propose"
+    )]
+    EditionTooEarly,
+    /// This node has stopped taking part. Use another one.
+    #[error("this node has stopped; use another")]
+    Stopped,
+}
+
+impl SubmitRejected {
+    /// What a leader answers to a member that forwards entries.
+    const ALL: [SubmitRejected; 11] = [
+        SubmitRejected::NoLeader,
+        SubmitRejected::QueueFull,
+        SubmitRejected::TailTooLong,
+        SubmitRejected::Unreachable,
+        SubmitRejected::Invalid,
+        SubmitRejected::ApprovalMissing,
+        SubmitRejected::ApprovalUnexpected,
+        SubmitRejected::SignerUnknown,
+        SubmitRejected::AllowanceSpent,
+        SubmitRejected::EditionTooEarly,
+        SubmitRejected::Stopped,
+    ];
+
+    /// The reason as a stable identifier, for `google.rpc.ErrorInfo.reason` and between members.
+    pub fn reason(&self) -> &'static str {
+        match self {
+            SubmitRejected::NoQuorum(_) => "NO_QUORUM",
+            SubmitRejected::NoLeader => "NO_LEADER",
+            SubmitRejected::QueueFull => "QUEUE_FULL",
+            SubmitRejected::TailTooLong => "UNCERTIFIED_TAIL_TOO_LONG",
+            SubmitRejected::Unreachable => "LEADER_UNREACHABLE",
+            SubmitRejected::Invalid => "ENTRY_INVALID",
+            SubmitRejected::ApprovalMissing => "APPROVAL_MISSING",
+            SubmitRejected::ApprovalUnexpected => "APPROVAL_UNEXPECTED",
+            SubmitRejected::SignerUnknown => "SIGNER_UNKNOWN",
+            SubmitRejected::AllowanceSpent => "ALLOWANCE_SPENT",
+            SubmitRejected::EditionTooEarly => "EDITION_TOO_EARLY",
+            SubmitRejected::Stopped => "NODE_STOPPED",
+        }
+    }
+
+    /// Whether the reason is the entry or its author, and not the state of the nodes.
+    pub fn is_of_the_entry(&self) -> bool {
+        matches!(
+            self,
+            SubmitRejected::Invalid
+                | SubmitRejected::ApprovalMissing
+                | SubmitRejected::ApprovalUnexpected
+                | SubmitRejected::SignerUnknown
+                | SubmitRejected::AllowanceSpent
+                | SubmitRejected::EditionTooEarly
+        )
+    }
+
+    pub(crate) fn from_reason(reason: &str) -> Result<(), SubmitRejected> {
+        if reason.is_empty() {
+            return Ok(());
+        }
+        let known = Self::ALL.into_iter().find(|r| r.reason() == reason);
+        // The reason is unknown, because the leader has a later version. In any case, the entry is
+        // not queued.
+        Err(known.unwrap_or(SubmitRejected::Unreachable))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reason_travels_and_an_unknown_one_is_still_a_rejection() {
+        for rejected in SubmitRejected::ALL {
+            assert_eq!(
+                SubmitRejected::from_reason(rejected.reason()),
+                Err(rejected)
+            );
+        }
+        assert_eq!(SubmitRejected::from_reason(""), Ok(()));
+        assert!(SubmitRejected::from_reason("LATER_VERSION").is_err());
+    }
+}

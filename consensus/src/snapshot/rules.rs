@@ -1,0 +1,26 @@
+//! How often snapshots are made.
+
+/// The number of blocks between two snapshots: a few minutes at some 50 blocks per second. This
+/// keeps the Raft log of small blocks short.
+pub const SNAPSHOT_EVERY_BLOCKS: u64 = 5_000;
+/// The bytes of proposals between two snapshots. The Raft log holds at most about twice as much.
+/// Each snapshot flushes a memtable, which takes the apply thread about 0.2 s.
+pub const SNAPSHOT_EVERY_BYTES: u64 = 64 << 20;
+
+/// When snapshots are made.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SnapshotRules {
+    /// Blocks since the last snapshot.
+    pub every_blocks: u64,
+    /// Bytes of proposals since the last snapshot.
+    pub every_bytes: u64,
+}
+
+impl Default for SnapshotRules {
+    fn default() -> Self {
+        Self {
+            every_blocks: SNAPSHOT_EVERY_BLOCKS,
+            every_bytes: SNAPSHOT_EVERY_BYTES,
+        }
+    }
+}
