@@ -4,21 +4,15 @@ use std::io;
 use std::sync::Arc;
 
 use cairn_ledger::chain::Chain;
-use cairn_ledger::members;
 use cairn_ledger::state::StateError;
-use cairn_storage::{
-    DatabaseVersions, Disk, Durability, LogError, LogStore, Slot, StateStore, StoreError,
-};
+use cairn_storage::{DatabaseVersions, Disk, LogError, StoreError};
 use ed25519_dalek::SigningKey;
 
 use crate::cosign::CosignError;
-use crate::network::{Clock, MAX_FRAME_BYTES, Network};
+use crate::network::{Clock, Network};
 use crate::raft::timing::Timing;
 use crate::snapshot::rules::SnapshotRules;
 use crate::threads::Io;
-
-/// The largest block that fits into an append with its other fields.
-const MAX_BLOCK_BYTES: usize = MAX_FRAME_BYTES - (1 << 20);
 
 /// The parts and settings of a node's consensus.
 pub struct CoreConfig {
@@ -122,56 +116,4 @@ pub enum InitError {
     /// Raft rejected the request, or has stopped.
     #[error("Raft: {0}")]
     Raft(String),
-}
-
-/// Whether the ledger must already list this node with its key.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Standing {
-    Member,
-    Joining,
-}
-
-pub(crate) fn check_blocks(chain: &Chain) -> Result<(), StartError> {
-    let bytes = chain.limits().max_block_bytes;
-    if bytes as usize > MAX_BLOCK_BYTES {
-        let most = MAX_BLOCK_BYTES;
-        return Err(StartError::BlocksTooLarge { bytes, most });
-    }
-    Ok(())
-}
-
-/// Checks that the newest members in the state include this one, with its key.
-pub(crate) fn check_member(
-    store: &StateStore,
-    raft_id: u64,
-    key: &SigningKey,
-) -> Result<(), StartError> {
-    let set = members::newest(store)?.unwrap_or_default();
-    let mut members = set.members.iter();
-    let member = members
-        .find(|member| member.raft_id == raft_id)
-        .ok_or(StartError::NotAMember { raft_id })?;
-    if member.cosign_key[..] == key.verifying_key().as_bytes()[..] {
-        Ok(())
-    } else {
-        Err(StartError::WrongKey { raft_id })
-    }
-}
-
-/// Checks that the Raft folder belongs to this node. The first start writes the `raft_id` to it.
-pub(crate) fn check_identity(store: &LogStore, raft_id: u64) -> Result<(), StartError> {
-    match store.get_meta(Slot::Identity)? {
-        None => {
-            let identity = raft_id.to_be_bytes();
-            Ok(store.put_meta(Slot::Identity, &identity, Durability::Synced)?)
-        }
-        Some(found) => match found[..].try_into().map(u64::from_be_bytes) {
-            Ok(found) if found == raft_id => Ok(()),
-            Ok(found) => Err(StartError::OtherNode { found, raft_id }),
-            Err(_) => Err(StartError::Log(LogError::Damaged {
-                place: "the node's identity".to_owned(),
-                detail: "not 8 bytes",
-            })),
-        },
-    }
 }

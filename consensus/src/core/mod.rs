@@ -2,21 +2,24 @@
 //!
 //! [`Core::start`] continues from what the node's disks hold. Entries are submitted with
 //! [`Core::submit`] and [`Core::wait`]; [`Core::view`] and [`Core::certified`] return what is
-//! certified. A node that stopped taking part ([`CoreStatus::stopped`]) still answers reads. The
-//! parts that do the work are in other modules.
+//! certified. A node that stopped taking part ([`CoreStatus::stopped`]) still answers reads.
+//!
+//! - `config`: what a start needs, and why it fails.
+//! - `start`: opens the disks, starts Raft and spawns every task. `shared` holds the result.
+//! - `inbound`: answers the requests of other members.
+//! - `status`, `lag`, `quorum_monitor`: what operators and clients learn of this node.
 
 pub(crate) mod config;
 mod inbound;
 pub(crate) mod lag;
 mod quorum_monitor;
-pub(crate) mod shared;
+mod shared;
+mod start;
 pub(crate) mod status;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::hash::{BuildHasher as _, RandomState};
 use std::io;
-use std::sync::atomic::AtomicU64;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -29,52 +32,24 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::state::StateError;
 use cairn_ledger::upgrade::RulesSchedule;
 use cairn_proto::v1;
-use cairn_storage::{EquivocationKey, LogStore, SignGuard, StateStore, StoreError, View};
+use cairn_storage::{EquivocationKey, View};
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::errors::{InitializeError, RaftError};
 use openraft::{EmptyNode, ServerState};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::apply::applier::{self, Applier};
-use crate::apply::installer::Installer;
-use crate::core::config::{
-    CoreConfig, InitError, Standing, StartError, check_blocks, check_identity, check_member,
-};
-use crate::core::inbound;
-use crate::core::lag::{self, Lag};
-use crate::core::quorum_monitor::QuorumMonitor;
-use crate::core::shared::Shared;
-use crate::core::status::{CoreStatus, PeerView};
-use crate::cosign::{CosignError, Cosigner, gossip, others, tree_heads};
-use crate::leadership::leadership_transfer::HandOver;
-use crate::leadership::relay::Relay;
-use crate::leadership::step_down::LeaderMonitor;
-use crate::leadership::{heartbeat, lost_leader};
-use crate::ledger_state::LedgerState;
+use self::config::{CoreConfig, InitError, StartError};
+use self::lag::Lag;
+use self::shared::Shared;
+use self::start::StartMode;
+use self::status::{CoreStatus, PeerView};
+use crate::cosign::{CosignError, others, tree_heads};
 use crate::locked;
 use crate::network::{Clock as _, Inbound, Lane};
-use crate::ordering::sequencer::Sequencer;
-use crate::ordering::submit::Submitter;
-use crate::peers::links::Links;
-use crate::peers::members_clock::MembersClock;
-use crate::peers::message_checks::{FastClockLeaders, MessageChecks};
 use crate::peers::quorum::Quorum;
-use crate::pending::admitted::AdmittedCache;
-use crate::pending::queue::Queue;
 use crate::pending::rejected::SubmitRejected;
-use crate::pending::tracker::Tracker;
-use crate::raft::handle::{self, Leadership};
-use crate::raft::log::RaftLog;
-use crate::raft::membership::Follower;
-use crate::raft::network::RaftNetworks;
-use crate::raft::purge;
-use crate::raft::snapshot_transfer::receive::Receiver;
-use crate::raft::state_machine::StateMachine;
 use crate::recovery::backup;
-use crate::recovery::rollback::RollbackCheck;
-use crate::snapshot::Snapshots;
-use crate::types::Runtime;
 
 /// How long forming a cluster waits for the other members, which may still be starting.
 const FORM: Duration = Duration::from_secs(15);
@@ -90,251 +65,18 @@ impl Core {
     /// what it voted for and signed before. If the cluster is not formed yet, it waits for
     /// [`Core::initialize`] on this node or another.
     pub async fn start(config: CoreConfig) -> Result<Core, StartError> {
-        Self::start_as(config, Standing::Member).await
+        Self::start_as(config, StartMode::Member).await
     }
 
     /// Starts a node that will become a member, or whose key will change. The ledger need not list
     /// it yet. It cosigns from the first epoch that does.
     pub async fn join(config: CoreConfig) -> Result<Core, StartError> {
-        Self::start_as(config, Standing::Joining).await
+        Self::start_as(config, StartMode::Joining).await
     }
 
-    async fn start_as(config: CoreConfig, standing: Standing) -> Result<Core, StartError> {
-        let CoreConfig {
-            raft_id: me,
-            chain,
-            cosign_key,
-            raft_disk,
-            ledger,
-            snapshots,
-            network,
-            clock,
-            timing,
-            io,
-            seed,
-        } = config;
-        check_blocks(&chain)?;
-        let log_store = Arc::new(LogStore::open(raft_disk)?);
-        check_identity(&log_store, me)?;
-        let guard = SignGuard::open(log_store.clone())?;
-        let store = StateStore::open(ledger.current().map_err(StoreError::from)?, &chain.id)?;
-        let store = Arc::new(store);
-        applier::ensure_genesis(&chain, &store)?;
-        let purged = applier::purged_up_to(&store, &log_store)?;
-        let snapshots = Arc::new(Snapshots::open(ledger, store.clone(), snapshots, purged)?);
-        if standing == Standing::Member {
-            check_member(&store, me, &cosign_key)?;
-        }
-
-        let clock = Arc::new(MembersClock::new(clock));
-        let admitted = Arc::new(AdmittedCache::default());
-        let tracker = Arc::new(Tracker::default());
-        let queue = Arc::new(Queue::default());
-        let ledger = Arc::new(LedgerState::of(store.clone()));
-        let cosigner = Arc::new(Cosigner::open(
-            me,
-            chain.clone(),
-            cosign_key,
-            clock.clone(),
-            guard,
-            ledger.clone(),
-        )?);
-        let applier = Arc::new(Applier::open(
-            chain.clone(),
-            ledger.clone(),
-            admitted.clone(),
-            tracker.clone(),
-            cosigner.clone(),
-            queue.clone(),
-            snapshots.clone(),
-        )?);
-        let installer = Arc::new(Installer {
-            snapshots: snapshots.clone(),
-            log: log_store.clone(),
-            ledger: ledger.clone(),
-            applier: applier.clone(),
-            cosigner: cosigner.clone(),
-            tracker: tracker.clone(),
-        });
-        let raft_config = Arc::new(timing.raft(&format!("cairn {}", chain.id))?);
-        let log = RaftLog::new(log_store, io)?;
-        let (hashes, sync_times) = (log.hashes(), log.sync_times());
-        let durable = log.durable();
-        let machine = StateMachine::new(applier.clone(), log.durable(), installer, io)?;
-        let checks = MessageChecks::new(me, chain.clone(), clock.clone());
-        let networks = RaftNetworks::new(
-            checks.clone(),
-            network.clone(),
-            snapshots.clone(),
-            hashes.clone(),
-            io,
-        );
-        let seed = seed.unwrap_or_else(|| RandomState::new().hash_one(me));
-        let raft = openraft::Raft::new(me, raft_config, networks, log, machine);
-        let raft = Runtime::scope(seed, raft)
-            .await
-            .map_err(|error| StartError::Raft(error.to_string()))?;
-
-        let (leadership, leadership_seen) = watch::channel(Leadership::default());
-        let (stopped, stopped_seen) = watch::channel(None);
-        let (ready, _) = watch::channel(false);
-        let (quorum, quorum_seen) = watch::channel(None);
-        let (lag, _) = watch::channel(Lag::Unknown);
-        let submitter = Arc::new(Submitter {
-            chain: chain.clone(),
-            store: store.clone(),
-            admitted,
-            tracker: tracker.clone(),
-            queue: queue.clone(),
-            cosigner: cosigner.clone(),
-            network: network.clone(),
-            clock: clock.clone(),
-            leadership: leadership_seen.clone(),
-            stopped: stopped_seen.clone(),
-            quorum: quorum_seen,
-            deadline: timing.forward,
-            io,
-        });
-        let links = Arc::new(Links::new(timing.longest_round_trip()));
-        let quorum_monitor = QuorumMonitor {
-            me,
-            raft: raft.clone(),
-            network: network.clone(),
-            links: links.clone(),
-            stopped: stopped_seen.clone(),
-            quorum: quorum.clone(),
-            heard: timing.election.1 * 4 / 3,
-        };
-        let hand_over = Arc::new(HandOver::new(me, raft.clone(), network.clone()));
-        let leader_monitor = LeaderMonitor {
-            me,
-            raft: raft.clone(),
-            network: network.clone(),
-            hand_over: hand_over.clone(),
-            cosigner: cosigner.clone(),
-            durable,
-            election: timing.election,
-        };
-        let relay = Relay {
-            me,
-            cosigner: cosigner.clone(),
-            network: network.clone(),
-            links: links.clone(),
-            hand_over: hand_over.clone(),
-            leadership: leadership_seen.clone(),
-            stopped: stopped.clone(),
-        };
-        let limits = chain.limits();
-        let sequencer = Sequencer {
-            raft: raft.clone(),
-            queue: queue.clone(),
-            cosigner: cosigner.clone(),
-            clock: clock.clone(),
-            hashes: hashes.clone(),
-            max_entries: limits.max_block_entries as usize,
-            max_bytes: limits.max_block_bytes as usize,
-        };
-        let mut tasks = vec![
-            tokio::spawn(handle::follow(
-                raft.clone(),
-                checks.clone(),
-                hashes.clone(),
-                leadership,
-                stopped.clone(),
-            )),
-            tokio::spawn(handle::shut_down_when(raft.clone(), stopped_seen)),
-            tokio::spawn(lost_leader::watch(
-                raft.clone(),
-                checks.clone(),
-                (network.clone(), links.clone()),
-                ready.subscribe(),
-                leadership_seen.clone(),
-            )),
-            tokio::spawn(leader_monitor.run(leadership_seen.clone())),
-            tokio::spawn(quorum_monitor.run()),
-            tokio::spawn(lag::follow(me, cosigner.clone(), lag.clone())),
-            tokio::spawn(relay.run()),
-            tokio::spawn(heartbeat::beat(
-                raft.clone(),
-                timing.heartbeat,
-                leadership_seen.clone(),
-            )),
-            tokio::spawn(sequencer.run(leadership_seen)),
-            tokio::spawn(submitter.clone().follow_leader()),
-            tokio::spawn(gossip::renew(
-                cosigner.clone(),
-                timing.renew,
-                stopped.clone(),
-            )),
-            tokio::spawn(purge::keep(
-                snapshots.clone(),
-                raft.clone(),
-                cosigner.certified(),
-                io,
-                stopped.clone(),
-            )),
-        ];
-        let receiver = Arc::new(Receiver {
-            chain: chain.clone(),
-            store: store.clone(),
-            versions: snapshots.versions().clone(),
-            applier,
-            cosigner: cosigner.clone(),
-            raft: raft.clone(),
-            checks: checks.clone(),
-            io,
-            transfers: Arc::default(),
-        });
-        let (reachable, _) = watch::channel(Arc::new(v1::MemberSet::default()));
-        let follower = Follower {
-            me,
-            raft: raft.clone(),
-            cosigner: cosigner.clone(),
-            network: network.clone(),
-            links: links.clone(),
-            stopped: stopped.clone(),
-            reachable: reachable.clone(),
-        };
-        tasks.extend(follower.spawn());
-        let rollback_check = RollbackCheck {
-            checks: checks.clone(),
-            raft: raft.clone(),
-            cosigner: cosigner.clone(),
-            network: network.clone(),
-            ready: ready.clone(),
-            stopped: stopped.clone(),
-        };
-        tasks.push(tokio::spawn(rollback_check.run()));
-        Ok(Core {
-            shared: Arc::new(Shared {
-                me,
-                ledger,
-                chain,
-                store,
-                network,
-                raft,
-                cosigner,
-                snapshots,
-                receiver,
-                submitter,
-                tracker,
-                queue,
-                stopped,
-                ready,
-                reachable,
-                checks,
-                clock,
-                hashes,
-                sync_times,
-                fast_clock_leaders: FastClockLeaders::default(),
-                hand_over,
-                links,
-                lag,
-                quorum,
-                handed_over: AtomicU64::new(0),
-                tasks: Mutex::new(tasks),
-            }),
-        })
+    async fn start_as(config: CoreConfig, mode: StartMode) -> Result<Core, StartError> {
+        let shared = Arc::new(start::start(config, mode).await?);
+        Ok(Core { shared })
     }
 
     /// Forms the cluster of the genesis members. An operator does this once, on one node.

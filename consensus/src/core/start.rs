@@ -1,0 +1,456 @@
+//! Starts a member: opens its disks, starts Raft, and spawns its tasks.
+//!
+//! The order of the steps and of the spawns determines the simulator's trace of each seed.
+
+use std::hash::{BuildHasher as _, RandomState};
+use std::sync::atomic::AtomicU64;
+use std::sync::{Arc, Mutex};
+
+use cairn_ledger::chain::Chain;
+use cairn_ledger::members;
+use cairn_storage::{Durability, LogError, LogStore, SignGuard, Slot, StateStore, StoreError};
+use ed25519_dalek::SigningKey;
+use tokio::sync::watch;
+use tokio::task::JoinHandle;
+
+use super::config::{CoreConfig, StartError};
+use super::lag::{self, Lag};
+use super::quorum_monitor::QuorumMonitor;
+use super::shared::Shared;
+use crate::apply::applier::{self, Applier};
+use crate::apply::installer::Installer;
+use crate::cosign::{Cosigner, gossip};
+use crate::leadership::leadership_transfer::HandOver;
+use crate::leadership::relay::Relay;
+use crate::leadership::step_down::LeaderMonitor;
+use crate::leadership::{heartbeat, lost_leader};
+use crate::ledger_state::LedgerState;
+use crate::network::MAX_FRAME_BYTES;
+use crate::ordering::sequencer::Sequencer;
+use crate::ordering::submit::Submitter;
+use crate::peers::links::Links;
+use crate::peers::members_clock::MembersClock;
+use crate::peers::message_checks::{FastClockLeaders, MessageChecks};
+use crate::pending::admitted::AdmittedCache;
+use crate::pending::queue::Queue;
+use crate::pending::tracker::Tracker;
+use crate::raft::handle::{self, Leadership, RaftHandle};
+use crate::raft::log::{Durable, RaftLog, SyncTimes};
+use crate::raft::log_hashes::LogHashes;
+use crate::raft::membership::Follower;
+use crate::raft::network::RaftNetworks;
+use crate::raft::purge;
+use crate::raft::snapshot_transfer::receive::Receiver;
+use crate::raft::state_machine::StateMachine;
+use crate::recovery::rollback::RollbackCheck;
+use crate::snapshot::Snapshots;
+use crate::types::Runtime;
+
+/// The largest block that fits into an append with its other fields.
+const MAX_BLOCK_BYTES: usize = MAX_FRAME_BYTES - (1 << 20);
+
+/// Whether the ledger must already list this node with its key.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum StartMode {
+    Member,
+    Joining,
+}
+
+/// Starts the member on its disks.
+pub(super) async fn start(config: CoreConfig, mode: StartMode) -> Result<Shared, StartError> {
+    check_blocks(&config.chain)?;
+    let stores = open_stores(&config)?;
+    if mode == StartMode::Member {
+        check_member(&stores.state, config.raft_id, &config.cosign_key)?;
+    }
+    let ledger = open_ledger(&config, stores)?;
+    let raft = start_raft(&config, &ledger).await?;
+    let durable = raft.durable.clone();
+    let (publisher, leadership) = watch::channel(Leadership::default());
+    let mut shared = assemble(&config, ledger, raft, &leadership);
+
+    let mut tasks = Vec::new();
+    tasks.extend(spawn_raft_watchers(&shared, publisher));
+    tasks.extend(spawn_monitors(&config, &shared, &leadership, durable));
+    tasks.extend(spawn_write_path(&config, &shared, &leadership));
+    tasks.extend(spawn_maintenance(&config, &shared));
+    tasks.extend(spawn_membership(&shared));
+    tasks.push(spawn_rollback_check(&shared));
+    shared.tasks = Mutex::new(tasks);
+    Ok(shared)
+}
+
+/// The contents of the two databases.
+struct Stores {
+    log: Arc<LogStore>,
+    guard: SignGuard,
+    state: Arc<StateStore>,
+    snapshots: Arc<Snapshots>,
+}
+
+/// Opens both databases. An empty state gets the genesis block.
+fn open_stores(config: &CoreConfig) -> Result<Stores, StartError> {
+    let log = Arc::new(LogStore::open(config.raft_disk.clone())?);
+    check_identity(&log, config.raft_id)?;
+    let guard = SignGuard::open(log.clone())?;
+    let disk = config.ledger.current().map_err(StoreError::from)?;
+    let state = Arc::new(StateStore::open(disk, &config.chain.id)?);
+    applier::ensure_genesis(&config.chain, &state)?;
+    let purged = applier::purged_up_to(&state, &log)?;
+    let versions = config.ledger.clone();
+    let snapshots = Snapshots::open(versions, state.clone(), config.snapshots, purged)?;
+    Ok(Stores {
+        log,
+        guard,
+        state,
+        snapshots: Arc::new(snapshots),
+    })
+}
+
+/// The parts that apply and cosign blocks. They need no running Raft.
+struct LedgerParts {
+    log: Arc<LogStore>,
+    state: Arc<LedgerState>,
+    snapshots: Arc<Snapshots>,
+    clock: Arc<MembersClock>,
+    admitted: Arc<AdmittedCache>,
+    tracker: Arc<Tracker>,
+    queue: Arc<Queue>,
+    cosigner: Arc<Cosigner>,
+    applier: Arc<Applier>,
+}
+
+/// Continues cosigning and applying after the newest block of the state.
+fn open_ledger(config: &CoreConfig, stores: Stores) -> Result<LedgerParts, StartError> {
+    let clock = Arc::new(MembersClock::new(config.clock.clone()));
+    let admitted = Arc::new(AdmittedCache::default());
+    let tracker = Arc::new(Tracker::default());
+    let queue = Arc::new(Queue::default());
+    let state = Arc::new(LedgerState::of(stores.state));
+    let cosigner = Arc::new(Cosigner::open(
+        config.raft_id,
+        config.chain.clone(),
+        config.cosign_key.clone(),
+        clock.clone(),
+        stores.guard,
+        state.clone(),
+    )?);
+    let applier = Arc::new(Applier::open(
+        config.chain.clone(),
+        state.clone(),
+        admitted.clone(),
+        tracker.clone(),
+        cosigner.clone(),
+        queue.clone(),
+        stores.snapshots.clone(),
+    )?);
+    Ok(LedgerParts {
+        log: stores.log,
+        state,
+        snapshots: stores.snapshots,
+        clock,
+        admitted,
+        tracker,
+        queue,
+        cosigner,
+        applier,
+    })
+}
+
+/// A running Raft, and what other parts share with its log and its network.
+struct RaftParts {
+    handle: RaftHandle,
+    checks: MessageChecks,
+    hashes: Arc<LogHashes>,
+    sync_times: SyncTimes,
+    durable: watch::Receiver<Durable>,
+}
+
+/// Starts Raft with its log, state machine and network. It starts no election yet.
+async fn start_raft(config: &CoreConfig, ledger: &LedgerParts) -> Result<RaftParts, StartError> {
+    let (me, io) = (config.raft_id, config.io);
+    let installer = Arc::new(Installer {
+        snapshots: ledger.snapshots.clone(),
+        log: ledger.log.clone(),
+        ledger: ledger.state.clone(),
+        applier: ledger.applier.clone(),
+        cosigner: ledger.cosigner.clone(),
+        tracker: ledger.tracker.clone(),
+    });
+    let raft_config = Arc::new(config.timing.raft(&format!("cairn {}", config.chain.id))?);
+    let log = RaftLog::new(ledger.log.clone(), io)?;
+    let (hashes, sync_times, durable) = (log.hashes(), log.sync_times(), log.durable());
+    let machine = StateMachine::new(ledger.applier.clone(), log.durable(), installer, io)?;
+    let checks = MessageChecks::new(me, config.chain.clone(), ledger.clock.clone());
+    let networks = RaftNetworks::new(
+        checks.clone(),
+        config.network.clone(),
+        ledger.snapshots.clone(),
+        hashes.clone(),
+        io,
+    );
+    let seed = config
+        .seed
+        .unwrap_or_else(|| RandomState::new().hash_one(me));
+    let raft = openraft::Raft::new(me, raft_config, networks, log, machine);
+    let handle = Runtime::scope(seed, raft)
+        .await
+        .map_err(|error| StartError::Raft(error.to_string()))?;
+    Ok(RaftParts {
+        handle,
+        checks,
+        hashes,
+        sync_times,
+        durable,
+    })
+}
+
+/// Connects the parts. No task of this crate runs yet.
+fn assemble(
+    config: &CoreConfig,
+    ledger: LedgerParts,
+    raft: RaftParts,
+    leadership: &watch::Receiver<Leadership>,
+) -> Shared {
+    let (me, store) = (config.raft_id, ledger.state.store.clone());
+    let stopped = watch::Sender::new(None);
+    let quorum = watch::Sender::new(None);
+    let submitter = Submitter {
+        chain: config.chain.clone(),
+        store: store.clone(),
+        admitted: ledger.admitted,
+        tracker: ledger.tracker.clone(),
+        queue: ledger.queue.clone(),
+        cosigner: ledger.cosigner.clone(),
+        network: config.network.clone(),
+        clock: ledger.clock.clone(),
+        leadership: leadership.clone(),
+        stopped: stopped.subscribe(),
+        quorum: quorum.subscribe(),
+        deadline: config.timing.forward,
+        io: config.io,
+    };
+    let receiver = Receiver {
+        chain: config.chain.clone(),
+        store: store.clone(),
+        versions: ledger.snapshots.versions().clone(),
+        applier: ledger.applier,
+        cosigner: ledger.cosigner.clone(),
+        raft: raft.handle.clone(),
+        checks: raft.checks.clone(),
+        io: config.io,
+        transfers: Arc::default(),
+    };
+    let hand_over = HandOver::new(me, raft.handle.clone(), config.network.clone());
+    Shared {
+        me,
+        chain: config.chain.clone(),
+        ledger: ledger.state,
+        store,
+        network: config.network.clone(),
+        raft: raft.handle,
+        cosigner: ledger.cosigner,
+        snapshots: ledger.snapshots,
+        receiver: Arc::new(receiver),
+        submitter: Arc::new(submitter),
+        tracker: ledger.tracker,
+        queue: ledger.queue,
+        stopped,
+        ready: watch::Sender::new(false),
+        reachable: watch::Sender::new(Arc::default()),
+        checks: raft.checks,
+        clock: ledger.clock,
+        hashes: raft.hashes,
+        sync_times: raft.sync_times,
+        fast_clock_leaders: FastClockLeaders::default(),
+        hand_over: Arc::new(hand_over),
+        links: Arc::new(Links::new(config.timing.longest_round_trip())),
+        lag: watch::Sender::new(Lag::Unknown),
+        quorum,
+        handed_over: AtomicU64::new(0),
+        tasks: Mutex::default(),
+    }
+}
+
+/// Publishes the current leader, and ends Raft and the node together. `leadership` must be the only
+/// sender, because other tasks end when it is dropped.
+fn spawn_raft_watchers(
+    shared: &Shared,
+    leadership: watch::Sender<Leadership>,
+) -> [JoinHandle<()>; 2] {
+    let follow = handle::follow(
+        shared.raft.clone(),
+        shared.checks.clone(),
+        shared.hashes.clone(),
+        leadership,
+        shared.stopped.clone(),
+    );
+    let shut_down = handle::shut_down_when(shared.raft.clone(), shared.stopped.subscribe());
+    [tokio::spawn(follow), tokio::spawn(shut_down)]
+}
+
+/// Watches for a lost leader, an own failure to lead, a lost quorum, lag, and missing cosignatures.
+fn spawn_monitors(
+    config: &CoreConfig,
+    shared: &Shared,
+    leadership: &watch::Receiver<Leadership>,
+    durable: watch::Receiver<Durable>,
+) -> [JoinHandle<()>; 5] {
+    let lost_leader = lost_leader::watch(
+        shared.raft.clone(),
+        shared.checks.clone(),
+        (shared.network.clone(), shared.links.clone()),
+        shared.ready.subscribe(),
+        leadership.clone(),
+    );
+    let leader_monitor = LeaderMonitor {
+        me: shared.me,
+        raft: shared.raft.clone(),
+        network: shared.network.clone(),
+        hand_over: shared.hand_over.clone(),
+        cosigner: shared.cosigner.clone(),
+        durable,
+        election: config.timing.election,
+    };
+    let quorum_monitor = QuorumMonitor {
+        me: shared.me,
+        raft: shared.raft.clone(),
+        network: shared.network.clone(),
+        links: shared.links.clone(),
+        stopped: shared.stopped.subscribe(),
+        quorum: shared.quorum.clone(),
+        heard: config.timing.election.1 * 4 / 3,
+    };
+    let lag = lag::follow(shared.me, shared.cosigner.clone(), shared.lag.clone());
+    let relay = Relay {
+        me: shared.me,
+        cosigner: shared.cosigner.clone(),
+        network: shared.network.clone(),
+        links: shared.links.clone(),
+        hand_over: shared.hand_over.clone(),
+        leadership: leadership.clone(),
+        stopped: shared.stopped.clone(),
+    };
+    [
+        tokio::spawn(lost_leader),
+        tokio::spawn(leader_monitor.run(leadership.clone())),
+        tokio::spawn(quorum_monitor.run()),
+        tokio::spawn(lag),
+        tokio::spawn(relay.run()),
+    ]
+}
+
+/// Sends heartbeats and makes proposals while this node leads, and resubmits pending entries to each
+/// new leader.
+fn spawn_write_path(
+    config: &CoreConfig,
+    shared: &Shared,
+    leadership: &watch::Receiver<Leadership>,
+) -> [JoinHandle<()>; 3] {
+    let heartbeat = heartbeat::beat(
+        shared.raft.clone(),
+        config.timing.heartbeat,
+        leadership.clone(),
+    );
+    let limits = shared.chain.limits();
+    let sequencer = Sequencer {
+        raft: shared.raft.clone(),
+        queue: shared.queue.clone(),
+        cosigner: shared.cosigner.clone(),
+        clock: shared.clock.clone(),
+        hashes: shared.hashes.clone(),
+        max_entries: limits.max_block_entries as usize,
+        max_bytes: limits.max_block_bytes as usize,
+    };
+    [
+        tokio::spawn(heartbeat),
+        tokio::spawn(sequencer.run(leadership.clone())),
+        tokio::spawn(shared.submitter.clone().follow_leader()),
+    ]
+}
+
+/// Renews this member's cosignature, and purges the Raft log.
+fn spawn_maintenance(config: &CoreConfig, shared: &Shared) -> [JoinHandle<()>; 2] {
+    let renew = gossip::renew(
+        shared.cosigner.clone(),
+        config.timing.renew,
+        shared.stopped.clone(),
+    );
+    let purge = purge::keep(
+        shared.snapshots.clone(),
+        shared.raft.clone(),
+        shared.cosigner.certified(),
+        config.io,
+        shared.stopped.clone(),
+    );
+    [tokio::spawn(renew), tokio::spawn(purge)]
+}
+
+/// Makes Raft's voters and the exchange of cosignatures follow the certified members.
+fn spawn_membership(shared: &Shared) -> [JoinHandle<()>; 3] {
+    let membership = Follower {
+        me: shared.me,
+        raft: shared.raft.clone(),
+        cosigner: shared.cosigner.clone(),
+        network: shared.network.clone(),
+        links: shared.links.clone(),
+        stopped: shared.stopped.clone(),
+        reachable: shared.reachable.clone(),
+    };
+    membership.spawn()
+}
+
+/// Asks the other members what this node voted for and signed, and then lets it take part.
+fn spawn_rollback_check(shared: &Shared) -> JoinHandle<()> {
+    let check = RollbackCheck {
+        checks: shared.checks.clone(),
+        raft: shared.raft.clone(),
+        cosigner: shared.cosigner.clone(),
+        network: shared.network.clone(),
+        ready: shared.ready.clone(),
+        stopped: shared.stopped.clone(),
+    };
+    tokio::spawn(check.run())
+}
+
+/// Checks that the largest block that the genesis allows can be sent to other members.
+fn check_blocks(chain: &Chain) -> Result<(), StartError> {
+    let bytes = chain.limits().max_block_bytes;
+    if bytes as usize > MAX_BLOCK_BYTES {
+        let most = MAX_BLOCK_BYTES;
+        return Err(StartError::BlocksTooLarge { bytes, most });
+    }
+    Ok(())
+}
+
+/// Checks that the newest members in the state include this one, with its key.
+fn check_member(store: &StateStore, raft_id: u64, key: &SigningKey) -> Result<(), StartError> {
+    let set = members::newest(store)?.unwrap_or_default();
+    let mut members = set.members.iter();
+    let member = members
+        .find(|member| member.raft_id == raft_id)
+        .ok_or(StartError::NotAMember { raft_id })?;
+    if member.cosign_key[..] == key.verifying_key().as_bytes()[..] {
+        Ok(())
+    } else {
+        Err(StartError::WrongKey { raft_id })
+    }
+}
+
+/// Checks that the Raft folder belongs to this node. The first start writes the `raft_id` to it.
+fn check_identity(store: &LogStore, raft_id: u64) -> Result<(), StartError> {
+    match store.get_meta(Slot::Identity)? {
+        None => {
+            let identity = raft_id.to_be_bytes();
+            Ok(store.put_meta(Slot::Identity, &identity, Durability::Synced)?)
+        }
+        Some(found) => match found[..].try_into().map(u64::from_be_bytes) {
+            Ok(found) if found == raft_id => Ok(()),
+            Ok(found) => Err(StartError::OtherNode { found, raft_id }),
+            Err(_) => Err(StartError::Log(LogError::Damaged {
+                place: "the node's identity".to_owned(),
+                detail: "not 8 bytes",
+            })),
+        },
+    }
+}
