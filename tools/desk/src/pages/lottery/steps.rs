@@ -1,5 +1,6 @@
 //! Takes a step of a lottery, as a form of its page asks for it.
 
+use std::str::FromStr;
 use std::sync::Arc;
 
 use axum::extract::{Multipart, Path, State};
@@ -34,6 +35,93 @@ use crate::store::keys::{self, no_key};
 use crate::ui::form::Form;
 use crate::ui::widgets::Tab;
 
+/// A step, as the last part of its address names it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Step {
+    Draft(DraftStep),
+    Entry(EntryStep),
+    List(ListStep),
+    Job(JobStep),
+    /// Stops a job that only waits.
+    Stop,
+}
+
+/// Steps that need a second office's signature, and so end with a draft.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum DraftStep {
+    Freeze,
+    Correct,
+    Choose,
+}
+
+/// Steps in which one office records one entry.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum EntryStep {
+    Dice,
+    Contribute,
+}
+
+/// Steps that change a list of applicants, or how it is read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum ListStep {
+    /// The registrar uploads its list.
+    Upload,
+    /// The registrar chooses the columns.
+    Columns,
+    /// The registrar confirms that doubtful lines are people.
+    Confirm,
+    /// The notary uploads the registrar's list and receipts.
+    UploadCompared,
+    /// The notary chooses the columns, and compares the rows.
+    Compare,
+}
+
+/// Steps that start the [`JobKind`] of the same name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum JobStep {
+    Tags,
+    Blind,
+    Register,
+    Receipts,
+    PublicList,
+    Draw,
+    Publish,
+    Certify,
+    Winners,
+    Report,
+}
+
+impl FromStr for Step {
+    type Err = DeskError;
+
+    fn from_str(name: &str) -> Result<Step, DeskError> {
+        Ok(match name {
+            "freeze" => Step::Draft(DraftStep::Freeze),
+            "correct" => Step::Draft(DraftStep::Correct),
+            "choose" => Step::Draft(DraftStep::Choose),
+            "dice" => Step::Entry(EntryStep::Dice),
+            "contribute" => Step::Entry(EntryStep::Contribute),
+            "list" => Step::List(ListStep::Upload),
+            "columns" => Step::List(ListStep::Columns),
+            "confirm" => Step::List(ListStep::Confirm),
+            "compared" => Step::List(ListStep::UploadCompared),
+            "compare" => Step::List(ListStep::Compare),
+            "tags" => Step::Job(JobStep::Tags),
+            "blind" => Step::Job(JobStep::Blind),
+            "register" => Step::Job(JobStep::Register),
+            "receipts" => Step::Job(JobStep::Receipts),
+            "public-list" => Step::Job(JobStep::PublicList),
+            "draw" => Step::Job(JobStep::Draw),
+            "publish" => Step::Job(JobStep::Publish),
+            "certify" => Step::Job(JobStep::Certify),
+            "winners" => Step::Job(JobStep::Winners),
+            "report" => Step::Job(JobStep::Report),
+            "stop" => Step::Stop,
+            _ => return Err(DeskError::unknown_step()),
+        })
+    }
+}
+
 /// Takes a step, and leads to the page that shows what came of it.
 pub async fn handle_step(
     State(desk): State<Arc<Desk>>,
@@ -43,118 +131,115 @@ pub async fn handle_step(
     let reply = async {
         let id = parse_id(&name)?;
         let form = Form::read(&desk.folder, parts).await?;
-        let draft = match step.as_str() {
-            "freeze" | "correct" | "choose" => Some(draft(&desk, &id, &step, &form).await?),
-            "stop" => {
-                desk.jobs.stop(&job_key(&id));
-                None
+        let step: Step = step.parse()?;
+        match step {
+            Step::Draft(step) => {
+                let draft = draft(&desk, &id, step, &form).await?;
+                return Ok(Reply::Redirect(format!("/draft/{draft}")));
             }
-            "dice" | "contribute" => {
-                single(&desk, id, &step, form).await?;
-                None
-            }
-            _ => {
-                let step = prepare_job(&desk, &id, &step, &form).await?;
-                if let Some(step) = step {
-                    let job = jobs::start(&desk, id, step, form.passphrases())?;
-                    job.wait_briefly().await;
+            Step::Entry(step) => record(&desk, id, step, form).await?,
+            Step::List(step) => {
+                if let Some(kind) = update_list(&desk, &id, step, &form).await? {
+                    start_job(&desk, id, kind, &form).await?;
                 }
-                None
             }
-        };
-        Ok(Reply::Redirect(match draft {
-            Some(draft) => format!("/draft/{draft}"),
-            None => format!("/lottery/{id}"),
-        }))
+            Step::Job(step) => start_job(&desk, id, job_kind(&desk, step, &form)?, &form).await?,
+            Step::Stop => desk.jobs.stop(&job_key(&id)),
+        }
+        Ok(Reply::Redirect(format!("/lottery/{id}")))
     };
     desk.respond(Tab::Lotteries, reply).await
 }
 
-/// Steps that read only files. Returns the long step that follows.
-async fn prepare_job(
+async fn start_job(
     desk: &Arc<Desk>,
+    id: Hash,
+    kind: JobKind,
+    form: &Form,
+) -> Result<(), DeskError> {
+    let job = jobs::start(desk, id, kind, form.passphrases())?;
+    job.wait_briefly().await;
+    Ok(())
+}
+
+/// The job of a step, with what it needs from the form.
+fn job_kind(desk: &Desk, step: JobStep, form: &Form) -> Result<JobKind, DeskError> {
+    Ok(match step {
+        JobStep::Tags => JobKind::Tags,
+        JobStep::Blind => JobKind::Blind,
+        JobStep::Register => JobKind::Register,
+        JobStep::Receipts => JobKind::Receipts,
+        JobStep::PublicList => JobKind::PublicList(form.all("omit").to_vec()),
+        JobStep::Draw => JobKind::Draw,
+        JobStep::Publish => JobKind::Publish,
+        JobStep::Certify => {
+            JobKind::Certify(documents::save(&desk.folder, form.file("document")?)?)
+        }
+        JobStep::Winners => JobKind::Winners,
+        JobStep::Report => JobKind::Report,
+    })
+}
+
+/// Replaces a list, or changes how it is read. Returns the job that reads it, if enough is known about it.
+async fn update_list(
+    desk: &Desk,
     id: &Hash,
-    step: &str,
+    step: ListStep,
     form: &Form,
 ) -> Result<Option<JobKind>, DeskError> {
     let files = Files::of(desk, id)?;
-    let compared = files.compared();
-    Ok(Some(match step {
-        "list" if tag_files::announced(&form.file("list")?.path).is_some() => {
-            return Err(DeskError::message(
-                "这是公证处和登记单位交换的文件，不是名单。请把它放到收件箱。",
-                "This is a file that notary and registrar exchange, not a list. Add it to the inbox.",
-            ));
-        }
-        "list" | "compared" | "columns" | "compare" | "confirm" => {
-            // Steps that run read the list, too.
-            desk.jobs.ensure_idle(&job_key(id))?;
-            desk.jobs.ensure_idle(&export_job_key(id))?;
-            let lottery = Proven::read(&*desk.session().await?, id).await?;
-            let tiers = &lottery.rules()?.tiers;
-            desk.jobs.clear_outcome(&job_key(id));
-            return update_list(&files, &compared, step, form, tiers);
-        }
-        "tags" => JobKind::Tags,
-        "blind" => JobKind::Blind,
-        "register" => JobKind::Register,
-        "receipts" => JobKind::Receipts,
-        "public-list" => JobKind::PublicList(form.all("omit").to_vec()),
-        "draw" => JobKind::Draw,
-        "publish" => JobKind::Publish,
-        "certify" => JobKind::Certify(documents::save(&desk.folder, form.file("document")?)?),
-        "winners" => JobKind::Winners,
-        "report" => JobKind::Report,
-        _ => return Err(DeskError::unknown_step()),
-    }))
-}
-
-/// Chooses a list and its columns. Returns the step that reads it, if enough is known about it.
-fn update_list(
-    files: &Files,
-    compared: &Files,
-    step: &str,
-    form: &Form,
-    tiers: &[v1::Tier],
-) -> Result<Option<JobKind>, DeskError> {
+    if step == ListStep::Upload && tag_files::announced(&form.file("list")?.path).is_some() {
+        return Err(DeskError::message(
+            "这是公证处和登记单位交换的文件，不是名单。请把它放到收件箱。",
+            "This is a file that notary and registrar exchange, not a list. Add it to the inbox.",
+        ));
+    }
+    // Running jobs read the list, too.
+    desk.jobs.ensure_idle(&job_key(id))?;
+    desk.jobs.ensure_idle(&export_job_key(id))?;
+    let lottery = Proven::read(&*desk.session().await?, id).await?;
+    let tiers = &lottery.rules()?.tiers;
+    desk.jobs.clear_outcome(&job_key(id));
     let (files, next) = match step {
-        "compared" | "compare" => (compared, JobKind::Compare),
-        _ => (files, JobKind::Check),
+        ListStep::Upload | ListStep::Columns | ListStep::Confirm => (files, JobKind::Check),
+        ListStep::UploadCompared | ListStep::Compare => (files.compared(), JobKind::Compare),
     };
-    let mut list = List::read(files).unwrap_or_default();
+    let mut list = List::read(&files).unwrap_or_default();
     match step {
-        "list" => {
-            List::replace(files, form.file("list")?, tiers.len())?;
-            return Ok(None);
+        ListStep::Upload => {
+            List::replace(&files, form.file("list")?, tiers.len())?;
+            Ok(None)
         }
-        "compared" => {
+        ListStep::UploadCompared => {
             let receipts = form.file("receipts")?;
             files.create()?;
-            List::replace(files, form.file("list")?, tiers.len())?;
+            List::replace(&files, form.file("list")?, tiers.len())?;
             files.move_in(receipts, OPEN_RECEIPTS)?;
-            return Ok(None);
+            Ok(None)
         }
-        "confirm" => list.confirmed.append(&mut list.doubtful),
-        _ => {
-            let is_unclear = list.choose(files, form, tiers);
-            list.write(files)?;
-            return Ok(Some(next).filter(|_| !is_unclear));
+        ListStep::Confirm => {
+            list.confirmed.append(&mut list.doubtful);
+            list.write(&files)?;
+            Ok(Some(next))
+        }
+        ListStep::Columns | ListStep::Compare => {
+            let is_unclear = list.choose(&files, form, tiers);
+            list.write(&files)?;
+            Ok(Some(next).filter(|_| !is_unclear))
         }
     }
-    list.write(files)?;
-    Ok(Some(next))
 }
 
-/// Steps that need a second signature. Returns the draft's id.
-async fn draft(desk: &Desk, id: &Hash, step: &str, form: &Form) -> Result<Hash, DeskError> {
+/// Drafts the entry of a step. Returns the draft's id.
+async fn draft(desk: &Desk, id: &Hash, step: DraftStep, form: &Form) -> Result<Hash, DeskError> {
     let session = connect(&desk.connection()?).await?;
     let lottery = Proven::read(&session, id).await?;
     let rules = lottery.rules()?;
     let own = keys::authors(&session, &desk.keys()).await?;
     let roles = Roles::new(desk.keys(), own);
     let author = match step {
-        "freeze" => roles.office(&rules.registrar)?,
-        _ => roles.office(&rules.notary)?,
+        DraftStep::Freeze => roles.office(&rules.registrar)?,
+        DraftStep::Correct | DraftStep::Choose => roles.office(&rules.notary)?,
     };
     let signer = author.key.signer(&form.passphrases())?;
     let out = draft_store::new_draft_path(&desk.folder);
@@ -162,7 +247,7 @@ async fn draft(desk: &Desk, id: &Hash, step: &str, form: &Form) -> Result<Hash, 
         || -> Result<_, DeskError> { Ok(documents::save(&desk.folder, form.file("document")?)?) };
     let (msg, mut note) = (desk.messages(), None);
     let name = match step {
-        "freeze" => {
+        DraftStep::Freeze => {
             let (_, freeze) = freeze::proposal(&session, id).await?;
             let (kind, body) = (EntryKind::RosterFreeze, canonical::encode(&freeze));
             let entry = entries::compose(&session, kind, Visibility::Public, body, &signer).await?;
@@ -170,7 +255,7 @@ async fn draft(desk: &Desk, id: &Hash, step: &str, form: &Form) -> Result<Hash, 
             drafts::write_new(&out, &entry)?;
             msg.lock_list()
         }
-        "correct" => {
+        DraftStep::Correct => {
             let what = Correction {
                 lottery_id: *id,
                 rows: numbers(form.text("remove"))?,
@@ -179,7 +264,7 @@ async fn draft(desk: &Desk, id: &Hash, step: &str, form: &Form) -> Result<Hash, 
             correct::propose(&session, &signer, &what, &out).await?;
             msg.correct_list()
         }
-        _ => {
+        DraftStep::Choose => {
             let choices = choices_file::read(&form.file("choices")?.path, None, None)?;
             let what = Choosing {
                 lottery_id: *id,
@@ -221,12 +306,12 @@ fn choices_note(drafted: &Drafted) -> Option<Both> {
     Some(Both::of(zh.concat(), en.join(" "))).filter(|note| !note.en.is_empty())
 }
 
-/// Steps that one office takes alone.
-async fn single(desk: &Arc<Desk>, id: Hash, step: &str, form: Form) -> Result<(), DeskError> {
+/// Records the entry of a step.
+async fn record(desk: &Arc<Desk>, id: Hash, step: EntryStep, form: Form) -> Result<(), DeskError> {
     let connection = desk.connection()?;
     let (ours, passphrases) = (desk.clone(), form.passphrases());
     let job = match step {
-        "dice" => {
+        EntryStep::Dice => {
             let digits = Digits {
                 digits: digits(form.text("digits"))?,
                 callers: numbers(form.text("callers"))?,
@@ -242,7 +327,7 @@ async fn single(desk: &Arc<Desk>, id: Hash, step: &str, form: Form) -> Result<()
                 Ok(Both::of("数字已记入账本。", "The digits are recorded."))
             })?
         }
-        _ => {
+        EntryStep::Contribute => {
             let title = Both::of("正在提供随机数", "Contributing to the seed");
             desk.jobs.start(&job_key(&id), title, async move |_| {
                 let session = connect(&connection).await?;
@@ -302,6 +387,18 @@ fn digits(typed: &str) -> Result<Vec<u8>, DeskError> {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_unknown_step_is_an_error() {
+        assert_eq!(
+            "choose".parse::<Step>().unwrap(),
+            Step::Draft(DraftStep::Choose)
+        );
+        for name in ["", "Choose", "chose"] {
+            let error = name.parse::<Step>().unwrap_err();
+            assert_eq!(error.headline().en, "There is no such step.");
+        }
+    }
 
     #[test]
     fn numbers_are_read_as_people_separate_them() {
