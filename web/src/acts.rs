@@ -18,22 +18,22 @@ pub struct Act {
     /// Such as "took effect".
     #[wasm_bindgen(readonly)]
     pub kind: String,
-    /// Of its block, milliseconds since 1970.
+    /// The time of its block, milliseconds since 1970.
     #[wasm_bindgen(readonly, js_name = timeMs)]
     pub time_ms: f64,
     /// Its entry's place in the log.
     #[wasm_bindgen(readonly)]
     pub leaf: f64,
-    /// Where the codes are of.
+    /// The region of the codes.
     #[wasm_bindgen(readonly)]
     pub region: String,
-    /// 64 hex digits; empty where it was no order.
+    /// The order's id, 64 hex digits; empty where it was no order.
     #[wasm_bindgen(readonly)]
     pub order: String,
-    /// As the authority gave it.
+    /// The reason that the authority gave.
     #[wasm_bindgen(readonly)]
     pub reason: String,
-    /// Ordered, changed or issued.
+    /// How many codes were ordered, changed or issued.
     #[wasm_bindgen(readonly)]
     pub codes: u32,
     /// Codes of the order that did not change.
@@ -41,7 +41,7 @@ pub struct Act {
     pub rejected: u32,
 }
 
-/// All that it did from some time on.
+/// All acts of an authority from some time on.
 #[wasm_bindgen(getter_with_clone)]
 #[derive(Debug, Clone)]
 pub struct Acts {
@@ -54,14 +54,14 @@ pub struct Acts {
     /// Whether there are later ones, which the answer had no room for.
     #[wasm_bindgen(readonly)]
     pub more: bool,
-    /// By when nothing else was there.
+    /// The certificate under which the list is complete.
     #[wasm_bindgen(readonly)]
     pub certificate: Certificate,
 }
 
 #[wasm_bindgen]
 impl Ledger {
-    /// The ids of those that the genesis names.
+    /// The ids of the authorities that the genesis names.
     #[wasm_bindgen(getter)]
     pub fn authorities(&self) -> Vec<String> {
         let authors = self.chain.genesis.authors.iter();

@@ -9,7 +9,7 @@ use crate::text::escape;
 #[wasm_bindgen(getter_with_clone)]
 #[derive(Debug, Clone)]
 pub struct Certificate {
-    /// Of the certified block.
+    /// The height of the certified block.
     #[wasm_bindgen(readonly)]
     pub height: f64,
     /// When nothing newer was known to those who signed, milliseconds since 1970.
@@ -21,7 +21,7 @@ pub struct Certificate {
     /// The institutions that signed.
     #[wasm_bindgen(readonly)]
     pub signers: Vec<String>,
-    /// Of the header: two nodes that say the same have the same one at the same height.
+    /// The header's hash: two nodes that say the same have the same one at the same height.
     #[wasm_bindgen(readonly)]
     pub hash: String,
 }

@@ -31,7 +31,7 @@ pub struct Roster {
 
 #[wasm_bindgen]
 impl Roster {
-    /// Of a lottery that is drawn.
+    /// An empty roster for a lottery that is drawn.
     #[wasm_bindgen(constructor)]
     pub fn new(lottery: &Lottery) -> Roster {
         Roster {
@@ -41,7 +41,7 @@ impl Roster {
         }
     }
 
-    /// Takes the rows out of the next part of the chain. How many there are.
+    /// Takes the rows out of the next part of the chain. Returns how many there are so far.
     pub fn add(&mut self, response: &[u8]) -> Result<f64, JsError> {
         Ok(self.add_block(response)? as f64)
     }

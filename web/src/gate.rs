@@ -16,7 +16,7 @@ use crate::text::escape;
 /// How long a gate goes on without a node.
 const LIFETIME_MS: u64 = 30 * 86_400_000;
 
-/// What judges passes.
+/// Verifies passes with a trust file.
 #[wasm_bindgen]
 #[derive(Debug)]
 pub struct Gate {
@@ -29,13 +29,13 @@ pub struct Gate {
 #[wasm_bindgen(getter_with_clone)]
 #[derive(Debug, Clone)]
 pub struct GateResult {
-    /// Whether it lets through.
+    /// Whether the holder may enter.
     #[wasm_bindgen(readonly)]
     pub accepted: bool,
-    /// Why not: a name for programs; empty where it does.
+    /// The reason for a rejection, as a name for programs; empty if it is accepted.
     #[wasm_bindgen(readonly)]
     pub reason: String,
-    /// The same in English.
+    /// The reason, in English.
     #[wasm_bindgen(readonly)]
     pub message: String,
     /// "green", "yellow" or "red"; empty where the pass proves nothing.
@@ -73,7 +73,7 @@ impl Gate {
         })
     }
 
-    /// Of which ledger: 64 hex digits.
+    /// The ledger's chain id: 64 hex digits.
     #[wasm_bindgen(getter, js_name = chainId)]
     pub fn chain_id(&self) -> String {
         self.chain_id.clone()

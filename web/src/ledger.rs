@@ -144,7 +144,7 @@ impl Ledger {
         self.value_of(response.receipt.unwrap_or_default(), namespace, key)
     }
 
-    /// The same, from its receipt.
+    /// The verified value of a map key, from its receipt.
     pub(crate) fn value_of(
         &self,
         mut receipt: v1::MapReceipt,

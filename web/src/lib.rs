@@ -3,6 +3,18 @@
 //! Requests are encoded and answers verified with the same functions as in nodes and in the command
 //! `cairn`. Results are plain numbers and texts; hidden characters in text from others are made
 //! visible. Rules are in `cairn_ledger`, and network, clock, camera and texts in `web/page`.
+//!
+//! # Modules
+//!
+//! Whatever has `#[wasm_bindgen]` is called by `web/page` under that name, or under its `js_name`.
+//!
+//! - Nodes: `requests` encodes what the page sends. `ledger` has the pinned [`Ledger`], which verifies the
+//!   responses; the modules below add its methods.
+//! - Lotteries: `lottery` (the state), `preparation` (what came before the draw), `standing` (one applicant's
+//!   result), `winners` (pages of a ranking) and `draw` (the whole draw, repeated).
+//! - Health codes: `gate` verifies passes, and `acts` lists an authority's acts.
+//! - Audits: `log` proves single entries.
+//! - Shared: `certificate`, `error` and `text`.
 
 mod acts;
 mod certificate;

@@ -33,13 +33,13 @@ pub struct Entry {
     /// Who approved it.
     #[wasm_bindgen(readonly)]
     pub approvals: Vec<String>,
-    /// How long its body is.
+    /// The length of its body.
     #[wasm_bindgen(readonly)]
     pub bytes: f64,
     /// Whether anybody may read the body.
     #[wasm_bindgen(readonly)]
     pub public: bool,
-    /// By when it was there.
+    /// The certificate under which the entry is proven.
     #[wasm_bindgen(readonly)]
     pub certificate: Certificate,
 }

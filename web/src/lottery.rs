@@ -86,20 +86,20 @@ pub struct Tier {
     /// How many won; 0 before the draw.
     #[wasm_bindgen(readonly)]
     pub winners: f64,
-    /// Of whom so many are published.
+    /// How many of the winners are published.
     #[wasm_bindgen(readonly)]
     pub published: f64,
 }
 
 #[wasm_bindgen]
 impl Lottery {
-    /// 64 hex digits.
+    /// The lottery's id: 64 hex digits.
     #[wasm_bindgen(getter)]
     pub fn id(&self) -> String {
         self.id.to_string()
     }
 
-    /// As its organiser named it. That of a test draw says so first.
+    /// The organiser's title. That of a test draw says so first.
     #[wasm_bindgen(getter)]
     pub fn title(&self) -> String {
         title(&self.rules)
@@ -118,7 +118,7 @@ impl Lottery {
         stage(self.state.stage())
     }
 
-    /// From 1.
+    /// The current attempt, from 1.
     #[wasm_bindgen(getter)]
     pub fn attempt(&self) -> u32 {
         self.state.attempt
@@ -239,7 +239,7 @@ impl Lottery {
         !self.state.seed.is_empty()
     }
 
-    /// Hex digits; empty before the draw.
+    /// The seed in hex; empty before the draw.
     #[wasm_bindgen(getter)]
     pub fn seed(&self) -> String {
         hex::encode(&self.state.seed)
@@ -280,7 +280,7 @@ impl Lottery {
         self.state.open_leaf_index as f64
     }
 
-    /// Under which all of this holds.
+    /// The certificate under which the state is proven.
     #[wasm_bindgen(getter)]
     pub fn certificate(&self) -> Certificate {
         self.certificate.clone()
@@ -386,7 +386,7 @@ pub fn lottery_titles(response: &[u8]) -> Result<Vec<String>, JsError> {
     Ok(rules.map(|rules| title(&rules)).collect())
 }
 
-/// Where the list goes on; empty: it ended.
+/// The token for the next page of the list; empty after the last one.
 #[wasm_bindgen(js_name = moreLotteries)]
 pub fn more_lotteries(response: &[u8]) -> Result<String, JsError> {
     let response = v1::ListLotteriesResponse::decode(response).map_err(Rejected::new)?;

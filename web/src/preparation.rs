@@ -16,7 +16,7 @@ pub struct Preparation {
     /// The end of the notice period; none before the list is locked, or without such a period.
     #[wasm_bindgen(readonly, js_name = noticeUntilMs)]
     pub notice_until_ms: Option<f64>,
-    /// Of the list, oldest first.
+    /// Corrections of the list, oldest first.
     #[wasm_bindgen(readonly)]
     pub corrections: Vec<Correction>,
     /// The notary's dice, or the digits that applicants called.

@@ -70,13 +70,13 @@ impl Receipt {
         })
     }
 
-    /// Of which ledger: 64 hex digits.
+    /// The ledger's chain id: 64 hex digits.
     #[wasm_bindgen(getter, js_name = chainId)]
     pub fn chain_id(&self) -> String {
         self.chain_id.to_string()
     }
 
-    /// Of which lottery: 64 hex digits.
+    /// The lottery's id: 64 hex digits.
     #[wasm_bindgen(getter, js_name = lotteryId)]
     pub fn lottery_id(&self) -> String {
         self.lottery_id.to_string()
@@ -148,22 +148,22 @@ pub struct Standing {
     /// The position on the waiting list, from 1.
     #[wasm_bindgen(readonly)]
     pub place: Option<f64>,
-    /// Of the lottery.
+    /// The lottery's id: 64 hex digits.
     #[wasm_bindgen(readonly, js_name = lotteryId)]
     pub lottery_id: String,
-    /// The same.
+    /// The lottery's title; that of a test draw says so first.
     #[wasm_bindgen(readonly)]
     pub title: String,
-    /// How far it is.
+    /// The lottery's stage, as `Lottery.stage` names it.
     #[wasm_bindgen(readonly)]
     pub stage: String,
-    /// From 1.
+    /// The lottery's attempt, from 1.
     #[wasm_bindgen(readonly)]
     pub attempt: u32,
     /// The name of the last tier that the row entered, where there are several.
     #[wasm_bindgen(readonly)]
     pub tier: Option<String>,
-    /// How many were drawn among.
+    /// How many took part in that tier.
     #[wasm_bindgen(readonly)]
     pub entrants: f64,
     /// How many won.
@@ -241,7 +241,7 @@ impl Ledger {
         Ok(self.applicant(proof, Some(receipt))?)
     }
 
-    /// The same, from the proof in the receipt's file, in hex digits.
+    /// The applicant's result from the proof in the receipt's file, in hex digits.
     #[wasm_bindgen(js_name = standingThen)]
     pub fn standing_from_proof(
         &self,
@@ -438,13 +438,13 @@ impl ProofFile {
         Ok(ProofFile::read(bytes, pinned)?)
     }
 
-    /// Of which ledger: 64 hex digits.
+    /// The ledger's chain id: 64 hex digits.
     #[wasm_bindgen(getter, js_name = chainId)]
     pub fn chain_id(&self) -> String {
         self.ledger.chain_id()
     }
 
-    /// Where the applicant stands whom it is about; none where it proves something else.
+    /// The result of the applicant whom it is about; none where it proves something else.
     pub fn standing(&self) -> Result<Option<Standing>, JsError> {
         let proof = self.file.applicant.clone();
         let standing = proof.map(|proof| self.ledger.applicant(proof, None));

@@ -1,4 +1,4 @@
-//! Words for an old answer: what it says was so at its time, and what happened since is unknown.
+//! Describes an old answer: what it says was so at its time, and what happened since is unknown.
 //!
 //! `cairn_client::age` decides which answers are old. Every command that shows a state says it: tables
 //! in a line, lists and texts on stderr (`output::note_age`), failures behind their message.

@@ -4,6 +4,18 @@
 //! stdout, everything else to stderr, and the exit code tells how a command failed ([`exit`]).
 //! Rules, formats and verification are in `cairn_ledger`, which other programs can use in the same
 //! way.
+//!
+//! # Modules
+//!
+//! The steps themselves are in `cairn_office`, and the connection to nodes is in `cairn_client`.
+//!
+//! - Commands: `commands` has a module for each subject, such as `commands::lottery`, with its flags and its
+//!   result as a table and as JSON. `cli` lists the subjects.
+//! - Input: `global` has the flags of every command, and `profile` reads defaults for flags from a file.
+//!   `drafts` and `list` are flags that several commands share. `passphrase` asks for passphrases.
+//! - Output: only `output` writes to the terminal, and it shows text from others safely. `progress` draws
+//!   bars, `certificate` formats certificates, and `age` warns of old answers.
+//! - Failures: `exit` has the exit codes, and the advice for each cause.
 
 mod age;
 mod certificate;

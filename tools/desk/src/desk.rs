@@ -1,4 +1,4 @@
-//! What all pages share: the office's folder and settings, the connection to the ledger, and running steps.
+//! What all pages share: the office's folder and settings, the connection to the ledger, and running jobs.
 
 use std::future::Future;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -20,7 +20,7 @@ use crate::store::keys::{self, Keys};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, Tab};
 
-/// How long a page waits for a node. Steps wait longer.
+/// How long a page waits for a node. Jobs wait longer.
 const PAGE_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// The desk of one office.
@@ -28,7 +28,7 @@ const PAGE_TIMEOUT: Duration = Duration::from_secs(8);
 pub struct Desk {
     /// The office's files.
     pub folder: Folder,
-    /// Steps that run.
+    /// Jobs that run, and the outcomes of the last ones.
     pub jobs: JobRunner,
     settings: Mutex<Settings>,
     session: tokio::sync::Mutex<Option<Arc<Session>>>,
@@ -121,7 +121,7 @@ impl Desk {
         Ok(session)
     }
 
-    /// How steps connect. Each has a connection of its own, because it has its own runtime.
+    /// How jobs connect. Each has a connection of its own, because it has its own runtime.
     pub fn connection(&self) -> Result<cairn_client::settings::Settings, Failure> {
         let chain = read_genesis(&self.folder.genesis())?;
         let nodes = self.settings().nodes;
@@ -143,7 +143,7 @@ impl Desk {
         *lock(&self.last_use) = Instant::now();
     }
 
-    /// Whether somebody used the desk within this time, or a step runs.
+    /// Whether somebody used the desk within this time, or a job runs.
     pub fn is_used(&self, within: Duration) -> bool {
         if self.jobs.is_busy() {
             self.touch();

@@ -1,8 +1,8 @@
-//! Steps that take longer than a click: they go on while the page is closed, and the page shows how far
-//! they are.
+//! Jobs are steps that take longer than a click: they continue while the page is closed, and the page shows
+//! their progress.
 //!
-//! Each step has a thread of its own, because long lists occupy all cores for seconds. At most one step
-//! runs at a place, which is a draft or a lottery.
+//! Each job has a thread of its own, because long lists occupy all cores for seconds. At most one job
+//! runs for each key, which names a draft, a lottery or a task.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -17,7 +17,7 @@ use tokio::sync::Notify;
 
 use crate::error::DeskError;
 
-/// A step that runs, or that ended a short time ago.
+/// A job that runs, or that ended a short time ago.
 #[derive(Debug)]
 pub struct Job {
     /// What it does.
@@ -53,7 +53,7 @@ impl Job {
         lock(&self.outcome).as_ref().map(read)
     }
 
-    /// Lets people stop the step from now on, because it only waits for something.
+    /// Lets people stop the job from now on, because it only waits for something.
     pub fn allow_stop(&self) {
         self.may_stop.store(true, Ordering::Relaxed);
     }
@@ -83,39 +83,39 @@ impl Progress for Job {
     }
 }
 
-/// All steps, by place.
+/// The last job of each key.
 #[derive(Debug, Default)]
 pub struct JobRunner(Mutex<BTreeMap<String, Arc<Job>>>);
 
 impl JobRunner {
-    /// The last step at this place.
+    /// The last job with this key.
     pub fn get(&self, key: &str) -> Option<Arc<Job>> {
         lock(&self.0).get(key).cloned()
     }
 
-    /// Whether any step runs.
+    /// Whether any job runs.
     pub fn is_busy(&self) -> bool {
         lock(&self.0).values().any(|job| job.is_running())
     }
 
-    /// Forgets how the last step at this place ended.
+    /// Forgets how the last job with this key ended.
     pub fn clear_outcome(&self, key: &str) {
         lock(&self.0).retain(|at, job| at != key || job.is_running());
     }
 
-    /// Fails if a step runs at this place.
+    /// Fails if a job runs with this key.
     pub fn ensure_idle(&self, key: &str) -> Result<(), DeskError> {
         ensure_idle(&lock(&self.0), key)
     }
 
-    /// Stops the step at this place, if it only waits.
+    /// Stops the job with this key, if it only waits.
     pub fn stop(&self, key: &str) {
         if let Some(job) = self.get(key).filter(|job| job.may_stop()) {
             job.stop.notify_one();
         }
     }
 
-    /// Starts a step. Fails if another one runs there.
+    /// Starts a job. Fails if another one runs with this key.
     pub fn start<F>(
         &self,
         key: &str,

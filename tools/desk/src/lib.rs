@@ -1,11 +1,24 @@
-//! The desk: the pages in a browser where notaries, registrars and other offices read, sign and hand on.
+//! The desk: the pages in a browser where notaries, registrars and other offices read, sign and forward.
 //!
 //! It runs on the office's own machine. Lists and keys stay there, and the page receives neither keys nor
 //! anything that could replace them. What a step does is in `cairn_office`, and what is allowed in
-//! `cairn_ledger`; this crate shows them, and keeps the office's files ([`folder`](self)).
+//! `cairn_ledger`; this crate shows them, and keeps the office's files.
 //!
 //! Pages are complete HTML documents, so that reloading one loses nothing. A small script keeps them up to
 //! date.
+//!
+//! # Modules
+//!
+//! From a request down to the disk. Each uses only those below it.
+//!
+//! - `server`: the routes, and who may use them.
+//! - `pages`: a handler for each address: inbox, entries, lotteries, health codes and settings. The forms of a
+//!   lottery, and when they are offered, are in `pages::lottery`.
+//! - `desk`: the state that handlers share, and how their replies become responses.
+//! - `ui`: texts in both languages, pieces of HTML, and submitted forms.
+//! - `job_runner`: threads for work that outlasts a request.
+//! - `store`: the office's folder, with its settings, keys, drafts, documents and cards.
+//! - `error`, `options`: `DeskError`, and the [`Options`] of [`run`].
 
 mod desk;
 mod error;

@@ -1,7 +1,6 @@
 //! The subcommands, one module for each subject.
 //!
-//! Code that several of them share is in modules of the crate, such as `certificate`, `session` and
-//! `submit`.
+//! Code that several of them share is in modules of the crate, such as `certificate` and `output`.
 
 pub mod audit;
 pub mod checkpoint;

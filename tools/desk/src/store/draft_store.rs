@@ -31,7 +31,7 @@ pub struct StoredDraft {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct DraftMeta {
-    /// The name of the file in which it came, for the file that is handed on.
+    /// The name of the file in which it came, for the file that is forwarded.
     pub file: String,
     /// When it came.
     pub at_ms: u64,

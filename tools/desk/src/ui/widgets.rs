@@ -83,7 +83,7 @@ pub fn untrusted(text: &str) -> Markup {
     html! { bdi { (visible::escape(text)) } }
 }
 
-/// The same within a sentence.
+/// Like [`untrusted`], for use within a sentence.
 pub fn untrusted_str(text: &str) -> String {
     visible::escape(text).into_owned()
 }
@@ -204,7 +204,7 @@ pub fn passphrase(msg: Messages, keys: &[&Key]) -> Markup {
     }
 }
 
-/// A step that runs, or how the last one ended, in a part of the page with this id.
+/// A job that runs, or how the last one ended, in a part of the page with this id.
 pub fn job(msg: Messages, id: &str, job: Option<&Job>) -> Markup {
     let Some(job) = job else {
         return html! { div id=(id) data-live {} };

@@ -1,4 +1,4 @@
-//! An applicant's way through a lottery, in JSON and in words: what came before the draw, the rounds, the
+//! An applicant's journey through a lottery, in JSON and in words: what came before the draw, the rounds, the
 //! choice, and the notary's certificate.
 
 use cairn_ledger::lottery::check::Checked;
@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::preparation::PreparationView;
 use crate::output::{count, ledger_time, line, many, timestamp};
 
-/// The way, as it is printed. What a lottery does not have is left out.
+/// The journey, as it is printed. What a lottery does not have is left out.
 #[derive(Debug, Serialize)]
 pub struct JourneyView {
     #[serde(flatten)]
@@ -19,7 +19,7 @@ pub struct JourneyView {
     choice: Option<ChoiceView>,
     #[serde(skip_serializing_if = "Option::is_none")]
     certified: Option<CertifiedView>,
-    /// The same as lines of a table.
+    /// The journey as lines of a table.
     #[serde(skip)]
     pub lines: Vec<(String, String)>,
 }
@@ -55,7 +55,7 @@ struct CertifiedView {
 }
 
 impl JourneyView {
-    /// Converts the way of a verified row, as it is at `now_ms`.
+    /// Converts the journey of a verified row, as it is at `now_ms`.
     pub fn of(checked: &Checked, now_ms: u64) -> JourneyView {
         let (journey, lottery) = (Journey::of(checked), &checked.lottery);
         let mut preparation = PreparationView::of(lottery, now_ms);

@@ -28,7 +28,7 @@ pub struct PreparationView {
     /// Who called the digits, in their order.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     callers: Vec<CallerView>,
-    /// The same as lines of a table. Only the test draw is missing, which has to be said first.
+    /// The preparation as lines of a table. Only the test draw is missing, which has to be said first.
     #[serde(skip)]
     pub lines: Vec<(String, String)>,
 }

@@ -362,7 +362,7 @@ pub fn forms(msg: Messages, session: &Session, authority: &Author) -> Markup {
     }
 }
 
-/// Where a task runs.
+/// The key of a task's job.
 fn job_key(task: &Task) -> String {
     format!("codes/{}", task.id)
 }

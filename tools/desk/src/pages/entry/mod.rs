@@ -1,5 +1,7 @@
 //! Entries of any kind: a form for each, and its content in words. Both follow the tables of the formats, so
 //! that a new kind has them from its first day.
+//!
+//! `inputs` makes and reads the form, `body_view` shows an entry, and `fields` has what both need.
 
 pub mod body_view;
 pub mod fields;

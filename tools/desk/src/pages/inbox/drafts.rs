@@ -398,7 +398,7 @@ async fn submit(desk: &Desk, item: &StoredDraft) -> Result<(), DeskError> {
     Ok(())
 }
 
-/// Where steps about a draft run.
+/// The key of the job that submits a draft.
 fn job_key(id: &Hash) -> String {
     format!("draft/{id}")
 }

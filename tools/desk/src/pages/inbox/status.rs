@@ -1,4 +1,4 @@
-//! Where a draft stands: what the ledger says about it, and who still has to sign.
+//! The status of a draft: what the ledger says about it, and who still has to sign.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ use crate::store::draft_store::StoredDraft;
 use crate::store::keys::Author;
 use crate::ui::messages::Messages;
 
-/// Where a draft stands.
+/// The status of a draft.
 #[derive(Debug)]
 pub enum DraftStatus {
     /// The ledger has it, at this leaf.
@@ -44,7 +44,7 @@ pub struct Signers {
     pub count: usize,
     /// Who can give them, by name. Empty: a node only says it in words.
     pub names: Vec<String>,
-    /// In words, in English.
+    /// The node's description of them, in English.
     pub description: String,
 }
 
@@ -139,7 +139,7 @@ impl DraftStatus {
         )
     }
 
-    /// The same in a few words.
+    /// The status in a few words.
     pub fn label(&self, msg: Messages) -> String {
         match self {
             DraftStatus::Recorded(_) => msg.is_recorded(),

@@ -10,7 +10,7 @@ use crate::store::folder::{self, Upload, file_error};
 
 /// The registrar's part of the tags, for the notary.
 pub const INNER: &str = "inner.tags";
-/// The same as the notary received it.
+/// The registrar's part, as the notary received it.
 pub const RECEIVED: &str = "received.tags";
 /// The complete tags, which the notary made.
 pub const OUTER: &str = "outer.tags";
@@ -20,9 +20,8 @@ pub const RETURNED: &str = "returned.tags";
 const AGREED: &str = "agreed";
 /// The applicants' receipts.
 pub const RECEIPTS: &str = "receipts.csv";
-/// The same without secrets, with which the notary compares every row.
+/// The receipts without secrets, with which the notary compares every row.
 pub const OPEN_RECEIPTS: &str = "open-receipts.csv";
-
 /// What the registrar publishes.
 pub const PUBLIC: &str = "public-list.csv";
 /// The winners, with their lines of the office's list.
@@ -37,7 +36,7 @@ pub const SHEETS: &str = "receipts";
 pub struct Files(PathBuf);
 
 impl Files {
-    /// Those of the notary's comparison, which has a list of its own.
+    /// The files of the notary's comparison, which has a list of its own.
     pub fn compared(&self) -> Files {
         Files(self.path("compared"))
     }
@@ -48,7 +47,7 @@ impl Files {
         compared.is_ok_and(|agreed| agreed == rows.to_string())
     }
 
-    /// Notes that they agree.
+    /// Records that a roster of so many rows agrees with the list.
     pub fn mark_compared(&self, rows: u64) -> Result<(), Failure> {
         folder::write(&self.compared().path(AGREED), rows.to_string().as_bytes())
     }
@@ -58,7 +57,7 @@ impl Files {
         std::fs::create_dir_all(&self.0).map_err(|error| file_error(&self.0, &error))
     }
 
-    /// Those of this lottery.
+    /// The files of this lottery.
     pub fn of(desk: &Desk, id: &Hash) -> Result<Files, Failure> {
         desk.folder.lottery(id).map(Files)
     }

@@ -1,4 +1,4 @@
-//! Steps that can take long. Each reads only files of the lottery's folder, in which its name stands until
+//! The jobs of a lottery. Each reads only files of the lottery's folder, where a file names it until
 //! it has ended, so that the desk can continue it after a restart.
 
 use std::path::{Path, PathBuf};
@@ -39,9 +39,10 @@ use crate::job_runner::Job;
 use crate::store::folder::{self, file_error};
 use crate::store::keys::{self, Key, Passphrases, no_key};
 
-/// The file with the name of the step that runs, and the one for steps that only write files.
+/// The files that name the running job and the running export.
 const RUNNING: [&str; 2] = ["running.json", "writing.json"];
-/// A long step.
+
+/// What a job does. It is stored in one of the files [`RUNNING`], so the names of its variants must stay.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum JobKind {
@@ -107,7 +108,7 @@ impl JobKind {
     }
 }
 
-/// Starts a step, which reads its keys with this passphrase.
+/// Starts a job, which reads its keys with this passphrase.
 pub fn start(
     desk: &Arc<Desk>,
     id: Hash,
@@ -126,7 +127,7 @@ pub fn start(
     let ours = desk.clone();
     desk.jobs.start(&key, title, async move |job| {
         folder::write(&path, &text)?;
-        // Also if somebody stops the step.
+        // Also if somebody stops the job.
         let _marker = RemoveOnDrop(&path);
         let done = Context::new(&ours, id, files, &passphrases, &job).await;
         done?.run(kind).await
@@ -142,7 +143,7 @@ impl Drop for RemoveOnDrop<'_> {
     }
 }
 
-/// Continues the long steps that were interrupted, if they need no passphrase.
+/// Continues the jobs that were interrupted, if they need no passphrase.
 pub fn resume_all(desk: &Arc<Desk>) {
     let folders = std::fs::read_dir(desk.folder.lotteries());
     for folder in folders.into_iter().flatten().flatten() {
@@ -160,22 +161,22 @@ fn resume(desk: &Arc<Desk>, id: &Hash) {
         serde_json::from_slice(&text).ok()
     };
     for kind in RUNNING.into_iter().filter_map(interrupted) {
-        // If a key has a passphrase, the step ends by asking for it, and the page offers it again.
+        // If a key has a passphrase, the job ends by asking for it, and the page offers it again.
         let _ = start(desk, *id, kind, Passphrases::default());
     }
 }
 
-/// Where steps of a lottery run.
+/// The key under which a lottery's jobs run.
 pub fn job_key(id: &Hash) -> String {
     format!("lottery/{id}")
 }
 
-/// Where steps run that only write files.
+/// The key for jobs that only write files.
 pub fn export_job_key(id: &Hash) -> String {
     format!("lottery/{id}/files")
 }
 
-/// What a step works with.
+/// What a job works with.
 struct Context<'a> {
     desk: &'a Desk,
     id: Hash,

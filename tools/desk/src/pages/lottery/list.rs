@@ -72,7 +72,7 @@ pub struct List {
     pub registered: Option<usize>,
     /// Whether this list was chosen after that, and is not registered yet.
     pub is_new: bool,
-    /// What it offers, for the choice of columns.
+    /// Its first lines, for the choice of columns.
     #[serde(rename = "offer")]
     pub preview: Preview,
     /// The different values of the tier column, if they are few.
@@ -86,7 +86,7 @@ pub struct List {
     pub doubtful: Vec<u64>,
 }
 
-/// What a list offers, for the choice of columns.
+/// The first lines of a list, for the choice of columns.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Preview {
     /// The names of the columns.
@@ -317,7 +317,7 @@ fn find_header(mut table: Table) -> Table {
     table
 }
 
-/// A problem, parted into what is wrong and what to do.
+/// Splits a problem into what is wrong and what to do.
 pub fn split_problem(problem: &str) -> (&str, &str) {
     let parts = problem
         .split_once('；')

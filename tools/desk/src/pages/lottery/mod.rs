@@ -1,11 +1,16 @@
 //! Lotteries, one step at a time: what the office has to do next, and whom it waits for.
 //!
-//! The files of a lottery are in a folder of their own. A long step reads only these files, so the desk can
+//! The files of a lottery are in a folder of their own. A job reads only these files, so the desk can
 //! continue it after a restart.
+//!
+//! - `rules`: the form that opens a lottery.
+//! - `overview`, `panels`: the pages, and the forms that they offer at each stage.
+//! - `steps`, `jobs`: what a submitted form does, at once or in the background.
+//! - `files`, `list`, `roles`: the office's files of a lottery, its list of applicants, and its keys.
 
 pub mod files;
 pub mod jobs;
-pub mod list;
+mod list;
 pub mod overview;
 mod panels;
 mod roles;

@@ -161,7 +161,7 @@ fn progress_list(msg: Messages, state: &v1::LotteryState, wait: &Wait<'_>) -> Ma
     }
 }
 
-/// A file of the lottery, to save or to hand on.
+/// A file of the lottery, to save or to forward.
 pub async fn file(
     State(desk): State<Arc<Desk>>,
     Path((name, file)): Path<(String, String)>,

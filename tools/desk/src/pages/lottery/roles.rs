@@ -24,7 +24,7 @@ impl Roles {
         self.authors.iter().find(|author| author.id == id)
     }
 
-    /// The same, for a step that only this author can take.
+    /// Like [`Roles::is`], but fails: for a step that only this author can take.
     pub fn office(&self, id: &[u8]) -> Result<&Author, DeskError> {
         self.is(id).ok_or_else(|| {
             DeskError::message(
