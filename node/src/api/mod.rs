@@ -62,9 +62,7 @@ use crate::transparency::publisher::Newest;
 pub struct ApiServer {
     /// The node's consensus core.
     pub core: Core,
-    /// The ledger.
     pub chain: Arc<Chain>,
-    /// Counters.
     pub metrics: Arc<Metrics>,
     /// Threads for the public's writes and long reads.
     pub pools: WorkerPools,

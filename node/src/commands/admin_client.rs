@@ -1,5 +1,5 @@
 //! The operator's commands to the running node, over its socket. What its status means for people is
-//! in `status`.
+//! in `monitoring::faults`.
 
 use std::path::Path;
 use std::time::Duration;

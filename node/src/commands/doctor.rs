@@ -27,7 +27,7 @@ const MIN_FREE_BYTES: u64 = 10 << 30;
 const MAX_SYNC_TIME: Duration = Duration::from_millis(20);
 /// Connections and tables of the databases need some thousands.
 const MIN_OPEN_FILES: u64 = 8_192;
-/// To reach a member's port.
+/// For connecting to a member's port.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Looks at everything, and fails if something is wrong.

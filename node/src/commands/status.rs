@@ -97,7 +97,7 @@ fn table(peers: &[v1::PeerStatus]) -> Vec<String> {
         "cosigned",
         "connection",
     ];
-    /// Numbers stand on the right.
+    /// Numbers are aligned to the right.
     const NUMBERS: [bool; 6] = [true, false, false, true, true, false];
     let row = |peer: &v1::PeerStatus| {
         [

@@ -18,17 +18,13 @@ pub enum KeyError {
     /// The file could not be read.
     #[error("cannot read the {purpose} key {path}: {error}")]
     Read {
-        /// The key's purpose.
         purpose: Purpose,
-        /// The file.
         path: PathBuf,
-        /// What the system said.
         error: io::Error,
     },
     /// It is no key file.
     #[error("{path} {unfit}{}", fix_hint(path, unfit))]
     Unfit {
-        /// The file.
         path: PathBuf,
         /// What is wrong with it.
         unfit: Unfit,
@@ -38,11 +34,9 @@ pub enum KeyError {
         "{path} is a {found} key, and a {purpose} key is needed: look whether two files were exchanged"
     )]
     Purpose {
-        /// The key's purpose.
         purpose: Purpose,
         /// That of the key in the file.
         found: Purpose,
-        /// The file.
         path: PathBuf,
     },
 }

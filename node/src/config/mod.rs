@@ -40,15 +40,12 @@ pub enum ConfigError {
     /// The file could not be read.
     #[error("cannot read {path}: {error}; give the path with --config or CAIRN_CONFIG")]
     Read {
-        /// The file.
         path: PathBuf,
-        /// What the system said.
         error: std::io::Error,
     },
     /// It is not TOML, or has an unknown key or a value of the wrong kind.
     #[error("{path}: {error}{hint}")]
     Parse {
-        /// The file.
         path: PathBuf,
         /// Names the line and the key.
         error: Box<toml::de::Error>,
@@ -58,27 +55,23 @@ pub enum ConfigError {
     /// It is not UTF-8.
     #[error("{path}: {detail}")]
     Encoding {
-        /// The file.
         path: PathBuf,
         /// Which line, and what to do.
         detail: String,
     },
-    /// Nobody says what a setting is.
+    /// A required setting is neither in the file nor given as a flag.
     #[error("{key} is not set: add it to {path}, or give --{flag}")]
     Missing {
         /// The key in the file.
         key: &'static str,
-        /// The flag.
         flag: String,
-        /// The file.
         path: PathBuf,
     },
     /// A value that cannot work.
     #[error("{key}: {detail}")]
     Invalid {
-        /// The key.
         key: &'static str,
-        /// Why not, and what would.
+        /// What is wrong, and how to fix it.
         detail: String,
     },
 }
@@ -238,7 +231,6 @@ pub struct Witness {
 /// Where auditors are served, and who they are.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AuditorsConfig {
-    /// The address.
     pub listen: SocketAddr,
     /// Their certificates in PEM, by the names under which their reads are put on record.
     pub certificates: BTreeMap<String, PathBuf>,
@@ -256,13 +248,12 @@ pub struct TlsFiles {
 /// A node's settings, complete and checked.
 #[derive(Debug, Clone)]
 pub struct Config {
-    /// What it was read with.
+    /// The flags that it was loaded with, for reloading.
     flags: Flags,
     /// The genesis file.
     pub genesis: PathBuf,
     /// The folder of the databases.
     pub data: PathBuf,
-    /// This node.
     pub raft_id: u64,
     /// The ledger need not list this node with its key yet.
     pub joining: bool,

@@ -14,7 +14,6 @@ use crate::peers::PeersConfig;
 
 /// Everything that a node starts from, checked.
 pub struct Setup {
-    /// The ledger.
     pub chain: Arc<Chain>,
     /// Proves to peers who this node is.
     pub network_key: identity::Keypair,

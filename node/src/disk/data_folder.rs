@@ -18,32 +18,23 @@ const OWNER_ONLY: u32 = 0o700;
 /// Why a data folder was not used.
 #[derive(Debug, thiserror::Error)]
 pub enum DataError {
-    /// The system said no.
+    /// A system call failed.
     #[error("cannot use the data folder {path}: {error}")]
-    Io {
-        /// The file or folder.
-        path: PathBuf,
-        /// What the system said.
-        error: io::Error,
-    },
+    Io { path: PathBuf, error: io::Error },
     /// Another process has it.
     #[error(
         "another process uses the data folder {path}: stop it, or give this node a folder of its own"
     )]
-    InUse {
-        /// The folder.
-        path: PathBuf,
-    },
+    InUse { path: PathBuf },
     /// It belongs to another chain or another member.
     #[error(
         "the data folder {path} belongs to {found}, but this node is {wanted}; point data at this node's own folder"
     )]
     Foreign {
-        /// The folder.
         path: PathBuf,
-        /// Whose it is.
+        /// The identity that the folder has.
         found: String,
-        /// Who asks.
+        /// This node's identity.
         wanted: String,
     },
 }
@@ -101,7 +92,6 @@ impl DataFolder {
         })
     }
 
-    /// Where it is.
     pub fn path(&self) -> &Path {
         &self.path
     }
@@ -110,7 +100,7 @@ impl DataFolder {
 /// The file with the numbers of the members, for commands that must not open the databases.
 const MEMBERS: &str = "members";
 
-/// Notes who the members are now.
+/// Records who the members are now.
 pub fn record_members(data: &Path, members: &v1::MemberSet) -> io::Result<()> {
     let ids = members
         .members

@@ -51,7 +51,7 @@ pub fn of_peer(peer: &v1::PeerStatus, status: &v1::GetNodeStatusResponse) -> Opt
 
 /// Why a member is not connected, or takes no part.
 fn absent_peer(peer: &v1::PeerStatus) -> Option<Fault> {
-    let (zh, why) = match (peer.connected, &peer.trouble[..], &peer.takes_no_part[..]) {
+    let (zh, reason) = match (peer.connected, &peer.trouble[..], &peer.takes_no_part[..]) {
         (true, _, "") => return None,
         (true, _, out) => ("连得上，但没有参与", out),
         (false, "", _) => ("还没有连上", "it has not been heard yet"),
@@ -60,7 +60,7 @@ fn absent_peer(peer: &v1::PeerStatus) -> Option<Fault> {
     let (id, institution, address) = (peer.raft_id, &peer.institution, &peer.address);
     Some(fault(
         format!("成员 {id}（{institution}，{address}）{zh}。请联系它的运维人员。"),
-        format!("member {id} ({institution}, {address}): {why}"),
+        format!("member {id} ({institution}, {address}): {reason}"),
     ))
 }
 
@@ -107,10 +107,10 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
                 .to_owned(),
         );
     } else if !status.stopped.is_empty() {
-        let why = &status.stopped;
+        let reason = &status.stopped;
         add(
-            format!("这个节点已停止参与。原因见它的日志：{why}"),
-            format!("this node has stopped taking part: {why}; see its log"),
+            format!("这个节点已停止参与。原因见它的日志：{reason}"),
+            format!("this node has stopped taking part: {reason}; see its log"),
         );
     }
     if status.equivocations > 0 {

@@ -25,12 +25,7 @@ const MAX_PEERS: u32 = 2 * cairn_ledger::policy::MAX_MEMBERS as u32;
 pub enum GateError {
     /// The member's peer id does not parse.
     #[error("member {raft_id} ({institution}) has no valid peer id: make the genesis anew")]
-    BadPeerId {
-        /// The member.
-        raft_id: u64,
-        /// Its institution.
-        institution: String,
-    },
+    BadPeerId { raft_id: u64, institution: String },
     /// This node is not in the member set.
     #[error(
         "raft_id {0} is not in the genesis; set raft_id to this node's own, or joining = true where it is to come in"

@@ -48,7 +48,7 @@ pub enum PeersError {
     /// The genesis, the key and `raft_id` do not fit together.
     #[error(transparent)]
     Gate(#[from] gate::GateError),
-    /// The network would not have it.
+    /// The transport did not start.
     #[error(transparent)]
     Transport(#[from] transport::TransportError),
     /// A peer is configured that the genesis does not know.
@@ -56,12 +56,7 @@ pub enum PeersError {
     UnknownPeer(u64),
     /// A peer is missing from the configuration, and it is this node that has to dial it.
     #[error("member {raft_id} ({institution}) has no address in peers; add it")]
-    NoAddress {
-        /// The member.
-        raft_id: u64,
-        /// Its institution.
-        institution: String,
-    },
+    NoAddress { raft_id: u64, institution: String },
 }
 
 /// What the peers' side needs to know.
@@ -71,7 +66,6 @@ pub struct PeersConfig {
     pub chain_id: Hash,
     /// Who may connect.
     pub members: v1::MemberSet,
-    /// This node.
     pub raft_id: u64,
     /// Its network identity.
     pub keypair: identity::Keypair,
@@ -265,7 +259,8 @@ impl Peers {
                 institution,
                 %configured,
                 certified = %address,
-                "the members certified another address than peers has: dialling the certified one; fix the setting"
+                "the members certified another address than peers has: dialling the certified \
+                 one; fix the setting"
             );
         }
         let mut tasks = vec![self.transport.keep_expected(&peer.link, address.clone())];

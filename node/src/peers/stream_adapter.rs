@@ -14,7 +14,6 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 /// More than a frame of Yamux brings at once.
 const BUFFER_BYTES: usize = 32 << 10;
 
-/// The stream.
 #[derive(Debug)]
 pub struct StreamAdapter {
     stream: Stream,
@@ -22,7 +21,6 @@ pub struct StreamAdapter {
 }
 
 impl StreamAdapter {
-    /// Of this stream.
     pub fn new(stream: Stream) -> StreamAdapter {
         StreamAdapter {
             stream,

@@ -170,7 +170,7 @@ impl Decoder for FrameDecoder {
 }
 
 impl Frame {
-    /// What stands before the payload.
+    /// The header that precedes the payload.
     fn head(&self) -> io::Result<[u8; LENGTH + FRAME_HEAD]> {
         let length = u32::try_from(self.payload.len() + FRAME_HEAD)
             .map_err(|_| malformed("a frame above 4 GiB".to_owned()))?;

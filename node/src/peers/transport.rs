@@ -65,7 +65,6 @@ pub enum TransportError {
     Listen {
         /// As configured.
         address: PeerAddress,
-        /// What the system said.
         error: io::Error,
     },
     /// libp2p would not be set up.
@@ -110,12 +109,12 @@ pub struct LinkState {
 enum DialFailure {
     /// No handshake.
     Unanswered,
-    /// One with this node instead.
+    /// The handshake was with another node, which is named.
     Another(String),
 }
 
 impl LinkState {
-    /// Whether a connection stands.
+    /// Whether a connection is established.
     pub fn connected(&self) -> bool {
         self.connection.is_some()
     }
@@ -138,7 +137,7 @@ pub struct Link {
 }
 
 impl Link {
-    /// Whether a connection stands.
+    /// Whether a connection is established.
     pub fn connected(&self) -> bool {
         self.state.borrow().connected()
     }
@@ -154,7 +153,7 @@ impl Link {
         name.clone()
     }
 
-    /// From now on the log calls it so.
+    /// Sets the peer's name in log lines.
     pub fn rename(&self, name: String) {
         *self.name.lock().unwrap_or_else(PoisonError::into_inner) = name;
     }

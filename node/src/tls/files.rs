@@ -78,7 +78,7 @@ impl Format {
     }
 }
 
-/// What stands in a sequence of DER.
+/// The content of a DER sequence.
 fn inside(bytes: &[u8]) -> Option<&[u8]> {
     let (&[0x30, length], rest) = bytes.split_first_chunk::<2>()? else {
         return None;

@@ -87,7 +87,7 @@ fn provider() -> CryptoProvider {
     ring::default_provider()
 }
 
-/// What is shown to clients now.
+/// The certificate that clients get now.
 struct CurrentCertificate(RwLock<Arc<CertifiedKey>>);
 
 impl fmt::Debug for CurrentCertificate {

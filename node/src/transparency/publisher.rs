@@ -44,7 +44,7 @@ pub struct Published {
     pub note: String,
 }
 
-/// The newest one.
+/// Follows the newest published checkpoint.
 pub type Newest = watch::Receiver<Option<Arc<Published>>>;
 
 /// Publishes checkpoints for ever.
@@ -204,7 +204,7 @@ impl Publisher {
     }
 }
 
-/// Whole or not at all.
+/// Replaces `file`, so that a crash leaves the old or the new note.
 fn write_atomically(file: &Path, note: &str) -> std::io::Result<()> {
     let new = file.with_extension("new");
     let mut written = File::create(&new)?;

@@ -30,7 +30,7 @@ pub struct WitnessClient {
     agent: Agent,
     /// The leaves of the log that it signed last, as far as this node knows.
     known_size: u64,
-    /// It wants no request before.
+    /// No request is sent before this time.
     backoff_until: Option<Instant>,
 }
 
@@ -43,7 +43,7 @@ struct Answer {
 }
 
 impl WitnessClient {
-    /// Nothing is sent yet.
+    /// Creates the client without connecting.
     pub fn new(witness: Witness) -> WitnessClient {
         let config = Agent::config_builder()
             .timeout_global(Some(REQUEST_TIMEOUT))

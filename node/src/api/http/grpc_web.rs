@@ -39,9 +39,9 @@ const OTHER_FORMAT: &str = "methods are called by gRPC or gRPC-web, with binary 
 /// What a browser does with a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BrowserRequest {
-    /// Asks whether it may call.
+    /// A CORS preflight.
     Preflight,
-    /// Calls.
+    /// A call in gRPC-web.
     Call,
     /// Calls in a format that nodes do not read, such as Connect's own or JSON.
     OtherFormat,

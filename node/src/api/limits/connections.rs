@@ -51,9 +51,9 @@ pub struct ConnectionSlots {
     open: Mutex<Open>,
     /// Addresses of proxies, behind which there are many clients.
     proxies: Proxies,
-    /// How many there are.
+    /// The number of open connections.
     taken: Gauge,
-    /// One has ended.
+    /// Notified when a connection ends.
     left: Notify,
 }
 
@@ -193,7 +193,6 @@ impl Connection {
 /// A connection that counts against the limits until this is dropped.
 #[derive(Debug)]
 pub struct ConnectionSlot {
-    /// The connection.
     pub connection: Connection,
     slots: Arc<ConnectionSlots>,
 }

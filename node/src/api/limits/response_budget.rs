@@ -120,7 +120,7 @@ impl Budget {
     }
 }
 
-/// Bytes on their way.
+/// Bytes that count against the budgets until they are dropped.
 struct Held {
     data: Bytes,
     _bytes: [OwnedSemaphorePermit; 2],

@@ -18,9 +18,7 @@ use crate::peers::Peers;
 
 /// Implements `AdminService`.
 pub struct AdminApi {
-    /// The node.
     pub core: Core,
-    /// The ledger.
     pub chain: Arc<Chain>,
     /// The links to the other members.
     pub peers: Arc<Peers>,

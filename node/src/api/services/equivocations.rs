@@ -14,7 +14,6 @@ use crate::api::errors::{self, Failure, reason};
 /// Records of one page: about a kilobyte each.
 pub(super) const MAX_PAGE: u32 = 100;
 
-/// One page.
 pub fn list(
     core: &Core,
     request: &v1::ListEquivocationsRequest,

@@ -31,7 +31,7 @@ pub struct ByteBudget {
 }
 
 impl ByteBudget {
-    /// For so many bytes.
+    /// A budget of `bytes`.
     pub fn new(bytes: usize) -> ByteBudget {
         ByteBudget {
             left: bytes,
@@ -74,7 +74,6 @@ impl Reader {
         self.view.checkpoint().header()
     }
 
-    /// The certificate.
     pub fn checkpoint(&self) -> v1::Checkpoint {
         self.view.checkpoint().to_proto()
     }

@@ -49,12 +49,11 @@ const MAX_WAITING: usize = 4_096;
 /// Pause before a full queue is tried again for a stream. The client notices it as back-pressure.
 const QUEUE_FULL_DELAY: Duration = Duration::from_millis(20);
 
-/// What submitting needs.
+/// Submits the entries of one listener, within its limits.
 #[derive(Clone)]
 pub struct Submission {
     /// The node's part in the agreement.
     pub core: Core,
-    /// The ledger.
     pub chain: Arc<Chain>,
     explain_lock: Arc<Mutex<()>>,
     writers: Arc<Semaphore>,

@@ -53,7 +53,7 @@ const SHORT: usize = 4 << 10;
 enum Bound {
     /// All of it has at most so many bytes.
     Bytes(usize),
-    /// It stands at most so often.
+    /// It is repeated at most so often.
     Times(usize),
 }
 use Bound::{Bytes, Times};

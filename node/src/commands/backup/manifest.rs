@@ -14,13 +14,13 @@ const FORMAT: u32 = 1;
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Manifest {
-    /// Of this file.
+    /// The version of the manifest's format.
     pub format: u32,
     /// The ledger, in hex.
     pub chain_id: String,
     /// Whose node made it.
     pub member: u64,
-    /// Of the last block.
+    /// The height of the last block.
     pub height: u64,
     /// When it was made, in Unix milliseconds.
     pub made_ms: u64,
@@ -45,7 +45,7 @@ pub struct StoredFile {
 }
 
 impl Manifest {
-    /// One of this program's.
+    /// An empty manifest in the current format.
     pub fn new(chain_id: &Hash, member: u64, height: u64, made_ms: u64) -> Manifest {
         Manifest {
             format: FORMAT,
@@ -65,7 +65,7 @@ impl Manifest {
         )?)
     }
 
-    /// Of all its files.
+    /// The size of all its files.
     pub fn bytes(&self) -> u64 {
         self.files.iter().map(|file| file.bytes).sum()
     }

@@ -226,7 +226,8 @@ impl Store {
         let found = self.read(&from, Some(folder.join(&file.name)), bar).await?;
         ensure!(
             found == file.hash,
-            "{} is damaged: its hash is {found}. Take another backup with --at; to fix future backups, delete this file and back up again",
+            "{} is damaged: its hash is {found}. Take another backup with --at; to fix future backups, \
+             delete this file and back up again",
             self.display_path(&from)
         );
         Ok(())
@@ -363,7 +364,7 @@ fn with_causes(error: &anyhow::Error) -> String {
     text
 }
 
-/// A file on its way.
+/// Hashes a file while it is read, and optionally writes a copy.
 struct FileCopy {
     hasher: Hasher,
     into: Option<File>,
