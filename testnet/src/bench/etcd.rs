@@ -25,17 +25,17 @@ use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, interval, sleep};
 
-use super::processor::{self, LeaderApart};
-use crate::cairn::Cairn;
-use crate::chaos::client::Client;
-use crate::chaos::dice::Dice;
-use crate::cluster::{self, Cluster};
-use crate::institutions;
-use crate::layout::Layout;
-use crate::plan;
-use crate::ports;
-use crate::programs::Programs;
-use crate::signals::interrupted;
+use super::cpu::{self, LeaderApart};
+use crate::harness::cairn::Cairn;
+use crate::harness::cluster::{self, Cluster};
+use crate::harness::institutions;
+use crate::harness::layout::Layout;
+use crate::harness::plan;
+use crate::harness::ports;
+use crate::harness::programs::Programs;
+use crate::harness::signals::interrupted;
+use crate::workload::client::Client;
+use crate::workload::rng::Dice;
 
 const NODES: usize = 3;
 /// Calls under way at once, and over how many connections.
@@ -277,17 +277,17 @@ impl System {
         let used = || {
             self.pids
                 .iter()
-                .map(|pid| processor::time_of(*pid))
+                .map(|pid| cpu::time_of(*pid))
                 .sum::<Duration>()
         };
-        let (before, leader_before) = (used(), processor::time_of(self.leader));
+        let (before, leader_before) = (used(), cpu::time_of(self.leader));
         let tally = self.call(CONNECTIONS, IN_FLIGHT / CONNECTIONS, time).await;
         let appends = u32::try_from(tally.answered())?.max(1);
         if tally.rejected > 0 {
             bail!("{} of {} appends were rejected", tally.rejected, tally.due);
         }
         let work = (used() - before) / appends;
-        let leaders_work = (processor::time_of(self.leader) - leader_before) / appends;
+        let leaders_work = (cpu::time_of(self.leader) - leader_before) / appends;
         apart.map_or(Ok(()), LeaderApart::end)?;
         // Until all nodes have what was recorded last.
         sleep(Duration::from_secs(1)).await;

@@ -21,13 +21,13 @@ use tokio::time::{Instant, sleep, sleep_until};
 use tokio_rustls::TlsConnector;
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 
-use super::processor::{self, Processor};
-use crate::chaos::client::Client;
-use crate::chaos::dice::Dice;
-use crate::cluster::Cluster;
-use crate::codes;
-use crate::plan::NodePlan;
-use crate::scenarios::scene::Scene;
+use super::cpu::{self, Processor};
+use crate::harness::cluster::Cluster;
+use crate::harness::plan::NodePlan;
+use crate::scene::Scene;
+use crate::scene::code_files;
+use crate::workload::client::Client;
+use crate::workload::rng::Dice;
 
 /// People wait so long, and gates and offices no longer.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -120,10 +120,10 @@ impl Load {
     /// Issues codes, and gives the nodes that run and this process a processor each. The leader is
     /// asked: it has most to do.
     pub async fn prepare(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<Load> {
-        processor::allow_connections()?;
+        cpu::allow_connections()?;
         let file = scene.issue("codes.csv", CODES).await?;
         let mut requests = Vec::new();
-        for code in codes::read(&file)? {
+        for code in code_files::read(&file)? {
             let code = Bytes::from(hex::decode(code)?);
             requests.push(Bytes::from(v1::GetStatusRequest { code }.encode_to_vec()));
         }
@@ -333,11 +333,11 @@ impl Load {
 
     fn processor_times(&self) -> [Duration; 4] {
         let (node, others) = &self.pids;
-        let others = others.iter().map(|&pid| processor::time_of(pid)).sum();
-        let node = processor::time_of(*node);
-        let known = node + others + processor::time_of(std::process::id());
-        let unknown = processor::time_of_all().saturating_sub(known);
-        [node, others, processor::time_of_this_thread(), unknown]
+        let others = others.iter().map(|&pid| cpu::time_of(pid)).sum();
+        let node = cpu::time_of(*node);
+        let known = node + others + cpu::time_of(std::process::id());
+        let unknown = cpu::time_of_all().saturating_sub(known);
+        [node, others, cpu::time_of_this_thread(), unknown]
     }
 
     /// Waits until the node answers new connections as if nothing had been, but not for ever; how long

@@ -4,11 +4,11 @@
 //! echo server that does no work, are measured in the same run with the same generator; results are
 //! shares of them. Slow results fail nothing: `scenarios/surge` has the required values.
 
+mod attacks;
 mod auditors;
+mod cpu;
 pub mod etcd;
 pub mod load;
-mod processor;
-mod strangers;
 mod table;
 
 use std::time::Duration;
@@ -17,15 +17,15 @@ use anyhow::{Context as _, anyhow, bail};
 use cairn_load::LoadGenerator;
 use clap::Args;
 
-use crate::cairn::Cairn;
-use crate::cluster::{self, Cluster};
-use crate::institutions;
-use crate::layout::Layout;
-use crate::plan;
-use crate::ports;
-use crate::programs::Programs;
-use crate::scenarios::scene::Scene;
-use crate::signals::interrupted;
+use crate::harness::cairn::Cairn;
+use crate::harness::cluster::{self, Cluster};
+use crate::harness::institutions;
+use crate::harness::layout::Layout;
+use crate::harness::plan;
+use crate::harness::ports;
+use crate::harness::programs::Programs;
+use crate::harness::signals::interrupted;
+use crate::scene::Scene;
 use crate::steps::Steps;
 
 use load::{HandIn, IN_FLIGHT, Load, Measured, Reach};
@@ -133,7 +133,7 @@ async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> 
     print_header();
     let time = Duration::from_secs(options.seconds);
     if options.strangers {
-        return strangers::run(&load, cluster, time).await;
+        return attacks::run(&load, cluster, time).await;
     }
     if options.auditors {
         return auditors::run(&load, time).await;

@@ -12,13 +12,13 @@ use std::time::Duration;
 use anyhow::{Context as _, ensure};
 use tokio::time::sleep;
 
-use super::client::Client;
-use super::dice::Dice;
 use super::net::run;
-use super::oracle::Oracle;
 use super::times::Times;
-use crate::cluster::Cluster;
-use crate::layout::Layout;
+use crate::harness::cluster::Cluster;
+use crate::harness::layout::Layout;
+use crate::workload::client::Client;
+use crate::workload::oracle::Oracle;
+use crate::workload::rng::Dice;
 
 /// Clocks are wrong for so long.
 const WRONG: Duration = Duration::from_secs(6);

@@ -13,15 +13,15 @@ use anyhow::{Context as _, bail, ensure};
 use cairn_proto::v1;
 use tokio::time::sleep;
 
-use super::client::Client;
-use super::dice::Dice;
 use super::net::{Losses, Net};
-use super::oracle::Oracle;
 use super::proxy::Proxies;
 use super::times::Times;
-use crate::cluster::Cluster;
-use crate::layout::Layout;
-use crate::plan::{self, NodePlan};
+use crate::harness::cluster::Cluster;
+use crate::harness::layout::Layout;
+use crate::harness::plan::{self, NodePlan};
+use crate::workload::client::Client;
+use crate::workload::oracle::Oracle;
+use crate::workload::rng::Dice;
 
 /// While enough nodes hear each other, and after a cut, something is certified within this time.
 /// A connection that lost packets for seconds sends again only after seconds.

@@ -14,14 +14,14 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, ensure};
 use tokio::time::sleep;
 
-use super::client::Client;
-use super::dice::Dice;
 use super::examine::{Outcome, Truth, examine};
-use super::oracle::{self, Oracle};
-use crate::cluster::Cluster;
-use crate::layout::Layout;
-use crate::programs::Programs;
+use crate::harness::cluster::Cluster;
+use crate::harness::layout::Layout;
+use crate::harness::programs::Programs;
 use crate::steps::thousands;
+use crate::workload::client::Client;
+use crate::workload::oracle::{self, Oracle};
+use crate::workload::rng::Dice;
 
 /// Entries before the node's files became tables, and after.
 const ENTRIES: usize = 30;

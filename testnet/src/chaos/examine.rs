@@ -12,8 +12,8 @@ use cairn_proto::v1;
 use tokio::time::sleep;
 use tonic::{Code, Status};
 
-use super::client::Ledger;
-use super::oracle::{self, Told};
+use crate::workload::client::Ledger;
+use crate::workload::oracle::{self, Told};
 
 /// A node whose newest block has its certificate serves at once.
 const VIEW: Duration = Duration::from_millis(400);

@@ -5,11 +5,11 @@
 
 use std::time::Duration;
 
-use super::client::Client;
-use super::dice::Dice;
-use super::oracle::Oracle;
 use super::times::median_and_worst;
-use crate::cluster::Cluster;
+use crate::harness::cluster::Cluster;
+use crate::workload::client::Client;
+use crate::workload::oracle::Oracle;
+use crate::workload::rng::Dice;
 
 /// Twice the longest election timeout that nodes have by default.
 const TWICE_ELECTION_MAX: Duration = Duration::from_millis(3_000);

@@ -13,13 +13,13 @@ use anyhow::{Context as _, bail, ensure};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-use super::client::Client;
-use super::dice::Dice;
-use super::oracle::Oracle;
-use crate::admin::peak_memory;
-use crate::cluster::Cluster;
-use crate::layout::{Layout, bytes_below};
+use crate::harness::admin::peak_memory;
+use crate::harness::cluster::Cluster;
+use crate::harness::layout::{Layout, bytes_below};
 use crate::steps::thousands;
+use crate::workload::client::Client;
+use crate::workload::oracle::Oracle;
+use crate::workload::rng::Dice;
 
 /// Entries are handed in by so many streams, in portions of so many.
 const STREAMS: usize = 3;

@@ -5,25 +5,22 @@
 //! data folder is then kept. Choices come from a printed seed, but the timing is not repeatable.
 //! Namespaces and mounts are removed at the end, or by the next run.
 
-pub mod client;
 mod clocks;
 mod cuts;
 mod damage;
-pub mod dice;
 mod disk;
 mod examine;
 mod failover;
-mod faults;
-mod full;
+mod full_disk;
 mod grow;
+mod kills;
 mod net;
-pub mod oracle;
 mod proxy;
 mod rolling;
-mod syncs;
+mod slow_sync;
 mod times;
 mod torn;
-mod unfit;
+mod unfit_leader;
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -31,22 +28,22 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, anyhow, bail};
 use clap::{ArgGroup, Args};
 
-use crate::cairn::Cairn;
-use crate::cluster::{self, Cluster};
-use crate::institutions;
-use crate::layout::Layout;
-use crate::plan;
-use crate::ports;
-use crate::programs::Programs;
-use crate::signals::interrupted;
+use crate::harness::cairn::Cairn;
+use crate::harness::cluster::{self, Cluster};
+use crate::harness::institutions;
+use crate::harness::layout::Layout;
+use crate::harness::plan;
+use crate::harness::ports;
+use crate::harness::programs::Programs;
+use crate::harness::signals::interrupted;
 use crate::steps::{count, thousands};
+use crate::workload::client::Client;
+use crate::workload::oracle::{self, Oracle};
+use crate::workload::rng::Dice;
 
-use client::Client;
-use dice::Dice;
 use disk::SmallDisk;
 use net::Net;
-use oracle::Oracle;
-use syncs::Syncs;
+use slow_sync::Syncs;
 
 /// Until everything that was healed must be certified again.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -198,7 +195,7 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         () = interrupted() => Err(anyhow!("interrupted")),
     };
     let nodes = cluster.ended().unwrap_or_default();
-    faults::resume_all(&cluster);
+    kills::resume_all(&cluster);
     let stopped = cluster.stop_all().await;
     drop(made);
     if let Err(error) = done {
@@ -232,13 +229,13 @@ async fn under_way(
         return damage::run(cluster, layout, programs, &client, &dice, options.flips).await;
     }
     if let (Some(net), Some(syncs), Some(rounds)) = (&made.net, &made.syncs, options.unfit_leader) {
-        let means = unfit::Means {
+        let means = unfit_leader::Means {
             net,
             syncs,
             oracle: &oracle,
             dice: &dice,
         };
-        unfit::run(cluster, &client, layout, &means, rounds).await?;
+        unfit_leader::run(cluster, &client, layout, &means, rounds).await?;
     } else if let (Some(net), Some(rounds)) = (&made.net, options.cuts) {
         cut(
             cluster,
@@ -256,7 +253,7 @@ async fn under_way(
     } else if options.full_disk {
         for leads in [false, true] {
             let (knows, disks) = ((&oracle, &dice), &mut made.disks);
-            full::run(cluster, layout, &client, knows, disks, leads).await?;
+            full_disk::run(cluster, layout, &client, knows, disks, leads).await?;
         }
     } else if let Some(rounds) = options.torn {
         let cuts = torn::run(cluster, layout, &client, (&oracle, &dice), rounds);
@@ -340,7 +337,7 @@ async fn kill(
     options: &Options,
 ) -> anyhow::Result<()> {
     let began = Instant::now();
-    let storm = faults::storm(cluster, oracle, dice, options.kills);
+    let storm = kills::storm(cluster, oracle, dice, options.kills);
     let faults = under_load(client, oracle, dice, options.writers, storm).await?;
     println!(
         "{} survived, {} of all nodes at once; {}; {} acknowledged in {:.0} s; \

@@ -16,7 +16,7 @@ use anyhow::{Context as _, bail, ensure};
 use rustix::process::{Pid, Signal, kill_process};
 use rustix::thread::{LinkNameSpaceType, move_into_link_name_space};
 
-use crate::ports::Ports;
+use crate::harness::ports::Ports;
 
 /// What every namespace of this command is called by; its process's number follows.
 const PREFIX: &str = "cairn-chaos-";

@@ -14,7 +14,7 @@ use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
 
-use super::dice::Dice;
+use crate::workload::rng::Dice;
 
 /// Bytes that are read at once, and how many such portions may be under way on a line.
 const PORTION: usize = 16 << 10;

@@ -11,12 +11,12 @@ use anyhow::{bail, ensure};
 use cairn_proto::v1;
 use tokio::task::JoinSet;
 
-use super::client::Client;
-use super::dice::Dice;
-use super::oracle::Oracle;
 use super::times::median_and_worst;
-use crate::cluster::Cluster;
+use crate::harness::cluster::Cluster;
 use crate::steps::{count, thousands};
+use crate::workload::client::Client;
+use crate::workload::oracle::Oracle;
+use crate::workload::rng::Dice;
 
 /// What one client saw.
 #[derive(Debug, Default)]

@@ -13,14 +13,14 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, ensure};
 use tokio::time::sleep;
 
-use super::client::Client;
 use super::damage::copy;
-use super::dice::Dice;
-use super::oracle::Oracle;
 use super::times::median_and_worst;
-use crate::cluster::Cluster;
-use crate::layout::Layout;
+use crate::harness::cluster::Cluster;
+use crate::harness::layout::Layout;
 use crate::steps::count;
+use crate::workload::client::Client;
+use crate::workload::oracle::Oracle;
+use crate::workload::rng::Dice;
 
 /// Until something is certified again.
 const PATIENCE: Duration = Duration::from_secs(60);

@@ -5,9 +5,9 @@ use std::time::Instant;
 
 use anyhow::{Context as _, bail};
 
-use super::scene::{REJECTED, Scene};
-use crate::cairn::args;
-use crate::institutions::Role;
+use crate::harness::cairn::args;
+use crate::harness::institutions::Role;
+use crate::scene::{REJECTED, Scene};
 
 const APPLICANTS: u32 = 1_000;
 const WINNERS: u32 = 100;

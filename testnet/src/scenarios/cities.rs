@@ -6,16 +6,16 @@ use std::time::Instant;
 
 use anyhow::Context as _;
 
-use super::scene::{REJECTED, Scene};
-use super::town::Order;
-use crate::cairn::{Cairn, Field, args};
-use crate::cluster::{self, Cluster};
-use crate::codes;
-use crate::institutions;
-use crate::layout::Layout;
-use crate::plan::{self, ClusterPlan, NEIGHBOUR, REGION};
-use crate::ports;
-use crate::programs::Programs;
+use crate::harness::cairn::{Cairn, Field, args};
+use crate::harness::cluster::{self, Cluster};
+use crate::harness::institutions;
+use crate::harness::layout::Layout;
+use crate::harness::plan::{self, ClusterPlan, NEIGHBOUR, REGION};
+use crate::harness::ports;
+use crate::harness::programs::Programs;
+use crate::scene::code_files;
+use crate::scene::health_codes::Order;
+use crate::scene::{REJECTED, Scene};
 use crate::steps::Steps;
 
 /// The second city's nodes.
@@ -63,10 +63,10 @@ pub async fn run(
 
     // Each city's codes; in the east one turns red.
     let began = Instant::now();
-    let western = codes::read(&quietly(west, "codes.csv").await?)?;
-    let eastern = codes::read(&quietly(&east, "codes.csv").await?)?;
+    let western = code_files::read(&quietly(west, "codes.csv").await?)?;
+    let eastern = code_files::read(&quietly(&east, "codes.csv").await?)?;
     let one = east.layout.codes("red.csv");
-    codes::write(&one, &eastern[..1])?;
+    code_files::write(&one, &eastern[..1])?;
     let red = Order::of("red", one);
     east.cairn.run(east.order(&red)).await?;
     let what = format!("{CODES} in each; one of the east is red");

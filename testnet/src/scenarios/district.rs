@@ -6,12 +6,12 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use tokio::time::sleep;
 
-use super::scene::{REJECTED, Scene};
-use super::town::Order;
-use crate::cairn::{Cairn, Field, args};
-use crate::codes;
-use crate::plan::REGION;
-use crate::rules::now_s;
+use crate::harness::cairn::{Cairn, Field, args};
+use crate::harness::plan::REGION;
+use crate::scene::code_files;
+use crate::scene::health_codes::Order;
+use crate::scene::rules::now_s;
+use crate::scene::{REJECTED, Scene};
 use crate::steps::thousands;
 
 /// People of the district.
@@ -24,20 +24,20 @@ const FIRST_DAY: u64 = 45;
 
 pub async fn run(scene: &mut Scene, codes: u64) -> anyhow::Result<()> {
     let issued = scene.issue("codes.csv", usize::try_from(codes)?).await?;
-    let mut all = codes::read(&issued)?;
+    let mut all = code_files::read(&issued)?;
     all.truncate(DISTRICT);
     let file = scene.layout.codes("district.csv");
-    codes::write(&file, &all)?;
+    code_files::write(&file, &all)?;
     let stays = scene.layout.codes("missed.csv");
     let comes = scene.layout.codes("comes.csv");
-    codes::write(&stays, &all[..MISSED])?;
-    codes::write(&comes, &all[MISSED..])?;
+    code_files::write(&stays, &all[..MISSED])?;
+    code_files::write(&comes, &all[MISSED..])?;
 
     let mut bad = all[..3].to_vec();
     bad.push(hex::encode([9; 32]));
     bad.push(all[0].clone());
     let cohort = scene.layout.codes("bad.csv");
-    codes::write(&cohort, &bad)?;
+    code_files::write(&cohort, &bad)?;
     let mut rehearsed = scene.order(&Order::of("yellow", cohort.clone()));
     rehearsed.extend(args!["--dry-run"]);
     scene.cairn.rejected(rehearsed, REJECTED).await?;

@@ -5,8 +5,8 @@ use std::time::Instant;
 
 use anyhow::{Context as _, bail};
 
-use super::scene::Scene;
-use crate::cairn::{Field, args};
+use crate::harness::cairn::{Field, args};
+use crate::scene::Scene;
 use crate::steps::thousands;
 
 const APPLICANTS: u32 = 100_000;

@@ -9,11 +9,11 @@ use std::time::Instant;
 use anyhow::{Context as _, bail};
 use serde_json::Value;
 
-use super::scene::{REJECTED, Scene};
-use super::town::Order;
-use crate::cairn::{Cairn, Field, args};
-use crate::codes;
-use crate::plan::REGION;
+use crate::harness::cairn::{Cairn, Field, args};
+use crate::harness::plan::REGION;
+use crate::scene::code_files;
+use crate::scene::health_codes::Order;
+use crate::scene::{REJECTED, Scene};
 
 /// People who come to the station in the morning.
 const REGISTERED: usize = 60;
@@ -84,7 +84,7 @@ async fn afternoon(
     registered: &[String],
 ) -> anyhow::Result<()> {
     let cohort = scene.layout.codes("cohort.csv");
-    codes::write(&cohort, registered)?;
+    code_files::write(&cohort, registered)?;
     scene
         .ordered("all yellow", &Order::of("yellow", cohort))
         .await?;
@@ -92,7 +92,7 @@ async fn afternoon(
     let tested = &registered[..TESTED];
     test(scene, field, journal, tested).await?;
     let late = scene.layout.codes("red.csv");
-    codes::write(&late, &registered[..2])?;
+    code_files::write(&late, &registered[..2])?;
     scene
         .ordered("two turned red", &Order::of("red", late))
         .await?;

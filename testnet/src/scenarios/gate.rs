@@ -6,13 +6,13 @@ use std::time::Instant;
 
 use anyhow::{Context as _, bail};
 
-use super::scene::{REJECTED, Scene, edit_middle};
-use super::town::Order;
-use crate::cairn::{Field, args};
-use crate::cluster::Cluster;
-use crate::codes;
-use crate::plan::REGION;
-use crate::rules::now_s;
+use crate::harness::cairn::{Field, args};
+use crate::harness::cluster::Cluster;
+use crate::harness::plan::REGION;
+use crate::scene::code_files;
+use crate::scene::health_codes::{NOT_THROUGH, Order};
+use crate::scene::rules::now_s;
+use crate::scene::{REJECTED, Scene, edit_middle};
 
 const CODES: usize = 200;
 /// People in the queue.
@@ -27,13 +27,13 @@ const LENIENT: &str =
 
 pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()> {
     let file = scene.issue("codes.csv", CODES).await?;
-    let all = codes::read(&file)?;
+    let all = code_files::read(&file)?;
     let [yellow, red, green, ..] = &all[..] else {
         bail!("three codes at least");
     };
     for (status, code) in [("yellow", yellow), ("red", red)] {
         let one = scene.layout.codes(&format!("{status}.csv"));
-        codes::write(&one, std::slice::from_ref(code))?;
+        code_files::write(&one, std::slice::from_ref(code))?;
         scene
             .ordered(&format!("one code {status}"), &Order::of(status, one))
             .await?;
@@ -117,7 +117,7 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
     cluster.start_all().await?;
     cluster.caught_up(0).await?;
     let one = scene.layout.codes("late.csv");
-    codes::write(&one, std::slice::from_ref(&all[2]))?;
+    code_files::write(&one, std::slice::from_ref(&all[2]))?;
     scene
         .ordered("one more code red", &Order::of("red", one))
         .await?;
@@ -172,7 +172,7 @@ async fn queue(
     fs::write(&scanned, passes.join("\n"))?;
     let gate = scene.offline.in_folder(&scene.layout.outsider());
     let all = args!["pass", "verify", "--from", scanned, "--trust", trust];
-    let judged = gate.rows_of(all, super::town::NOT_THROUGH).await?;
+    let judged = gate.rows_of(all, NOT_THROUGH).await?;
     let through = judged.iter().filter(|one| one["verdict"] == "accepted");
     let (through, expected) = (through.count(), passes.len() - 2);
     if (through, judged.len()) != (expected, passes.len()) {

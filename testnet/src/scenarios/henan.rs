@@ -8,12 +8,12 @@ use std::time::Instant;
 
 use anyhow::{Context as _, bail};
 
-use super::scene::{REJECTED, Scene};
-use super::town::{Order, QUORUM_NOT_MET};
-use crate::cairn::{Field, args};
-use crate::codes;
-use crate::institutions::Role;
-use crate::plan::{NEIGHBOUR, REASONS, REGION};
+use crate::harness::cairn::{Field, args};
+use crate::harness::institutions::Role;
+use crate::harness::plan::{NEIGHBOUR, REASONS, REGION};
+use crate::scene::code_files;
+use crate::scene::health_codes::{Order, QUORUM_NOT_MET};
+use crate::scene::{REJECTED, Scene};
 use crate::steps::thousands;
 
 /// Codes that were turned red in Henan in June 2022, by the official finding.
@@ -25,11 +25,11 @@ const ORDINARY: usize = 12;
 
 pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     let file = scene.issue("codes.csv", CODES).await?;
-    let all = codes::read(&file)?;
+    let all = code_files::read(&file)?;
     let ordinary = scene.layout.codes("ordinary.csv");
     let depositors = scene.layout.codes("depositors.csv");
-    codes::write(&ordinary, &all[..ORDINARY])?;
-    codes::write(&depositors, &all[ORDINARY..ORDINARY + DEPOSITORS])?;
+    code_files::write(&ordinary, &all[..ORDINARY])?;
+    code_files::write(&depositors, &all[ORDINARY..ORDINARY + DEPOSITORS])?;
     let victim = &all[ORDINARY];
     scene
         .ordered("an ordinary day", &Order::of("yellow", ordinary))

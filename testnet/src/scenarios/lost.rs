@@ -8,14 +8,14 @@ use std::time::Instant;
 
 use anyhow::{Context as _, ensure};
 
-use super::scene::Scene;
-use crate::cairn::{self, Field, args};
-use crate::cluster::{self, Cluster};
-use crate::keys::{self, Purpose};
-use crate::layout::Layout;
-use crate::plan::{ClusterPlan, NodePlan, write_node_configs};
-use crate::ports;
-use crate::programs::Programs;
+use crate::harness::cairn::{self, Field, args};
+use crate::harness::cluster::{self, Cluster};
+use crate::harness::keys::{self, Purpose};
+use crate::harness::layout::Layout;
+use crate::harness::plan::{ClusterPlan, NodePlan, write_node_configs};
+use crate::harness::ports;
+use crate::harness::programs::Programs;
+use crate::scene::Scene;
 use crate::steps::count;
 
 /// In the end `cluster` is that of the new nodes.

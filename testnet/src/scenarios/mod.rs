@@ -14,9 +14,7 @@ mod gate;
 mod henan;
 mod housing;
 mod lost;
-pub mod scene;
 mod surge;
-mod town;
 mod upgrade;
 mod voided;
 mod vouchers;
@@ -27,18 +25,17 @@ use std::time::Instant;
 use anyhow::{Context as _, anyhow, bail};
 use clap::{Args, ValueEnum};
 
-use crate::cairn::Cairn;
-use crate::cluster::{self, Cluster};
-use crate::institutions;
-use crate::layout::Layout;
-use crate::plan;
-use crate::ports;
-use crate::programs::Programs;
-use crate::signals::interrupted;
-use crate::standing;
+use crate::harness::cairn::Cairn;
+use crate::harness::cluster::{self, Cluster};
+use crate::harness::institutions;
+use crate::harness::layout::Layout;
+use crate::harness::plan;
+use crate::harness::ports;
+use crate::harness::programs::Programs;
+use crate::harness::signals::interrupted;
+use crate::manage;
+use crate::scene::Scene;
 use crate::steps::Steps;
-
-use scene::Scene;
 
 /// Which scenario.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -147,7 +144,7 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     );
     if options.keep {
         cluster.leave();
-        standing::print_use(cluster.layout(), &programs, &cluster.plan, None);
+        manage::print_use(cluster.layout(), &programs, &cluster.plan, None);
         return Ok(());
     }
     let endings = cluster.stop_all().await?;

@@ -9,9 +9,9 @@ use std::time::{Duration, Instant};
 
 use anyhow::bail;
 
-use super::scene::Scene;
 use crate::bench::load::{HandIn, Load, Measured, Reach};
-use crate::cluster::Cluster;
+use crate::harness::cluster::Cluster;
+use crate::scene::Scene;
 use crate::steps::thousands;
 
 /// To find the peak, and for the minute before.

@@ -6,9 +6,9 @@ use std::time::Instant;
 
 use anyhow::ensure;
 
-use super::scene::{REJECTED, Scene};
-use crate::cairn::{Field, args};
-use crate::cluster::Cluster;
+use crate::harness::cairn::{Field, args};
+use crate::harness::cluster::Cluster;
+use crate::scene::{REJECTED, Scene};
 
 /// The rules that the ledger begins with.
 pub const OLD_RULES: u32 = 1;

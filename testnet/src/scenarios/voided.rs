@@ -5,8 +5,8 @@ use std::time::Instant;
 
 use anyhow::bail;
 
-use super::scene::{REJECTED, Scene};
-use crate::cairn::{Field, args};
+use crate::harness::cairn::{Field, args};
+use crate::scene::{REJECTED, Scene};
 
 const APPLICANTS: u32 = 2_000;
 const WINNERS: u32 = 200;

@@ -7,10 +7,10 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
 
-use super::scene::{REJECTED, Scene};
-use crate::cairn::{Field, args};
-use crate::keys;
-use crate::rules::{TierRules, now_s};
+use crate::harness::cairn::{Field, args};
+use crate::harness::keys;
+use crate::scene::rules::{TierRules, now_s};
+use crate::scene::{REJECTED, Scene};
 
 const FAMILIES: u32 = 800;
 /// Every family's number decides its tier in turn; large families have two tickets.

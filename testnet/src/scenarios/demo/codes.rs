@@ -7,11 +7,11 @@ use anyhow::Context as _;
 use serde_json::Value;
 
 use super::state::{Acknowledged, Demo};
-use crate::cairn::{Field, args};
-use crate::codes;
-use crate::institutions::Role;
-use crate::plan::{REASONS, REGION};
-use crate::scenarios::town::Order;
+use crate::harness::cairn::{Field, args};
+use crate::harness::institutions::Role;
+use crate::harness::plan::{REASONS, REGION};
+use crate::scene::code_files;
+use crate::scene::health_codes::Order;
 use crate::steps::thousands;
 
 /// Codes that the demo issues.
@@ -61,7 +61,7 @@ pub async fn run(demo: &Demo) -> anyhow::Result<Issued> {
     let minutes = record(demo).await?;
     let recording = began.elapsed();
 
-    let codes = codes::read(&file)?;
+    let codes = code_files::read(&file)?;
     let at = |index: usize| {
         let code = codes.get(index).cloned();
         code.with_context(|| format!("{} has too few codes", file.display()))

@@ -14,9 +14,9 @@ use serde::Serialize;
 use tokio::time::sleep;
 
 use super::state::{Acknowledged, Demo};
-use crate::admin::Admin;
-use crate::cairn::{Answer, Cairn, Field, args};
-use crate::cluster::Cluster;
+use crate::harness::admin::Admin;
+use crate::harness::cairn::{Answer, Cairn, Field, args};
+use crate::harness::cluster::Cluster;
 
 /// Between two looks at the leader's log.
 const LOOK: Duration = Duration::from_millis(2);

@@ -8,9 +8,9 @@ use serde_json::Value;
 use super::codes::{self, Issued};
 use super::crash::{self, Crash};
 use super::state::Demo;
-use crate::cairn::{Field, args};
-use crate::cluster::Cluster;
-use crate::rules::LotteryRules;
+use crate::harness::cairn::{Field, args};
+use crate::harness::cluster::Cluster;
+use crate::scene::rules::LotteryRules;
 use crate::steps::{count, thousands};
 
 /// Batches of results: so many that progress is seen, each small enough to be read.

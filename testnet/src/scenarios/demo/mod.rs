@@ -19,19 +19,19 @@ use std::time::Instant;
 use anyhow::{Context as _, anyhow, bail};
 use clap::Args;
 
-use crate::applicants;
-use crate::cairn::Cairn;
-use crate::cluster::{self, Cluster, Ending};
-use crate::institutions;
-use crate::keys::Seed;
-use crate::layout::{Layout, bytes_below};
-use crate::plan::{self, ClusterPlan};
-use crate::ports;
-use crate::programs::Programs;
+use crate::harness::cairn::Cairn;
+use crate::harness::cluster::{self, Cluster, Ending};
+use crate::harness::institutions;
+use crate::harness::keys::Seed;
+use crate::harness::layout::{Layout, bytes_below};
+use crate::harness::plan::{self, ClusterPlan};
+use crate::harness::ports;
+use crate::harness::programs::Programs;
+use crate::harness::signals::interrupted;
+use crate::manage;
 use crate::scenarios::failed;
-use crate::scenarios::scene::Scene;
-use crate::signals::interrupted;
-use crate::standing;
+use crate::scene::Scene;
+use crate::scene::applicants;
 use crate::steps::{Steps, count, thousands};
 
 use report::Report;
@@ -166,7 +166,7 @@ async fn run_steps(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Rep
     cluster.start_all().await?;
     cluster.form().await?;
     // Fails unless the first checkpoint is certified.
-    let show = crate::cairn::args!["checkpoint", "show"];
+    let show = crate::harness::cairn::args!["checkpoint", "show"];
     demo.scene.cairn.run(show).await?;
     let leader = cluster.leader().await?;
     let nodes = cluster.plan.nodes.len();
@@ -222,7 +222,7 @@ async fn end(
     summary::print(&report, &layout);
     if demo.options.keep {
         println!("\nThe nodes keep running.\n");
-        standing::print_use(&layout, programs, &cluster.plan, Some(&report.a_code));
+        manage::print_use(&layout, programs, &cluster.plan, Some(&report.a_code));
     } else {
         summary::print_next_commands(&report, &layout, programs);
     }

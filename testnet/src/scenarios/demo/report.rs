@@ -11,8 +11,8 @@ use super::limit;
 use super::lottery::Drawn;
 use super::state::Demo;
 use super::verify::{Proof, Verified, draw_ms};
-use crate::cairn::args;
-use crate::cluster::Cluster;
+use crate::harness::cairn::args;
+use crate::harness::cluster::Cluster;
 use crate::steps::{Step, rounded};
 
 /// What a proof does not show, in words for people.

@@ -3,9 +3,9 @@
 use serde_json::Value;
 
 use super::Options;
-use crate::cairn::Field;
-use crate::keys::Seed;
-use crate::scenarios::scene::Scene;
+use crate::harness::cairn::Field;
+use crate::harness::keys::Seed;
+use crate::scene::Scene;
 
 /// Something that the ledger acknowledged, and must never lose.
 #[derive(Debug, Clone)]

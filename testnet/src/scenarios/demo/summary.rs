@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use super::report::Report;
-use crate::layout::Layout;
-use crate::programs::Programs;
+use crate::harness::layout::Layout;
+use crate::harness::programs::Programs;
 use crate::steps::{count, thousands};
 
 pub fn print(report: &Report, layout: &Layout) {

@@ -17,9 +17,9 @@ use serde_json::Value;
 use super::codes;
 use super::lottery::Drawn;
 use super::state::Demo;
-use crate::cairn::{Answer, Cairn, Field, args};
-use crate::cluster::Cluster;
-use crate::scenarios::scene::edit_middle;
+use crate::harness::cairn::{Answer, Cairn, Field, args};
+use crate::harness::cluster::Cluster;
+use crate::scene::edit_middle;
 use crate::steps::thousands;
 
 /// Applicants that are asked until one has won and one has not.

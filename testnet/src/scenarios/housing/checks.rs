@@ -9,9 +9,9 @@ use anyhow::{Context as _, ensure};
 
 use super::families::{FAMILIES, Lists};
 use super::{FIRST_ROUND, FLATS, SECOND_ROUND};
-use crate::cairn::{Field, args};
-use crate::layout::Layout;
-use crate::scenarios::scene::Scene;
+use crate::harness::cairn::{Field, args};
+use crate::harness::layout::Layout;
+use crate::scene::Scene;
 
 /// Numbers of families about which something changed.
 #[derive(Debug)]

@@ -69,7 +69,7 @@ impl Lists {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use super::*;
-    use crate::applicants;
+    use crate::scene::applicants;
 
     #[test]
     fn the_first_list_has_one_family_less_and_one_in_the_wrong_category() {

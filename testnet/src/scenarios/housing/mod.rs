@@ -16,10 +16,10 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 
-use super::scene::{REJECTED, Scene};
-use crate::cairn::{Field, args};
-use crate::institutions::Role;
-use crate::rules::{LotteryRules, TierRules};
+use crate::harness::cairn::{Field, args};
+use crate::harness::institutions::Role;
+use crate::scene::rules::{LotteryRules, TierRules};
+use crate::scene::{REJECTED, Scene};
 use checks::{Changed, Receipts};
 use families::{EVERYBODY, FAMILIES, Lists, NO_HOME};
 use notary::Notary;

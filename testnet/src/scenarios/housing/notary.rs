@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use anyhow::bail;
 use serde_json::Value;
 
-use crate::cairn::{Cairn, args};
-use crate::scenarios::scene::Scene;
+use crate::harness::cairn::{Cairn, args};
+use crate::scene::Scene;
 
 /// More than this is too much to learn for a notary who holds a few draws a year.
 const MOST_COMMANDS: usize = 15;

@@ -19,8 +19,8 @@ use tonic::Status;
 use tonic::codegen::tokio_stream;
 use tonic::transport::{Channel, Endpoint};
 
-use super::dice::Dice;
-use super::oracle::{Oracle, Told};
+use crate::workload::oracle::{Oracle, Told};
+use crate::workload::rng::Dice;
 
 /// One node's public face.
 pub type Ledger = LedgerServiceClient<Channel>;

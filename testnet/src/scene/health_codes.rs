@@ -8,10 +8,10 @@ use std::slice;
 use anyhow::bail;
 use serde_json::Value;
 
-use super::scene::{REJECTED, Scene};
-use crate::cairn::{Cairn, Field, args};
-use crate::keys;
-use crate::plan::{REASONS, REGION};
+use crate::harness::cairn::{Cairn, Field, args};
+use crate::harness::keys;
+use crate::harness::plan::{REASONS, REGION};
+use crate::scene::{REJECTED, Scene};
 use crate::steps::thousands;
 
 /// What a gate's command ends with when it does not let through.

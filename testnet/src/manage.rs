@@ -5,15 +5,15 @@ use std::time::Instant;
 use anyhow::{Context as _, bail};
 use serde_json::json;
 
-use crate::admin::Admin;
-use crate::cairn::{Cairn, args};
-use crate::cluster::Cluster;
-use crate::institutions;
-use crate::layout::Layout;
-use crate::plan::{self, ClusterPlan};
-use crate::ports;
-use crate::programs::Programs;
-use crate::signals::interrupted;
+use crate::harness::admin::Admin;
+use crate::harness::cairn::{Cairn, args};
+use crate::harness::cluster::Cluster;
+use crate::harness::institutions;
+use crate::harness::layout::Layout;
+use crate::harness::plan::{self, ClusterPlan};
+use crate::harness::ports;
+use crate::harness::programs::Programs;
+use crate::harness::signals::interrupted;
 use crate::steps::count;
 
 /// Unless `--nodes` says otherwise.

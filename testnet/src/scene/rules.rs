@@ -8,11 +8,11 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, bail};
 use serde::Serialize;
 
-use crate::cairn::Cairn;
-use crate::institutions::Role;
-use crate::keys::{self, PublicKey};
-use crate::layout::Layout;
-use crate::plan::{BEACON, ClusterPlan};
+use crate::harness::cairn::Cairn;
+use crate::harness::institutions::Role;
+use crate::harness::keys::{self, PublicKey};
+use crate::harness::layout::Layout;
+use crate::harness::plan::{BEACON, ClusterPlan};
 
 /// How long institutions may contribute: their commands take a fraction of a second each.
 const CONTRIBUTION_WINDOW_MS: u64 = 2_000;

@@ -12,7 +12,7 @@ use zeroize::Zeroizing;
 
 pub use cairn_keys::Purpose;
 
-use crate::cairn::{Cairn, args};
+use crate::harness::cairn::{Cairn, args};
 
 const CONTEXT: &str = "cairn testnet v1 everything from one seed";
 

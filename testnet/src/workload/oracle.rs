@@ -16,7 +16,7 @@ use cairn_ledger::log::TreeId;
 use cairn_ledger::{canonical, entry, log};
 use cairn_proto::v1;
 
-use super::client::Ledger;
+use crate::workload::client::Ledger;
 
 /// Most that one call lists or proves.
 const PAGE: u32 = 1_000;

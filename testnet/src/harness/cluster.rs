@@ -17,12 +17,12 @@ use cairn_ledger::policy;
 use rustix::process::Signal;
 use tokio::time::sleep;
 
-use crate::admin::{self, Admin};
-use crate::cairn;
-use crate::layout::Layout;
-use crate::pids::{read_from, runs_with, signal};
-use crate::plan::{ClusterPlan, NodePlan};
-use crate::programs::Programs;
+use crate::harness::admin::{self, Admin};
+use crate::harness::cairn;
+use crate::harness::layout::Layout;
+use crate::harness::plan::{ClusterPlan, NodePlan};
+use crate::harness::process::{read_from, runs_with, signal};
+use crate::harness::programs::Programs;
 
 /// How long a node may take to serve, to be certified, or to catch up.
 const PATIENCE: Duration = Duration::from_secs(60);

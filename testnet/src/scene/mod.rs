@@ -1,4 +1,16 @@
-//! Steps and checks that several scenarios share.
+//! What the users of a ledger do with the command `cairn`: steps and checks that the scenarios, the
+//! demo and the benchmarks share.
+//!
+//! - here: [`Scene`], and the steps of a lottery with their checks
+//! - `offices`: the commands of these steps, with the right keys
+//! - `rules`, `applicants`: a lottery's input files
+//! - `health_codes`, `code_files`: steps of authorities, stations and gates, and their input files
+
+pub mod applicants;
+pub mod code_files;
+pub mod health_codes;
+pub mod offices;
+pub mod rules;
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -10,12 +22,11 @@ use anyhow::{Context as _, bail};
 use serde_json::Value;
 use tokio::task::JoinSet;
 
-use crate::applicants;
-use crate::cairn::{Answer, Cairn, Field, args};
-use crate::layout::Layout;
-use crate::offices::Desks;
-use crate::plan::{ClusterPlan, NodePlan};
-use crate::rules::{LotteryRules, Offices};
+use crate::harness::cairn::{Answer, Cairn, Field, args};
+use crate::harness::layout::Layout;
+use crate::harness::plan::{ClusterPlan, NodePlan};
+use crate::scene::offices::Desks;
+use crate::scene::rules::{LotteryRules, Offices};
 use crate::steps::{Steps, thousands};
 
 /// Rows that are asked for until one stands where it is wanted. Where one in a hundred does, 400 were too few

@@ -5,11 +5,11 @@
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use crate::applicants::IDENTITY_COLUMN;
-use crate::cairn::args;
-use crate::institutions::Role;
-use crate::layout::Layout;
-use crate::plan::ClusterPlan;
+use crate::harness::cairn::args;
+use crate::harness::institutions::Role;
+use crate::harness::layout::Layout;
+use crate::harness::plan::ClusterPlan;
+use crate::scene::applicants::IDENTITY_COLUMN;
 
 /// The institutions' key files.
 #[derive(Debug, Clone)]

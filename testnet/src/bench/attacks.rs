@@ -20,10 +20,10 @@ use tokio::time::{Instant, sleep};
 
 use super::load::{HandIn, Load, Measured, Reach};
 use super::print_group;
-use crate::admin::peak_memory;
-use crate::chaos::oracle::Oracle;
-use crate::cluster::Cluster;
+use crate::harness::admin::peak_memory;
+use crate::harness::cluster::Cluster;
 use crate::steps::thousands;
+use crate::workload::oracle::Oracle;
 
 /// Honest clients, none of whom a node should have to send away. Each citizen makes a new connection.
 const CITIZENS: f64 = 200.0;

@@ -7,10 +7,10 @@ use anyhow::bail;
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::time::sleep;
 
-use super::dice::Dice;
-use super::oracle::Oracle;
-use crate::cluster::Cluster;
+use crate::harness::cluster::Cluster;
 use crate::steps::thousands;
+use crate::workload::oracle::Oracle;
+use crate::workload::rng::Dice;
 
 /// With all nodes up, something must be certified within this time.
 const PROGRESS: Duration = Duration::from_secs(45);

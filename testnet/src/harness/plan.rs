@@ -8,12 +8,12 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use serde::{Deserialize, Serialize};
 
-use crate::cairn::{Cairn, Field, args};
-use crate::institutions::{Institution, Role};
-use crate::keys::{self, Purpose, Seed};
-use crate::layout::Layout;
-use crate::ports::Ports;
-use crate::rules::now_s;
+use crate::harness::cairn::{Cairn, Field, args};
+use crate::harness::institutions::{Institution, Role};
+use crate::harness::keys::{self, Purpose, Seed};
+use crate::harness::layout::Layout;
+use crate::harness::ports::Ports;
+use crate::scene::rules::now_s;
 
 /// The region in which codes are issued.
 pub const REGION: &str = "lakeside";
@@ -370,7 +370,7 @@ mod tests {
     use std::path::Path;
 
     use super::*;
-    use crate::institutions;
+    use crate::harness::institutions;
 
     #[test]
     fn a_node_names_all_others_as_peers() {
@@ -378,7 +378,7 @@ mod tests {
         let layout = Layout::new(Path::new(folder.path()), "x").unwrap();
         let all = institutions::of(4);
         layout.create(&[1, 2, 3, 4]).unwrap();
-        let ports = crate::ports::choose(4).unwrap();
+        let ports = crate::harness::ports::choose(4).unwrap();
         let plan = ClusterPlan {
             chain_id: "00".repeat(32),
             formed: false,

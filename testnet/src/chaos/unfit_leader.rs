@@ -9,16 +9,16 @@ use anyhow::{Context as _, ensure};
 use tokio::task::LocalSet;
 use tokio::time::sleep;
 
-use super::client::Client;
 use super::cuts::{self, Pairs};
-use super::dice::Dice;
 use super::net::Net;
-use super::oracle::Oracle;
 use super::proxy::Proxies;
-use super::syncs::{HANGS, Syncs};
+use super::slow_sync::{HANGS, Syncs};
 use super::times::Times;
-use crate::cluster::Cluster;
-use crate::layout::Layout;
+use crate::harness::cluster::Cluster;
+use crate::harness::layout::Layout;
+use crate::workload::client::Client;
+use crate::workload::oracle::Oracle;
+use crate::workload::rng::Dice;
 
 /// What is not certified by then counts as not certified at all.
 const PATIENCE: Duration = Duration::from_secs(30);

@@ -15,15 +15,15 @@ use cairn_proto::v1;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-use super::client::Client;
 use super::damage::copy;
-use super::dice::Dice;
 use super::disk::SmallDisk;
 use super::examine::{Outcome, Truth, examine};
-use super::oracle::{self, Oracle};
-use crate::cluster::Cluster;
-use crate::layout::{Layout, bytes_below};
+use crate::harness::cluster::Cluster;
+use crate::harness::layout::{Layout, bytes_below};
 use crate::steps::thousands;
+use crate::workload::client::Client;
+use crate::workload::oracle::{self, Oracle};
+use crate::workload::rng::Dice;
 
 /// Until the disk must be full.
 const FILLS: Duration = Duration::from_secs(180);

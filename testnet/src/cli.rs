@@ -1,0 +1,142 @@
+//! The command line of `cairn-testnet`.
+
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+use clap::{Args, Parser, Subcommand};
+
+use crate::harness::institutions;
+use crate::harness::layout::Layout;
+use crate::{bench, chaos, manage, scenarios};
+
+/// A Cairn ledger on one machine, with real nodes that talk over libp2p on loopback.
+#[derive(Debug, Parser)]
+#[command(name = "cairn-testnet", version, after_help = EXAMPLES)]
+struct Cli {
+    /// Where testnets keep their keys, databases and logs
+    #[arg(
+        long,
+        global = true,
+        env = "CAIRN_TESTNET_DATA",
+        default_value = "testnet/data",
+        value_name = "DIR"
+    )]
+    data: PathBuf,
+    #[command(subcommand)]
+    command: Command,
+}
+
+const EXAMPLES: &str = "\
+Examples:
+  testnet/demo                                   the whole scenario, 543,384 applicants
+  testnet/demo --applicants 2000 --winners 300   the same, small
+  testnet/scenarios/housing                      another scenario
+  testnet/up                                     a cluster that stays
+  testnet/status
+  testnet/down
+  CAIRN_TESTNET_PORTS=18000 testnet/up           where the ports from 7400 on are somebody else's";
+
+#[derive(Debug, Subcommand)]
+enum Command {
+    /// Run a lottery, health codes and evidence on a new cluster, and verify all of it
+    Demo(scenarios::demo::Options),
+    /// Kill, disconnect or damage nodes, and check that no acknowledged entry is lost
+    Chaos(chaos::Options),
+    /// Measure a node under overload, under attacks, or with requests for proofs
+    Bench(bench::Options),
+    /// Compare the speed of writes with etcd's, on this machine and with the same clients
+    VersusEtcd(bench::etcd::Options),
+    /// Run one scenario on a new cluster, and check its result
+    Scenario(scenarios::Options),
+    /// Start a cluster that keeps running; the first time, create its keys and genesis
+    Up(Up),
+    /// Stop a cluster
+    Down(Down),
+    /// Show a cluster's nodes
+    Status(Status),
+}
+
+#[derive(Debug, Args)]
+#[command(after_help = "Example:\n  testnet/up\n  testnet/up seven --nodes 7")]
+struct Up {
+    /// The cluster's name, a folder below the data folder
+    #[arg(default_value = "local")]
+    name: String,
+    /// The number of institutions of a new cluster
+    #[arg(long, value_name = "N", value_parser = institutions::parse_count)]
+    nodes: Option<usize>,
+    /// How many members of a new cluster sign a mandate [default: 2]
+    #[arg(long, value_name = "N")]
+    granters: Option<u32>,
+}
+
+#[derive(Debug, Args)]
+#[command(after_help = "Example:\n  testnet/down\n  testnet/down demo --delete")]
+struct Down {
+    /// The cluster's name
+    #[arg(default_value = "local")]
+    name: String,
+    /// Delete its keys, databases and logs too
+    #[arg(long)]
+    delete: bool,
+}
+
+#[derive(Debug, Args)]
+#[command(after_help = "Example:\n  testnet/status\n  testnet/status demo --json")]
+struct Status {
+    /// The cluster's name
+    #[arg(default_value = "local")]
+    name: String,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+}
+
+/// Runs the command that the process's arguments name.
+pub fn main() -> ExitCode {
+    let cli = Cli::parse();
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build();
+    let done = match runtime {
+        Ok(runtime) => runtime.block_on(run(cli)),
+        Err(error) => Err(error.into()),
+    };
+    match done {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            eprintln!("error: {error:#}");
+            ExitCode::FAILURE
+        }
+    }
+}
+
+async fn run(cli: Cli) -> anyhow::Result<()> {
+    let layout = |name: &str| Layout::new(&cli.data, name);
+    match cli.command {
+        Command::Demo(options) => scenarios::demo::run(layout("demo")?, options).await,
+        Command::Chaos(options) => chaos::run(layout("chaos")?, options).await,
+        Command::Bench(options) => bench::run(layout("bench")?, options).await,
+        Command::VersusEtcd(options) => bench::etcd::run(layout("versus-etcd")?, options).await,
+        Command::Scenario(options) => scenarios::run(layout("scenario")?, options).await,
+        Command::Up(Up {
+            name,
+            nodes,
+            granters,
+        }) => manage::up(layout(&name)?, nodes, granters).await,
+        Command::Down(Down { name, delete }) => manage::down(layout(&name)?, delete).await,
+        Command::Status(Status { name, json }) => manage::status(layout(&name)?, json).await,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory as _;
+
+    use super::*;
+
+    #[test]
+    fn the_command_line_is_sound() {
+        Cli::command().debug_assert();
+    }
+}

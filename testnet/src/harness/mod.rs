@@ -1,0 +1,20 @@
+//! Creates and runs clusters of real `cairn-node` processes. It knows nothing of what is done with them.
+//!
+//! - Files: `layout` names them, `keys` and `genesis` create keys and the genesis of the `institutions`,
+//!   and `plan` writes `cluster.json` and the nodes' settings.
+//! - Nodes: `ports` reserves their addresses, `cluster` starts, watches, kills and stops them, and
+//!   `admin` asks for their status.
+//! - Programs: `programs` finds them, and `cairn` runs the command.
+//! - The system: `process`, `signals` and `clock`.
+
+pub mod admin;
+pub mod cairn;
+pub mod cluster;
+pub mod institutions;
+pub mod keys;
+pub mod layout;
+pub mod plan;
+pub mod ports;
+pub mod process;
+pub mod programs;
+pub mod signals;

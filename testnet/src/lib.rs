@@ -1,0 +1,35 @@
+//! A complete ledger on one machine: the program `cairn-testnet`, and the harness for clusters of real
+//! processes, which the node's tests use too.
+//!
+//! It starts and watches the programs of institutions and users, `cairn-node` and `cairn`, and
+//! reads their output, so everything can be repeated by hand. There are two exceptions: `chaos` has
+//! clients that sign and verify some hundred entries per second with the ledger's library, and
+//! `bench` generates ten times the load that a node can handle.
+//!
+//! # Modules
+//!
+//! Each uses only those before it.
+//!
+//! | layer | module | what it has |
+//! |---|---|---|
+//! | base | `harness` | ports, keys, genesis, settings and processes of a cluster |
+//! | | `steps` | progress output, and formatting of numbers |
+//! | clients | `workload` | clients that sign entries themselves, and the oracle that checks what was acknowledged |
+//! | | `scene` | the steps of offices, applicants and gates, with the command `cairn` |
+//! | commands | `manage` | `up`, `down` and `status`: clusters that keep running |
+//! | | `chaos` | kills, network cuts, wrong clocks and disk faults |
+//! | | `bench` | overload, attacks, and the comparison with etcd |
+//! | | `scenarios` | the demo, and whole cases of lotteries, health codes and operations |
+//! | | `cli` | the command line |
+
+mod bench;
+mod chaos;
+mod cli;
+mod harness;
+mod manage;
+mod scenarios;
+mod scene;
+mod steps;
+mod workload;
+
+pub use cli::main;
