@@ -1,9 +1,5 @@
-//! Real processes: only auditors see restricted data, nobody sees erased data, and all proofs stay
+//! Only auditors see restricted data, nobody sees erased data, and all proofs stay
 //! valid, also on a node that receives a snapshot later.
-
-#![allow(clippy::unwrap_used)]
-
-mod cluster;
 
 use std::time::{Duration, Instant};
 
@@ -13,11 +9,12 @@ use cairn_ledger::{canonical, hash, verify};
 use cairn_proto::v1::code_status_service_client::CodeStatusServiceClient;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use cairn_proto::v1::{self, EntryKind, Visibility};
-use cluster::{Cluster, INSTALLED, PURGED, REGION, authority, office, order_to_yellow};
 use futures::StreamExt;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::StatusExt;
+
+use crate::cluster::{Cluster, INSTALLED, PURGED, REGION, authority, office, order_to_yellow};
 
 const CODES: [[u8; 32]; 2] = [[1; 32], [2; 32]];
 

@@ -1,16 +1,13 @@
-//! Real processes: after a lost quorum, new nodes continue the ledger from a survivor's data.
-
-#![allow(clippy::unwrap_used)]
-
-mod cluster;
+//! After a lost quorum, new nodes continue the ledger from a survivor's data.
 
 use std::fs;
 
 use cairn_ledger::entry;
 use cairn_proto::v1;
-use cluster::{Cluster, run_to_end};
 use prost::Message as _;
 use serde_json::Value;
+
+use crate::cluster::{Cluster, run_to_end};
 
 /// What `cairn-node` prints, which must end well.
 fn done(cluster: &Cluster, command: &str, id: u8, args: &[&str]) -> String {

@@ -1,12 +1,10 @@
 //! A ledger with four members in a temporary folder: its files and addresses.
 
-#![allow(dead_code, unused_imports, reason = "each test binary uses a part")]
-
 mod checks;
 mod clients;
 mod keys;
 mod members;
-mod process;
+mod nodes;
 
 use std::fs;
 use std::net::SocketAddr;
@@ -23,7 +21,7 @@ use cairn_proto::v1;
 
 pub use clients::{Client, now_ms, order_to_yellow};
 pub use keys::{REGION, author, authority, network_key, office};
-pub use process::{INSTALLED, PURGED, free_address, run_to_end};
+pub use nodes::{INSTALLED, PURGED, free_address, run_to_end};
 
 use keys::{genesis, secret, write_key};
 

@@ -1,14 +1,11 @@
 //! Four real processes on loopback: formed by command, one killed and restarted, stopped cleanly.
 
-#![allow(clippy::unwrap_used)]
-
-mod cluster;
-
 use std::time::Duration;
 
 use cairn_proto::v1;
-use cluster::{Cluster, run_to_end};
 use tonic_types::StatusExt;
+
+use crate::cluster::{Cluster, run_to_end};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn four_members_certify_survive_a_kill_and_stop_cleanly() {

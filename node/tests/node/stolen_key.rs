@@ -1,8 +1,4 @@
-//! Real processes: an attacker with a member's network key cannot stop the ledger.
-
-#![allow(clippy::unwrap_used)]
-
-mod cluster;
+//! An attacker with a member's network key cannot stop the ledger.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -12,11 +8,12 @@ use cairn_ledger::canonical;
 use cairn_proto::v1;
 use cairn_sim::raft_frames::Payload;
 use cairn_sim::tampering;
-use cluster::{Cluster, network_key, now_ms};
 use futures::{AsyncReadExt, AsyncWriteExt, StreamExt};
 use libp2p::swarm::SwarmEvent;
 use libp2p::swarm::dial_opts::DialOpts;
 use libp2p::{Multiaddr, StreamProtocol, SwarmBuilder, noise, tcp, yamux};
+
+use crate::cluster::{Cluster, network_key, now_ms};
 
 const DAY_MS: u64 = 86_400_000;
 /// Before a payload: its length with what follows, a number, and what it is.

@@ -1,13 +1,9 @@
-//! Real processes: a node that is started on an old copy of its data folder says so and stops.
-
-#![allow(clippy::unwrap_used)]
-
-mod cluster;
+//! A node that is started on an old copy of its data folder says so and stops.
 
 use std::fs;
 use std::path::Path;
 
-use cluster::Cluster;
+use crate::cluster::Cluster;
 
 const OLDER: &str = "this node's data is older than what it signed";
 

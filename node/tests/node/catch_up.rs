@@ -1,9 +1,5 @@
-//! Real processes: a node that is far behind receives a snapshot, and restarting one node after the
+//! A node that is far behind receives a snapshot, and restarting one node after the
 //! other costs no write more than one retry.
-
-#![allow(clippy::unwrap_used)]
-
-mod cluster;
 
 use std::fs;
 use std::sync::Arc;
@@ -11,7 +7,8 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
 use cairn_proto::v1;
-use cluster::{Cluster, INSTALLED, PURGED, run_to_end};
+
+use crate::cluster::{Cluster, INSTALLED, PURGED, run_to_end};
 
 async fn formed(more: &str) -> Cluster {
     let mut cluster = Cluster::with(more);

@@ -1,9 +1,5 @@
 //! What a node rejects, with which reason, and how much work that costs.
 
-#![allow(clippy::unwrap_used)]
-
-mod cluster;
-
 use std::collections::HashMap;
 use std::pin::Pin;
 use std::task::{Context, Poll};
@@ -12,7 +8,6 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use cairn_ledger::{allowance, canonical, entry, hash};
 use cairn_proto::v1;
-use cluster::{Cluster, author, authority, office, order_to_yellow};
 use ed25519_dalek::SigningKey;
 use futures::future::join_all;
 use http_body::Frame;
@@ -24,6 +19,8 @@ use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_client::HealthClient;
 use tonic_types::StatusExt;
 use tower::{Service, ServiceExt};
+
+use crate::cluster::{Cluster, author, authority, office, order_to_yellow};
 
 fn reason(status: &Status) -> String {
     let details = status.get_error_details();

@@ -1,8 +1,4 @@
-//! Real processes: the log as tools for transparency logs read it, and a witness that signs it.
-
-#![allow(clippy::unwrap_used)]
-
-mod cluster;
+//! The log as tools for transparency logs read it, and a witness that signs it.
 
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
@@ -13,8 +9,9 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::log::TreeId;
 use cairn_ledger::tlog::{self, TreeHead};
 use cairn_proto::v1;
-use cluster::Cluster;
 use ed25519_dalek::SigningKey;
+
+use crate::cluster::Cluster;
 
 /// What a node answers to a GET.
 async fn get(cluster: &Cluster, path: &str) -> (u16, Bytes) {

@@ -1,9 +1,5 @@
-//! Real processes: backups of a node that runs and of one that does not, damage in them, and a member that
+//! Backups of a node that runs and of one that does not, damage in them, and a member that
 //! was lost and comes back from one under a new number.
-
-#![allow(clippy::unwrap_used)]
-
-mod cluster;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -11,8 +7,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
 
-use cluster::{Cluster, INSTALLED, run_to_end};
 use serde_json::Value;
+
+use crate::cluster::{Cluster, INSTALLED, run_to_end};
 
 /// What `cairn-node` says of a member's backups in `place`.
 fn tool(cluster: &Cluster, command: &str, id: u8, place: &Path, more: &[&str]) -> (bool, String) {
@@ -186,7 +183,7 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     cluster.caught_up(5, last.height).await;
 }
 
-/// `CAIRN_BACKUP_ENTRIES=300000 cargo test --release -p cairn-node --test backup -- --ignored --nocapture`
+/// `CAIRN_BACKUP_ENTRIES=300000 cargo test --release -p cairn-node --test node -- --ignored --nocapture backup`
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "takes minutes: how long a backup and a restore take beside cp"]
 async fn how_long_a_backup_takes_beside_a_plain_copy() {

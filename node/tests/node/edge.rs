@@ -1,21 +1,18 @@
 //! Attacks by strangers on a real node: each test uses a limited number of sockets and bytes, and
 //! fails if the node's limit is removed.
 
-#![allow(clippy::unwrap_used)]
-
-mod cluster;
-
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
-use cluster::{Cluster, authority, free_address, run_to_end};
 use futures::future::join_all;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::timeout;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig};
+
+use crate::cluster::{Cluster, authority, free_address, run_to_end};
 
 /// Longer than anything here takes where nobody is kept out.
 const PATIENCE: Duration = Duration::from_secs(60);

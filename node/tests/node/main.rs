@@ -1,0 +1,14 @@
+//! Tests of `cairn-node` as real processes on loopback. `cluster` is their fixture.
+#![allow(clippy::unwrap_used)]
+
+mod backup;
+mod catch_up;
+mod cluster;
+mod edge;
+mod old_copies;
+mod process;
+mod recovery;
+mod rejections;
+mod restricted;
+mod stolen_key;
+mod tlog;
