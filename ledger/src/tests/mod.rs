@@ -1,3 +1,4 @@
 //! Tests that span several layers and need the fixtures of unit tests.
 
+mod deprecated;
 mod vectors;

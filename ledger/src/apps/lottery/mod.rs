@@ -36,6 +36,7 @@
 pub mod beacon;
 pub mod check;
 pub mod close;
+mod deprecated;
 pub mod draw;
 pub mod holder;
 pub mod identity;
@@ -69,6 +70,8 @@ pub use crate::apps::spelling::resident_id;
 use crate::crypto::hash::Hash;
 use crate::data::state::StateError;
 pub use crate::runtime::roster_tags::RosterTagCache;
+#[allow(deprecated)]
+pub use deprecated::OpenRosters;
 
 /// The map's namespace of lottery states.
 pub const NAMESPACE: &str = "lottery";

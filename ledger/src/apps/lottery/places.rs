@@ -7,6 +7,9 @@
 
 use cairn_proto::v1::{self, LotteryStage, PlaceStatus};
 
+#[allow(deprecated)]
+pub use super::deprecated::{Line, heard_until, is_heard};
+
 /// The number of ranks that have received a prize, by the draw or by a promotion.
 pub fn reached(result: &v1::TierResult) -> u64 {
     result.winners.max(result.promoted_through)

@@ -7,6 +7,7 @@
 //! rebuilt from the log. Times come with the proposal; disks and the choice of proposals belong
 //! elsewhere.
 
+mod deprecated;
 mod proposal;
 mod restart;
 
@@ -42,6 +43,7 @@ pub use crate::data::records::{
 pub use crate::runtime::ctx::RuleCaches;
 pub use crate::runtime::ctx::{Awaited, Caches};
 pub use crate::runtime::rejection::Rejection;
+pub use deprecated::*;
 pub use proposal::Proposal;
 use proposal::ProposedEntry;
 pub use restart::{NoRestart, restart};

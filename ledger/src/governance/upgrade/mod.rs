@@ -18,6 +18,10 @@
 //! - 4: lotteries with consecutive rounds, a notice period with corrections of the roster, digits called by
 //!   applicants, an order of choice with recorded choices, and test draws.
 
+mod deprecated;
+
+pub use deprecated::*;
+
 use cairn_proto::v1::{self, RejectReason};
 
 use crate::data::chain::NEWEST_RULES;
