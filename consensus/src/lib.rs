@@ -6,8 +6,35 @@
 //! malicious members. Cosignatures limit what a malicious leader can do (`cosign`). Rules and
 //! proofs are in `ledger`, disks in `storage`, transport, gRPC and admission in `node`.
 //!
-//! The path of an entry: [`Core::submit`] → `submit` (to the queue, or forwarded to the leader) →
-//! `sequencer` → Raft → `applier` → `cosign` and `gossip` → [`Core::certified`], [`Core::view`].
+//! # The path of an entry
+//!
+//! 1. **Submitted.** [`Core::submit`] takes an admitted entry. `ordering::submit` passes it to the
+//!    leader's `pending::queue`, and `pending::tracker` remembers it until it has an outcome.
+//! 2. **Ordered.** On the leader, `ordering::sequencer` makes a proposal of the queued entries. Raft
+//!    replicates it (`raft::network`), and commits it once a majority has synced it (`raft::log`).
+//! 3. **Applied.** On every node, `raft::state_machine` gives the proposal to `apply::applier`, which
+//!    computes the block with `cairn_ledger::apply` and writes it to the state.
+//! 4. **Certified.** `cosign` signs the header of a checkpoint, and collects the cosignatures of the
+//!    others into a certificate. [`Core::wait`] returns, and [`Core::view`] can prove the entry.
+//!
+//! # Modules
+//!
+//! From the top down. A module uses only those below it.
+//!
+//! | module | contents |
+//! |---|---|
+//! | `core` | [`Core`]: the start, requests of other members, the status |
+//! | `ordering` | the write path: submitting, forwarding, the sequencer |
+//! | `leadership` | heartbeats, elections after a lost leader, stepping down, leadership transfer |
+//! | `recovery` | detection of a disk that was rolled back; [`backup`], [`fsck`], [`stopped`] |
+//! | `raft` | the adapter to openraft: log, forks, state machine, snapshot transfer, membership |
+//! | `apply` | applying committed entries, installing snapshots |
+//! | `pending` | entries without an outcome: the leader's queue, waiting clients, rejections |
+//! | `cosign` | cosignatures, certificates, epochs, evidence of equivocation |
+//! | `snapshot` | making, keeping and verifying snapshots of the state |
+//! | `peers` | checks of other members' messages; links, quorum, clocks |
+//! | `ledger_state` | the state store, its caches, and the newest view |
+//! | `types`, [`network`], `threads` | openraft's types; the interfaces to peers and time; blocking work |
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
@@ -40,7 +67,7 @@ pub use crate::raft::snapshot_transfer::receive::STALLED_AFTER;
 pub use crate::raft::timing::Timing;
 pub use crate::recovery::{backup, fsck, stopped};
 pub use crate::snapshot::rules::{SNAPSHOT_EVERY_BLOCKS, SNAPSHOT_EVERY_BYTES, SnapshotRules};
-pub use crate::threads::{Io, SIMULATED_RECENT};
+pub use crate::threads::{Io, SIMULATED_ENTRY_CACHE_BYTES};
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::sync::{Mutex, MutexGuard, PoisonError};

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 /// How many bytes of Raft's newest entries a simulated member keeps in memory. This is so little
 /// that it also reads entries from disk.
-pub const SIMULATED_RECENT: usize = 4 << 10;
+pub const SIMULATED_ENTRY_CACHE_BYTES: usize = 4 << 10;
 
 /// Whether work is done on other threads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -16,13 +16,13 @@ pub enum Io {
     Simulated {
         /// How long a sync takes.
         sync: Duration,
-        /// How many bytes of Raft's newest entries stay in memory: [`SIMULATED_RECENT`], or 0.
-        recent: usize,
+        /// How many bytes of Raft's newest entries stay in memory: [`SIMULATED_ENTRY_CACHE_BYTES`], or 0.
+        entry_cache_bytes: usize,
     },
 }
 
 /// Runs work that may take long on another thread or, in the simulator, on the current one.
-pub(crate) async fn off_thread<T: Send + 'static>(
+pub(crate) async fn run_blocking<T: Send + 'static>(
     io: Io,
     work: impl FnOnce() -> io::Result<T> + Send + 'static,
 ) -> io::Result<T> {

@@ -46,7 +46,7 @@ pub type StoredMembership = openraft::type_config::alias::StoredMembershipOf<Typ
 pub type SnapshotMeta = openraft::type_config::alias::SnapshotMetaOf<Types>;
 
 /// The most bytes of entries in one append, which has at least one entry. This is a few blocks, so
-/// that a slow link shows progress before [`PROGRESS_DEADLINE`].
+/// that a slow link shows progress before `raft::network::PROGRESS_DEADLINE`.
 pub const MAX_APPEND_BYTES: usize = 4 << 20;
 
 /// Raft's position in the state. It is written with every block.

@@ -15,7 +15,7 @@ use bytes::Bytes;
 use crate::disk::{Disk, DiskError};
 
 /// The folder of the snapshot for a backup.
-pub const ASIDE: &str = "aside";
+pub const BACKUP_FOLDER: &str = "aside";
 
 /// The versions of the ledger's database, and the snapshots kept for other nodes.
 pub trait DatabaseVersions: Send + Sync + 'static {
@@ -26,10 +26,10 @@ pub trait DatabaseVersions: Send + Sync + 'static {
     fn begin(&self) -> Result<Arc<dyn Disk>, DiskError>;
 
     /// Drops the version that was begun, if there is one, and frees its space.
-    fn give_up(&self);
+    fn abort(&self);
 
     /// Free bytes on the disk with the versions.
-    fn free(&self) -> Result<u64, DiskError>;
+    fn free_bytes(&self) -> Result<u64, DiskError>;
 
     /// Syncs the version that was begun and makes it the current one, durably. The previous one
     /// is removed when nobody uses it any more: by the next call that begins or drops a version,
@@ -38,20 +38,20 @@ pub trait DatabaseVersions: Send + Sync + 'static {
 
     /// Keeps a durable snapshot of the current version under a height, and replaces one with the
     /// same height. When this returns, the version itself is synced, too.
-    fn keep(&self, height: u64) -> Result<(), DiskError>;
+    fn create_snapshot(&self, height: u64) -> Result<(), DiskError>;
 
     /// Stores a durable note about the snapshot at `height`. Snapshots without a note are removed
     /// when the folder is opened again.
-    fn note(&self, height: u64, note: &[u8]) -> Result<(), DiskError>;
+    fn put_note(&self, height: u64, note: &[u8]) -> Result<(), DiskError>;
 
     /// The snapshots that have a note, in ascending order.
-    fn kept(&self) -> Result<Vec<(u64, Bytes)>, DiskError>;
+    fn snapshots(&self) -> Result<Vec<(u64, Bytes)>, DiskError>;
 
     /// Removes the snapshot at `height`.
-    fn forget(&self, height: u64) -> Result<(), DiskError>;
+    fn remove_snapshot(&self, height: u64) -> Result<(), DiskError>;
 
     /// The files of the snapshot at `height`.
-    fn files(&self, height: u64) -> Result<Vec<CopyFile>, DiskError>;
+    fn files(&self, height: u64) -> Result<Vec<SnapshotFile>, DiskError>;
 
     /// Reads at most `most` bytes of a snapshot's file, from `offset` on.
     fn read_file(
@@ -62,9 +62,9 @@ pub trait DatabaseVersions: Send + Sync + 'static {
         most: usize,
     ) -> Result<Bytes, DiskError>;
 
-    /// Creates a durable snapshot for a backup in the folder [`ASIDE`]. It replaces the previous
+    /// Creates a durable snapshot for a backup in the folder [`BACKUP_FOLDER`]. It replaces the previous
     /// one, and stays until somebody removes it.
-    fn set_aside(&self, _of: Of) -> Result<(), DiskError> {
+    fn stage_backup(&self, _source: BackupSource) -> Result<(), DiskError> {
         Err(DiskError::Unsupported {
             what: "snapshot for a backup",
         })
@@ -74,7 +74,7 @@ pub trait DatabaseVersions: Send + Sync + 'static {
     fn begin_from(&self, height: u64) -> Result<Arc<dyn Disk>, DiskError>;
 
     /// Begins a version from files of another node, empty at first.
-    fn receive(&self, files: &[CopyFile]) -> Result<(), DiskError>;
+    fn receive(&self, files: &[SnapshotFile]) -> Result<(), DiskError>;
 
     /// Writes into one of the files of [`Self::receive`].
     fn write_file(&self, name: &str, offset: u64, bytes: &[u8]) -> Result<(), DiskError>;
@@ -85,7 +85,7 @@ pub trait DatabaseVersions: Send + Sync + 'static {
 
 /// The source of a snapshot for a backup.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Of {
+pub enum BackupSource {
     /// The current version in its present state.
     Current,
     /// The version that was begun.
@@ -96,7 +96,7 @@ pub enum Of {
 
 /// A file of a snapshot.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct CopyFile {
+pub struct SnapshotFile {
     /// The file name, without a folder.
     pub name: String,
     /// The length in bytes.
@@ -106,7 +106,7 @@ pub struct CopyFile {
 /// The longest accepted file name. RocksDB's names have about 20 bytes.
 const MAX_NAME_BYTES: usize = 64;
 
-impl CopyFile {
+impl SnapshotFile {
     /// Whether the name is a plain file name, which cannot lead out of its folder. Names may come
     /// from other nodes.
     pub fn is_plain(&self) -> bool {

@@ -19,7 +19,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 /// How the message of [`DiskError::Full`] begins. It is also in the messages of what fails because of it.
-pub const FULL: &str = "the disk is full";
+pub const DISK_FULL: &str = "the disk is full";
 
 /// Why a disk operation failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -41,7 +41,7 @@ pub enum DiskError {
         detail: String,
     },
     /// No space is left. Reads go on; free some space and start the node again.
-    #[error("{}: {detail}", FULL)]
+    #[error("{}: {detail}", DISK_FULL)]
     Full {
         /// The system's message.
         detail: String,

@@ -99,17 +99,17 @@ impl StateStore {
         limit: usize,
     ) -> Result<Vec<(EquivocationKey, v1::Equivocation)>, StoreError> {
         // The next possible key is this one with a zero byte appended.
-        let behind = |key: &[u8]| [key, &[0]].concat();
-        let mut from = after.map_or_else(Vec::new, |after| behind(&after.key()));
+        let successor = |key: &[u8]| [key, &[0]].concat();
+        let mut from = after.map_or_else(Vec::new, |after| successor(&after.key()));
         let mut found = Vec::new();
         while found.len() < limit {
-            let portion = Limit::pairs((limit - found.len()).min(EVIDENCE_AT_A_TIME));
-            let portion = self.disk().scan(&EQUIVOCATIONS, &from, portion)?;
-            let Some((last, _)) = portion.last() else {
+            let page = Limit::pairs((limit - found.len()).min(EVIDENCE_AT_A_TIME));
+            let page = self.disk().scan(&EQUIVOCATIONS, &from, page)?;
+            let Some((last, _)) = page.last() else {
                 break;
             };
-            from = behind(last);
-            found.extend(portion.iter().filter_map(|(key, record)| {
+            from = successor(last);
+            found.extend(page.iter().filter_map(|(key, record)| {
                 let equivocation = EquivocationKey::from_slice(&key[EQUIVOCATIONS.len()..]);
                 let read = equivocation.zip(v1::Equivocation::decode(record.clone()).ok());
                 if read.is_none() {

@@ -36,8 +36,8 @@ pub mod sim;
 pub mod state_store;
 pub mod view;
 
-pub use database_versions::{CopyFile, DatabaseVersions};
-pub use disk::{Batch, Disk, DiskError, DiskRead, Durability, FULL, Limit};
+pub use database_versions::{DatabaseVersions, SnapshotFile};
+pub use disk::{Batch, DISK_FULL, Disk, DiskError, DiskRead, Durability, Limit};
 pub use evidence::EquivocationKey;
 pub use guard::{GuardRejected, Guarded, SignGuard};
 pub use log_store::{LogError, LogStore, Slot};

@@ -146,7 +146,7 @@ impl StateStore {
     pub fn commit_block(&self, writes: &Writes, applied: &[u8]) -> Result<(), StoreError> {
         let mut batch = Batch::with_capacity(writes.len() + 1);
         for (key, value) in writes {
-            if key.first().is_none_or(|room| *room == OWN) {
+            if key.first().is_none_or(|prefix| *prefix == OWN) {
                 return Err(StoreError::ForeignKey { key: key.clone() });
             }
             batch.put(key.as_slice(), &value[..]);

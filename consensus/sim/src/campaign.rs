@@ -167,21 +167,21 @@ pub fn replay(seed: u64, what: What) -> String {
 
 /// Runs seeds, beginning with `from`, and shows the progress in one line.
 pub fn campaign(from: u64, seeds: u64, what: What) -> Report {
-    const SAY_EVERY: Duration = Duration::from_millis(500);
+    const PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
     let (begun, cpu) = (Instant::now(), cpu_time());
     let mut report = Report {
         one_scenario: what.scenario.is_some(),
         ..Report::default()
     };
-    let mut said = begun;
+    let mut last_progress = begun;
     for seed in from..from + seeds {
         let run = one(seed, what);
         if let Err(violation) = &run.outcome {
             eprintln!("\rseed {seed}: {violation}\nreplay: {}", replay(seed, what));
         }
         report.add(seed, run);
-        if said.elapsed() >= SAY_EVERY {
-            said = Instant::now();
+        if last_progress.elapsed() >= PROGRESS_INTERVAL {
+            last_progress = Instant::now();
             let (done, found) = (report.seeds, report.failed.len());
             let missed = report.missed().len();
             eprint!("\r{done} of {seeds} seeds, {found} violations, {missed} marks to hit ");

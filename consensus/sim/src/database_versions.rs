@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
 use cairn_ledger::{apply, keyspace};
-use cairn_storage::database_versions::{CopyFile, DatabaseVersions};
+use cairn_storage::database_versions::{DatabaseVersions, SnapshotFile};
 use cairn_storage::disk::{Batch, Disk, DiskError, Durability};
 use cairn_storage::{SimDatabaseVersions, SimDisk, StateStore};
 use tokio::time::Instant;
@@ -54,9 +54,9 @@ pub struct Power {
 impl FaultyDatabaseVersions {
     /// If a failpoint is set here, the power fails: only a part of the unsynced data survives, and
     /// all handles stop working.
-    fn passes(&self, point: CrashPoint) -> Result<(), DiskError> {
+    fn failpoint(&self, point: CrashPoint) -> Result<(), DiskError> {
         let power = &self.power;
-        if !power.failpoints.blows(power.node, point) {
+        if !power.failpoints.triggers(power.node, point) {
             return Ok(());
         }
         self.tamper.notes.fault("power fails in an install");
@@ -103,7 +103,7 @@ impl FaultyDatabaseVersions {
             old.write(&batch, Durability::Buffered)?;
             old.sync()?;
             if number * AT_A_TIME >= pairs.len() / 2 {
-                self.passes(CrashPoint::Adopting)?;
+                self.failpoint(CrashPoint::Adopting)?;
             }
         }
         Ok(Arc::new(old))
@@ -141,46 +141,46 @@ impl DatabaseVersions for FaultyDatabaseVersions {
         self.disks.begin()
     }
 
-    fn give_up(&self) {
-        self.disks.give_up();
+    fn abort(&self) {
+        self.disks.abort();
     }
 
-    fn free(&self) -> Result<u64, DiskError> {
-        self.disks.free()
+    fn free_bytes(&self) -> Result<u64, DiskError> {
+        self.disks.free_bytes()
     }
 
     fn adopt(&self) -> Result<Arc<dyn Disk>, DiskError> {
         let disk = match self.tamper.planted {
             Planted::InstallInPlace => self.adopt_in_place()?,
             _ => {
-                self.passes(CrashPoint::Adopting)?;
+                self.failpoint(CrashPoint::Adopting)?;
                 let disk = self.disks.adopt()?;
                 self.tamper(disk)
             }
         };
         let now = u64::try_from(self.start.elapsed().as_millis()).unwrap_or(u64::MAX);
         self.adopted.at.store(now.max(1), Ordering::Relaxed);
-        self.passes(CrashPoint::Adopted)?;
+        self.failpoint(CrashPoint::Adopted)?;
         Ok(disk)
     }
 
-    fn keep(&self, height: u64) -> Result<(), DiskError> {
-        self.disks.keep(height)
+    fn create_snapshot(&self, height: u64) -> Result<(), DiskError> {
+        self.disks.create_snapshot(height)
     }
 
-    fn note(&self, height: u64, note: &[u8]) -> Result<(), DiskError> {
-        self.disks.note(height, note)
+    fn put_note(&self, height: u64, note: &[u8]) -> Result<(), DiskError> {
+        self.disks.put_note(height, note)
     }
 
-    fn kept(&self) -> Result<Vec<(u64, Bytes)>, DiskError> {
-        self.disks.kept()
+    fn snapshots(&self) -> Result<Vec<(u64, Bytes)>, DiskError> {
+        self.disks.snapshots()
     }
 
-    fn forget(&self, height: u64) -> Result<(), DiskError> {
-        self.disks.forget(height)
+    fn remove_snapshot(&self, height: u64) -> Result<(), DiskError> {
+        self.disks.remove_snapshot(height)
     }
 
-    fn files(&self, height: u64) -> Result<Vec<CopyFile>, DiskError> {
+    fn files(&self, height: u64) -> Result<Vec<SnapshotFile>, DiskError> {
         self.disks.files(height)
     }
 
@@ -198,12 +198,12 @@ impl DatabaseVersions for FaultyDatabaseVersions {
         self.disks.begin_from(height)
     }
 
-    fn receive(&self, files: &[CopyFile]) -> Result<(), DiskError> {
+    fn receive(&self, files: &[SnapshotFile]) -> Result<(), DiskError> {
         self.disks.receive(files)
     }
 
     fn write_file(&self, name: &str, offset: u64, bytes: &[u8]) -> Result<(), DiskError> {
-        self.passes(CrashPoint::Receiving)?;
+        self.failpoint(CrashPoint::Receiving)?;
         self.disks.write_file(name, offset, bytes)
     }
 

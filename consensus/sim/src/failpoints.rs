@@ -42,14 +42,14 @@ pub struct Failpoint {
 #[derive(Debug, Clone)]
 pub struct Failpoints {
     set: Arc<Mutex<Option<Failpoint>>>,
-    blown: watch::Sender<Option<u64>>,
+    triggered: watch::Sender<Option<u64>>,
 }
 
 impl Default for Failpoints {
     fn default() -> Self {
         Self {
             set: Arc::default(),
-            blown: watch::Sender::new(None),
+            triggered: watch::Sender::new(None),
         }
     }
 }
@@ -69,32 +69,32 @@ impl Failpoints {
     }
 
     /// Whether the power of `node` fails now, at `point`.
-    pub fn blows(&self, node: u64, point: CrashPoint) -> bool {
+    pub fn triggers(&self, node: u64, point: CrashPoint) -> bool {
         let mut failpoint = self.failpoint();
         let meant = |failpoint: &mut Failpoint| {
             failpoint.point == point && failpoint.node.is_none_or(|of| of == node)
         };
         // Only one at a time: the previous failure was not handled yet.
-        if self.blown.borrow().is_some() || failpoint.take_if(meant).is_none() {
+        if self.triggered.borrow().is_some() || failpoint.take_if(meant).is_none() {
             return false;
         }
-        self.blown.send_replace(Some(node));
+        self.triggered.send_replace(Some(node));
         true
     }
 
     /// Whether the power of `node` has failed and it was not switched off yet.
-    pub fn has_blown(&self, node: u64) -> bool {
-        *self.blown.borrow() == Some(node)
+    pub fn has_triggered(&self, node: u64) -> bool {
+        *self.triggered.borrow() == Some(node)
     }
 
     /// Waits until the power of a node has failed.
-    pub async fn blown(&self) {
-        let mut blown = self.blown.subscribe();
-        let _ = blown.wait_for(Option::is_some).await;
+    pub async fn triggered(&self) {
+        let mut triggered = self.triggered.subscribe();
+        let _ = triggered.wait_for(Option::is_some).await;
     }
 
     /// The node whose power has failed. Each failure is returned once.
-    pub fn take_blown(&self) -> Option<u64> {
-        self.blown.send_replace(None)
+    pub fn take_triggered(&self) -> Option<u64> {
+        self.triggered.send_replace(None)
     }
 }

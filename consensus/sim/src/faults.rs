@@ -187,8 +187,8 @@ impl World {
     }
 
     /// Switches off nodes whose power failed at a failpoint.
-    pub async fn reap_blown(&self) {
-        if let Some(id) = self.network.failpoints.take_blown() {
+    pub async fn reap_triggered(&self) {
+        if let Some(id) = self.network.failpoints.take_triggered() {
             self.crash(&[id], self.rng.per_mille(500)).await;
         }
     }
@@ -209,7 +209,7 @@ impl World {
 
     /// Switches off nodes that stopped, and notes the reason.
     pub async fn reap(&self) {
-        self.reap_blown().await;
+        self.reap_triggered().await;
         for (id, core) in self.running() {
             let Some(why) = core.status().stopped else {
                 continue;
@@ -247,11 +247,11 @@ impl World {
             node.raft = node.raft.crash(|unsynced| unsynced);
             node.ledger = node.ledger.crash(|unsynced| unsynced);
         }
-        let in_the_dark = self.network.failpoints.has_blown(id);
+        let in_the_dark = self.network.failpoints.has_triggered(id);
         match started {
             Ok(()) => Ok(()),
             Err(_) if in_the_dark => {
-                self.network.failpoints.take_blown();
+                self.network.failpoints.take_triggered();
                 Ok(())
             }
             Err(_) if excused => {

@@ -133,7 +133,7 @@ pub struct Liar {
 }
 
 /// A request of the liar, which may also be a correct one.
-pub struct Said {
+pub struct ForgedRequest {
     pub lane: Lane,
     pub request: Bytes,
     /// A description for the notes.
@@ -162,7 +162,7 @@ impl Liar {
     }
 
     /// Remembers a request that the liar received.
-    pub fn hears(&self, from: u64, request: &Bytes) {
+    pub fn observe_request(&self, from: u64, request: &Bytes) {
         let heard = &mut *self.heard();
         match Kind::split(request) {
             Some((Kind::Append, body)) => {
@@ -188,7 +188,7 @@ impl Liar {
     }
 
     /// Remembers the newest certificate.
-    pub fn sees(&self, certificate: v1::Checkpoint) {
+    pub fn observe_certificate(&self, certificate: v1::Checkpoint) {
         self.heard().certificate = certificate;
     }
 
@@ -248,13 +248,13 @@ impl Liar {
     }
 
     /// Creates a request that is sent now.
-    pub fn says(&self, now_ms: u64) -> Said {
+    pub fn next_request(&self, now_ms: u64) -> ForgedRequest {
         let heard = self.heard().clone();
         let (vote, before, entries, committed) = heard.append.clone();
         let last = entries.last().map(|entry| entry.log_id).or(before);
         let leads = (vote.0, Some(self.me), true);
         let next = (vote.0 + self.rng.between(0, 2), Some(self.me));
-        let control = |kind: Kind, what, body: Vec<u8>| Said {
+        let control = |kind: Kind, what, body: Vec<u8>| ForgedRequest {
             lane: Lane::Control,
             request: kind.frame(&body),
             what,
@@ -282,7 +282,7 @@ impl Liar {
             }
             3 => {
                 let append: Append = (leads, before, entries, committed);
-                Said {
+                ForgedRequest {
                     lane: Lane::Append,
                     ..control(Kind::Append, "lie: append", self.tampered((now_ms, append)))
                 }
@@ -310,7 +310,7 @@ impl Liar {
                 control(Kind::Epochs, "lie: epochs", asked.encode_to_vec())
             }
             8 => control(Kind::RollbackCheck, "lie: rollback check", Vec::new()),
-            9 => Said {
+            9 => ForgedRequest {
                 lane: Lane::Forward,
                 request: self.forwards(&heard),
                 what: "lie: forward",
@@ -328,7 +328,7 @@ impl Liar {
     }
 
     /// Creates a request that offers or sends a snapshot.
-    fn snapshots(&self, heard: &Heard) -> Said {
+    fn snapshots(&self, heard: &Heard) -> ForgedRequest {
         const PIB: u64 = 1 << 50;
         let (request, what) = match self.rng.between(0, 3) {
             0 | 1 => {
@@ -347,7 +347,7 @@ impl Liar {
             }
             _ => (Copying::Finish(heard.transfer), "lie: end of a snapshot"),
         };
-        Said {
+        ForgedRequest {
             lane: Lane::Snapshot,
             request: self.tampered(request).into(),
             what,
@@ -421,7 +421,7 @@ impl Liar {
     }
 
     /// Whether this request asks what the sender voted for and signed before a restart.
-    pub fn is_asked_for_promises(&self, lane: Lane, request: &Bytes) -> bool {
+    pub fn is_rollback_check(&self, lane: Lane, request: &Bytes) -> bool {
         lane == Lane::Control && matches!(Kind::split(request), Some((Kind::RollbackCheck, _)))
     }
 

@@ -54,19 +54,19 @@ pub struct Lie {
 }
 
 /// What becomes of a request on its way, where a member lies or a test wants to.
-pub enum Told {
+pub enum Delivery {
     /// Sends it unchanged.
-    Truth,
+    Unchanged,
     /// Sends another request.
-    Instead(Bytes),
+    Replaced(Bytes),
     /// Sends nothing, and notices after a while that no answer comes.
     Lost,
     /// Sends nothing, and takes this for the answer.
-    Answer(Bytes),
+    Answered(Bytes),
 }
 
 /// Decides about each request: sender, receiver, lane, bytes.
-pub type MessageTamper = Arc<dyn Fn(u64, u64, Lane, &Bytes) -> Told + Send + Sync>;
+pub type MessageTamper = Arc<dyn Fn(u64, u64, Lane, &Bytes) -> Delivery + Send + Sync>;
 
 pub(crate) struct State {
     pub(crate) network_faults: NetworkFaults,
@@ -169,28 +169,28 @@ impl SimNetwork {
         Port::new(node, self.clone())
     }
 
-    pub(crate) fn told(&self, from: u64, to: u64, lane: Lane, request: &Bytes) -> Told {
+    pub(crate) fn delivery(&self, from: u64, to: u64, lane: Lane, request: &Bytes) -> Delivery {
         let tamper = self.state().tamper.clone();
         if let Some(tamper) = tamper {
             match tamper(from, to, lane, request) {
-                Told::Truth => {}
-                told => return told,
+                Delivery::Unchanged => {}
+                delivery => return delivery,
             }
         }
         let state = self.state();
         let mut lies = state.lies.iter();
         let Some(lie) = lies.find(|lie| lie.from == from && lie.to.contains(&to)) else {
-            return Told::Truth;
+            return Delivery::Unchanged;
         };
-        let mut told = request.to_vec();
+        let mut bytes = request.to_vec();
         let mut at = 0;
-        while at + lie.truth.len() <= told.len() {
-            if told[at..at + lie.truth.len()] == lie.truth[..] {
-                told[at..at + lie.truth.len()].copy_from_slice(&lie.lie);
+        while at + lie.truth.len() <= bytes.len() {
+            if bytes[at..at + lie.truth.len()] == lie.truth[..] {
+                bytes[at..at + lie.truth.len()].copy_from_slice(&lie.lie);
             }
             at += 1;
         }
-        Told::Instead(told.into())
+        Delivery::Replaced(bytes.into())
     }
 
     /// Changes a request before it is sent, for a planted bug.
@@ -232,7 +232,7 @@ impl SimNetwork {
 
     /// Whether a message of `from` can reach `to` now: both have power, and they are connected.
     pub(crate) fn reaches(&self, from: u64, to: u64) -> bool {
-        let dark = |node| self.failpoints.has_blown(node);
+        let dark = |node| self.failpoints.has_triggered(node);
         !dark(from) && !dark(to) && !self.is_cut(from, to)
     }
 

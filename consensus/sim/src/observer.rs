@@ -17,7 +17,7 @@ use crate::database_versions::Adopted;
 use crate::frames::{self, Frame, LogId};
 use crate::invariants::a_leader_counts_only_its_own_term::Claims;
 use crate::invariants::no_reply_leaves_before_it_is_durable::{self as durable, Medium};
-use crate::invariants::one_vote_one_leader_one_cosignature::Said;
+use crate::invariants::one_vote_one_leader_one_cosignature::SentMessages;
 use crate::notes::{Mark, Notes};
 
 /// A snapshot transfer with activity in this time is still running, or was interrupted by the
@@ -36,7 +36,7 @@ pub struct Disks {
 
 #[derive(Debug, Default)]
 struct State {
-    said: Said,
+    messages: SentMessages,
     claims: Claims,
     disks: BTreeMap<u64, Disks>,
     /// When each node last received a part of a snapshot.
@@ -98,7 +98,7 @@ impl Observer {
     }
 
     /// Forgets all messages, because other nodes continue the ledger.
-    pub fn begins_anew(&self) {
+    pub fn reset(&self) {
         *self.state() = State::default();
     }
 
@@ -118,14 +118,14 @@ impl Observer {
         }
         match frame {
             Frame::Vote(ballot) => {
-                state.said.voted(notes, from, *ballot);
+                state.messages.voted(notes, from, *ballot);
                 durable::voted(notes, from, &disk, *ballot);
                 false
             }
             Frame::Append {
                 leader, committed, ..
             } => {
-                let new = state.said.led(notes, *leader);
+                let new = state.messages.led(notes, *leader);
                 if new {
                     // During changes, the number of members is the initial one, or larger by one.
                     let majority = usize::try_from(self.members / 2 + 1).unwrap();
@@ -133,8 +133,8 @@ impl Observer {
                 }
                 if let Some(committed) = committed {
                     self.committed(state, from, *committed);
-                    let said = &state.said;
-                    state.claims.claims(notes, said, *leader, *committed);
+                    let messages = &state.messages;
+                    state.claims.claims(notes, messages, *leader, *committed);
                 }
                 new
             }
@@ -144,7 +144,7 @@ impl Observer {
             }
             Frame::Cosignature(notice) => {
                 let hash = &notice.header_hash;
-                state.said.cosigned(notes, from, notice.height, hash);
+                state.messages.cosigned(notes, from, notice.height, hash);
                 durable::cosigned(notes, from, &disk, notice);
                 false
             }
@@ -217,7 +217,7 @@ impl Observer {
         let disk = &medium.raft;
         match asked {
             Frame::Vote(ballot) if frames::granted(answer) == Some(*ballot) => {
-                self.state().said.voted(notes, by, *ballot);
+                self.state().messages.voted(notes, by, *ballot);
                 durable::voted(notes, by, disk, *ballot);
             }
             Frame::Append {
@@ -232,7 +232,7 @@ impl Observer {
                     return;
                 };
                 let (height, hash) = (notice.height, &notice.header_hash);
-                self.state().said.cosigned(notes, by, height, hash);
+                self.state().messages.cosigned(notes, by, height, hash);
                 durable::cosigned(notes, by, disk, &notice);
                 self.heard(to, by, height);
             }
@@ -254,9 +254,9 @@ impl Observer {
     pub fn certified(&self, node: u64, certified: &CertifiedCheckpoint) {
         let state = self.state();
         let heard = state.heard.get(&(node, certified.header().height));
-        let told = |member: &u64| heard.is_some_and(|heard| heard.contains(member));
+        let delivered = |member: &u64| heard.is_some_and(|heard| heard.contains(member));
         let mut signers = certified.signers().map(|member| member.raft_id);
-        if signers.any(|member| member != node && !told(&member)) {
+        if signers.any(|member| member != node && !delivered(&member)) {
             self.notes.mark(Mark::CertificateFromAProposal);
         }
     }
@@ -268,7 +268,7 @@ impl Observer {
             return;
         };
         let guarded = durable::guarded(&disks.raft);
-        if guarded > Some(state.said.highest(node)) {
+        if guarded > Some(state.messages.highest(node)) {
             self.notes.mark(Mark::CrashBetweenGuardAndSend);
         }
         if disks.ledger.begun().0 {

@@ -63,20 +63,20 @@ impl Oracle {
             .clone()
     }
 
-    fn heard(&self, world: &World, told: Acknowledged) {
-        world.trace.event(format_args!("acknowledged {told:?}"));
+    fn heard(&self, world: &World, ack: Acknowledged) {
+        world.trace.event(format_args!("acknowledged {ack:?}"));
         let (all, violations) = &mut *self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(before) = all
             .iter()
-            .find(|known| known.id == told.id && **known != told)
+            .find(|known| known.id == ack.id && **known != ack)
         {
             violations.push(Violation::of(
                 "one_place_one_answer",
-                format!("{before:?}, later {told:?}"),
+                format!("{before:?}, later {ack:?}"),
             ));
         }
-        if !all.contains(&told) {
-            all.push(told);
+        if !all.contains(&ack) {
+            all.push(ack);
         }
     }
 
@@ -140,8 +140,8 @@ impl Oracle {
                 };
                 let queued = core.submit(vec![entry.clone()], wait_for).await;
                 let rejected = queued.into_iter().find_map(Result::err);
-                let patience = Duration::from_millis(rng.between(50, 3000));
-                let status = core.wait(&id, wait_for, Instant::now() + patience).await;
+                let timeout = Duration::from_millis(rng.between(50, 3000));
+                let status = core.wait(&id, wait_for, Instant::now() + timeout).await;
                 let state = status.as_ref().map(v1::EntryStatus::state).ok();
                 world.trace.event(format_args!(
                     "client {name} entry {number} at {node}: {rejected:?} {state:?}"

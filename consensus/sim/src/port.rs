@@ -13,7 +13,7 @@ use cairn_consensus::{Core, Inbound, Lane, Network, NetworkError};
 
 use crate::failpoints::CrashPoint;
 use crate::frames::{self, Frame};
-use crate::network::{SimNetwork, Told};
+use crate::network::{Delivery, SimNetwork};
 use crate::notes::Mark;
 
 /// One node's connection to the simulated network.
@@ -35,7 +35,7 @@ impl Port {
     }
 
     fn is_dead(&self) -> bool {
-        !self.alive.load(Ordering::Relaxed) || self.network.failpoints.has_blown(self.me)
+        !self.alive.load(Ordering::Relaxed) || self.network.failpoints.has_triggered(self.me)
     }
 
     fn unreachable(&self, peer: u64, detail: &str) -> NetworkError {
@@ -58,7 +58,7 @@ impl Port {
     fn sends(&self, frame: &Frame) -> bool {
         let network = &self.network;
         let cosigns = matches!(frame, Frame::Cosignature(_));
-        if cosigns && network.failpoints.blows(self.me, CrashPoint::Cosigning) {
+        if cosigns && network.failpoints.triggers(self.me, CrashPoint::Cosigning) {
             return false;
         }
         if network.observer.sent(self.me, frame) {
@@ -77,7 +77,7 @@ impl Port {
     }
 
     /// Sometimes sends the same request again later. Nobody waits for the answer.
-    fn again(&self, to: u64, lane: Lane, request: &Bytes) {
+    fn duplicate(&self, to: u64, lane: Lane, request: &Bytes) {
         let rng = &self.network.rng;
         if !rng.per_mille(self.network.state().network_faults.twice_per_mille) {
             return;
@@ -109,19 +109,19 @@ impl Network for Port {
             tokio::time::sleep(NOTICED).await;
             return Err(self.unreachable(to, "this node has crashed"));
         }
-        let request = match network.told(me, to, lane, &request) {
-            Told::Truth => request,
-            Told::Instead(lie) => lie,
-            Told::Lost => {
+        let request = match network.delivery(me, to, lane, &request) {
+            Delivery::Unchanged => request,
+            Delivery::Replaced(lie) => lie,
+            Delivery::Lost => {
                 tokio::time::sleep(NOTICED).await;
                 return Err(NetworkError::TimedOut { peer: to });
             }
-            Told::Answer(answer) => {
+            Delivery::Answered(answer) => {
                 tokio::time::sleep(LIES_TAKE).await;
                 return Ok(answer);
             }
         };
-        self.again(to, lane, &request);
+        self.duplicate(to, lane, &request);
         let Some(arrival) = network.arrival(me, to, lane) else {
             network.observer.notes().fault("loss");
             tokio::time::sleep(NOTICED).await;

@@ -62,7 +62,7 @@ pub enum Copying<B> {
     Finish(u64),
 }
 
-/// And the answers.
+/// Answers on the snapshot lane.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Copied {
     /// Transfer, file, offset.

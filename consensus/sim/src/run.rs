@@ -8,7 +8,7 @@ use crate::notes::Notes;
 use crate::world::{Setup, World};
 
 /// The results of one simulation.
-pub struct Ran<T> {
+pub struct SimulationResult<T> {
     pub answer: T,
     /// The hash of all events.
     pub hash: String,
@@ -36,7 +36,7 @@ pub fn simulate_noted<T, F>(
     seed: u64,
     setup: Setup,
     scenario: impl FnOnce(Arc<World>) -> F,
-) -> Ran<T>
+) -> SimulationResult<T>
 where
     F: Future<Output = T>,
 {
@@ -49,7 +49,7 @@ where
     runtime.block_on(async {
         let world = Arc::new(World::new(seed, setup));
         let answer = scenario(world.clone()).await;
-        Ran {
+        SimulationResult {
             answer,
             hash: world.trace.hash(),
             events: world.trace.events(),

@@ -12,7 +12,7 @@ use crate::network::NetworkFaults;
 use crate::world::World;
 
 /// Many times longer than any election, snapshot or pause in the scenarios.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 /// The pause between two checks.
 const PAUSE: Duration = Duration::from_millis(100);
 const NAME: &str = "a_healed_cluster_settles";
@@ -28,7 +28,7 @@ impl World {
             self.set_skew(id, 0);
             self.set_full(id, false);
         }
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         self.bring_back().await?;
         // One more entry is submitted. Entries of earlier terms are committed only together with
         // one of the leader's own term.
@@ -39,13 +39,13 @@ impl World {
         }
         loop {
             self.bring_back().await?;
-            let mut said = String::new();
+            let mut report = String::new();
             let mut ends = BTreeSet::new();
             let mut settled = true;
             let mut members = BTreeSet::new();
             for (id, core) in self.running() {
                 let status = core.status();
-                let _ = writeln!(said, "{id}: {status:?}");
+                let _ = writeln!(report, "{id}: {status:?}");
                 settled &= status.certified_height == Some(status.applied_height);
                 settled &= core
                     .view()
@@ -61,7 +61,7 @@ impl World {
             if Instant::now() > deadline {
                 return Err(Violation::of(
                     NAME,
-                    format!("not after {PATIENCE:?}, Raft's members {members:?}:\n{said}"),
+                    format!("not after {TIMEOUT:?}, Raft's members {members:?}:\n{report}"),
                 ));
             }
             tokio::time::sleep(PAUSE).await;

@@ -67,7 +67,7 @@ pub async fn storm_for(
         let pause = Duration::from_millis(faults.between(100, 1500));
         tokio::select! {
             biased;
-            () = world.network.failpoints.blown() => world.reap_blown().await,
+            () = world.network.failpoints.triggered() => world.reap_triggered().await,
             () = tokio::time::sleep(pause) => {}
         }
         fault(world, &faults).await?;
@@ -106,8 +106,8 @@ pub fn check_ledger(world: &World, oracle: &Oracle) -> Result<(), Violation> {
     let mut running = world.running().into_iter();
     let whole = running.find(|(id, _)| !world.is_damaged(*id));
     match (whole, acknowledged.first()) {
-        (Some((_, core)), Some(told)) => {
-            no_altered_proof_is_believed::check(world, &core, told.leaf_index)
+        (Some((_, core)), Some(ack)) => {
+            no_altered_proof_is_believed::check(world, &core, ack.leaf_index)
         }
         _ => Ok(()),
     }

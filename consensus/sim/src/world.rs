@@ -10,7 +10,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use cairn_consensus::{
-    Clock as _, Core, CoreConfig, Io, SIMULATED_RECENT, SnapshotRules, StartError, Timing,
+    Clock as _, Core, CoreConfig, Io, SIMULATED_ENTRY_CACHE_BYTES, SnapshotRules, StartError,
+    Timing,
 };
 use cairn_ledger::admission::Admitted;
 use cairn_ledger::hash::Hash;
@@ -30,7 +31,7 @@ use crate::observer::{Disks, Observer};
 use crate::planted::Planted;
 use crate::port::Port;
 use crate::rng::Rng;
-pub use crate::run::{Ran, simulate, simulate_noted};
+pub use crate::run::{SimulationResult, simulate, simulate_noted};
 use crate::trace::Trace;
 
 /// The duration of a sync on a simulated disk.
@@ -219,8 +220,8 @@ impl World {
 
     /// Replaces all nodes by others with these states, which continue after the block at `height`.
     /// What the old nodes sent and certified after that block no longer counts.
-    pub(crate) fn goes_on(&self, height: u64, others: Vec<(u64, SimDatabaseVersions)>) {
-        self.network.observer.begins_anew();
+    pub(crate) fn restart_from(&self, height: u64, others: Vec<(u64, SimDatabaseVersions)>) {
+        self.network.observer.reset();
         {
             let seen = &mut *locked(&self.seen);
             seen.blocks.retain(|at, _| *at <= height);
@@ -275,7 +276,7 @@ impl World {
             // from the cache.
             let recent = match self.tamper.unflagged.load(Ordering::Relaxed) {
                 true => 0,
-                false => SIMULATED_RECENT,
+                false => SIMULATED_ENTRY_CACHE_BYTES,
             };
             let config = CoreConfig {
                 raft_id: id,
@@ -289,7 +290,7 @@ impl World {
                 timing: Timing::default(),
                 io: Io::Simulated {
                     sync: node.sync,
-                    recent,
+                    entry_cache_bytes,
                 },
                 seed: Some(self.rng.next()),
             };

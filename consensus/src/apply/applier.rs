@@ -3,7 +3,7 @@
 //! `cairn_ledger::apply` decides what the block contains. The block's writes and Raft's position
 //! are one batch, and waiting clients are notified after it. Reading an entry and verifying its
 //! signatures needs no state, so this is a separate step that can run ahead. An error is fatal: the
-//! node stops before its state can diverge. Threads and openraft's traits are in `state_machine`.
+//! node stops before its state can diverge. Threads and openraft's traits are in `raft::state_machine`.
 
 use std::io;
 use std::sync::{Arc, Mutex};
@@ -147,7 +147,7 @@ impl Applier {
 
     /// Applies the next entry. After an error the caller must not apply another.
     pub(crate) fn apply(&self, entry: ReadEntry) -> io::Result<Applied> {
-        let _still = self.snapshots.still();
+        let _state_lock = self.snapshots.lock_state();
         let log_id = entry.log_id;
         let result = self.try_apply(entry);
         if let Err(error) = &result {

@@ -16,7 +16,7 @@ use crate::apply::applier::Applier;
 use crate::cosign::Cosigner;
 use crate::ledger_state::LedgerState;
 use crate::pending::tracker::Tracker;
-use crate::snapshot::verify::rejected;
+use crate::snapshot::verify::invalid_data;
 use crate::snapshot::{self, SnapshotData, Snapshots};
 use crate::types::{Position, SnapshotMeta};
 
@@ -33,7 +33,7 @@ pub(crate) struct Installer {
 impl Installer {
     /// Makes `snapshot` the current state. No entry is applied meanwhile.
     pub(crate) fn install(&self, meta: &SnapshotMeta, snapshot: SnapshotData) -> io::Result<()> {
-        let _still = self.snapshots.still();
+        let _state_lock = self.snapshots.lock_state();
         let versions = self.snapshots.versions();
         let certificate = match snapshot {
             SnapshotData::Checked(snapshot::Checked { certificate, .. }) => certificate,
@@ -49,7 +49,7 @@ impl Installer {
                     .map_err(io::Error::other)?;
                 snapshot.certificate.clone()
             }
-            SnapshotData::Awaited => return Err(rejected("there is no snapshot to install")),
+            SnapshotData::Awaited => return Err(invalid_data("there is no snapshot to install")),
         };
         // If a power loss restored the entries that were truncated for this snapshot, the log would
         // contradict the state.

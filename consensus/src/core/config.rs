@@ -112,7 +112,7 @@ pub enum InitError {
     #[error(
         "this node still asks the other members what it voted for and signed before: start them, then try again"
     )]
-    Asking,
+    NotReady,
     /// Raft rejected the request, or has stopped.
     #[error("Raft: {0}")]
     Raft(String),

@@ -1,12 +1,12 @@
 //! Handles requests of other members, for each lane.
 //!
 //! - A vote request or an append must name its sender as the candidate or leader, and contain
-//!   plausible numbers (`message_checks`).
+//!   plausible numbers (`peers::message_checks`).
 //! - Leaders whose clocks or timestamps differ too much from this node's time are rejected, so that
 //!   they cannot commit.
 //! - Requests of nodes that are not members (any more) are rejected, so they can neither be elected
 //!   nor lead nor cosign.
-//! - Until this node knows what it voted for and signed before (`rollback`), it neither votes nor
+//! - Until this node knows what it voted for and signed before (`recovery::rollback`), it neither votes nor
 //!   acknowledges entries.
 //!
 //! The transport has authenticated the sender and checked that it may connect.
@@ -19,7 +19,7 @@ use cairn_ledger::apply::Proposal;
 use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
-use cairn_storage::FULL;
+use cairn_storage::DISK_FULL;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::raft::{AppendEntriesRequest, TransferLeaderRequest, VoteRequest};
 use openraft::{EntryPayload, LogIdOptionExt as _};
@@ -31,23 +31,23 @@ use crate::cosign::gossip;
 use crate::leadership::lost_leader;
 use crate::network::Lane;
 use crate::ordering::sequencer::timestamp_of;
-use crate::peers::message_checks::configuration::{Path, strangers};
-use crate::peers::message_checks::{Claim as _, Sent, clocks, contradicts, speaks};
-use crate::peers::request_kind::Kind;
+use crate::peers::message_checks::configuration::{VoterHistory, unknown_nodes};
+use crate::peers::message_checks::{Claim as _, Sent, check_sender, clocks, contradicts};
+use crate::peers::request_kind::RequestKind;
 use crate::types::{LogId, Membership, Types, to_bytes};
 
 /// The most membership changes in one answer. Each has at most 15 kB, and an answer on this lane
 /// may have 256 KiB. A member that needs more asks again.
 const MAX_CHANGES: usize = 16;
 
-/// The answer to votes, appends and snapshots while this node still asks the others (`rollback`).
+/// The answer to votes, appends and snapshots while this node still asks the others (`recovery::rollback`).
 const NOT_READY: &str =
     "not ready: this node still asks the other members what it voted for and signed before";
 
 /// The answer of a node that has stopped taking part, for `reason`.
 fn stopped_for(reason: Option<&String>) -> String {
-    match reason.is_some_and(|reason| reason.contains(FULL)) {
-        true => format!("its node has stopped taking part: {FULL}"),
+    match reason.is_some_and(|reason| reason.contains(DISK_FULL)) {
+        true => format!("its node has stopped taking part: {DISK_FULL}"),
         false => "its node has stopped taking part; its log says why".to_owned(),
     }
 }
@@ -59,7 +59,7 @@ pub(crate) async fn handle(
     request: Bytes,
 ) -> Result<Bytes, String> {
     if lane == Lane::Control
-        && let Some((Kind::RollbackCheck, _)) = Kind::split(&request)
+        && let Some((RequestKind::RollbackCheck, _)) = RequestKind::split(&request)
     {
         // A member that left may still have to vote for the configuration without it.
         return rollback_check(shared, from).await;
@@ -73,21 +73,24 @@ pub(crate) async fn handle(
         Lane::Snapshot if !*shared.ready.borrow() => Err(NOT_READY.to_owned()),
         Lane::Snapshot => shared.receiver.handle(from, request).await,
         Lane::Control | Lane::Append => {
-            let (kind, body) = Kind::split(&request).ok_or("an unknown kind of request")?;
+            let (kind, body) = RequestKind::split(&request).ok_or("an unknown kind of request")?;
             match kind {
-                Kind::Append | Kind::Vote | Kind::PreVote | Kind::TransferLeader
+                RequestKind::Append
+                | RequestKind::Vote
+                | RequestKind::PreVote
+                | RequestKind::TransferLeader
                     if !*shared.ready.borrow() =>
                 {
                     Err(NOT_READY.to_owned())
                 }
-                Kind::Append => append(shared, from, &body).await,
-                Kind::Vote | Kind::PreVote => vote(shared, from, kind, &body).await,
-                Kind::TransferLeader => transfer(shared, from, &body).await,
-                Kind::Cosignature => cosignature(shared, from, body),
-                Kind::Epochs => epochs(shared, &body),
-                Kind::RollbackCheck => rollback_check(shared, from).await,
-                Kind::TreeHead => tree_head(shared, &body),
-                Kind::Cosignatures => cosignatures(shared, &body),
+                RequestKind::Append => append(shared, from, &body).await,
+                RequestKind::Vote | RequestKind::PreVote => vote(shared, from, kind, &body).await,
+                RequestKind::TransferLeader => transfer(shared, from, &body).await,
+                RequestKind::Cosignature => cosignature(shared, from, body),
+                RequestKind::Epochs => epochs(shared, &body),
+                RequestKind::RollbackCheck => rollback_check(shared, from).await,
+                RequestKind::TreeHead => tree_head(shared, &body),
+                RequestKind::Cosignatures => cosignatures(shared, &body),
             }
         }
     }
@@ -97,7 +100,7 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
     // Long payloads are not copied, so the message stays in memory as long as one of its blocks.
     let Sent { sent_ms, request }: Sent<AppendEntriesRequest<Types>> =
         shared.checks.read(from, body)?;
-    speaks(&request.vote, from, true)?;
+    check_sender(&request.vote, from, true)?;
     let committed = shared.raft.metrics().borrow_watched().local_committed;
     if let Some(id) = request.log_ids().find(|id| contradicts(**id, committed)) {
         let why = format!("log entry {id}, but another one is committed at that index");
@@ -119,7 +122,9 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
         before = Some(log_id);
         match &entry.payload {
             EntryPayload::Blank => {}
-            EntryPayload::Normal(payload) => newest = newest.max(Some(stamp(shared, &payload.0)?)),
+            EntryPayload::Normal(payload) => {
+                newest = newest.max(Some(proposal_timestamp(shared, &payload.0)?))
+            }
             EntryPayload::Membership(next) => {
                 configuration(shared, from, entry.log_id, next, voters)?;
                 voters = Some(next.get_joint_config());
@@ -127,9 +132,9 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
         }
     }
     let (leader, now_ms) = ((from, request.vote.leader_id.term), shared.checks.now_ms());
-    let known = || (shared.cosigner).latest_stamp_ms(shared.clock.latest_ms());
-    let judged = (shared.fast_clock_leaders).judge(leader, (sent_ms, newest), now_ms, known);
-    shared.checks.observe_clock(from, judged)?;
+    let known = || (shared.cosigner).latest_timestamp_ms(shared.clock.latest_ms());
+    let checked = (shared.fast_clock_leaders).check(leader, (sent_ms, newest), now_ms, known);
+    shared.checks.observe_clock(from, checked)?;
     shared.checks.observe_term(from, leader.1)?;
     end_disputed_term(shared, leader).await;
     answer(shared.raft.append_entries(request).await)
@@ -162,7 +167,7 @@ async fn end_disputed_term(shared: &Shared, (from, term): (u64, u64)) {
 
 /// The timestamp of a proposal. `Err`: no honest leader makes such a proposal. What a majority
 /// rejects here is never committed.
-fn stamp(shared: &Shared, proposal: &Bytes) -> Result<u64, String> {
+fn proposal_timestamp(shared: &Shared, proposal: &Bytes) -> Result<u64, String> {
     // In canonical encoding, each field occurs once and in order, so the first field is the
     // timestamp.
     canonical::check::<v1::Proposal>(proposal).map_err(|error| error.to_string())?;
@@ -187,7 +192,7 @@ fn configuration(
     before: Option<&Vec<BTreeSet<u64>>>,
 ) -> Result<(), String> {
     let epochs = shared.cosigner.epochs().borrow().clone();
-    let path = Path::of(&epochs);
+    let path = VoterHistory::of(&epochs);
     let newest = shared
         .raft
         .metrics()
@@ -199,7 +204,7 @@ fn configuration(
     let follows = |now: &Vec<BTreeSet<u64>>| path.steps(now, next.get_joint_config());
     let here = [&*newest, &applied.membership].map(|stored| stored.membership().get_joint_config());
     let comes_next = is_here || before.map_or_else(|| here.into_iter().any(follows), follows);
-    if comes_next && strangers(next, &epochs).is_empty() {
+    if comes_next && unknown_nodes(next, &epochs).is_empty() {
         return Ok(());
     }
     shared.cosigner.request_epochs_from(from);
@@ -207,25 +212,32 @@ fn configuration(
     Err(shared.checks.reject(from, why))
 }
 
-async fn vote(shared: &Shared, from: u64, kind: Kind, body: &Bytes) -> Result<Bytes, String> {
+async fn vote(
+    shared: &Shared,
+    from: u64,
+    kind: RequestKind,
+    body: &Bytes,
+) -> Result<Bytes, String> {
     let Sent {
         sent_ms,
         mut request,
     }: Sent<VoteRequest<Types>> = shared.checks.read(from, body)?;
-    speaks(&request.vote, from, false)?;
-    let judged = clocks::judge(sent_ms, shared.checks.now_ms());
-    shared.checks.observe_clock(from, judged)?;
+    check_sender(&request.vote, from, false)?;
+    let checked = clocks::check(sent_ms, shared.checks.now_ms());
+    shared.checks.observe_clock(from, checked)?;
     // With this flag, a vote ends a leadership that others still follow. It is accepted only from a
     // member to which this node handed over leadership itself. Other nodes are informed by the
     // leader.
-    request.leadership_transfer &= shared.hand_over.is_to(from, request.vote.leader_id.term);
-    let handed_over = shared.handed_over.load(Ordering::Relaxed);
+    request.leadership_transfer &= shared
+        .transfer
+        .is_successor(from, request.vote.leader_id.term);
+    let transferred_term = shared.transferred_term.load(Ordering::Relaxed);
     if !request.leadership_transfer
-        && let Some(refusal) = lost_leader::refusal(&shared.raft, handed_over).await
+        && let Some(refusal) = lost_leader::refusal(&shared.raft, transferred_term).await
     {
         return answer::<_, String>(Ok(refusal));
     }
-    if kind == Kind::PreVote {
+    if kind == RequestKind::PreVote {
         return answer(shared.raft.pre_vote(request).await);
     }
     shared
@@ -237,9 +249,9 @@ async fn vote(shared: &Shared, from: u64, kind: Kind, body: &Bytes) -> Result<By
 async fn transfer(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, String> {
     let Sent { request, .. }: Sent<TransferLeaderRequest<Types>> =
         shared.checks.read(from, body)?;
-    speaks(request.from_leader(), from, true)?;
+    check_sender(request.from_leader(), from, true)?;
     let term = request.from_leader().leader_id.term;
-    shared.handed_over.store(term, Ordering::Relaxed);
+    shared.transferred_term.store(term, Ordering::Relaxed);
     answer(shared.raft.handle_transfer_leader(request).await)
 }
 

@@ -1,6 +1,6 @@
 //! Notices that this node lacks blocks that other members have, so that clients are sent elsewhere.
 //!
-//! Members send their newest cosignature at least once a second, and its height (`heights`) is
+//! Members send their newest cosignature at least once a second, and its height (`peers::heights`) is
 //! compared with this node's newest block. A node that keeps up is always a few milliseconds behind,
 //! so only blocks count that others had some seconds ago. If no member is heard, nothing newer is
 //! known, and the node goes on answering reads.
@@ -14,10 +14,10 @@ use tokio::time::Instant;
 use crate::cosign::{Cosigner, others};
 
 /// The interval at which heights are compared.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 /// A node that keeps up applies a block within this time after others have signed it. A member that
 /// was not heard for this time does not count.
-const PATIENCE: Duration = Duration::from_secs(5);
+const GRACE_PERIOD: Duration = Duration::from_secs(5);
 
 /// Whether this node lacks blocks that other members have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -63,7 +63,7 @@ impl Comparison {
         let Some(newest) = newest else {
             self.heard = false;
             self.goal = None;
-            return match now.duration_since(self.began) < PATIENCE {
+            return match now.duration_since(self.began) < GRACE_PERIOD {
                 true => Lag::Unknown,
                 false => Lag::None,
             };
@@ -72,10 +72,10 @@ impl Comparison {
         let mut late = !std::mem::replace(&mut self.heard, true);
         if let Some(reached) = self.goal.take_if(|goal| goal.height <= tip) {
             // A node that took long for these blocks is as late with those that the others have now.
-            late = now.duration_since(reached.set) >= PATIENCE;
+            late = now.duration_since(reached.set) >= GRACE_PERIOD;
         }
         if self.goal.is_none() && newest > tip {
-            let due = if late { now } else { now + PATIENCE };
+            let due = if late { now } else { now + GRACE_PERIOD };
             self.goal = Some(Goal {
                 height: newest,
                 set: now,
@@ -98,7 +98,7 @@ pub(crate) async fn follow(me: u64, cosigner: Arc<Cosigner>, lag: watch::Sender<
         let found = match others.is_empty() {
             true => Lag::None,
             false => {
-                let newest = cosigner.heights().newest(&others, now, PATIENCE);
+                let newest = cosigner.heights().newest(&others, now, GRACE_PERIOD);
                 comparison.lag(now, cosigner.progress().tip, newest)
             }
         };
@@ -107,8 +107,8 @@ pub(crate) async fn follow(me: u64, cosigner: Arc<Cosigner>, lag: watch::Sender<
             *known = found;
             changed
         });
-        // News count at once, so that a node is ready as soon as it knows that it lacks nothing.
-        let _ = tokio::time::timeout(LOOK_EVERY, cosigner.heights().news()).await;
+        // A new height counts at once, so that a node is ready as soon as it knows that it lacks nothing.
+        let _ = tokio::time::timeout(CHECK_INTERVAL, cosigner.heights().changed()).await;
     }
 }
 
@@ -136,7 +136,7 @@ mod tests {
         // It applies nothing any more.
         let (now, tip) = (now + 60 * SECOND, 4_620);
         assert_eq!(comparison.lag(now, tip, Some(tip + 10)), Lag::None);
-        let late = comparison.lag(now + PATIENCE, tip, Some(tip + 60));
+        let late = comparison.lag(now + GRACE_PERIOD, tip, Some(tip + 60));
         assert_eq!(late, Lag::Blocks(60));
     }
 
@@ -159,7 +159,7 @@ mod tests {
         let start = Instant::now();
         let mut comparison = Comparison::new(start);
         assert_eq!(comparison.lag(start + SECOND, 7, None), Lag::Unknown);
-        assert_eq!(comparison.lag(start + PATIENCE, 7, None), Lag::None);
+        assert_eq!(comparison.lag(start + GRACE_PERIOD, 7, None), Lag::None);
         // It was cut off and is back.
         let back = start + 60 * SECOND;
         assert_eq!(comparison.lag(back, 7, Some(900)), Lag::Blocks(893));

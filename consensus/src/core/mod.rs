@@ -52,7 +52,7 @@ use crate::pending::rejected::SubmitRejected;
 use crate::recovery::backup;
 
 /// How long forming a cluster waits for the other members, which may still be starting.
-const FORM: Duration = Duration::from_secs(15);
+const INITIALIZE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A running member. Clones refer to the same one.
 #[derive(Clone)]
@@ -82,10 +82,10 @@ impl Core {
     /// Forms the cluster of the genesis members. An operator does this once, on one node.
     pub async fn initialize(&self) -> Result<(), InitError> {
         let mut ready = self.shared.ready.subscribe();
-        let asked = tokio::time::timeout(FORM, ready.wait_for(|ready| *ready)).await;
+        let asked = tokio::time::timeout(INITIALIZE_TIMEOUT, ready.wait_for(|ready| *ready)).await;
         asked
-            .map_err(|_| InitError::Asking)?
-            .map_err(|_| InitError::Asking)?;
+            .map_err(|_| InitError::NotReady)?
+            .map_err(|_| InitError::NotReady)?;
         let members = self.shared.chain.members.members.iter();
         let members: BTreeMap<u64, EmptyNode> = members
             .map(|member| (member.raft_id, EmptyNode {}))
@@ -165,21 +165,21 @@ impl Core {
         wait_for: v1::WaitFor,
         deadline: Instant,
     ) -> Result<(v1::EntryStatus, Option<String>), StateError> {
-        let told = self.shared.tracker.outcome_of(id);
+        let update = self.shared.tracker.outcome_of(id);
         let status = self.entry_status(id)?;
         let (status, details) = if status.height == 0 && !decided(&status) {
-            let told = tokio::time::timeout_at(deadline, told).await;
-            let told = told.ok().and_then(Result::ok).unwrap_or_default();
-            let status = match told.outcome {
+            let update = tokio::time::timeout_at(deadline, update).await;
+            let update = update.ok().and_then(Result::ok).unwrap_or_default();
+            let status = match update.outcome {
                 Some(outcome) => self.status_of(id, Some(outcome)),
                 None => self.entry_status(id)?,
             };
-            (status, told.details)
+            (status, update.details)
         } else {
-            drop(told);
+            drop(update);
             (status, None)
         };
-        self.shared.tracker.gave_up(id);
+        self.shared.tracker.prune_waiters(id);
         if wait_for != v1::WaitFor::Certified || status.state() != v1::EntryState::Committed {
             return Ok((status, details));
         }
@@ -274,10 +274,10 @@ impl Core {
         self.shared.lag.subscribe()
     }
 
-    /// Calls `told` with the duration of each sync of the Raft log, on the thread that syncs. Only
+    /// Calls `callback` with the duration of each sync of the Raft log, on the thread that syncs. Only
     /// the first call of this function has an effect.
-    pub fn tell_sync_times(&self, told: impl Fn(Duration) + Send + Sync + 'static) {
-        self.shared.sync_times.tell(told);
+    pub fn on_fsync(&self, callback: impl Fn(Duration) + Send + Sync + 'static) {
+        self.shared.sync_times.set_callback(callback);
     }
 
     /// The time that this node uses, in milliseconds since 1970: its own clock, held near the time
@@ -337,9 +337,9 @@ impl Core {
     }
 
     /// If this node leads, hands leadership to another member, and waits until that one leads or
-    /// `patience` has passed. A restart then causes no election timeout.
-    pub async fn transfer_leadership(&self, patience: Duration) {
-        self.shared.hand_over.to_best(patience).await;
+    /// `timeout` has passed. A restart then causes no election timeout.
+    pub async fn transfer_leadership(&self, timeout: Duration) {
+        self.shared.transfer.to_best(timeout).await;
     }
 
     /// The height of the newest certified snapshot that this node keeps for other members, and the
@@ -351,9 +351,9 @@ impl Core {
     }
 
     /// Makes a backup of the certified state, of the current one if possible. See [`backup`].
-    pub async fn set_aside(&self) -> io::Result<Option<v1::Checkpoint>> {
+    pub async fn stage_backup(&self) -> io::Result<Option<v1::Checkpoint>> {
         let shared = &self.shared;
-        backup::of_running(&shared.snapshots, &shared.store, shared.receiver.io).await
+        backup::stage_running(&shared.snapshots, &shared.store, shared.receiver.io).await
     }
 
     /// How many snapshots from other members were installed since the start.

@@ -1,8 +1,8 @@
 //! Notices that too few members answer, so that nothing can be recorded.
 //!
-//! Each member is sent a cosignature at least once a second (`gossip`), and `links` notes who
+//! Each member is sent a cosignature at least once a second (`cosign::gossip`), and `peers::links` notes who
 //! answers. A leader that this node hears has a majority, or gives up leadership within seconds
-//! (`unfit_leader`). So while a leader is heard, the quorum counts as reached, whoever answers this
+//! (`leadership::step_down`). So while a leader is heard, the quorum counts as reached, whoever answers this
 //! node. The result is for people and clients; Raft does not depend on it.
 
 use std::sync::Arc;
@@ -19,7 +19,7 @@ use crate::raft::handle::RaftHandle;
 use crate::types::Types;
 
 /// The interval at which the members that answer are counted.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Counts the members that answer.
 pub(crate) struct QuorumMonitor {
@@ -31,18 +31,18 @@ pub(crate) struct QuorumMonitor {
     pub(crate) quorum: watch::Sender<Option<Quorum>>,
     /// A leader counts as heard for this time. It is longer than the longest election timeout, so
     /// that slow links, for which the timing settings allow, are no loss of the quorum.
-    pub(crate) heard: Duration,
+    pub(crate) leader_timeout: Duration,
 }
 
 impl QuorumMonitor {
     /// Counts until the runtime ends. Logs once that the quorum is lost, and once that it is back.
     pub(crate) async fn run(self) {
         loop {
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(CHECK_INTERVAL).await;
             let mut found = self.count();
             if let Some(quorum) = &mut found
                 && quorum.is_lost()
-                && self.hears_leader().await
+                && self.has_live_leader().await
             {
                 quorum.answering = quorum.needed;
             }
@@ -79,16 +79,16 @@ impl QuorumMonitor {
     }
 
     /// Whether this node leads a majority, or received a message from a leader lately.
-    async fn hears_leader(&self) -> bool {
+    async fn has_live_leader(&self) -> bool {
         let acknowledged = {
             let metrics = self.raft.metrics();
             let metrics = metrics.borrow_watched();
             metrics.last_quorum_acked.as_ref().map(|at| at.elapsed())
         };
-        if acknowledged.is_some_and(|ago| ago < self.heard) {
+        if acknowledged.is_some_and(|ago| ago < self.leader_timeout) {
             return true;
         }
-        let (me, within) = (self.me, self.heard);
+        let (me, within) = (self.me, self.leader_timeout);
         let heard = move |state: &openraft::RaftState<Types>| {
             let vote = state.vote_ref();
             let heard = state.vote_last_modified();

@@ -11,7 +11,7 @@ use tokio::task::JoinHandle;
 
 use crate::core::lag::Lag;
 use crate::cosign::Cosigner;
-use crate::leadership::leadership_transfer::HandOver;
+use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::ledger_state::LedgerState;
 use crate::network::Network;
 use crate::ordering::submit::Submitter;
@@ -51,13 +51,13 @@ pub(crate) struct Shared {
     pub(crate) hashes: Arc<LogHashes>,
     pub(crate) sync_times: SyncTimes,
     pub(crate) fast_clock_leaders: FastClockLeaders,
-    pub(crate) hand_over: Arc<HandOver>,
+    pub(crate) transfer: Arc<LeadershipTransfer>,
     pub(crate) links: Arc<Links>,
     /// Whether this node lacks blocks that others have.
     pub(crate) lag: watch::Sender<Lag>,
     /// How many members answer. `None`: the cluster is not formed yet.
     pub(crate) quorum: watch::Sender<Option<Quorum>>,
     /// The term of the last leader that announced that it hands over leadership, or 0.
-    pub(crate) handed_over: AtomicU64,
+    pub(crate) transferred_term: AtomicU64,
     pub(crate) tasks: Mutex<Vec<JoinHandle<()>>>,
 }

@@ -20,7 +20,7 @@ use super::shared::Shared;
 use crate::apply::applier::{self, Applier};
 use crate::apply::installer::Installer;
 use crate::cosign::{Cosigner, gossip};
-use crate::leadership::leadership_transfer::HandOver;
+use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::leadership::relay::Relay;
 use crate::leadership::step_down::LeaderMonitor;
 use crate::leadership::{heartbeat, lost_leader};
@@ -37,7 +37,7 @@ use crate::pending::tracker::Tracker;
 use crate::raft::handle::{self, Leadership, RaftHandle};
 use crate::raft::log::{Durable, RaftLog, SyncTimes};
 use crate::raft::log_hashes::LogHashes;
-use crate::raft::membership::Follower;
+use crate::raft::membership::MembershipFollower;
 use crate::raft::network::RaftNetworks;
 use crate::raft::purge;
 use crate::raft::snapshot_transfer::receive::Receiver;
@@ -241,7 +241,7 @@ fn assemble(
         io: config.io,
         transfers: Arc::default(),
     };
-    let hand_over = HandOver::new(me, raft.handle.clone(), config.network.clone());
+    let transfer = LeadershipTransfer::new(me, raft.handle.clone(), config.network.clone());
     Shared {
         me,
         chain: config.chain.clone(),
@@ -263,11 +263,11 @@ fn assemble(
         hashes: raft.hashes,
         sync_times: raft.sync_times,
         fast_clock_leaders: FastClockLeaders::default(),
-        hand_over: Arc::new(hand_over),
+        transfer: Arc::new(transfer),
         links: Arc::new(Links::new(config.timing.longest_round_trip())),
         lag: watch::Sender::new(Lag::Unknown),
         quorum,
-        handed_over: AtomicU64::new(0),
+        transferred_term: AtomicU64::new(0),
         tasks: Mutex::default(),
     }
 }
@@ -307,7 +307,7 @@ fn spawn_monitors(
         me: shared.me,
         raft: shared.raft.clone(),
         network: shared.network.clone(),
-        hand_over: shared.hand_over.clone(),
+        transfer: shared.transfer.clone(),
         cosigner: shared.cosigner.clone(),
         durable,
         election: config.timing.election,
@@ -319,7 +319,7 @@ fn spawn_monitors(
         links: shared.links.clone(),
         stopped: shared.stopped.subscribe(),
         quorum: shared.quorum.clone(),
-        heard: config.timing.election.1 * 4 / 3,
+        leader_timeout: config.timing.election.1 * 4 / 3,
     };
     let lag = lag::follow(shared.me, shared.cosigner.clone(), shared.lag.clone());
     let relay = Relay {
@@ -327,7 +327,7 @@ fn spawn_monitors(
         cosigner: shared.cosigner.clone(),
         network: shared.network.clone(),
         links: shared.links.clone(),
-        hand_over: shared.hand_over.clone(),
+        transfer: shared.transfer.clone(),
         leadership: leadership.clone(),
         stopped: shared.stopped.clone(),
     };
@@ -347,7 +347,7 @@ fn spawn_write_path(
     shared: &Shared,
     leadership: &watch::Receiver<Leadership>,
 ) -> [JoinHandle<()>; 3] {
-    let heartbeat = heartbeat::beat(
+    let heartbeat = heartbeat::run(
         shared.raft.clone(),
         config.timing.heartbeat,
         leadership.clone(),
@@ -376,7 +376,7 @@ fn spawn_maintenance(config: &CoreConfig, shared: &Shared) -> [JoinHandle<()>; 2
         config.timing.renew,
         shared.stopped.clone(),
     );
-    let purge = purge::keep(
+    let purge = purge::run(
         shared.snapshots.clone(),
         shared.raft.clone(),
         shared.cosigner.certified(),
@@ -388,7 +388,7 @@ fn spawn_maintenance(config: &CoreConfig, shared: &Shared) -> [JoinHandle<()>; 2
 
 /// Makes Raft's voters and the exchange of cosignatures follow the certified members.
 fn spawn_membership(shared: &Shared) -> [JoinHandle<()>; 3] {
-    let membership = Follower {
+    let membership = MembershipFollower {
         me: shared.me,
         raft: shared.raft.clone(),
         cosigner: shared.cosigner.clone(),

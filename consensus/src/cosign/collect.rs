@@ -17,7 +17,7 @@ use super::verify::CosignatureCheck;
 use super::{Candidate, CosignError, Cosigner, Inner, MAX_EARLY, evidence, times};
 use crate::locked;
 use crate::network::Clock as _;
-use crate::peers::log_throttle::ComplaintKind;
+use crate::peers::log_throttle::ProblemKind;
 
 impl Cosigner {
     /// Handles the cosignature of another member. The answer contains this node's cosignature of
@@ -157,7 +157,7 @@ impl Cosigner {
             }
         };
         inner.conflicts += 1;
-        if let Some(times) = self.complaints.of(member, ComplaintKind::Equivocation) {
+        if let Some(times) = self.log_throttle.record(member, ProblemKind::Equivocation) {
             tracing::error!(
                 member,
                 height = notice.height,

@@ -3,7 +3,7 @@
 //! A new member set is valid once the old set has certified the block with the change. This node
 //! makes that certificate itself, or gets it from the chain or from a member that is ahead. A
 //! member cosigns only headers of epochs that list its `raft_id` with its key. Raft's configuration
-//! and connections follow in `membership`.
+//! and connections follow in `raft::membership`.
 
 use std::sync::Arc;
 
@@ -33,7 +33,7 @@ pub(super) fn ends(header: &v1::Header) -> bool {
 
 /// The epochs according to the state: all changes whose certificate is in the chain, and the next
 /// one if this node has its certificate.
-pub(crate) fn held(chain: &Chain, store: &StateStore) -> Result<Epochs, CosignError> {
+pub(crate) fn stored_epochs(chain: &Chain, store: &StateStore) -> Result<Epochs, CosignError> {
     let changes = members::changes_after(store, 0, usize::MAX)?;
     let mut epochs = Epochs::follow(chain, &changes).map_err(corrupt)?;
     let state = members::state_of(store)?.unwrap_or_default();
@@ -66,8 +66,8 @@ impl Cosigner {
 
     /// Reads the certified changes from the state, after another state was installed.
     pub(super) fn learn_from_state(&self) -> Result<(), CosignError> {
-        let held = held(&self.chain, &self.store)?;
-        self.learn(held.changes_after(0))
+        let stored = stored_epochs(&self.chain, &self.store)?;
+        self.learn(stored.changes_after(0))
             .map_err(|error| CosignError::State(corrupt(error)))
     }
 

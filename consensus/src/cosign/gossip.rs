@@ -4,7 +4,7 @@
 //! There is one task per peer, and one message at a time. A newer cosignature replaces an older
 //! one. The answer contains the peer's own cosignature of the same height, so one successful
 //! message makes up for lost ones. It also contains the time of the peer's clock, so messages are
-//! sent even if nothing is new. `links` records how long answers take.
+//! sent even if nothing is new. `peers::links` records how long answers take.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,18 +17,18 @@ use tokio::time::Instant;
 use crate::cosign::{CosignError, Cosigner};
 use crate::network::{Lane, Network, NetworkError};
 use crate::peers::links::Links;
-use crate::peers::request_kind::Kind;
+use crate::peers::request_kind::RequestKind;
 
 /// A cosignature without an answer after this time is sent again.
 const DEADLINE: Duration = Duration::from_secs(1);
 /// The interval at which a peer receives the same cosignature again. It is shorter than the time
 /// after which followers replace a leader, so all others know of a changed clock before that.
-const AGAIN_AFTER: Duration = Duration::from_secs(1);
+const RESEND_INTERVAL: Duration = Duration::from_secs(1);
 /// The shortest and the longest pause between attempts. It doubles after each failure.
-const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(1));
+const BACKOFF: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(1));
 
 /// Sends every new cosignature to `peer`, until the runtime ends.
-pub(crate) async fn tell(
+pub(crate) async fn send_to(
     peer: u64,
     cosigner: Arc<Cosigner>,
     network: Arc<dyn Network>,
@@ -36,30 +36,30 @@ pub(crate) async fn tell(
     failed: watch::Sender<Option<String>>,
 ) {
     let mut notices = cosigner.notice();
-    let mut pause = PAUSES.0;
-    let mut told = None;
+    let mut pause = BACKOFF.0;
+    let mut delivered = None;
     loop {
         let newest = notices.borrow_and_update().clone();
-        let Some(newest) = newest.filter(|newest| Some(newest) != told.as_ref()) else {
-            match tokio::time::timeout(AGAIN_AFTER, notices.changed()).await {
+        let Some(newest) = newest.filter(|newest| Some(newest) != delivered.as_ref()) else {
+            match tokio::time::timeout(RESEND_INTERVAL, notices.changed()).await {
                 Ok(Ok(())) => {}
                 Ok(Err(_)) => return,
-                Err(_) => told = None,
+                Err(_) => delivered = None,
             }
             continue;
         };
-        let request = Kind::Cosignature.frame(&newest.encode_to_vec());
-        let asked = Instant::now();
+        let request = RequestKind::Cosignature.frame(&newest.encode_to_vec());
+        let sent_at = Instant::now();
         let call = network.call(peer, Lane::Control, request);
         match tokio::time::timeout(DEADLINE, call).await {
             Ok(Ok(answer)) => {
-                links.answered(peer, asked.elapsed());
-                told = Some(newest);
-                pause = PAUSES.0;
+                links.answered(peer, sent_at.elapsed());
+                delivered = Some(newest);
+                pause = BACKOFF.0;
                 let answer = v1::CosignatureAnswer::decode(&answer[..]).unwrap_or_default();
                 // Members with older versions do not send their time.
                 if answer.clock_ms != 0 {
-                    cosigner.compare_clocks(peer, answer.clock_ms, asked + asked.elapsed() / 2);
+                    cosigner.compare_clocks(peer, answer.clock_ms, sent_at + sent_at.elapsed() / 2);
                 }
                 if let Some(theirs) = answer.mine
                     && let Err(error) = cosigner.receive(peer, &theirs)
@@ -74,9 +74,9 @@ pub(crate) async fn tell(
                     Ok(Err(NetworkError::Rejected { detail, .. })) => Some(detail),
                     _ => None,
                 };
-                links.silent(peer, late.then(|| asked.elapsed()), refusal);
+                links.silent(peer, late.then(|| sent_at.elapsed()), refusal);
                 tokio::time::sleep(pause).await;
-                pause = (pause * 2).min(PAUSES.1);
+                pause = (pause * 2).min(BACKOFF.1);
             }
         }
     }

@@ -57,20 +57,20 @@ use ed25519_dalek::SigningKey;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-pub(crate) use self::epochs::{held, others};
+pub(crate) use self::epochs::{others, stored_epochs};
 pub use self::error::CosignError;
 use self::evidence::Contradictions;
 use self::observer::Observer;
 pub(crate) use self::observer::RollbackVerdict;
 pub(crate) use self::progress::Progress;
-pub(crate) use self::relay::Wanted;
+pub(crate) use self::relay::MissingCosignatures;
 use self::verify::CosignatureCheck;
 use crate::ledger_state::LedgerState;
 use crate::locked;
 use crate::peers::heights::Heights;
-use crate::peers::log_throttle::ComplaintLog;
+use crate::peers::log_throttle::LogThrottle;
 use crate::peers::members_clock::MembersClock;
-use crate::peers::message_checks::clocks::{News, OwnClock};
+use crate::peers::message_checks::clocks::{ClockEvent, OwnClock};
 
 /// The most checkpoints without certificate whose state is held as a database snapshot. Each keeps
 /// old versions in the database. Normally there is one.
@@ -138,7 +138,7 @@ pub(crate) struct Cosigner {
     learning: Mutex<()>,
     /// The member that last mentioned an epoch that this node does not know.
     behind: watch::Sender<Option<u64>>,
-    complaints: ComplaintLog,
+    log_throttle: LogThrottle,
     own_clock: OwnClock,
     heights: Heights,
 }
@@ -156,7 +156,7 @@ impl Cosigner {
     ) -> Result<Self, CosignError> {
         let store = ledger.store.clone();
         let public = Bytes::copy_from_slice(key.verifying_key().as_bytes());
-        let epochs = epochs::held(&chain, &store)?;
+        let epochs = epochs::stored_epochs(&chain, &store)?;
         let mut observer = Observer::open(guard.log())?;
         let certified = match store.latest_checkpoint()? {
             None => None,
@@ -187,7 +187,7 @@ impl Cosigner {
             epochs: watch::Sender::new(Arc::new(epochs)),
             learning: Mutex::default(),
             behind: watch::Sender::new(None),
-            complaints: ComplaintLog::default(),
+            log_throttle: LogThrottle::default(),
             own_clock: OwnClock::default(),
             heights: Heights::default(),
         };
@@ -195,7 +195,7 @@ impl Cosigner {
             cosigner.is_known(me, &own)?;
         }
         if let Some(tip) = apply::tip(&*cosigner.store)? {
-            cosigner.stands_at(&tip)?;
+            cosigner.resume_at(&tip)?;
         }
         Ok(cosigner)
     }
@@ -218,7 +218,7 @@ impl Cosigner {
         let Some(tip) = apply::tip(&*self.store)? else {
             return Ok(());
         };
-        self.stands_at(&tip)?;
+        self.resume_at(&tip)?;
         match self.store.checkpoint_at(tip.header.height)? {
             Some(certificate) => self.adopt(&certificate),
             None => Ok(()),
@@ -226,8 +226,8 @@ impl Cosigner {
     }
 
     /// Limits what is logged about members that send invalid messages.
-    pub(crate) fn complaints(&self) -> &ComplaintLog {
-        &self.complaints
+    pub(crate) fn log_throttle(&self) -> &LogThrottle {
+        &self.log_throttle
     }
 
     /// Notes that the clock of `member` showed `theirs_ms` at the time `at`. Logs once that this
@@ -237,7 +237,7 @@ impl Cosigner {
         self.clock.heard(&others, member, theirs_ms, at);
         let (theirs, now_ms) = ((member, theirs_ms), self.clock.own_ms());
         match self.own_clock.compare(&others, theirs, now_ms) {
-            Some(News::Off { ahead_ms, agree }) => {
+            Some(ClockEvent::Skewed { ahead_ms, agree }) => {
                 let all = others.len();
                 let side = if ahead_ms > 0 { "ahead of" } else { "behind" };
                 let by = Duration::from_millis(ahead_ms.unsigned_abs());
@@ -246,7 +246,7 @@ impl Cosigner {
                      members; set it, and keep it right with NTP"
                 );
             }
-            Some(News::Right) => tracing::info!("this node's clock is right again"),
+            Some(ClockEvent::Corrected) => tracing::info!("this node's clock is right again"),
             None => {}
         }
     }
@@ -307,7 +307,7 @@ impl Cosigner {
     }
 
     /// Handles the newest block of the state as if it had just been applied.
-    fn stands_at(&self, tip: &apply::Tip) -> Result<(), CosignError> {
+    fn resume_at(&self, tip: &apply::Tip) -> Result<(), CosignError> {
         let header_bytes = cairn_ledger::canonical::encode(&tip.header);
         self.block_computed(&tip.header, &header_bytes, &tip.header_hash)?;
         self.block_applied(&tip.header, 0)?;
@@ -452,10 +452,12 @@ impl Cosigner {
         };
         self.count(self.me, &notice)?;
         // A renewal for an older checkpoint may have begun before this one was signed.
-        self.notice.send_if_modified(|told| {
-            let newer = told.as_ref().is_none_or(|told| told.height <= height);
+        self.notice.send_if_modified(|current| {
+            let newer = current
+                .as_ref()
+                .is_none_or(|current| current.height <= height);
             if newer {
-                *told = Some(notice);
+                *current = Some(notice);
             }
             newer
         });

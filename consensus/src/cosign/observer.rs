@@ -21,7 +21,7 @@ use prost::Message as _;
 use super::verify::CosignatureCheck;
 use super::{CosignError, Cosigner, others};
 use crate::locked;
-use crate::peers::log_throttle::ComplaintKind;
+use crate::peers::log_throttle::ProblemKind;
 use crate::peers::message_checks::clocks::MAX_AHEAD_MS;
 
 /// The newest cosignature of each member.
@@ -123,7 +123,7 @@ impl Cosigner {
         match self.try_check(self.me, notice) {
             CosignatureCheck::Valid => {}
             CosignatureCheck::Invalid | CosignatureCheck::UnknownEpoch => {
-                if let Some(times) = self.complaints.of(member, ComplaintKind::Cosignature) {
+                if let Some(times) = self.log_throttle.record(member, ProblemKind::Cosignature) {
                     tracing::warn!(
                         member,
                         times,
@@ -171,7 +171,7 @@ impl Cosigner {
     /// according to blocks that this member or more than one other cosigned; or clocks had reached
     /// it, namely this member's own at its last cosignature, or the members' time since this node's
     /// start (`shown_ms`).
-    pub(crate) fn latest_stamp_ms(&self, shown_ms: u64) -> u64 {
+    pub(crate) fn latest_timestamp_ms(&self, shown_ms: u64) -> u64 {
         let epochs = self.epochs.borrow().clone();
         let inner = locked(&self.inner);
         let others = others(&epochs, self.me);

@@ -14,11 +14,11 @@ use cairn_proto::v1;
 use super::{CosignError, Cosigner, STALE_AFTER};
 use crate::locked;
 use crate::network::Clock as _;
-use crate::peers::log_throttle::ComplaintKind;
+use crate::peers::log_throttle::ProblemKind;
 
 /// A checkpoint for which this node lacks cosignatures.
 #[derive(Debug, Clone)]
-pub(crate) struct Wanted {
+pub(crate) struct MissingCosignatures {
     pub(crate) height: u64,
     pub(crate) hash: Hash,
     /// Whether it is certified, and lacks only renewed cosignatures.
@@ -28,16 +28,16 @@ pub(crate) struct Wanted {
 }
 
 impl Cosigner {
-    /// The newest checkpoint, if it has waited for its certificate for `patience`, or if its
+    /// The newest checkpoint, if it has waited for its certificate for `delay`, or if its
     /// certificate was not renewed for long.
-    pub(crate) fn wanted(&self, patience: Duration) -> Option<Wanted> {
+    pub(crate) fn missing_cosignatures(&self, delay: Duration) -> Option<MissingCosignatures> {
         let newest = self.certified().borrow().clone();
         let inner = locked(&self.inner);
         let height = inner.newest_checkpoint?;
         let candidate = inner.candidates.get(&height)?;
         let certificate = newest.filter(|newest| newest.header().height >= height);
         let due = match &certificate {
-            None => inner.uncertified_since?.elapsed() >= patience,
+            None => inner.uncertified_since?.elapsed() >= delay,
             Some(certificate) => {
                 let age_ms = self
                     .clock
@@ -46,7 +46,7 @@ impl Cosigner {
                 Duration::from_millis(age_ms) > STALE_AFTER
             }
         };
-        due.then(|| Wanted {
+        due.then(|| MissingCosignatures {
             height,
             hash: candidate.hash,
             certified: certificate.is_some(),
@@ -66,10 +66,10 @@ impl Cosigner {
     }
 
     /// Adds the cosignatures that member `by` passed on.
-    pub(crate) fn passed_on(
+    pub(crate) fn add_relayed(
         &self,
         by: u64,
-        wanted: &Wanted,
+        wanted: &MissingCosignatures,
         cosignatures: Vec<v1::Cosignature>,
     ) -> Result<(), CosignError> {
         let epochs = self.epochs().borrow().clone();
@@ -77,7 +77,7 @@ impl Cosigner {
             return Ok(());
         };
         let known = self.cosignatures_of(wanted.height, &wanted.hash);
-        let is_news = |cosignature: &v1::Cosignature| {
+        let is_new = |cosignature: &v1::Cosignature| {
             let known = known
                 .iter()
                 .find(|k| k.public_key == cosignature.public_key);
@@ -85,13 +85,13 @@ impl Cosigner {
             newer && cosignature.public_key != self.public
         };
         let most = members.members.len();
-        for cosignature in cosignatures.into_iter().take(most).filter(is_news) {
+        for cosignature in cosignatures.into_iter().take(most).filter(is_new) {
             let (chain, hash) = (&self.chain, &wanted.hash);
             let verified = checkpoint::verify_cosignature_once(chain, members, hash, &cosignature);
             let signer = match verified {
                 Ok(signer) => signer.raft_id,
                 Err(error) => {
-                    if let Some(times) = self.complaints().of(by, ComplaintKind::Cosignature) {
+                    if let Some(times) = self.log_throttle().record(by, ProblemKind::Cosignature) {
                         tracing::warn!(
                             member = by,
                             height = wanted.height,

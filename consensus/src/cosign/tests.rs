@@ -101,8 +101,8 @@ fn a_checkpoint_is_signed_before_it_is_written_and_certified_after() {
     let case = Case::new();
     let cosigner = &case.cosigner;
     // The cosignature is being sent, and the guard still has the header after a crash.
-    let told = cosigner.notice().borrow().clone().unwrap();
-    assert_eq!(told.height, 1);
+    let notice = cosigner.notice().borrow().clone().unwrap();
+    assert_eq!(notice.height, 1);
     assert_eq!(apply::tip(&*case.store).unwrap().unwrap().header.height, 0);
     let guarded = SignGuard::open(case.log.clone()).unwrap().held().unwrap();
     assert_eq!((guarded.height, guarded.hash), (1, case.block.header_hash));
@@ -219,10 +219,10 @@ fn a_certificate_of_a_time_that_is_to_come_gives_way_once_clocks_are_corrected()
 
     // A timestamp in the future was right if this member's clock showed that time, or if ledger
     // time has reached it.
-    let most = case.cosigner.latest_stamp_ms(0);
+    let most = case.cosigner.latest_timestamp_ms(0);
     assert_eq!(most, AHEAD + MAX_AHEAD_MS);
     assert_eq!(
-        case.cosigner.latest_stamp_ms(2 * AHEAD),
+        case.cosigner.latest_timestamp_ms(2 * AHEAD),
         2 * AHEAD + MAX_AHEAD_MS
     );
 }
@@ -233,17 +233,17 @@ fn what_another_member_passes_on_counts_if_it_verifies() {
     let cosigner = &case.cosigner;
     case.written();
     case.receive(2, &case.block.header);
-    let wanted = cosigner.wanted(Duration::ZERO).unwrap();
+    let wanted = cosigner.missing_cosignatures(Duration::ZERO).unwrap();
     let third = case.cosigned(3, &case.block.header).cosignature.unwrap();
     let altered = v1::Cosignature {
         cosigned_at_ms: third.cosigned_at_ms + 1,
         ..third.clone()
     };
     // The rest of the answer is ignored after the first invalid cosignature.
-    let passed_on = vec![altered, third.clone()];
-    cosigner.passed_on(2, &wanted, passed_on).unwrap();
+    let relayed = vec![altered, third.clone()];
+    cosigner.add_relayed(2, &wanted, relayed).unwrap();
     assert_eq!(cosigner.certified_height(), None);
-    cosigner.passed_on(2, &wanted, vec![third]).unwrap();
+    cosigner.add_relayed(2, &wanted, vec![third]).unwrap();
     assert_eq!(cosigner.certified_height(), Some(1));
-    assert!(cosigner.wanted(Duration::ZERO).is_none());
+    assert!(cosigner.missing_cosignatures(Duration::ZERO).is_none());
 }

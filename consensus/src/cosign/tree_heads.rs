@@ -13,7 +13,7 @@ use prost::Message as _;
 
 use crate::cosign::{CosignError, Cosigner, others};
 use crate::network::{Lane, Network};
-use crate::peers::request_kind::Kind;
+use crate::peers::request_kind::RequestKind;
 
 /// The deadline for an answer. Without it, the member's signature is missing in this tree head.
 const DEADLINE: Duration = Duration::from_secs(1);
@@ -44,7 +44,7 @@ pub(crate) async fn ask(
     height: u64,
 ) -> Result<Vec<v1::TreeHeadSignatures>, CosignError> {
     let own = cosigner.sign_tree_head(height)?;
-    let request = Kind::TreeHead.frame(&v1::TreeHeadRequest { height }.encode_to_vec());
+    let request = RequestKind::TreeHead.frame(&v1::TreeHeadRequest { height }.encode_to_vec());
     let epochs = cosigner.epochs().borrow().clone();
     let answers = others(&epochs, cosigner.me).map(|member| {
         let call = network.call(member, Lane::Control, request.clone());

@@ -5,7 +5,7 @@ use cairn_ledger::{checkpoint, header};
 use cairn_proto::v1;
 
 use super::Cosigner;
-use crate::peers::log_throttle::ComplaintKind;
+use crate::peers::log_throttle::ProblemKind;
 use crate::peers::message_checks::Bounds;
 
 /// The result of checking a cosignature.
@@ -22,7 +22,7 @@ impl Cosigner {
     pub(super) fn check(&self, member: u64, notice: &v1::CosignatureNotice) -> CosignatureCheck {
         let checked = self.try_check(member, notice);
         if checked == CosignatureCheck::Invalid
-            && let Some(times) = self.complaints.of(member, ComplaintKind::Cosignature)
+            && let Some(times) = self.log_throttle.record(member, ProblemKind::Cosignature)
         {
             tracing::warn!(
                 member,

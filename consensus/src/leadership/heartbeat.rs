@@ -1,7 +1,7 @@
 //! Heartbeats: a leader sends one to all followers every [`Timing::heartbeat`](crate::Timing).
 //!
 //! openraft uses one setting for the interval of heartbeats and for the deadline of their answers.
-//! It is set to the deadline (`timing`), so that a leader keeps its lease over a slow link. The
+//! It is set to the deadline (`raft::timing`), so that a leader keeps its lease over a slow link. The
 //! interval is implemented here.
 
 use std::time::Duration;
@@ -12,7 +12,7 @@ use tokio::sync::watch;
 use crate::raft::handle::{Leadership, RaftHandle};
 
 /// Sends heartbeats while this node leads, until Raft ends.
-pub(crate) async fn beat(
+pub(crate) async fn run(
     raft: RaftHandle,
     every: Duration,
     mut leadership: watch::Receiver<Leadership>,

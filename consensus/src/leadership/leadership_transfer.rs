@@ -1,4 +1,4 @@
-//! Hands leadership over, if a leader is about to stop or cannot lead (`unfit_leader`).
+//! Hands leadership over, if a leader is about to stop or cannot lead (`step_down`).
 //!
 //! The leader informs all others, so that they do not reject its successor because they still
 //! follow it, and votes for the successor itself. The successor needs the other votes as in any
@@ -19,14 +19,14 @@ use crate::network::Network;
 use crate::raft::handle::{RaftHandle, vote_for_nobody};
 
 /// How long a member may take to become the leader when it is asked to: one round of votes.
-const TRANSFER: Duration = Duration::from_millis(1_000);
+const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(1_000);
 /// How long a leader that cannot lead tries to find a successor.
-const PATIENCE: Duration = Duration::from_secs(2);
+const STEP_DOWN_TIMEOUT: Duration = Duration::from_secs(2);
 /// A member counts as responsive if it acknowledged a heartbeat sent within this time.
-const LATELY: Duration = Duration::from_millis(1_500);
+const RESPONSIVE_WITHIN: Duration = Duration::from_millis(1_500);
 
 /// Hands this node's leadership over.
-pub(crate) struct HandOver {
+pub(crate) struct LeadershipTransfer {
     me: u64,
     raft: RaftHandle,
     network: Arc<dyn Network>,
@@ -34,9 +34,9 @@ pub(crate) struct HandOver {
     successor: Mutex<Option<(u64, u64)>>,
 }
 
-impl HandOver {
-    pub(crate) fn new(me: u64, raft: RaftHandle, network: Arc<dyn Network>) -> HandOver {
-        HandOver {
+impl LeadershipTransfer {
+    pub(crate) fn new(me: u64, raft: RaftHandle, network: Arc<dyn Network>) -> LeadershipTransfer {
+        LeadershipTransfer {
             me,
             raft,
             network,
@@ -46,14 +46,14 @@ impl HandOver {
 
     /// Whether this node asked `member` to lead in `term`. In later terms, that member is elected
     /// like any other.
-    pub(crate) fn is_to(&self, member: u64, term: u64) -> bool {
+    pub(crate) fn is_successor(&self, member: u64, term: u64) -> bool {
         let successor = *locked(&self.successor);
         successor.is_some_and(|(id, given_up)| id == member && term == given_up + 1)
     }
 
     /// Gives up leadership of `term`, because this node cannot lead: hands it over to `target` or,
     /// without one, to the best member. Returns false if Raft has ended.
-    pub(crate) async fn give_up(&self, term: u64, target: Option<u64>) -> bool {
+    pub(crate) async fn step_down(&self, term: u64, target: Option<u64>) -> bool {
         match target {
             Some(target) => {
                 // Under load, it lacks the newest entries when it is asked first, and does nothing.
@@ -61,7 +61,7 @@ impl HandOver {
                     self.to(target).await;
                 }
             }
-            None => self.to_best(PATIENCE).await,
+            None => self.to_best(STEP_DOWN_TIMEOUT).await,
         }
         // This has no effect if another member leads. Otherwise this node would keep a leadership
         // in which it can neither write nor ask for votes.
@@ -69,9 +69,9 @@ impl HandOver {
     }
 
     /// If this node leads, hands leadership to the member that can take it soonest. Returns when
-    /// another member leads, or when `patience` has passed.
-    pub(crate) async fn to_best(&self, patience: Duration) {
-        let deadline = Instant::now() + patience;
+    /// another member leads, or when `timeout` has passed.
+    pub(crate) async fn to_best(&self, timeout: Duration) {
+        let deadline = Instant::now() + timeout;
         // If the target does not take over, it or another one is asked again.
         while Instant::now() < deadline
             && let Some(target) = self.best()
@@ -99,7 +99,7 @@ impl HandOver {
                 }
             }
         };
-        tokio::time::timeout(TRANSFER, moved).await.is_ok()
+        tokio::time::timeout(ATTEMPT_TIMEOUT, moved).await.is_ok()
     }
 
     /// The best successor: a connected voter that answers, and of these the one with the longest
@@ -110,7 +110,7 @@ impl HandOver {
         let voters: BTreeSet<u64> = metrics.membership_config.voter_ids().collect();
         let answers = |id: &u64| {
             let acknowledged = metrics.heartbeat.as_ref()?.get(id)?.as_ref()?;
-            Some(acknowledged.elapsed() < LATELY)
+            Some(acknowledged.elapsed() < RESPONSIVE_WITHIN)
         };
         // Only a leader has replication metrics.
         let others = metrics.replication.iter().flatten();

@@ -3,7 +3,7 @@
 //! A follower neither votes for another member nor starts an election until the longest election
 //! timeout after the last message of its leader has passed. This is the leader's lease, so that a
 //! short stall does not replace a leader. But the connections of a process that died are closed. If
-//! there is no connection to the leader for [`GONE_FOR`], this follower ends the lease and starts
+//! there is no connection to the leader for [`DISCONNECT_TIMEOUT`], this follower ends the lease and starts
 //! an election when it is its turn. It needs the votes of a majority, and members that heard from
 //! the leader within that time refuse. Votes and terms are up to Raft. No read relies on the lease,
 //! so safety does not depend on it.
@@ -24,16 +24,16 @@ use crate::types::Types;
 
 /// A closed connection is opened again at once if the leader still runs. This time is shorter than
 /// the shortest election timeout, so it delays no election.
-const GONE_FOR: Duration = Duration::from_millis(400);
+const DISCONNECT_TIMEOUT: Duration = Duration::from_millis(400);
 /// The interval at which the connection is checked.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const CHECK_INTERVAL: Duration = Duration::from_millis(50);
 
 /// After this time, all others have noticed the lost leader, too. Before, they would refuse their
 /// votes.
-const ALL_KNOW: Duration = Duration::from_millis(100);
+const DETECTION_MARGIN: Duration = Duration::from_millis(100);
 /// The remaining members start elections one after the other, so that votes are not split. This is
 /// the time for one vote with its sync.
-const TURN: Duration = Duration::from_millis(100);
+const ELECTION_STAGGER: Duration = Duration::from_millis(100);
 
 /// Watches the connection to the leader until Raft ends. A node that is not `ready` neither votes
 /// nor starts elections.
@@ -49,7 +49,7 @@ pub(crate) async fn watch(
         let lost = async {
             match now.leader {
                 Some(leader) if !now.leading => {
-                    gone(&*network, leader).await;
+                    disconnected(&*network, leader).await;
                     leader
                 }
                 _ => std::future::pending().await,
@@ -66,15 +66,16 @@ pub(crate) async fn watch(
         tracing::info!(term, leader, "the leader's connection is gone");
         checks.lost_leader(true);
         let campaign = async {
-            let turn = expire(&raft, leader, term, checks.me).await?;
+            let turn = expire_lease(&raft, leader, term, checks.me).await?;
             // Over slow links, both times must be at least a round trip.
             let round_trip = links.usual_round_trip();
-            let wait = ALL_KNOW.max(round_trip) + TURN.max(round_trip) * turn;
+            let wait = DETECTION_MARGIN.max(round_trip) + ELECTION_STAGGER.max(round_trip) * turn;
             tokio::time::sleep(wait).await;
             // Meanwhile, the leader may be back, or another member may have started an election.
-            let still =
-                move |state: &State| state.vote_ref().leader_id.term == term && !hears(state);
-            if raft.with_raft_state(still).await.ok()? && *ready.borrow() {
+            let leaderless = move |state: &State| {
+                state.vote_ref().leader_id.term == term && !has_live_leader(state)
+            };
+            if raft.with_raft_state(leaderless).await.ok()? && *ready.borrow() {
                 raft.trigger().elect(true).await.ok()?;
             }
             // If the election fails, Raft's own timeout starts the next one.
@@ -82,7 +83,7 @@ pub(crate) async fn watch(
         };
         tokio::select! {
             changed = leadership.changed() => if changed.is_err() { return },
-            () = back(&*network, leader) => {}
+            () = reconnected(&*network, leader) => {}
             _ = campaign => return,
         }
         checks.lost_leader(false);
@@ -93,45 +94,48 @@ type State = openraft::RaftState<Types>;
 
 /// Whether this node received a message from a leader so recently that no follower has ended its
 /// lease.
-fn hears(state: &State) -> bool {
+fn has_live_leader(state: &State) -> bool {
     let heard = state.vote_last_modified();
-    state.vote_ref().committed && heard.is_some_and(|heard| heard.elapsed() < GONE_FOR)
+    state.vote_ref().committed && heard.is_some_and(|heard| heard.elapsed() < DISCONNECT_TIMEOUT)
 }
 
 /// A refusal for a candidate, if this node still follows a leader that did not hand over its term
-/// (`handed_over`). Raft refuses by itself during a lease, but a lease that was ended stays ended
+/// (`transferred_term`). Raft refuses by itself during a lease, but a lease that was ended stays ended
 /// for the whole term, even if the leader is back.
-pub(crate) async fn refusal(raft: &RaftHandle, handed_over: u64) -> Option<VoteResponse<Types>> {
+pub(crate) async fn refusal(
+    raft: &RaftHandle,
+    transferred_term: u64,
+) -> Option<VoteResponse<Types>> {
     let refuse = move |state: &State| {
-        let leads = state.vote_ref().leader_id.term != handed_over && hears(state);
+        let leads = state.vote_ref().leader_id.term != transferred_term && has_live_leader(state);
         leads.then(|| VoteResponse::new(state.vote_ref(), None, false))
     };
     raft.with_raft_state(refuse).await.ok()?
 }
 
 /// Returns as soon as there is a connection to `peer`.
-async fn back(network: &dyn Network, peer: u64) {
+async fn reconnected(network: &dyn Network, peer: u64) {
     while !network.connected(peer) {
-        tokio::time::sleep(LOOK_EVERY).await;
+        tokio::time::sleep(CHECK_INTERVAL).await;
     }
 }
 
-/// Returns once there was no connection to `peer` for [`GONE_FOR`].
-async fn gone(network: &dyn Network, peer: u64) {
+/// Returns once there was no connection to `peer` for [`DISCONNECT_TIMEOUT`].
+async fn disconnected(network: &dyn Network, peer: u64) {
     let mut since = None;
     loop {
         if network.connected(peer) {
             since = None;
-        } else if since.get_or_insert_with(Instant::now).elapsed() >= GONE_FOR {
+        } else if since.get_or_insert_with(Instant::now).elapsed() >= DISCONNECT_TIMEOUT {
             return;
         }
-        tokio::time::sleep(LOOK_EVERY).await;
+        tokio::time::sleep(CHECK_INTERVAL).await;
     }
 }
 
 /// Ends the lease of the `leader` of `term`. Returns how many other members may start an election
 /// before `me`. `None`: Raft has ended.
-async fn expire(raft: &RaftHandle, leader: u64, term: u64, me: u64) -> Option<u32> {
+async fn expire_lease(raft: &RaftHandle, leader: u64, term: u64, me: u64) -> Option<u32> {
     let read = move |state: &State| {
         let voters = state.membership_state.effective().voter_ids();
         let left: Vec<u64> = voters.filter(|voter| *voter != leader).collect();
@@ -177,17 +181,17 @@ mod tests {
         let line = Arc::new(Line(AtomicBool::new(true)));
         let watched = line.clone();
         let began = Instant::now();
-        let watching = tokio::spawn(async move { gone(&*watched, 1).await });
+        let watching = tokio::spawn(async move { disconnected(&*watched, 1).await });
         for _ in 0..10 {
-            tokio::time::sleep(GONE_FOR).await;
+            tokio::time::sleep(DISCONNECT_TIMEOUT).await;
             line.0.store(false, Ordering::Relaxed);
-            tokio::time::sleep(GONE_FOR - LOOK_EVERY * 2).await;
+            tokio::time::sleep(DISCONNECT_TIMEOUT - CHECK_INTERVAL * 2).await;
             assert!(!watching.is_finished(), "after {:?}", began.elapsed());
             line.0.store(true, Ordering::Relaxed);
         }
         line.0.store(false, Ordering::Relaxed);
         let lost = Instant::now();
         watching.await.ok();
-        assert!(lost.elapsed() <= GONE_FOR + LOOK_EVERY * 2);
+        assert!(lost.elapsed() <= DISCONNECT_TIMEOUT + CHECK_INTERVAL * 2);
     }
 }

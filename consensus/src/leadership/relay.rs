@@ -1,6 +1,6 @@
 //! Passes cosignatures on between members that cannot reach each other.
 //!
-//! Members normally send their own cosignatures to each other (`gossip`). If a certificate does not
+//! Members normally send their own cosignatures to each other (`cosign::gossip`). If a certificate does not
 //! come, a member asks all others which cosignatures of that header they have, and which members
 //! they reach. So a third member can pass on what two others cannot exchange. But only members that
 //! have a block can cosign it, and they get it from the leader. If the leader reaches too few
@@ -19,25 +19,25 @@ use prost::Message as _;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::cosign::{CosignError, Cosigner, Wanted, gossip, others};
-use crate::leadership::leadership_transfer::HandOver;
+use crate::cosign::{CosignError, Cosigner, MissingCosignatures, gossip, others};
+use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::network::{Lane, Network};
 use crate::peers::links::Links;
-use crate::peers::request_kind::Kind;
+use crate::peers::request_kind::RequestKind;
 use crate::raft::handle::Leadership;
 
 /// How long to wait for a certificate before asking the others. Over the slowest link that the
 /// default settings allow, a certificate takes three round trips.
-const PATIENCE: Duration = Duration::from_millis(1_500);
+const CERTIFICATE_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// How long to wait for a certificate if a member does not answer this one.
-const SOON: Duration = Duration::from_millis(100);
+const SHORT_TIMEOUT: Duration = Duration::from_millis(100);
 /// How often others are asked for renewed cosignatures.
-const RENEWAL: Duration = Duration::from_secs(3);
+const RENEWAL_INTERVAL: Duration = Duration::from_secs(3);
 /// The deadline for an answer.
 const DEADLINE: Duration = Duration::from_secs(1);
 /// How long a leader waits for a certificate before it hands leadership over for it.
-const HAND_OVER_AFTER: Duration = Duration::from_secs(1);
-const HAND_OVER_AGAIN_AFTER: Duration = Duration::from_secs(10);
+const TRANSFER_AFTER: Duration = Duration::from_secs(1);
+const TRANSFER_COOLDOWN: Duration = Duration::from_secs(10);
 
 /// Asks other members for cosignatures that this one lacks.
 pub(crate) struct Relay {
@@ -45,19 +45,19 @@ pub(crate) struct Relay {
     pub(crate) cosigner: Arc<Cosigner>,
     pub(crate) network: Arc<dyn Network>,
     pub(crate) links: Arc<Links>,
-    pub(crate) hand_over: Arc<HandOver>,
+    pub(crate) transfer: Arc<LeadershipTransfer>,
     pub(crate) leadership: watch::Receiver<Leadership>,
     pub(crate) stopped: watch::Sender<Option<String>>,
 }
 
 /// A member, and the members that it reaches.
-type Placed = (u64, BTreeSet<u64>);
+type Reach = (u64, BTreeSet<u64>);
 
 impl Relay {
     /// Asks whenever a certificate does not come, until the runtime ends.
     pub(crate) async fn run(self) {
-        let mut hand_over_again = Instant::now();
-        let mut pause = SOON;
+        let mut next_transfer = Instant::now();
+        let mut pause = SHORT_TIMEOUT;
         loop {
             tokio::time::sleep(pause).await;
             let others: BTreeSet<u64> = {
@@ -66,30 +66,34 @@ impl Relay {
                 others(&epochs, self.me).collect()
             };
             let all_answer = others.is_subset(&self.links.reached());
-            pause = SOON;
-            let patience = if all_answer { PATIENCE } else { SOON };
-            let Some(wanted) = self.cosigner.wanted(patience) else {
+            pause = SHORT_TIMEOUT;
+            let delay = if all_answer {
+                CERTIFICATE_TIMEOUT
+            } else {
+                SHORT_TIMEOUT
+            };
+            let Some(wanted) = self.cosigner.missing_cosignatures(delay) else {
                 continue;
             };
             if wanted.certified {
-                pause = RENEWAL;
+                pause = RENEWAL_INTERVAL;
             }
-            let placed = match self.ask(&others, &wanted).await {
-                Ok(placed) => placed,
+            let reaches = match self.ask(&others, &wanted).await {
+                Ok(reaches) => reaches,
                 Err(error) => return gossip::stop(&self.stopped, &error),
             };
             let now = self.leadership.borrow().clone();
             if now.leading
-                && Instant::now() >= hand_over_again
-                && let Some(better) = self.better_placed(&placed)
+                && Instant::now() >= next_transfer
+                && let Some(better) = self.better_connected(&reaches)
             {
                 tracing::warn!(
                     to = better,
                     "too few cosigning members answer this leader for a certificate, and another member \
                      reaches enough: handing leadership to it"
                 );
-                hand_over_again = Instant::now() + HAND_OVER_AGAIN_AFTER;
-                if !self.hand_over.give_up(now.term, Some(better)).await {
+                next_transfer = Instant::now() + TRANSFER_COOLDOWN;
+                if !self.transfer.step_down(now.term, Some(better)).await {
                     return;
                 }
             }
@@ -100,13 +104,13 @@ impl Relay {
     async fn ask(
         &self,
         others: &BTreeSet<u64>,
-        wanted: &Wanted,
-    ) -> Result<Vec<Placed>, CosignError> {
+        wanted: &MissingCosignatures,
+    ) -> Result<Vec<Reach>, CosignError> {
         let request = v1::CosignaturesRequest {
             height: wanted.height,
             header_hash: wanted.hash.to_bytes(),
         };
-        let request = Kind::Cosignatures.frame(&request.encode_to_vec());
+        let request = RequestKind::Cosignatures.frame(&request.encode_to_vec());
         let connected = others.iter().filter(|id| self.network.connected(**id));
         let mut asked: FuturesUnordered<_> = connected
             .map(|member| {
@@ -114,7 +118,7 @@ impl Relay {
                 async move { (*member, tokio::time::timeout(DEADLINE, call).await) }
             })
             .collect();
-        let mut placed = Vec::new();
+        let mut reaches = Vec::new();
         while let Some((member, answer)) = asked.next().await {
             // Members with older versions reject this request.
             let Ok(Ok(answer)) = answer else { continue };
@@ -122,27 +126,27 @@ impl Relay {
                 continue;
             };
             let cosignatures = answer.cosignatures;
-            self.cosigner.passed_on(member, wanted, cosignatures)?;
-            placed.push((member, answer.reached.into_iter().collect()));
+            self.cosigner.add_relayed(member, wanted, cosignatures)?;
+            reaches.push((member, answer.reached.into_iter().collect()));
         }
-        Ok(placed)
+        Ok(reaches)
     }
 
     /// The member that should lead instead of this leader, if it cannot get certificates.
-    fn better_placed(&self, others: &[Placed]) -> Option<u64> {
+    fn better_connected(&self, others: &[Reach]) -> Option<u64> {
         let waits = self.cosigner.uncertified_for();
-        if waits.is_none_or(|waits| waits < HAND_OVER_AFTER) {
+        if waits.is_none_or(|waits| waits < TRANSFER_AFTER) {
             return None;
         }
         let epochs = self.cosigner.epochs().borrow().clone();
-        better_placed(epochs.newest(), &(self.me, self.links.reached()), others)
+        better_connected(epochs.newest(), &(self.me, self.links.reached()), others)
     }
 }
 
 /// The member of `others` that reaches the most members, if these satisfy the policy and those that
 /// `leader` reaches do not.
-fn better_placed(members: &v1::MemberSet, leader: &Placed, others: &[Placed]) -> Option<u64> {
-    let reached = |(id, reached): &Placed| -> Vec<&v1::Member> {
+fn better_connected(members: &v1::MemberSet, leader: &Reach, others: &[Reach]) -> Option<u64> {
+    let reached = |(id, reached): &Reach| -> Vec<&v1::Member> {
         let is_reached =
             |member: &&v1::Member| member.raft_id == *id || reached.contains(&member.raft_id);
         members.members.iter().filter(is_reached).collect()
@@ -183,18 +187,18 @@ mod tests {
         let three = members(3, 3);
         let (one, two) = ((1, [2].into()), (2, [1, 3].into()));
         assert_eq!(
-            better_placed(&three, &one, std::slice::from_ref(&two)),
+            better_connected(&three, &one, std::slice::from_ref(&two)),
             Some(2)
         );
         assert_eq!(
-            better_placed(&three, &two, std::slice::from_ref(&one)),
+            better_connected(&three, &two, std::slice::from_ref(&one)),
             None
         );
         // The third member is down, so nobody reaches more members.
-        assert_eq!(better_placed(&three, &one, &[(2, [1].into())]), None);
+        assert_eq!(better_connected(&three, &one, &[(2, [1].into())]), None);
         // Three of four are enough, and the leader reaches them.
         let four = members(4, 3);
         let all = (3, [1, 2, 4].into());
-        assert_eq!(better_placed(&four, &(1, [2, 3].into()), &[all]), None);
+        assert_eq!(better_connected(&four, &(1, [2, 3].into()), &[all]), None);
     }
 }

@@ -20,24 +20,24 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::cosign::Cosigner;
-use crate::leadership::leadership_transfer::HandOver;
+use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::network::{Lane, Network, NetworkError};
-use crate::peers::request_kind::Kind;
+use crate::peers::request_kind::RequestKind;
 use crate::raft::handle::{Leadership, RaftHandle};
 use crate::raft::log::Durable;
 
 /// The interval at which a leader checks itself.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const CHECK_INTERVAL: Duration = Duration::from_millis(50);
 /// How long a node waits before it hands over for a slow disk again. If all disks are slow, leaders
 /// need time to commit. A disk that hangs cannot commit at all.
-const DISK_AGAIN_AFTER: Duration = Duration::from_secs(30);
+const SLOW_DISK_COOLDOWN: Duration = Duration::from_secs(30);
 
 /// Checks whether this node can lead.
 pub(crate) struct LeaderMonitor {
     pub(crate) me: u64,
     pub(crate) raft: RaftHandle,
     pub(crate) network: Arc<dyn Network>,
-    pub(crate) hand_over: Arc<HandOver>,
+    pub(crate) transfer: Arc<LeadershipTransfer>,
     pub(crate) cosigner: Arc<Cosigner>,
     pub(crate) durable: watch::Receiver<Durable>,
     /// The shortest and the longest election timeout.
@@ -54,12 +54,12 @@ enum LeaderFault {
 impl LeaderMonitor {
     /// Checks this node whenever it leads, until Raft ends.
     pub(crate) async fn run(self, mut leadership: watch::Receiver<Leadership>) {
-        let mut disk_again = Instant::now();
+        let mut cooldown_end = Instant::now();
         loop {
             let now = leadership.borrow_and_update().clone();
-            let judged = async {
+            let detected = async {
                 match now.leading {
-                    true => self.fault(disk_again).await,
+                    true => self.fault(cooldown_end).await,
                     false => std::future::pending().await,
                 }
             };
@@ -68,7 +68,7 @@ impl LeaderMonitor {
                     Ok(()) => continue,
                     Err(_) => return,
                 },
-                fault = judged => fault,
+                fault = detected => fault,
             };
             match fault {
                 LeaderFault::NoMajority => tracing::warn!(
@@ -76,7 +76,7 @@ impl LeaderMonitor {
                     "too few members answer this leader: it gives leadership up"
                 ),
                 LeaderFault::Disk => {
-                    disk_again = Instant::now() + DISK_AGAIN_AFTER;
+                    cooldown_end = Instant::now() + SLOW_DISK_COOLDOWN;
                     tracing::warn!(
                         term = now.term,
                         "this leader's disk is too slow, or hangs: it gives leadership up; see to the disk of the \
@@ -84,20 +84,20 @@ impl LeaderMonitor {
                     );
                 }
             }
-            if !self.hand_over.give_up(now.term, None).await {
+            if !self.transfer.step_down(now.term, None).await {
                 return;
             }
         }
     }
 
-    /// Returns when this node cannot lead. Its disk is no reason before `disk_again`.
-    async fn fault(&self, disk_again: Instant) -> LeaderFault {
+    /// Returns when this node cannot lead. Its disk is no reason before `cooldown_end`.
+    async fn fault(&self, cooldown_end: Instant) -> LeaderFault {
         let mut answered = Unchanged::default();
-        let mut log = Behind::default();
+        let mut log = DiskLag::default();
         let mut synced = Unchanged::default();
         let mut recorded = Unchanged::default();
         loop {
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(CHECK_INTERVAL).await;
             let (acknowledged, committed, others) = {
                 let metrics = self.raft.metrics();
                 let metrics = metrics.borrow_watched();
@@ -117,7 +117,8 @@ impl LeaderMonitor {
             let syncing = synced.since((committed >= Some(next)).then_some(next));
             let recording = recorded.since(self.cosigner.recording());
             let hangs = syncing.max(recording) >= self.election.1;
-            let slow = log.with(committed, next) >= self.election.1 && Instant::now() >= disk_again;
+            let slow =
+                log.with(committed, next) >= self.election.1 && Instant::now() >= cooldown_end;
             if hangs || slow {
                 return LeaderFault::Disk;
             }
@@ -129,12 +130,12 @@ impl LeaderMonitor {
         // The shortest request that members with all versions answer: for changes after the epoch
         // that this node knows.
         let known_epoch = self.cosigner.epochs().borrow().newest().epoch;
-        let question = v1::EpochsRequest { known_epoch }.encode_to_vec();
-        let question = Kind::Epochs.frame(&question);
+        let probe = v1::EpochsRequest { known_epoch }.encode_to_vec();
+        let probe = RequestKind::Epochs.frame(&probe);
         let mut asked: FuturesUnordered<_> = others
             .iter()
             .map(|id| {
-                let call = self.network.call(*id, Lane::Control, question.clone());
+                let call = self.network.call(*id, Lane::Control, probe.clone());
                 tokio::time::timeout(self.election.0, call)
             })
             .collect();
@@ -153,7 +154,7 @@ impl LeaderMonitor {
 /// Measures how long this node's disk lacked entries that a majority had stored. The times are
 /// added up, because each write waits for the disk again.
 #[derive(Debug, Default)]
-struct Behind {
+struct DiskLag {
     /// The commit index at the last check.
     committed: Option<u64>,
     /// The last committed index that was synced here.
@@ -163,12 +164,12 @@ struct Behind {
     time: Duration,
 }
 
-impl Behind {
+impl DiskLag {
     /// Adds a check at which the log is synced up to the index before `next`. Returns the total
     /// time.
     fn with(&mut self, committed: Option<u64>, next: u64) -> Duration {
         if self.committed >= Some(next) {
-            self.time += LOOK_EVERY;
+            self.time += CHECK_INTERVAL;
             self.late = true;
         } else if committed < Some(next) && committed > self.durable {
             if !self.late {
@@ -188,18 +189,18 @@ impl Behind {
 struct Unchanged<T> {
     seen: Option<T>,
     /// Counts checks instead of time: a process that was suspended could not notice a change.
-    looks: u32,
+    checks: u32,
 }
 
 impl<T: PartialEq> Unchanged<T> {
     /// Adds a check. `None`: there is no value that should change.
     fn since(&mut self, now: Option<T>) -> Duration {
-        self.looks = match now.is_some() && now == self.seen {
-            true => self.looks.saturating_add(1),
+        self.checks = match now.is_some() && now == self.seen {
+            true => self.checks.saturating_add(1),
             false => 0,
         };
         self.seen = now;
-        LOOK_EVERY * self.looks
+        CHECK_INTERVAL * self.checks
     }
 }
 
@@ -209,7 +210,7 @@ mod tests {
 
     #[test]
     fn a_disk_is_too_slow_if_a_majority_waits_for_it_again_and_again() {
-        let mut slow = Behind::default();
+        let mut slow = DiskLag::default();
         let mut time = Duration::ZERO;
         for write in 1..=10 {
             // The others store an entry at once, and this disk after some checks. Then nothing
@@ -221,28 +222,28 @@ mod tests {
                 time = slow.with(Some(write), write + 1);
             }
         }
-        assert_eq!(time, LOOK_EVERY * 40);
+        assert_eq!(time, CHECK_INTERVAL * 40);
 
-        let mut well = Behind::default();
+        let mut healthy = DiskLag::default();
         for write in 1..1_000 {
             // A check may fall between the two, and a sync takes long now and then.
-            well.with(Some(write), write);
+            healthy.with(Some(write), write);
             if write % 100 == 0 {
-                well.with(Some(write), write);
+                healthy.with(Some(write), write);
             }
-            time = well.with(Some(write), write + 1);
+            time = healthy.with(Some(write), write + 1);
         }
-        assert!(time < LOOK_EVERY, "{time:?}");
+        assert!(time < CHECK_INTERVAL, "{time:?}");
     }
 
     #[test]
     fn only_what_should_change_and_does_not_is_counted() {
         let mut unchanged = Unchanged::default();
-        for looks in 0..5 {
-            assert_eq!(unchanged.since(Some(7)), LOOK_EVERY * looks);
+        for checks in 0..5 {
+            assert_eq!(unchanged.since(Some(7)), CHECK_INTERVAL * checks);
         }
         assert_eq!(unchanged.since(Some(8)), Duration::ZERO);
-        assert_eq!(unchanged.since(Some(8)), LOOK_EVERY);
+        assert_eq!(unchanged.since(Some(8)), CHECK_INTERVAL);
         for _ in 0..5 {
             assert_eq!(unchanged.since(None), Duration::ZERO);
         }

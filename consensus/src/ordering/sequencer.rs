@@ -47,7 +47,7 @@ const IDLE_BEFORE_CHECKPOINT: Duration = Duration::from_millis(20);
 const BETWEEN_CHECKPOINTS: Duration = Duration::from_millis(50);
 /// If a checkpoint has no certificate after this time, a later block requests another one, because
 /// members that restarted meanwhile sign only the newest.
-const ASK_AGAIN_AFTER: Duration = Duration::from_secs(1);
+const CHECKPOINT_RETRY_AFTER: Duration = Duration::from_secs(1);
 /// The pause after a proposal that Raft rejected, for example because the leader's lease had
 /// expired.
 const PAUSE_AFTER_FAILURE: Duration = Duration::from_millis(50);
@@ -56,7 +56,7 @@ const PROPOSAL_OVERHEAD: usize = 4096;
 /// The result of a proposal, committed or not.
 struct Done {
     entries: Vec<Queued>,
-    asked: bool,
+    checkpoint: bool,
     committed: bool,
 }
 
@@ -75,8 +75,8 @@ pub(crate) struct Sequencer {
 #[derive(Default)]
 struct LeaderTerm {
     term: Option<u64>,
-    asked_at: Option<Instant>,
-    asks_in_flight: usize,
+    last_checkpoint: Option<Instant>,
+    checkpoints_in_flight: usize,
     /// Whether a client waits for the certificate of an entry that no checkpoint covers yet.
     awaited: bool,
     last_proposal: Option<Instant>,
@@ -100,7 +100,7 @@ impl Sequencer {
                 self.queue.open_for(term);
                 leader_term = LeaderTerm {
                     term,
-                    asks_in_flight: leader_term.asks_in_flight,
+                    checkpoints_in_flight: leader_term.checkpoints_in_flight,
                     ..LeaderTerm::default()
                 };
             }
@@ -135,12 +135,12 @@ impl Sequencer {
                     None => return,
                 }
             }
-            let pause = pause.unwrap_or(ASK_AGAIN_AFTER);
+            let pause = pause.unwrap_or(CHECKPOINT_RETRY_AFTER);
             tokio::select! {
                 biased;
                 changed = leadership.changed() => if changed.is_err() { return },
-                Some(Done { entries, asked, committed }) = in_flight.next() => {
-                    leader_term.asks_in_flight -= usize::from(asked);
+                Some(Done { entries, checkpoint, committed }) = in_flight.next() => {
+                    leader_term.checkpoints_in_flight -= usize::from(checkpoint);
                     if committed {
                         leader_term.last_committed = entries.len();
                         self.queue.done(&entries);
@@ -182,7 +182,7 @@ impl Sequencer {
         let again = if progress.settled() {
             Duration::ZERO
         } else {
-            ASK_AGAIN_AFTER.saturating_sub(since(leader_term.asked_at))
+            CHECKPOINT_RETRY_AFTER.saturating_sub(since(leader_term.last_checkpoint))
         };
         match idle.max(again) {
             Duration::ZERO => Due::Now,
@@ -195,14 +195,19 @@ impl Sequencer {
         let bytes: usize = entries.iter().map(|(_, entry)| entry.bytes).sum();
         // This costs little compared with applying it, and saves a round for an empty block.
         let ends_long = bytes >= LONG_PROPOSAL && self.queue.len() == 0;
-        let asked_before = |time| leader_term.asked_at.is_none_or(|at| at.elapsed() >= time);
+        let none_within = |time| {
+            leader_term
+                .last_checkpoint
+                .is_none_or(|at| at.elapsed() >= time)
+        };
         let awaited = leader_term.awaited || entries.iter().any(|(_, entry)| entry.awaited);
         let due =
-            self.cosigner.progress().settled() && (awaited || asked_before(BETWEEN_CHECKPOINTS));
+            self.cosigner.progress().settled() && (awaited || none_within(BETWEEN_CHECKPOINTS));
         first
             || entries.is_empty()
             || ends_long
-            || (leader_term.asks_in_flight == 0 && (due || asked_before(ASK_AGAIN_AFTER)))
+            || (leader_term.checkpoints_in_flight == 0
+                && (due || none_within(CHECKPOINT_RETRY_AFTER)))
     }
 
     /// Gives one proposal to Raft. `None`: Raft has stopped.
@@ -211,7 +216,7 @@ impl Sequencer {
         leader_term: &mut LeaderTerm,
         entries: Vec<Queued>,
     ) -> Option<impl Future<Output = Done> + use<>> {
-        let asked = self.wants_checkpoint(leader_term, &entries);
+        let checkpoint = self.wants_checkpoint(leader_term, &entries);
         let newest = self.cosigner.certified().borrow().clone();
         let certificate = newest.and_then(|newest| {
             let mark = (newest.header().height, newest.latest_as_of_ms());
@@ -226,7 +231,7 @@ impl Sequencer {
         let proposal = v1::Proposal {
             // If this is earlier than the time of the previous block, apply uses that one.
             timestamp_ms: self.clock.now_ms(),
-            checkpoint: asked,
+            checkpoint,
             certificate,
             entries: entries.iter().map(|(_, e)| e.signed.clone()).collect(),
             built_on: self.hashes.newest().map(|(log_index, hash)| v1::BuiltOn {
@@ -247,10 +252,10 @@ impl Sequencer {
         let now = Instant::now();
         leader_term.last_proposal = Some(now);
         leader_term.awaited |= entries.iter().any(|(_, entry)| entry.awaited);
-        if asked {
+        if checkpoint {
             leader_term.awaited = false;
-            leader_term.asked_at = Some(now);
-            leader_term.asks_in_flight += 1;
+            leader_term.last_checkpoint = Some(now);
+            leader_term.checkpoints_in_flight += 1;
         }
         Some(async move {
             let answer = answer.await;
@@ -261,7 +266,7 @@ impl Sequencer {
             }
             Done {
                 entries,
-                asked,
+                checkpoint,
                 committed: matches!(answer, Ok(Ok(_))),
             }
         })

@@ -20,7 +20,7 @@ use tokio::time::Instant;
 
 use crate::cosign::Cosigner;
 use crate::network::{Clock, Lane, Network};
-use crate::peers::log_throttle::ComplaintKind;
+use crate::peers::log_throttle::ProblemKind;
 use crate::peers::quorum::Quorum;
 use crate::pending::admitted::AdmittedCache;
 use crate::pending::queue::Queue;
@@ -55,7 +55,7 @@ pub(crate) struct Submitter {
 type Answer = Result<(), SubmitRejected>;
 
 /// The pause before entries that a new leader rejected are sent to it again.
-const HAND_ON_AGAIN: Duration = Duration::from_millis(100);
+const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
 impl Submitter {
     /// Submits entries that this node admitted.
@@ -75,7 +75,7 @@ impl Submitter {
         for (place, entry) in entries.into_iter().enumerate() {
             // Done on this thread: it takes less time than verifying the signature, and than
             // changing the thread.
-            let entry = match self.judge(entry, awaited) {
+            let entry = match self.precheck(entry, awaited) {
                 Ok(Some(entry)) => match lost {
                     None => entry,
                     // Nobody could record it before the client gives up.
@@ -98,8 +98,8 @@ impl Submitter {
             places.push(place);
             pending_entry.push(entry);
         }
-        let handed_on = self.hand_on_in_time(&pending_entry).await;
-        for ((place, entry), answer) in places.into_iter().zip(&pending_entry).zip(handed_on) {
+        let results = self.send_with_retries(&pending_entry).await;
+        for ((place, entry), answer) in places.into_iter().zip(&pending_entry).zip(results) {
             if answer.is_err_and(|rejected| rejected != SubmitRejected::Unreachable) {
                 self.tracker.remove(&entry.id);
             }
@@ -122,13 +122,13 @@ impl Submitter {
         let term = self.leadership.borrow().term;
         let this = self.clone();
         let queue = move || this.admit_and_queue(from, request, term);
-        let answers = self.aside(queue).await;
+        let answers = self.run_blocking(queue).await;
         Ok(respond(answers.map_err(|error| error.to_string())?))
     }
 
     /// Runs work on another thread, because verifying the signatures of a batch would delay Raft's
     /// heartbeats.
-    async fn aside<T: Send + 'static>(
+    async fn run_blocking<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, JoinError> {
@@ -147,8 +147,8 @@ impl Submitter {
             let admitted = admission::admit(&self.chain, signed).map_err(|error| {
                 if let Some(times) = self
                     .cosigner
-                    .complaints()
-                    .of(from, ComplaintKind::Forwarded)
+                    .log_throttle()
+                    .record(from, ProblemKind::Forwarded)
                 {
                     tracing::warn!(
                         from,
@@ -163,7 +163,7 @@ impl Submitter {
             if let Some(rejected) = at_fault.get(&author) {
                 return Err(*rejected);
             }
-            match self.judge(admitted, request.awaited) {
+            match self.precheck(admitted, request.awaited) {
                 Ok(Some(entry)) => self.queue.push(&entry, term, &progress),
                 Ok(None) => Ok(()),
                 Err(rejected) => {
@@ -177,7 +177,7 @@ impl Submitter {
 
     /// Prepares an entry for the queue. Returns `None` if it has an outcome, and an error if a
     /// block would leave it out, as far as this can be known in advance.
-    fn judge(
+    fn precheck(
         &self,
         entry: Admitted,
         awaited: bool,
@@ -213,13 +213,13 @@ impl Submitter {
                 if pending.is_empty() {
                     break;
                 }
-                let answers = self.hand_on(&pending).await;
+                let answers = self.send_to_leader(&pending).await;
                 let mut taken = true;
                 for (entry, answer) in pending.iter().zip(answers) {
                     match answer {
                         Ok(()) => {}
                         // The client submits it again, and then gets the reason.
-                        Err(rejected) if rejected.is_of_the_entry() => {
+                        Err(rejected) if rejected.is_caused_by_entry() => {
                             self.tracker.dropped(&entry.id, &entry.signed_hash);
                         }
                         Err(_) => taken = false,
@@ -230,7 +230,7 @@ impl Submitter {
                 }
                 // The new leader may not know yet that it leads, or its queue may be full.
                 tokio::select! {
-                    () = tokio::time::sleep(HAND_ON_AGAIN) => {}
+                    () = tokio::time::sleep(RETRY_INTERVAL) => {}
                     changed = leadership.wait_for(|now| now.leader.is_none()) => {
                         if changed.is_err() { return }
                         break;
@@ -242,23 +242,23 @@ impl Submitter {
 
     /// Waits for a leader, because there is none during an election. Entries are rejected only if
     /// no leader accepted them in time.
-    async fn hand_on_in_time(&self, entries: &[Arc<PendingEntry>]) -> Vec<Answer> {
+    async fn send_with_retries(&self, entries: &[Arc<PendingEntry>]) -> Vec<Answer> {
         let until = Instant::now() + self.deadline;
         let mut leadership = self.leadership.clone();
         let mut answers = Vec::with_capacity(entries.len());
         loop {
             leadership.mark_unchanged();
-            answers.extend(self.hand_on(&entries[answers.len()..]).await);
+            answers.extend(self.send_to_leader(&entries[answers.len()..]).await);
             let taken = answers.iter().take_while(|answer| answer.is_ok()).count();
-            let worth_waiting = matches!(
+            let is_retryable = matches!(
                 answers.get(taken),
                 Some(Err(SubmitRejected::NoLeader | SubmitRejected::Unreachable))
             );
-            if !worth_waiting || Instant::now() >= until {
+            if !is_retryable || Instant::now() >= until {
                 return answers;
             }
             // The member may not know yet that it leads.
-            let again = until.min(Instant::now() + HAND_ON_AGAIN);
+            let again = until.min(Instant::now() + RETRY_INTERVAL);
             if let Ok(Err(_)) = tokio::time::timeout_at(again, leadership.changed()).await {
                 return answers;
             }
@@ -266,7 +266,7 @@ impl Submitter {
         }
     }
 
-    async fn hand_on(&self, entries: &[Arc<PendingEntry>]) -> Vec<Answer> {
+    async fn send_to_leader(&self, entries: &[Arc<PendingEntry>]) -> Vec<Answer> {
         let leadership = self.leadership.borrow().clone();
         if leadership.leading {
             let progress = self.cosigner.progress();
@@ -287,7 +287,7 @@ impl Submitter {
             let (batch, later) = rest.split_at(fits.count().max(1));
             answers.extend(self.forward(leader, batch).await);
             if let Some(Err(rejected)) = answers.last()
-                && !rejected.is_of_the_entry()
+                && !rejected.is_caused_by_entry()
             {
                 let rejected = *rejected;
                 answers.resize(entries.len(), Err(rejected));
@@ -356,7 +356,7 @@ fn until_rejected<T>(
     let one = |entry| {
         rejected?;
         let answer = queue(entry);
-        if answer.is_err_and(|why| !why.is_of_the_entry()) {
+        if answer.is_err_and(|why| !why.is_caused_by_entry()) {
             rejected = answer;
         }
         answer

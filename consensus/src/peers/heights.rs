@@ -1,6 +1,6 @@
 //! The heights up to which the other members say that they signed, and when each was heard last.
 //!
-//! They show whether this node lacks blocks (`lag`). A member may claim any height, so one counts only
+//! They show whether this node lacks blocks (`core::lag`). A member may claim any height, so one counts only
 //! if more members claim it than may lie.
 
 use std::collections::BTreeMap;
@@ -17,7 +17,7 @@ use crate::locked;
 pub(crate) struct Heights {
     heard: Mutex<BTreeMap<u64, (u64, Instant)>>,
     /// Some member was heard.
-    news: Notify,
+    changed: Notify,
 }
 
 impl Heights {
@@ -27,23 +27,23 @@ impl Heights {
         let heard = &mut *locked(&self.heard);
         let known = heard.entry(member).or_insert((height, now));
         *known = (known.0.max(height), now);
-        self.news.notify_one();
+        self.changed.notify_one();
     }
 
     /// Returns when a member was heard since the last call.
-    pub(crate) async fn news(&self) {
-        self.news.notified().await;
+    pub(crate) async fn changed(&self) {
+        self.changed.notified().await;
     }
 
     /// The height that enough of `others` have reached, so that one of them is honest. Members that
     /// were not heard for the time `silence` do not count.
     pub(crate) fn newest(&self, others: &[u64], now: Instant, silence: Duration) -> Option<u64> {
         let heard = locked(&self.heard);
-        let lately = others.iter().filter_map(|id| {
+        let recent = others.iter().filter_map(|id| {
             let (height, at) = heard.get(id)?;
             (now.duration_since(*at) < silence).then_some(*height)
         });
-        let mut heights: Vec<u64> = lately.collect();
+        let mut heights: Vec<u64> = recent.collect();
         heights.sort_unstable_by(|a, b| b.cmp(a));
         // Of 4 members, this one included, one may lie; of 3 none.
         heights.get(others.len() / 3).copied()

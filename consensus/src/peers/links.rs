@@ -1,6 +1,6 @@
 //! Measures the links to the other members: who answers, and how fast.
 //!
-//! No messages are sent for this. Members exchange cosignatures at least every second (`gossip`),
+//! No messages are sent for this. Members exchange cosignatures at least every second (`cosign::gossip`),
 //! and those calls are measured. The log says once that a link is too slow for the timing settings,
 //! and once that it is fast enough again. Connections belong to the transport.
 

@@ -1,6 +1,6 @@
 //! Limits what is logged about members that send invalid messages.
 //!
-//! For each member and kind of problem, there is at most one line per [`SAY_EVERY`], with the
+//! For each member and kind of problem, there is at most one line per [`LOG_INTERVAL`], with the
 //! number of times since the last one. Problems that an honest member may have for days are logged
 //! when they begin and when they end. So a malicious member cannot fill the disk with log lines.
 
@@ -13,11 +13,11 @@ use tokio::time::Instant;
 use crate::locked;
 
 /// Short enough for an operator who watches the log, and at most some thousand lines a day.
-const SAY_EVERY: Duration = Duration::from_secs(10);
+const LOG_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The kinds of problems, which are counted separately for each member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum ComplaintKind {
+pub(crate) enum ProblemKind {
     /// A number or a configuration that no honest member sends.
     Claim,
     /// Its clock differs too much from this node's clock.
@@ -33,7 +33,7 @@ pub(crate) enum ComplaintKind {
 }
 
 #[derive(Debug, Default)]
-struct Told {
+struct Counter {
     last: Option<Instant>,
     /// How often it happened since the last line.
     since: u64,
@@ -41,37 +41,42 @@ struct Told {
 
 /// The newest lines, by member and kind of problem.
 #[derive(Debug, Default)]
-pub(crate) struct ComplaintLog(Mutex<BTreeMap<(u64, ComplaintKind), Told>>);
+pub(crate) struct LogThrottle(Mutex<BTreeMap<(u64, ProblemKind), Counter>>);
 
-impl ComplaintLog {
+impl LogThrottle {
     /// Counts a problem. If it should be logged now, returns how often it happened since the last
     /// line, this time included.
-    pub(crate) fn of(&self, member: u64, kind: ComplaintKind) -> Option<u64> {
-        let told = &mut *locked(&self.0);
-        let told = told.entry((member, kind)).or_default();
-        told.since += 1;
-        if told.last.is_some_and(|last| last.elapsed() < SAY_EVERY) {
+    pub(crate) fn record(&self, member: u64, kind: ProblemKind) -> Option<u64> {
+        let counters = &mut *locked(&self.0);
+        let counter = counters.entry((member, kind)).or_default();
+        counter.since += 1;
+        if counter
+            .last
+            .is_some_and(|last| last.elapsed() < LOG_INTERVAL)
+        {
             return None;
         }
-        told.last = Some(Instant::now());
-        Some(std::mem::take(&mut told.since))
+        counter.last = Some(Instant::now());
+        Some(std::mem::take(&mut counter.since))
     }
 
     /// Whether the problem is new, and not a repetition.
-    pub(crate) fn begins(&self, member: u64, kind: ComplaintKind) -> bool {
-        let now = Told {
+    pub(crate) fn begins(&self, member: u64, kind: ProblemKind) -> bool {
+        let now = Counter {
             last: Some(Instant::now()),
             since: 0,
         };
         locked(&self.0).insert((member, kind), now).is_none()
     }
 
-    /// Whether the problem is over: it did not happen for [`SAY_EVERY`].
-    pub(crate) fn is_over(&self, member: u64, kind: ComplaintKind) -> bool {
-        let told = &mut *locked(&self.0);
-        let last = told.get(&(member, kind)).and_then(|told| told.last);
-        let over = last.is_some_and(|last| last.elapsed() >= SAY_EVERY);
-        over && told.remove(&(member, kind)).is_some()
+    /// Whether the problem is over: it did not happen for [`LOG_INTERVAL`].
+    pub(crate) fn is_over(&self, member: u64, kind: ProblemKind) -> bool {
+        let counters = &mut *locked(&self.0);
+        let last = counters
+            .get(&(member, kind))
+            .and_then(|counter| counter.last);
+        let over = last.is_some_and(|last| last.elapsed() >= LOG_INTERVAL);
+        over && counters.remove(&(member, kind)).is_some()
     }
 }
 
@@ -81,36 +86,36 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn who_lies_all_day_long_gets_a_line_now_and_then() {
-        let complaints = ComplaintLog::default();
-        let of = |member| complaints.of(member, ComplaintKind::Cosignature);
+        let log_throttle = LogThrottle::default();
+        let of = |member| log_throttle.record(member, ProblemKind::Cosignature);
         assert_eq!(of(1), Some(1));
         for _ in 0..1_000 {
             assert_eq!(of(1), None);
         }
         assert_eq!(of(2), Some(1), "another member");
         assert_eq!(
-            complaints.of(1, ComplaintKind::Equivocation),
+            log_throttle.record(1, ProblemKind::Equivocation),
             Some(1),
             "and kind"
         );
-        tokio::time::advance(SAY_EVERY).await;
+        tokio::time::advance(LOG_INTERVAL).await;
         assert_eq!(of(1), Some(1_001));
     }
 
     #[tokio::test(start_paused = true)]
     async fn what_lasts_for_days_begins_once_and_is_over_once() {
-        let complaints = ComplaintLog::default();
+        let log_throttle = LogThrottle::default();
         let mut lines = 0;
         for _ in 0..1_000 {
-            lines += u32::from(complaints.begins(1, ComplaintKind::Clock));
-            tokio::time::advance(SAY_EVERY / 2).await;
+            lines += u32::from(log_throttle.begins(1, ProblemKind::Clock));
+            tokio::time::advance(LOG_INTERVAL / 2).await;
             // The clock of a malicious member is right now and then.
-            lines += u32::from(complaints.is_over(1, ComplaintKind::Clock));
+            lines += u32::from(log_throttle.is_over(1, ProblemKind::Clock));
         }
         assert_eq!(lines, 1);
-        tokio::time::advance(SAY_EVERY).await;
-        assert!(complaints.is_over(1, ComplaintKind::Clock));
-        assert!(!complaints.is_over(1, ComplaintKind::Clock));
-        assert!(complaints.begins(1, ComplaintKind::Clock), "again");
+        tokio::time::advance(LOG_INTERVAL).await;
+        assert!(log_throttle.is_over(1, ProblemKind::Clock));
+        assert!(!log_throttle.is_over(1, ProblemKind::Clock));
+        assert!(log_throttle.begins(1, ProblemKind::Clock), "again");
     }
 }

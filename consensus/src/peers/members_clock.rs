@@ -1,7 +1,7 @@
 //! The members' time: this node's own clock, held near the time that the clocks of a majority have
 //! reached.
 //!
-//! Members tell each other the time of their clocks at least once a second (`gossip`), and
+//! Members tell each other the time of their clocks at least once a second (`cosign::gossip`), and
 //! extrapolate it with a monotonic clock. The latest time that a majority of all members have
 //! reached bounds the time of this node, as the index that a majority has stored bounds what is
 //! committed. So a clock that is set forward or back changes neither a leader's timestamps nor
@@ -47,7 +47,7 @@ struct Known {
     /// The number of other members, or 0 until one has sent its time.
     others: usize,
     /// The time of each other member's clock, and when it was received.
-    shown: BTreeMap<u64, (u64, Instant)>,
+    reported: BTreeMap<u64, (u64, Instant)>,
     /// The latest members' time that this node has used.
     latest_ms: u64,
 }
@@ -59,12 +59,12 @@ impl Known {
         if self.others == 0 {
             return None;
         }
-        let counted_on = |(shown_ms, at): &(u64, Instant)| {
+        let extrapolated = |(reported_ms, at): &(u64, Instant)| {
             let since = at.elapsed();
             let since_ms = u64::try_from(since.as_millis()).unwrap_or(u64::MAX);
-            (since < KNOWN_FOR).then(|| shown_ms.saturating_add(since_ms))
+            (since < KNOWN_FOR).then(|| reported_ms.saturating_add(since_ms))
         };
-        let mut times: Vec<u64> = self.shown.values().filter_map(counted_on).collect();
+        let mut times: Vec<u64> = self.reported.values().filter_map(extrapolated).collect();
         times.push(own_ms);
         times.sort_unstable();
         let majority = self.others.div_ceil(2) + 1;
@@ -92,12 +92,12 @@ impl MembersClock {
         locked(&self.known).latest_ms
     }
 
-    /// Notes that the clock of `member`, one of the `others`, showed `shown_ms` at the time `at`.
-    pub(crate) fn heard(&self, others: &[u64], member: u64, shown_ms: u64, at: Instant) {
+    /// Notes that the clock of `member`, one of the `others`, showed `reported_ms` at the time `at`.
+    pub(crate) fn heard(&self, others: &[u64], member: u64, reported_ms: u64, at: Instant) {
         let known = &mut *locked(&self.known);
         known.others = others.len();
-        known.shown.insert(member, (shown_ms, at));
-        known.shown.retain(|member, _| others.contains(member));
+        known.reported.insert(member, (reported_ms, at));
+        known.reported.retain(|member, _| others.contains(member));
     }
 }
 
@@ -139,8 +139,8 @@ mod tests {
         let set = Set(Arc::new(AtomicU64::new(own)));
         let clock = MembersClock::new(Arc::new(set.clone()));
         let ids: Vec<u64> = (2..).take(others.len()).collect();
-        for (member, shown) in ids.iter().zip(others) {
-            clock.heard(&ids, *member, *shown, Instant::now());
+        for (member, reported) in ids.iter().zip(others) {
+            clock.heard(&ids, *member, *reported, Instant::now());
         }
         (set, clock)
     }
@@ -170,12 +170,12 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_step_of_this_nodes_clock_moves_nothing_and_a_member_that_is_down_still_counts() {
         let (own, clock) = among(NOW, &[NOW, NOW, NOW]);
-        for (shown, expected) in [
+        for (reported, expected) in [
             (NOW + HOUR, NOW + TOLERANCE_MS),
             (0, NOW - TOLERANCE_MS),
             (NOW, NOW),
         ] {
-            own.0.store(shown, Ordering::Relaxed);
+            own.0.store(reported, Ordering::Relaxed);
             assert_eq!(clock.now_ms(), expected);
         }
         assert_eq!(clock.latest_ms(), NOW + TOLERANCE_MS);

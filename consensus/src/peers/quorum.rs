@@ -1,5 +1,5 @@
 //! How many members answer, and how many are needed to record entries. The counting over time is in
-//! `quorum_monitor`.
+//! `core::quorum_monitor`.
 
 use std::collections::BTreeSet;
 use std::fmt;

@@ -5,7 +5,7 @@ use bytes::{BufMut, Bytes, BytesMut};
 /// The kind of a request, in the first byte on the control and append lanes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
-pub(crate) enum Kind {
+pub(crate) enum RequestKind {
     Vote = 1,
     PreVote = 2,
     Append = 3,
@@ -17,18 +17,18 @@ pub(crate) enum Kind {
     Cosignatures = 9,
 }
 
-impl Kind {
-    pub(crate) fn split(request: &Bytes) -> Option<(Kind, Bytes)> {
+impl RequestKind {
+    pub(crate) fn split(request: &Bytes) -> Option<(RequestKind, Bytes)> {
         let kind = match request.first()? {
-            1 => Kind::Vote,
-            2 => Kind::PreVote,
-            3 => Kind::Append,
-            4 => Kind::TransferLeader,
-            5 => Kind::Cosignature,
-            6 => Kind::Epochs,
-            7 => Kind::RollbackCheck,
-            8 => Kind::TreeHead,
-            9 => Kind::Cosignatures,
+            1 => RequestKind::Vote,
+            2 => RequestKind::PreVote,
+            3 => RequestKind::Append,
+            4 => RequestKind::TransferLeader,
+            5 => RequestKind::Cosignature,
+            6 => RequestKind::Epochs,
+            7 => RequestKind::RollbackCheck,
+            8 => RequestKind::TreeHead,
+            9 => RequestKind::Cosignatures,
             _ => return None,
         };
         Some((kind, request.slice(1..)))

@@ -1,7 +1,7 @@
 //! The leader's queue of entries for the sequencer.
 //!
 //! The queue is limited in entries and bytes, accepts entries only during one leadership, and
-//! contains each entry once, even if it was submitted several times. `sequencer` makes proposals
+//! contains each entry once, even if it was submitted several times. `ordering::sequencer` makes proposals
 //! from it.
 
 use std::collections::{BTreeMap, HashSet};

@@ -87,7 +87,7 @@ impl SubmitRejected {
     }
 
     /// Whether the reason is the entry or its author, and not the state of the nodes.
-    pub fn is_of_the_entry(&self) -> bool {
+    pub fn is_caused_by_entry(&self) -> bool {
         matches!(
             self,
             SubmitRejected::Invalid

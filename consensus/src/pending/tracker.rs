@@ -41,7 +41,7 @@ pub(crate) struct PendingEntry {
 struct Pending {
     entry: Arc<PendingEntry>,
     number: u64,
-    handed_in: Instant,
+    submitted_at: Instant,
 }
 
 #[derive(Debug, Default)]
@@ -52,12 +52,12 @@ struct Inner {
     order: BTreeMap<u64, Hash>,
     bytes: usize,
     next: u64,
-    waiters: HashMap<Hash, VecDeque<oneshot::Sender<Told>>>,
+    waiters: HashMap<Hash, VecDeque<oneshot::Sender<EntryUpdate>>>,
 }
 
 /// What waiting clients are told about an entry.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Told {
+pub(crate) struct EntryUpdate {
     /// `None`: it is in the state, or there will never be one.
     pub(crate) outcome: Option<EntryOutcome>,
     /// Details of a rejection, if this node computed the block.
@@ -77,10 +77,10 @@ impl Inner {
         }
     }
 
-    fn wake(&mut self, id: &Hash, told: impl Fn() -> Told) {
+    fn wake(&mut self, id: &Hash, update: impl Fn() -> EntryUpdate) {
         for waiter in self.waiters.remove(id).into_iter().flatten() {
             // An error only says that the client stopped waiting.
-            let _ = waiter.send(told());
+            let _ = waiter.send(update());
         }
     }
 
@@ -88,7 +88,7 @@ impl Inner {
         while let Some((_, id)) = self.order.first_key_value() {
             let id = *id;
             match self.pending.get(&id) {
-                Some(p) if now.duration_since(p.handed_in) < FORGET_AFTER => return,
+                Some(p) if now.duration_since(p.submitted_at) < FORGET_AFTER => return,
                 _ => self.remove(&id),
             }
         }
@@ -117,7 +117,7 @@ impl Tracker {
         let pending = Pending {
             entry: entry.clone(),
             number,
-            handed_in: now,
+            submitted_at: now,
         };
         inner.pending.insert(entry.id, pending);
         true
@@ -139,7 +139,7 @@ impl Tracker {
         let pending = inner.pending.get(id);
         if pending.is_some_and(|pending| pending.entry.signed_hash == *signed_hash) {
             inner.remove(id);
-            inner.wake(id, Told::default);
+            inner.wake(id, EntryUpdate::default);
         }
     }
 
@@ -163,11 +163,11 @@ impl Tracker {
     pub(crate) fn oldest(&self) -> Option<Duration> {
         let inner = locked(&self.inner);
         let (_, id) = inner.order.first_key_value()?;
-        Some(inner.pending.get(id)?.handed_in.elapsed())
+        Some(inner.pending.get(id)?.submitted_at.elapsed())
     }
 
     /// Resolves when the entry has an outcome, or will never have one.
-    pub(crate) fn outcome_of(&self, id: &Hash) -> oneshot::Receiver<Told> {
+    pub(crate) fn outcome_of(&self, id: &Hash) -> oneshot::Receiver<EntryUpdate> {
         let (sender, receiver) = oneshot::channel();
         let inner = &mut *locked(&self.inner);
         inner.waiters.entry(*id).or_default().push_back(sender);
@@ -175,7 +175,7 @@ impl Tracker {
     }
 
     /// Removes clients that stopped waiting.
-    pub(crate) fn gave_up(&self, id: &Hash) {
+    pub(crate) fn prune_waiters(&self, id: &Hash) {
         let inner = &mut *locked(&self.inner);
         if let Some(waiters) = inner.waiters.get_mut(id) {
             waiters.retain(|waiter| !waiter.is_closed());
@@ -198,7 +198,7 @@ impl Tracker {
                 continue;
             };
             inner.remove(&id);
-            inner.wake(&id, || Told {
+            inner.wake(&id, || EntryUpdate {
                 outcome: Some(EntryOutcome {
                     height,
                     rejected: outcome.rejected,
@@ -214,7 +214,7 @@ impl Tracker {
         let inner = &mut *locked(&self.inner);
         for id in entries {
             inner.remove(&id);
-            inner.wake(&id, Told::default);
+            inner.wake(&id, EntryUpdate::default);
         }
     }
 }

@@ -13,23 +13,23 @@ use openraft::EntryPayload;
 use crate::types::Entry;
 
 /// The memory that an entry needs beside its payload.
-const BESIDE: usize = 128;
+const ENTRY_OVERHEAD: usize = 128;
 
 /// The newest entries, up to a number of bytes. The last one always stays, unless that number is 0.
 #[derive(Debug)]
-pub(crate) struct Recent {
+pub(crate) struct EntryCache {
     entries: VecDeque<Entry>,
     bytes: usize,
-    most: usize,
+    capacity: usize,
 }
 
-impl Recent {
-    /// An empty cache for `most` bytes.
-    pub(crate) fn new(most: usize) -> Recent {
-        Recent {
+impl EntryCache {
+    /// An empty cache for `capacity` bytes.
+    pub(crate) fn new(capacity: usize) -> EntryCache {
+        EntryCache {
             entries: VecDeque::new(),
             bytes: 0,
-            most,
+            capacity,
         }
     }
 
@@ -41,8 +41,8 @@ impl Recent {
         }
         self.bytes += bytes_of(&entry);
         self.entries.push_back(entry);
-        let least = usize::from(self.most > 0);
-        while self.bytes > self.most && self.entries.len() > least {
+        let least = usize::from(self.capacity > 0);
+        while self.bytes > self.capacity && self.entries.len() > least {
             let oldest = self.entries.pop_front();
             self.bytes -= oldest.as_ref().map_or(0, bytes_of);
         }
@@ -112,7 +112,7 @@ fn payload_len(entry: &Entry) -> usize {
 }
 
 fn bytes_of(entry: &Entry) -> usize {
-    BESIDE + payload_len(entry)
+    ENTRY_OVERHEAD + payload_len(entry)
 }
 
 #[cfg(test)]
@@ -130,45 +130,45 @@ mod tests {
         }
     }
 
-    fn filled(most: usize, indexes: impl IntoIterator<Item = u64>) -> Recent {
-        let mut recent = Recent::new(most);
+    fn filled(capacity: usize, indexes: impl IntoIterator<Item = u64>) -> EntryCache {
+        let mut cache = EntryCache::new(capacity);
         indexes
             .into_iter()
-            .for_each(|index| recent.push(entry(index)));
-        recent
+            .for_each(|index| cache.push(entry(index)));
+        cache
     }
 
-    fn indexes(recent: &Recent, range: Range<u64>, budget: usize) -> Option<Vec<u64>> {
-        let found = recent.get(&range, budget)?;
+    fn indexes(cache: &EntryCache, range: Range<u64>, budget: usize) -> Option<Vec<u64>> {
+        let found = cache.get(&range, budget)?;
         Some(found.iter().map(|entry| entry.log_id.index).collect())
     }
 
     #[test]
     fn what_is_here_is_given_without_a_hole_and_within_the_budget() {
-        let recent = filled(usize::MAX, 5..9);
-        assert_eq!(indexes(&recent, 4..9, 99), None, "the first is not here");
-        assert_eq!(indexes(&recent, 9..10, 99), None, "not appended yet");
-        assert_eq!(indexes(&recent, 5..7, 99), Some(vec![5, 6]));
-        assert_eq!(indexes(&recent, 7..20, 99), Some(vec![7, 8]));
-        assert_eq!(indexes(&recent, 5..9, 20), Some(vec![5, 6]));
-        assert_eq!(indexes(&recent, 5..9, 0), Some(vec![5]), "one at least");
-        assert_eq!(indexes(&Recent::new(99), 0..1, 99), None);
+        let cache = filled(usize::MAX, 5..9);
+        assert_eq!(indexes(&cache, 4..9, 99), None, "the first is not here");
+        assert_eq!(indexes(&cache, 9..10, 99), None, "not appended yet");
+        assert_eq!(indexes(&cache, 5..7, 99), Some(vec![5, 6]));
+        assert_eq!(indexes(&cache, 7..20, 99), Some(vec![7, 8]));
+        assert_eq!(indexes(&cache, 5..9, 20), Some(vec![5, 6]));
+        assert_eq!(indexes(&cache, 5..9, 0), Some(vec![5]), "one at least");
+        assert_eq!(indexes(&EntryCache::new(99), 0..1, 99), None);
     }
 
     #[test]
     fn what_is_cut_purged_or_too_much_is_gone() {
-        let mut recent = filled(3 * (10 + BESIDE), 1..9);
-        assert_eq!(recent.range(), 6..9);
-        recent.keep_below(8);
-        recent.push(entry(8));
-        assert_eq!(recent.range(), 6..9);
-        recent.keep_above(6);
-        assert_eq!(recent.range(), 7..9);
-        recent.push(entry(20));
-        assert_eq!(recent.range(), 20..21, "a hole lies between");
-        assert_eq!(recent.bytes, 10 + BESIDE);
-        recent.keep_above(20);
-        assert_eq!((recent.entries.len(), recent.bytes), (0, 0));
+        let mut cache = filled(3 * (10 + ENTRY_OVERHEAD), 1..9);
+        assert_eq!(cache.range(), 6..9);
+        cache.keep_below(8);
+        cache.push(entry(8));
+        assert_eq!(cache.range(), 6..9);
+        cache.keep_above(6);
+        assert_eq!(cache.range(), 7..9);
+        cache.push(entry(20));
+        assert_eq!(cache.range(), 20..21, "a hole lies between");
+        assert_eq!(cache.bytes, 10 + ENTRY_OVERHEAD);
+        cache.keep_above(20);
+        assert_eq!((cache.entries.len(), cache.bytes), (0, 0));
         assert_eq!(filled(1, 1..4).range(), 3..4, "the newest one stays");
         assert_eq!(filled(0, 1..4).range(), 0..0, "unless none is to");
     }

@@ -20,7 +20,7 @@ use openraft::{LogState, OptionalSend};
 use tokio::sync::watch;
 
 use crate::locked;
-use crate::raft::entry_cache::Recent;
+use crate::raft::entry_cache::EntryCache;
 use crate::raft::log_hashes::LogHashes;
 use crate::threads::Io;
 use crate::types::{Entry, LogId, MAX_APPEND_BYTES, Types, Vote, from_bytes, to_bytes, to_record};
@@ -29,23 +29,23 @@ use crate::types::{Entry, LogId, MAX_APPEND_BYTES, Types, Vote, from_bytes, to_b
 const MAX_WAITING_SYNCS: usize = 8192;
 
 /// The bytes of the newest entries that stay in memory: as many full blocks as may be in flight.
-const RECENT_BYTES: usize = 12 << 20;
+const ENTRY_CACHE_BYTES: usize = 12 << 20;
 
-type Told = Box<dyn Fn(Duration) + Send + Sync>;
+type Callback = Box<dyn Fn(Duration) + Send + Sync>;
 
 /// The function that receives the duration of each sync, if one is set.
 #[derive(Clone, Default)]
-pub(crate) struct SyncTimes(Arc<OnceLock<Told>>);
+pub(crate) struct SyncTimes(Arc<OnceLock<Callback>>);
 
 impl SyncTimes {
     /// Sets the function that receives the durations. Only the first call has an effect.
-    pub(crate) fn tell(&self, told: impl Fn(Duration) + Send + Sync + 'static) {
-        let _ = self.0.set(Box::new(told));
+    pub(crate) fn set_callback(&self, callback: impl Fn(Duration) + Send + Sync + 'static) {
+        let _ = self.0.set(Box::new(callback));
     }
 
-    fn took(&self, time: Duration) {
-        if let Some(told) = self.0.get() {
-            told(time);
+    fn record(&self, time: Duration) {
+        if let Some(callback) = self.0.get() {
+            callback(time);
         }
     }
 }
@@ -54,7 +54,7 @@ impl SyncTimes {
 #[derive(Clone)]
 pub struct RaftLog {
     store: Arc<LogStore>,
-    recent: Arc<Mutex<Recent>>,
+    cache: Arc<Mutex<EntryCache>>,
     hashes: Arc<LogHashes>,
     syncs: Syncs,
     durable: watch::Sender<Durable>,
@@ -114,9 +114,11 @@ impl RaftLog {
         });
         // Entries that a killed process wrote may not be synced yet, but will be applied now.
         sync(&store, &durable).map_err(io::Error::other)?;
-        let recent = Recent::new(match io {
-            Io::Threads => RECENT_BYTES,
-            Io::Simulated { recent, .. } => recent,
+        let cache = EntryCache::new(match io {
+            Io::Threads => ENTRY_CACHE_BYTES,
+            Io::Simulated {
+                entry_cache_bytes, ..
+            } => entry_cache_bytes,
         });
         let sync_times = SyncTimes::default();
         let syncs = match io {
@@ -133,18 +135,18 @@ impl RaftLog {
         };
         let log = Self {
             store,
-            recent: Arc::new(Mutex::new(recent)),
+            cache: Arc::new(Mutex::new(cache)),
             hashes: Arc::default(),
             syncs,
             durable,
             sync_times,
         };
-        log.remember()?;
+        log.load_newest_hash()?;
         Ok(log)
     }
 
     /// Reads the newest proposal in the log, so that the next one can name it.
-    fn remember(&self) -> io::Result<()> {
+    fn load_newest_hash(&self) -> io::Result<()> {
         let mut next = self.store.last_index();
         while let Some(index) = next {
             let Some(entry) = self.entries(index..=index, 0)?.pop() else {
@@ -179,7 +181,7 @@ impl RaftLog {
         if start >= end {
             return Ok(Vec::new());
         }
-        if let Some(entries) = locked(&self.recent).get(&(start..end), budget) {
+        if let Some(entries) = locked(&self.cache).get(&(start..end), budget) {
             return Ok(entries);
         }
         let records = self
@@ -217,7 +219,7 @@ fn sync_all(
         callbacks.extend(waiting.try_iter());
         let began = Instant::now();
         let synced = sync(store, durable);
-        times.took(began.elapsed());
+        times.record(began.elapsed());
         match synced {
             Ok(()) => callbacks.into_iter().for_each(|c| c.io_completed(Ok(()))),
             Err(error) => {
@@ -250,11 +252,11 @@ impl RaftLogReader<Types> for RaftLog {
         RB: RangeBounds<u64> + Clone + Debug + OptionalSend,
     {
         let (start, end) = ends(&range);
-        Portions {
+        BatchReader {
             log: self.clone(),
             next: start,
             end,
-            portion: Vec::new().into_iter(),
+            batch: Vec::new().into_iter(),
         }
         .stream()
     }
@@ -266,20 +268,20 @@ impl RaftLogReader<Types> for RaftLog {
 }
 
 /// Reads entries for apply, limited in bytes per read.
-struct Portions {
+struct BatchReader {
     log: RaftLog,
     next: u64,
     end: u64,
-    portion: std::vec::IntoIter<Entry>,
+    batch: std::vec::IntoIter<Entry>,
 }
 
-impl Portions {
+impl BatchReader {
     fn stream(self) -> impl Stream<Item = io::Result<Entry>> + Send {
-        let items = futures::stream::unfold(Some(self), |portions| async move {
-            let mut portions = portions?;
-            match portions.entry() {
+        let items = futures::stream::unfold(Some(self), |reader| async move {
+            let mut reader = reader?;
+            match reader.entry() {
                 Ok(None) => None,
-                Ok(Some(entry)) => Some((Ok(entry), Some(portions))),
+                Ok(Some(entry)) => Some((Ok(entry), Some(reader))),
                 Err(error) => Some((Err(error), None)),
             }
         });
@@ -287,7 +289,7 @@ impl Portions {
     }
 
     fn entry(&mut self) -> io::Result<Option<Entry>> {
-        if let Some(entry) = self.portion.next() {
+        if let Some(entry) = self.batch.next() {
             return Ok(Some(entry));
         }
         if self.next >= self.end {
@@ -299,8 +301,8 @@ impl Portions {
             None => self.next = self.end,
             Some(last) => self.next = last.log_id.index + 1,
         }
-        self.portion = read.into_iter();
-        Ok(self.portion.next())
+        self.batch = read.into_iter();
+        Ok(self.batch.next())
     }
 }
 
@@ -365,9 +367,9 @@ impl RaftLogStorage<Types> for RaftLog {
             .map(|entry| Ok((entry.log_id.index, to_record(entry)?)))
             .collect::<io::Result<_>>()?;
         self.store.append(records).map_err(io::Error::other)?;
-        let mut recent = locked(&self.recent);
-        entries.into_iter().for_each(|entry| recent.push(entry));
-        drop(recent);
+        let mut cache = locked(&self.cache);
+        entries.into_iter().for_each(|entry| cache.push(entry));
+        drop(cache);
         match &self.syncs {
             Syncs::Thread(waiting) => waiting
                 .send(callback)
@@ -384,24 +386,24 @@ impl RaftLogStorage<Types> for RaftLog {
     }
 
     async fn truncate_after(&mut self, last_log_id: Option<LogId>) -> io::Result<()> {
-        let first_gone = last_log_id.map_or(0, |last| last.index + 1);
-        locked(&self.recent).keep_below(first_gone);
-        self.hashes.keep_below(first_gone);
+        let first_removed = last_log_id.map_or(0, |last| last.index + 1);
+        locked(&self.cache).keep_below(first_removed);
+        self.hashes.keep_below(first_removed);
         self.store
-            .truncate_from(first_gone)
+            .truncate_from(first_removed)
             .map_err(io::Error::other)?;
         // This comes after the truncation. Otherwise, a sync that began before it would count
         // removed entries as synced.
         self.durable.send_modify(|now| {
             now.truncations += 1;
-            now.next = now.next.min(first_gone);
+            now.next = now.next.min(first_removed);
         });
         Ok(())
     }
 
     async fn purge(&mut self, log_id: LogId) -> io::Result<()> {
         let record = to_bytes(&log_id)?;
-        locked(&self.recent).keep_above(log_id.index);
+        locked(&self.cache).keep_above(log_id.index);
         if self.store.last_index() < Some(log_id.index) {
             // The log was replaced by the state of another node.
             self.hashes.keep_below(0);

@@ -6,7 +6,7 @@
 //! next with Raft's joint consensus. Each step applies only if the configuration is still the one
 //! that was compared. So the result is the same after a crash or a change of leaders at any step.
 //! The voters are always the members of one epoch, or of two during a change; followers accept
-//! nothing else (`message_checks::configuration`).
+//! nothing else (`peers::message_checks::configuration`).
 //!
 //! Apply never waits for any of this. Who the members are is decided by certificates (`cosign`).
 
@@ -26,19 +26,19 @@ use tokio::task::{JoinHandle, JoinSet};
 use crate::cosign::{Cosigner, gossip, others};
 use crate::network::{Lane, Network};
 use crate::peers::links::Links;
-use crate::peers::log_throttle::ComplaintKind;
-use crate::peers::request_kind::Kind;
+use crate::peers::log_throttle::ProblemKind;
+use crate::peers::request_kind::RequestKind;
 use crate::raft::handle::RaftHandle;
 use crate::types::StoredMembership;
 
 /// How often the configuration is checked if no change was reported.
-const LOOK_EVERY: Duration = Duration::from_millis(200);
+const CHECK_INTERVAL: Duration = Duration::from_millis(200);
 /// A step that takes longer is tried again. If it succeeded after all, its precondition fails.
 const STEP_DEADLINE: Duration = Duration::from_secs(5);
 /// A learner has caught up if it lacks fewer log entries than this. It gets the rest in one append.
 const CAUGHT_UP_WITHIN: u64 = 64;
 /// The deadline for a member's answer with certified changes.
-const ASK_DEADLINE: Duration = Duration::from_secs(2);
+const FETCH_DEADLINE: Duration = Duration::from_secs(2);
 
 /// The next step from Raft's configuration towards the members.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -95,7 +95,7 @@ impl Configuration {
 
 /// The tasks of one node that follow the certified members.
 #[derive(Clone)]
-pub(crate) struct Follower {
+pub(crate) struct MembershipFollower {
     pub(crate) me: u64,
     pub(crate) raft: RaftHandle,
     pub(crate) cosigner: Arc<Cosigner>,
@@ -105,12 +105,12 @@ pub(crate) struct Follower {
     pub(crate) reachable: watch::Sender<Arc<v1::MemberSet>>,
 }
 
-impl Follower {
+impl MembershipFollower {
     pub(crate) fn spawn(self) -> [JoinHandle<()>; 3] {
         [
             tokio::spawn(self.clone().align()),
-            tokio::spawn(self.clone().talk()),
-            tokio::spawn(self.ask()),
+            tokio::spawn(self.clone().send_cosignatures()),
+            tokio::spawn(self.fetch_epochs()),
         ]
     }
 
@@ -123,11 +123,11 @@ impl Follower {
         let mut epochs = self.cosigner.epochs();
         let mut voting = None;
         loop {
-            let moved = self.look(&mut voting).await;
+            let moved = self.reconcile(&mut voting).await;
             if !moved {
                 tokio::select! {
                     changed = epochs.changed() => if changed.is_err() { return },
-                    () = tokio::time::sleep(LOOK_EVERY) => {}
+                    () = tokio::time::sleep(CHECK_INTERVAL) => {}
                 }
             }
         }
@@ -135,7 +135,7 @@ impl Follower {
 
     /// Checks the configuration, and takes at most one step. Returns whether it did. `voting` is
     /// the epoch whose members were the voters at the last check.
-    async fn look(&self, voting: &mut Option<u64>) -> bool {
+    async fn reconcile(&self, voting: &mut Option<u64>) -> bool {
         let epochs = self.members();
         let metrics = self.raft.metrics().borrow_watched().clone();
         let stored = metrics.membership_config.clone();
@@ -205,9 +205,9 @@ impl Follower {
 
     /// Sends this member's newest cosignature to each other member. Those that left with the newest
     /// change still get it, because they may need it to learn of the change.
-    async fn talk(self) {
+    async fn send_cosignatures(self) {
         let mut epochs = self.cosigner.epochs();
-        let mut told = BTreeSet::new();
+        let mut current = BTreeSet::new();
         let mut tasks = JoinSet::new();
         loop {
             let known = epochs.borrow_and_update().clone();
@@ -216,10 +216,10 @@ impl Follower {
             let peers: BTreeSet<u64> = others(&known, self.me)
                 .chain(leaving.filter(|id| *id != self.me))
                 .collect();
-            if peers != told {
+            if peers != current {
                 tasks.shutdown().await;
                 for peer in &peers {
-                    tasks.spawn(gossip::tell(
+                    tasks.spawn(gossip::send_to(
                         *peer,
                         self.cosigner.clone(),
                         self.network.clone(),
@@ -227,7 +227,7 @@ impl Follower {
                         self.stopped.clone(),
                     ));
                 }
-                told = peers;
+                current = peers;
             }
             if epochs.changed().await.is_err() {
                 return;
@@ -236,7 +236,7 @@ impl Follower {
     }
 
     /// Asks members that mentioned an unknown epoch for the certified changes.
-    async fn ask(self) {
+    async fn fetch_epochs(self) {
         let mut behind = self.cosigner.behind();
         while behind.changed().await.is_ok() {
             let Some(peer) = *behind.borrow_and_update() else {
@@ -245,14 +245,17 @@ impl Follower {
             let request = v1::EpochsRequest {
                 known_epoch: self.members().newest().epoch,
             };
-            let request = Kind::Epochs.frame(&request.encode_to_vec());
+            let request = RequestKind::Epochs.frame(&request.encode_to_vec());
             let call = self.network.call(peer, Lane::Control, request);
-            let Ok(Ok(answer)) = tokio::time::timeout(ASK_DEADLINE, call).await else {
+            let Ok(Ok(answer)) = tokio::time::timeout(FETCH_DEADLINE, call).await else {
                 continue;
             };
             let changes = v1::EpochsResponse::decode(&answer[..]).unwrap_or_default();
             if let Err(error) = self.cosigner.learn(&changes.epoch_changes)
-                && let Some(times) = self.cosigner.complaints().of(peer, ComplaintKind::Members)
+                && let Some(times) = self
+                    .cosigner
+                    .log_throttle()
+                    .record(peer, ProblemKind::Members)
             {
                 tracing::warn!(
                     peer,

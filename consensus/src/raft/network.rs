@@ -30,7 +30,7 @@ use serde::de::DeserializeOwned;
 
 use crate::network::{Lane, Network, NetworkError};
 use crate::peers::message_checks::{Claim, MessageChecks, Sent};
-use crate::peers::request_kind::Kind;
+use crate::peers::request_kind::RequestKind;
 use crate::raft::log_hashes::LogHashes;
 use crate::raft::snapshot_transfer::send;
 use crate::snapshot::{SnapshotData, Snapshots};
@@ -117,12 +117,12 @@ impl Peer {
     async fn call<Q: Claim + Serialize, A: Claim + DeserializeOwned>(
         &self,
         lane: Lane,
-        kind: Kind,
+        kind: RequestKind,
         action: RPCTypes,
         request: &Q,
         deadline: Duration,
     ) -> Result<A, Failure> {
-        // The same bytes as from `Kind::frame`, but with one copy less, because blocks are long.
+        // The same bytes as from `RequestKind::frame`, but with one copy less, because blocks are long.
         let sent_ms = self.checks.now_ms();
         let frame = to_bytes(&(kind as u8, Sent { sent_ms, request }));
         let frame = frame.map_err(|error| RaftNetworkError::new(&error))?;
@@ -157,7 +157,7 @@ impl Peer {
         request.leader_commit = request.leader_commit.filter(|id| self.log.may_have(*id));
         let peer = self.clone();
         async move {
-            let (lane, kind) = (peer.appends, Kind::Append);
+            let (lane, kind) = (peer.appends, RequestKind::Append);
             peer.call(lane, kind, RPCTypes::AppendEntries, &request, deadline)
                 .await
         }
@@ -191,8 +191,8 @@ impl RaftNetworkV2<Types> for Peer {
         };
         let answers = futures::stream::unfold(Some(pipeline), |pipeline| async move {
             let mut pipeline = pipeline?;
-            let (answer, go_on) = pipeline.next().await?;
-            Some((answer, go_on.then_some(pipeline)))
+            let (answer, more) = pipeline.next().await?;
+            Some((answer, more.then_some(pipeline)))
         });
         let answers: BoxStream<'s, _> = Box::pin(answers);
         Box::pin(async move { Ok(answers) })
@@ -205,7 +205,7 @@ impl RaftNetworkV2<Types> for Peer {
     ) -> Result<VoteResponse<Types>, Failure> {
         self.call(
             Lane::Control,
-            Kind::Vote,
+            RequestKind::Vote,
             RPCTypes::Vote,
             &request,
             option.hard_ttl(),
@@ -220,7 +220,7 @@ impl RaftNetworkV2<Types> for Peer {
     ) -> Result<VoteResponse<Types>, Failure> {
         self.call(
             Lane::Control,
-            Kind::PreVote,
+            RequestKind::PreVote,
             RPCTypes::Vote,
             &request,
             option.hard_ttl(),
@@ -251,7 +251,7 @@ impl RaftNetworkV2<Types> for Peer {
     ) -> Result<TransferLeaderResponse<Types>, Failure> {
         self.call(
             Lane::Control,
-            Kind::TransferLeader,
+            RequestKind::TransferLeader,
             RPCTypes::TransferLeader,
             &request,
             option.hard_ttl(),
@@ -320,7 +320,7 @@ impl<S: Stream<Item = AppendEntriesRequest<Types>> + Unpin> Pipeline<'_, S> {
             Ok(answer) => answer,
             Err(error) => return Some((Err(error), false)),
         };
-        let whole = match &answer {
+        let complete = match &answer {
             AppendEntriesResponse::PartialSuccess(upto) => *upto == last,
             AppendEntriesResponse::Success => true,
             AppendEntriesResponse::Conflict | AppendEntriesResponse::HigherVote(_) => false,
@@ -330,6 +330,6 @@ impl<S: Stream<Item = AppendEntriesRequest<Types>> + Unpin> Pipeline<'_, S> {
             let error = RaftNetworkError::from_string("a conflict before the first entry");
             return Some((Err(error.into()), false));
         }
-        Some((Ok(answer.into_stream_result(prev, last)), whole))
+        Some((Ok(answer.into_stream_result(prev, last)), complete))
     }
 }

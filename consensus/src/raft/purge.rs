@@ -8,14 +8,14 @@ use tokio::sync::watch;
 
 use crate::raft::handle::RaftHandle;
 use crate::snapshot::Snapshots;
-use crate::threads::{Io, off_thread};
+use crate::threads::{Io, run_blocking};
 use crate::types::LogId;
 
 /// How long to wait for the end of a purge, which is only logged.
-const PURGE_NOTICED: Duration = Duration::from_secs(5);
+const PURGE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// After each certificate, updates the snapshots, informs Raft of them, and purges its log.
-pub(crate) async fn keep(
+pub(crate) async fn run(
     snapshots: Arc<Snapshots>,
     raft: RaftHandle,
     mut certified: watch::Receiver<Option<Arc<cairn_ledger::checkpoint::CertifiedCheckpoint>>>,
@@ -29,12 +29,12 @@ pub(crate) async fn keep(
             () = snapshots.made.notified() => {}
         }
         let settled = snapshots.clone();
-        let told = match off_thread(io, move || settled.settle()).await {
+        let result = match run_blocking(io, move || settled.settle()).await {
             Ok(None) => continue,
             Ok(Some(upto)) => purge(&snapshots, &raft, upto).await,
             Err(error) => Err(error.to_string()),
         };
-        if let Err(error) = told {
+        if let Err(error) = result {
             tracing::error!(%error, "snapshots of the state cannot be kept; this node stops");
             failed.send_replace(Some(error));
             return;
@@ -58,7 +58,7 @@ async fn purge(snapshots: &Snapshots, raft: &RaftHandle, upto: u64) -> Result<()
         }
     }
     raft.trigger().purge_log(upto).await.map_err(fatal)?;
-    let gone = async {
+    let purged = async {
         while !covers(metrics.borrow_watched().purged) {
             if metrics.changed().await.is_err() {
                 return;
@@ -71,6 +71,6 @@ async fn purge(snapshots: &Snapshots, raft: &RaftHandle, upto: u64) -> Result<()
         );
     };
     // If the leader is sending these entries to a member, they are purged afterwards.
-    let _ = tokio::time::timeout(PURGE_NOTICED, gone).await;
+    let _ = tokio::time::timeout(PURGE_TIMEOUT, purged).await;
     Ok(())
 }

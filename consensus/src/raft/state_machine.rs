@@ -22,7 +22,7 @@ use crate::apply::applier::{Applier, ReadEntry};
 use crate::apply::installer::Installer;
 use crate::raft::log::Durable;
 use crate::snapshot::{RaftSnapshot, SnapshotData, Snapshots};
-use crate::threads::{Io, off_thread};
+use crate::threads::{Io, run_blocking};
 use crate::types::{Applied, Entry, LogId, SnapshotMeta, StoredMembership, Types};
 
 /// The most entries in a batch for the apply thread: enough that the cost of a batch does not
@@ -40,7 +40,7 @@ struct Job<E> {
 }
 
 /// A batch in flight, and the callbacks for its entries.
-struct UnderWay {
+struct InFlight {
     done: oneshot::Receiver<io::Result<Vec<Applied>>>,
     responders: Vec<Option<ApplyResponder<Types>>>,
 }
@@ -78,7 +78,7 @@ impl StateMachine {
     }
 
     /// Sends the available entries to the thread, one batch at most. `None`: there are no more.
-    async fn hand_over<Strm>(&mut self, entries: &mut Fuse<Strm>) -> io::Result<Option<UnderWay>>
+    async fn dispatch<Strm>(&mut self, entries: &mut Fuse<Strm>) -> io::Result<Option<InFlight>>
     where
         Strm: Stream<Item = io::Result<EntryResponder<Types>>> + Unpin + OptionalSend,
     {
@@ -115,7 +115,7 @@ impl StateMachine {
                 thread.send(job).await.map_err(|_| ended())?;
             }
         }
-        Ok(Some(UnderWay { done, responders }))
+        Ok(Some(InFlight { done, responders }))
     }
 }
 
@@ -146,13 +146,13 @@ fn threads(applier: &Arc<Applier>) -> io::Result<mpsc::Sender<Job<Entry>>> {
                     .map(|entry| reader.read(entry))
                     .collect();
                 let job = Job { entries, done };
-                let goes_on = if jobs.is_empty() && given.load(Ordering::Acquire) == 0 {
+                let running = if jobs.is_empty() && given.load(Ordering::Acquire) == 0 {
                     apply_job(&reader, job)
                 } else {
                     given.fetch_add(1, Ordering::Relaxed);
                     verified.blocking_send(job).is_ok()
                 };
-                if !goes_on {
+                if !running {
                     return;
                 }
             }
@@ -203,15 +203,15 @@ impl RaftStateMachine<Types> for StateMachine {
         Strm: Stream<Item = io::Result<EntryResponder<Types>>> + Unpin + OptionalSend,
     {
         let mut entries = entries.fuse();
-        let mut under_way = VecDeque::new();
+        let mut in_flight = VecDeque::new();
         loop {
-            if under_way.len() < MAX_BATCHES
-                && let Some(batch) = self.hand_over(&mut entries).await?
+            if in_flight.len() < MAX_BATCHES
+                && let Some(batch) = self.dispatch(&mut entries).await?
             {
-                under_way.push_back(batch);
+                in_flight.push_back(batch);
                 continue;
             }
-            let Some(UnderWay { done, responders }) = under_way.pop_front() else {
+            let Some(InFlight { done, responders }) = in_flight.pop_front() else {
                 return Ok(());
             };
             let applied = done.await.map_err(|_| ended())??;
@@ -238,7 +238,7 @@ impl RaftStateMachine<Types> for StateMachine {
         snapshot: SnapshotData,
     ) -> io::Result<()> {
         let (installer, meta) = (self.installer.clone(), meta.clone());
-        off_thread(self.io, move || installer.install(&meta, snapshot)).await
+        run_blocking(self.io, move || installer.install(&meta, snapshot)).await
     }
 
     async fn get_current_snapshot(&mut self) -> io::Result<Option<RaftSnapshot>> {
@@ -265,6 +265,8 @@ impl RaftSnapshotBuilder<Types> for Builder {
     type SnapshotData = SnapshotData;
 
     async fn build_snapshot(&mut self) -> io::Result<RaftSnapshot> {
-        Ok(self.snapshots.insist(&self.applier.position()))
+        Ok(self
+            .snapshots
+            .snapshot_or_placeholder(&self.applier.position()))
     }
 }

@@ -28,7 +28,7 @@ use crate::raft::log::{Durable, RaftLog};
 use crate::raft::state_machine::StateMachine;
 use crate::snapshot::Snapshots;
 use crate::snapshot::rules::SnapshotRules;
-use crate::threads::{Io, SIMULATED_RECENT};
+use crate::threads::{Io, SIMULATED_ENTRY_CACHE_BYTES};
 use crate::types::{Runtime, Types};
 
 /// The folder of one test, which is removed at its end.
@@ -93,8 +93,15 @@ impl StoreBuilder<Types, RaftLog, StateMachine, Folder> for OnSimDisk {
             Arc::new(SimDisk::new()),
             Arc::new(SimDatabaseVersions::new()),
         );
-        let recent = SIMULATED_RECENT;
-        let (log, machine) = build(raft, ledger, Io::Simulated { sync, recent })?;
+        let entry_cache_bytes = SIMULATED_ENTRY_CACHE_BYTES;
+        let (log, machine) = build(
+            raft,
+            ledger,
+            Io::Simulated {
+                sync,
+                entry_cache_bytes,
+            },
+        )?;
         Ok((Folder(None), log, machine))
     }
 }

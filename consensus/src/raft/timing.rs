@@ -12,12 +12,12 @@ use crate::cosign::STALE_AFTER;
 /// Timeouts and intervals of a node. All members should have the same.
 #[derive(Debug, Clone)]
 pub struct Timing {
-    /// The interval of a leader's heartbeats (`heartbeat`).
+    /// The interval of a leader's heartbeats (`leadership::heartbeat`).
     pub heartbeat: Duration,
     /// The shortest and the longest election timeout.
     ///
     /// After a message from its leader, a follower neither votes for another member nor starts an
-    /// election for the longest timeout, unless the connection is closed (`lost_leader`). It starts
+    /// election for the longest timeout, unless the connection is closed (`leadership::lost_leader`). It starts
     /// an election after a further random time between the two. A vote, with its sync, must arrive
     /// within the shortest timeout. The default leaves room for four busy processes on two cores.
     pub election: (Duration, Duration),
@@ -63,7 +63,7 @@ impl Timing {
         Config {
             cluster_name: name.to_owned(),
             // openraft uses this also as the deadline for answers. Heartbeats are sent more often
-            // (`heartbeat`).
+            // (`leadership::heartbeat`).
             heartbeat_interval: millis(self.heartbeat_deadline()),
             heartbeat_min_interval: None,
             election_timeout_min: millis(self.election.0),
@@ -72,7 +72,7 @@ impl Timing {
             // others still follow.
             enable_pre_vote: Some(true),
             // Enabled once enough others have answered what this node voted for and signed
-            // (`rollback`).
+            // (`recovery::rollback`).
             enable_elect: false,
             // A restarted leader must be elected again, because the first proposal of a leadership
             // requests a checkpoint.

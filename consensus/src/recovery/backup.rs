@@ -1,7 +1,7 @@
 //! Backups of the certified state: makes one, and prepares one for a new member.
 //!
 //! A backup is a certified state in a folder of its own
-//! (`cairn_storage::database_versions::ASIDE`). It is not one of the snapshots for other members,
+//! (`cairn_storage::database_versions::BACKUP_FOLDER`). It is not one of the snapshots for other members,
 //! so it does not affect how long the Raft log is kept. Before use, all of a backup is verified
 //! against its certificate, like a snapshot from another member. Votes and the sign guard are in no
 //! backup. After a restart with new members, all of them begin with the same block at the same
@@ -21,65 +21,65 @@ use cairn_ledger::equivocation;
 use cairn_ledger::foreign::Checked;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
-use cairn_storage::database_versions::Of;
+use cairn_storage::database_versions::BackupSource;
 use cairn_storage::{DatabaseVersions, StateStore};
 use tokio::time::Instant;
 
 use crate::apply::applier::ensure_genesis;
 use crate::cosign;
-use crate::peers::message_checks::configuration::{Path, strangers};
+use crate::peers::message_checks::configuration::{VoterHistory, unknown_nodes};
 use crate::recovery::replay::{Replay, log_id, position_of};
-use crate::snapshot::verify::{check_state, rejected};
+use crate::snapshot::verify::{check_state, invalid_data};
 use crate::snapshot::{Snapshots, certificate_in};
-use crate::threads::{Io, off_thread};
+use crate::threads::{Io, run_blocking};
 use crate::types::{Membership, Position, StoredMembership, place_of, to_bytes};
 
 /// How long to wait for a certified checkpoint of the current state. A busy ledger certifies
 /// several per second, and an idle one has its newest one certified already.
-const WITHIN: Duration = Duration::from_secs(10);
+const CHECKPOINT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The interval between two checks for it.
-const LOOK: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Makes a backup of a running node: of its state right after a checkpoint or, if none is certified
 /// in time, of its newest snapshot. `None`: it has neither.
-pub(crate) async fn of_running(
+pub(crate) async fn stage_running(
     snapshots: &Arc<Snapshots>,
     store: &Arc<StateStore>,
     io: Io,
 ) -> io::Result<Option<v1::Checkpoint>> {
-    let until = Instant::now() + WITHIN;
-    let mut aside = None;
+    let until = Instant::now() + CHECKPOINT_TIMEOUT;
+    let mut staged = None;
     while Instant::now() < until {
         let (snapshots, store) = (snapshots.clone(), store.clone());
-        let look = move || match aside {
-            None => Ok((set_tip_aside(&snapshots, &store)?, None)),
+        let poll = move || match staged {
+            None => Ok((stage_tip(&snapshots, &store)?, None)),
             Some(height) => certificate_of(&store, height),
         };
         let certificate;
-        (aside, certificate) = off_thread(io, look).await?;
+        (staged, certificate) = run_blocking(io, poll).await?;
         if certificate.is_some() {
             return Ok(certificate);
         }
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
     let versions = snapshots.versions().clone();
-    off_thread(io, move || set_newest_aside(&*versions)).await
+    run_blocking(io, move || stage_newest_snapshot(&*versions)).await
 }
 
-/// Sets the current state aside if its last block is a checkpoint. Returns the block's height.
-fn set_tip_aside(snapshots: &Snapshots, store: &StateStore) -> io::Result<Option<u64>> {
-    let _still = snapshots.still();
+/// Stages the current state as a backup if its last block is a checkpoint. Returns the block's height.
+fn stage_tip(snapshots: &Snapshots, store: &StateStore) -> io::Result<Option<u64>> {
+    let _state_lock = snapshots.lock_state();
     let tip = apply::tip(store).map_err(io::Error::other)?;
     let Some(header) = tip.map(|tip| tip.header).filter(|header| header.checkpoint) else {
         return Ok(None);
     };
     let versions = snapshots.versions();
-    let aside = versions.set_aside(Of::Current);
-    aside.map_err(io::Error::other)?;
+    let staged = versions.stage_backup(BackupSource::Current);
+    staged.map_err(io::Error::other)?;
     Ok(Some(header.height))
 }
 
-/// The certificate of the state that was set aside. Without one, returns the height while a
+/// The certificate of the state that was staged. Without one, returns the height while a
 /// certificate may still come.
 fn certificate_of(
     store: &StateStore,
@@ -93,14 +93,14 @@ fn certificate_of(
     Ok(((!passed).then_some(height), None))
 }
 
-fn set_newest_aside(versions: &dyn DatabaseVersions) -> io::Result<Option<v1::Checkpoint>> {
-    let kept = versions.kept().map_err(io::Error::other)?;
+fn stage_newest_snapshot(versions: &dyn DatabaseVersions) -> io::Result<Option<v1::Checkpoint>> {
+    let kept = versions.snapshots().map_err(io::Error::other)?;
     let Some((height, note)) = kept.last() else {
         return Ok(None);
     };
     let certificate = certificate_in(note)?;
-    let aside = versions.set_aside(Of::Kept(*height));
-    aside.map_err(io::Error::other)?;
+    let staged = versions.stage_backup(BackupSource::Kept(*height));
+    staged.map_err(io::Error::other)?;
     Ok(Some(certificate))
 }
 
@@ -109,16 +109,16 @@ pub struct RestoredState {
     /// What was verified.
     pub checked: Checked,
     /// The first block after a restart, if there was one.
-    pub begun: Option<Begun>,
+    pub restart: Option<Restart>,
 }
 
 /// The first block after a restart with new members.
-pub struct Begun {
+pub struct Restart {
     /// The hash of its header. It must be the same on all new members.
     pub first_block: Hash,
     /// Whether the state was computed again from all blocks. If not, because a body was erased,
     /// indexes that no root covers were copied from the backup.
-    pub computed_anew: bool,
+    pub recomputed: bool,
 }
 
 /// Verifies the current database version against its certificate, and prepares it for a new member.
@@ -135,9 +135,9 @@ pub fn restore_state(
     restart: Option<&v1::SignedEntry>,
 ) -> io::Result<RestoredState> {
     let disk = versions.current().map_err(io::Error::other)?;
-    let state = StateStore::open(disk, &chain.id).map_err(rejected)?;
-    let epochs = cosign::held(chain, &state).map_err(rejected)?;
-    let certified = epochs.certify(certificate).map_err(rejected)?;
+    let state = StateStore::open(disk, &chain.id).map_err(invalid_data)?;
+    let epochs = cosign::stored_epochs(chain, &state).map_err(invalid_data)?;
+    let certified = epochs.certify(certificate).map_err(invalid_data)?;
     let checked = check_state(chain, &state, &certified)?;
     let height = certified.header().height;
     state
@@ -145,48 +145,51 @@ pub fn restore_state(
         .map_err(io::Error::other)?;
 
     // The certificate of the last block may add an epoch.
-    let epochs = cosign::held(chain, &state).map_err(rejected)?;
-    let position = position_of(&state).map_err(rejected)?;
+    let epochs = cosign::stored_epochs(chain, &state).map_err(invalid_data)?;
+    let position = position_of(&state).map_err(invalid_data)?;
     let place = apply::Place::of(certified.header());
     let at = position.last_applied.map(|last| place_of(&last));
     if at.unwrap_or_default().index < place.index {
-        return Err(rejected("Raft's position is before the certified block"));
+        return Err(invalid_data(
+            "Raft's position is before the certified block",
+        ));
     }
     let membership = position.membership.membership();
     let voters = membership.get_joint_config();
     let formed = !voters.is_empty();
     if formed
-        && !(strangers(membership, &epochs).is_empty() && Path::of(&epochs).reaches(&[], voters))
+        && !(unknown_nodes(membership, &epochs).is_empty()
+            && VoterHistory::of(&epochs).reaches(&[], voters))
     {
-        return Err(rejected(format!(
+        return Err(invalid_data(format!(
             "Raft's configuration is {membership}, to which no change of members leads"
         )));
     }
-    let mut evidence = state.list_equivocations().map_err(rejected)?;
+    let mut evidence = state.list_equivocations().map_err(invalid_data)?;
     evidence.retain(|(_, proof)| equivocation::verify(&chain.id, &epochs, proof).is_ok());
     state
         .replace_equivocations(&evidence)
         .map_err(io::Error::other)?;
-    let begun = restart.map(|entry| go_on(chain, versions, &state, &certified, entry));
+    let restart = restart.map(|entry| apply_restart(chain, versions, &state, &certified, entry));
     state.sync().map_err(io::Error::other)?;
     Ok(RestoredState {
         checked,
-        begun: begun.transpose()?,
+        restart: restart.transpose()?,
     })
 }
 
 /// Writes the block of a restart, and makes its members the voters. The Raft log begins after it,
 /// so it is the same on all new members.
-fn go_on(
+fn apply_restart(
     chain: &Chain,
     versions: &dyn DatabaseVersions,
     state: &StateStore,
     certified: &CertifiedCheckpoint,
     entry: &v1::SignedEntry,
-) -> io::Result<Begun> {
-    let computed_anew = compute_anew(chain, versions, state, certified.header().height)?;
-    let block = apply::restart(chain, state, &certified.to_proto(), entry).map_err(rejected)?;
-    let restart = epochs::restart_of(entry).map_err(rejected)?;
+) -> io::Result<Restart> {
+    let recomputed = recompute(chain, versions, state, certified.header().height)?;
+    let block = apply::restart(chain, state, &certified.to_proto(), entry).map_err(invalid_data)?;
+    let restart = epochs::restart_of(entry).map_err(invalid_data)?;
     let next = restart.next_members.unwrap_or_default().members;
     let voters: BTreeSet<u64> = next.iter().map(|member| member.raft_id).collect();
     let membership = Membership::new_with_defaults(vec![voters], []);
@@ -198,15 +201,15 @@ fn go_on(
     state
         .commit_block(&block.writes, &to_bytes(&position)?)
         .map_err(io::Error::other)?;
-    Ok(Begun {
+    Ok(Restart {
         first_block: block.header_hash,
-        computed_anew,
+        recomputed,
     })
 }
 
 /// Replaces `state` by one that was computed from its blocks. Otherwise, a member with an altered
 /// index in its backup would compute other headers than the rest.
-fn compute_anew(
+fn recompute(
     chain: &Chain,
     versions: &dyn DatabaseVersions,
     state: &StateStore,
@@ -217,7 +220,7 @@ fn compute_anew(
     ensure_genesis(chain, &made)?;
     if !Replay::new(chain, &made).blocks(state, 1..=height)? {
         drop(made);
-        versions.give_up();
+        versions.abort();
         return Ok(false);
     }
     let certificates = state.checkpoints_from(0, usize::MAX);

@@ -16,11 +16,11 @@ use cairn_storage::{Disk, Guarded, LogStore, SignGuard, StateStore};
 
 use crate::recovery::replay::{each_entry, position_of};
 use crate::secret;
-use crate::snapshot::verify::{check_certificates, rejected};
+use crate::snapshot::verify::{check_certificates, invalid_data};
 
 /// What an undamaged Raft log contains.
 #[derive(Debug, Clone)]
-pub struct RaftFound {
+pub struct RaftReport {
     /// The index of the first and of the last record.
     pub records: Option<RangeInclusive<u64>>,
     /// The last header that the node signed.
@@ -30,7 +30,7 @@ pub struct RaftFound {
 }
 
 /// What an undamaged state contains.
-pub struct LedgerFound {
+pub struct LedgerReport {
     /// What was verified.
     pub checked: Checked,
     /// The height of the last block.
@@ -40,12 +40,12 @@ pub struct LedgerFound {
 }
 
 /// Checks the whole Raft log.
-pub fn raft(disk: Arc<dyn Disk>) -> io::Result<RaftFound> {
+pub fn raft(disk: Arc<dyn Disk>) -> io::Result<RaftReport> {
     let log = Arc::new(LogStore::open(disk).map_err(io::Error::other)?);
     let guard = SignGuard::open(log.clone()).map_err(io::Error::other)?;
     let purged = log.purged().map_err(io::Error::other)?;
     let records = log.first_index().zip(log.last_index());
-    let found = RaftFound {
+    let found = RaftReport {
         records: records.map(|(first, last)| first..=last),
         guard: guard.held(),
         purged: purged.map(|(index, _)| index),
@@ -55,13 +55,13 @@ pub fn raft(disk: Arc<dyn Disk>) -> io::Result<RaftFound> {
 }
 
 /// Checks the whole state, and that it fits to the node's Raft log.
-pub fn ledger(chain: &Chain, raft: &RaftFound, state: &StateStore) -> io::Result<LedgerFound> {
-    let checked = foreign::check_own(chain, state, &secret()).map_err(rejected)?;
+pub fn ledger(chain: &Chain, raft: &RaftReport, state: &StateStore) -> io::Result<LedgerReport> {
+    let checked = foreign::check_own(chain, state, &secret()).map_err(invalid_data)?;
     check_certificates(&checked.epochs, state)?;
-    fits(raft, state)?;
-    let tip = apply::tip(state).map_err(rejected)?;
-    let certified = state.latest_checkpoint().map_err(rejected)?;
-    Ok(LedgerFound {
+    check_consistent(raft, state)?;
+    let tip = apply::tip(state).map_err(invalid_data)?;
+    let certified = state.latest_checkpoint().map_err(invalid_data)?;
+    Ok(LedgerReport {
         checked,
         height: tip.map_or(0, |tip| tip.header.height),
         certified: certified.map(|(height, _)| height),
@@ -70,21 +70,21 @@ pub fn ledger(chain: &Chain, raft: &RaftFound, state: &StateStore) -> io::Result
 
 /// Checks that a node with this Raft log can continue from `state`: the log has the entries that
 /// the state lacks, and the state does not contradict the last header that the node signed.
-pub fn fits(raft: &RaftFound, state: &StateStore) -> io::Result<()> {
+pub fn check_consistent(raft: &RaftReport, state: &StateStore) -> io::Result<()> {
     let position = position_of(state)?;
     let applied = position.last_applied.map_or(0, |last| last.index);
     if let Some(purged) = raft.purged.filter(|purged| applied < *purged) {
-        return Err(rejected(format!(
+        return Err(invalid_data(format!(
             "the state ends with entry {applied} of the Raft log, which begins behind entry {purged}"
         )));
     }
     let Some(signed) = raft.guard else {
         return Ok(());
     };
-    let ours = apply::header_at(state, signed.height).map_err(rejected)?;
+    let ours = apply::header_at(state, signed.height).map_err(invalid_data)?;
     let ours = ours.map(|header| checkpoint::header_hash(&header));
     if ours.is_some_and(|ours| ours != signed.hash) {
-        return Err(rejected(format!(
+        return Err(invalid_data(format!(
             "this node signed another block {} than the one in the state",
             signed.height
         )));

@@ -19,7 +19,7 @@ use openraft::type_config::alias::CommittedLeaderIdOf;
 use prost::Message as _;
 
 use crate::secret;
-use crate::snapshot::verify::rejected;
+use crate::snapshot::verify::invalid_data;
 use crate::types::{
     Entry, LogId, Position, StoredMembership, Types, from_bytes, place_of, to_bytes,
 };
@@ -27,7 +27,7 @@ use crate::types::{
 /// The size of the cache for the map.
 const CACHE_BYTES: usize = 64 << 20;
 /// How many bytes of the Raft log are read at a time.
-const PORTION: usize = 16 << 20;
+const READ_BYTES: usize = 16 << 20;
 
 /// The id of the Raft log entry that contained a block's proposal.
 pub(crate) fn log_id(place: Place) -> LogId {
@@ -51,11 +51,11 @@ pub(crate) fn each_entry(
     };
     let mut next = first.max(begin);
     while next <= last {
-        let read = log.read(next..last + 1, PORTION);
+        let read = log.read(next..last + 1, READ_BYTES);
         for (index, record) in read.map_err(io::Error::other)? {
             let entry: Entry = from_bytes(&record)?;
             if entry.log_id.index != index {
-                return Err(rejected(format!(
+                return Err(invalid_data(format!(
                     "record {index} of the Raft log contains another index"
                 )));
             }
@@ -125,10 +125,12 @@ impl<'a> Replay<'a> {
         })?;
         match reached {
             Some(hash) if hash == *expected => Ok(()),
-            Some(hash) => Err(rejected(format!(
+            Some(hash) => Err(invalid_data(format!(
                 "block {height} has the hash {hash}, but members certified {expected}"
             ))),
-            None => Err(rejected(format!("the Raft log ends before block {height}"))),
+            None => Err(invalid_data(format!(
+                "the Raft log ends before block {height}"
+            ))),
         }
     }
 
@@ -142,7 +144,7 @@ impl<'a> Replay<'a> {
         let membership = position_of(from)?.membership;
         for height in heights {
             let block = apply::read_block(from, height, Bodies::All).map_err(io::Error::other)?;
-            let block = block.ok_or_else(|| rejected(format!("block {height} is missing")))?;
+            let block = block.ok_or_else(|| invalid_data(format!("block {height} is missing")))?;
             let header = header::read(&self.chain.id, &block.header).map_err(io::Error::other)?;
             let proposal = block.proposal.unwrap_or_default();
             if proposal.entries.iter().any(is_erased) {
@@ -155,7 +157,7 @@ impl<'a> Replay<'a> {
             let proposal = Proposal::of(self.chain, proposal, &|_| true);
             let (hash, _) = self.apply(&proposal, &position)?;
             if hash != cairn_ledger::checkpoint::header_hash(&block.header) {
-                return Err(rejected(format!(
+                return Err(invalid_data(format!(
                     "block {height} has another hash when it is computed again"
                 )));
             }

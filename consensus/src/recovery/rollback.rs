@@ -26,16 +26,16 @@ use tokio::time::Instant;
 use crate::cosign::{CosignError, Cosigner, RollbackVerdict, gossip, others};
 use crate::network::{Lane, Network};
 use crate::peers::message_checks::MessageChecks;
-use crate::peers::request_kind::Kind;
+use crate::peers::request_kind::RequestKind;
 use crate::raft::handle::{RaftHandle, vote_for_nobody};
 use crate::types::place_of;
 
 /// The deadline for an answer, after which the member is asked again.
 const DEADLINE: Duration = Duration::from_secs(1);
 /// The pause before a member is asked again.
-const PAUSE: Duration = Duration::from_millis(100);
+const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// After this time, the log says that this node waits, and for which members.
-const PATIENCE: Duration = Duration::from_secs(10);
+const WARN_AFTER: Duration = Duration::from_secs(10);
 
 /// Asks the other members what this node voted for and signed.
 pub(crate) struct RollbackCheck {
@@ -58,7 +58,7 @@ fn needed(others: usize) -> usize {
 impl RollbackCheck {
     /// Asks the others, and then lets the node take part, or stops it.
     pub(crate) async fn run(self) {
-        let begun = Instant::now();
+        let started = Instant::now();
         let term = match self.ask().await {
             Ok(term) => term,
             Err(error) => return gossip::stop(&self.stopped, &error),
@@ -73,7 +73,7 @@ impl RollbackCheck {
         if let Err(error) = self.cosigner.begin() {
             return gossip::stop(&self.stopped, &error);
         }
-        let took = begun.elapsed();
+        let took = started.elapsed();
         tracing::info!(term, ?took, "this node takes part");
         self.ready.send_replace(true);
         self.raft.runtime_config().elect(true);
@@ -83,7 +83,7 @@ impl RollbackCheck {
     async fn ask(&self) -> Result<u64, CosignError> {
         let mut epochs = self.cosigner.epochs();
         let mut terms = BTreeMap::new();
-        let (begun, mut told) = (Instant::now(), false);
+        let (started, mut warned) = (Instant::now(), false);
         loop {
             let others: BTreeSet<u64> = {
                 let known = epochs.borrow_and_update();
@@ -110,7 +110,7 @@ impl RollbackCheck {
                         } else {
                             // The pause keeps a member that repeats such an answer from keeping
                             // this node busy.
-                            asked.push(self.answer_of(member, Some(PAUSE)));
+                            asked.push(self.answer_of(member, Some(RETRY_INTERVAL)));
                         }
                     }
                     // The members have changed, so the new ones must be asked.
@@ -118,8 +118,8 @@ impl RollbackCheck {
                         Ok(()) => break,
                         Err(_) => std::future::pending().await,
                     },
-                    () = tokio::time::sleep_until(begun + PATIENCE), if !told => {
-                        told = true;
+                    () = tokio::time::sleep_until(started + WARN_AFTER), if !warned => {
+                        warned = true;
                         tracing::warn!(
                             ?silent,
                             needed,
@@ -139,7 +139,8 @@ impl RollbackCheck {
         if let Some(pause) = after {
             tokio::time::sleep(pause).await;
         }
-        let request = Kind::RollbackCheck.frame(&v1::RollbackCheckRequest {}.encode_to_vec());
+        let request =
+            RequestKind::RollbackCheck.frame(&v1::RollbackCheckRequest {}.encode_to_vec());
         loop {
             let call = self.network.call(member, Lane::Control, request.clone());
             if let Ok(Ok(answer)) = tokio::time::timeout(DEADLINE, call).await
@@ -148,7 +149,7 @@ impl RollbackCheck {
             {
                 return (member, answer);
             }
-            tokio::time::sleep(PAUSE).await;
+            tokio::time::sleep(RETRY_INTERVAL).await;
         }
     }
 }

@@ -15,14 +15,14 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::{canonical, checkpoint, header};
 use cairn_proto::v1;
-use cairn_storage::database_versions::Of;
+use cairn_storage::database_versions::BackupSource;
 use cairn_storage::{DatabaseVersions, Disk, LogStore, StateStore};
 use openraft::EntryPayload;
 
 use crate::apply::applier::ensure_genesis;
 use crate::cosign;
 use crate::recovery::replay::{Replay, each_entry, position_of};
-use crate::snapshot::verify::rejected;
+use crate::snapshot::verify::invalid_data;
 
 /// The disks of a stopped node.
 pub struct Stopped<'a> {
@@ -51,7 +51,7 @@ impl<'a> Stopped<'a> {
     /// The newest certificate on this node's disks, with the height of its block.
     pub fn newest_certificate(&self) -> io::Result<Option<(u64, v1::Checkpoint)>> {
         let mut newest = self.state.latest_checkpoint().map_err(io::Error::other)?;
-        let epochs = cosign::held(self.chain, &self.state).map_err(io::Error::other)?;
+        let epochs = cosign::stored_epochs(self.chain, &self.state).map_err(io::Error::other)?;
         each_entry(&self.log, 0, |entry| {
             if let EntryPayload::Normal(payload) = entry.payload
                 && let Some(certificate) = Proposal::certificate_in(&payload.0)
@@ -67,29 +67,29 @@ impl<'a> Stopped<'a> {
 
     /// Makes a backup of the newest certified state, and returns its certificate. `None`: nothing
     /// was ever certified.
-    pub fn set_aside(&self) -> io::Result<Option<v1::Checkpoint>> {
+    pub fn stage_backup(&self) -> io::Result<Option<v1::Checkpoint>> {
         let Some((height, certificate)) = self.newest_certificate()? else {
             return Ok(None);
         };
         let tip = apply::tip(&self.state).map_err(io::Error::other)?;
         if tip.is_some_and(|tip| tip.header.height == height) {
-            let aside = self.versions.set_aside(Of::Current);
-            aside.map_err(io::Error::other)?;
+            let staged = self.versions.stage_backup(BackupSource::Current);
+            staged.map_err(io::Error::other)?;
             return Ok(Some(certificate));
         }
         let made = self.begin_at(height, &certificate);
-        let aside = made.and_then(|_| {
-            let aside = self.versions.set_aside(Of::Begun);
-            aside.map_err(io::Error::other)
+        let staged = made.and_then(|_| {
+            let staged = self.versions.stage_backup(BackupSource::Begun);
+            staged.map_err(io::Error::other)
         });
-        self.versions.give_up();
-        aside.map(|()| Some(certificate))
+        self.versions.abort();
+        staged.map(|()| Some(certificate))
     }
 
     /// Begins a database version with the state right after the block of a certificate.
     pub fn begin_at(&self, height: u64, certificate: &v1::Checkpoint) -> io::Result<StateStore> {
         let expected = checkpoint::header_hash(&certificate.header);
-        let kept = self.versions.kept().map_err(io::Error::other)?;
+        let kept = self.versions.snapshots().map_err(io::Error::other)?;
         let disk = match kept.iter().rfind(|(kept, _)| *kept <= height) {
             Some((kept, _)) => self.versions.begin_from(*kept),
             None => self.versions.begin(),
@@ -130,7 +130,7 @@ impl<'a> Stopped<'a> {
         if replay.blocks(&self.state, from + 1..=height)? {
             return Ok(());
         }
-        Err(rejected(format!(
+        Err(invalid_data(format!(
             "the state right after block {height} cannot be made again: a body that it needs was erased, and the \
              Raft log begins later. Take another member's node, or an earlier backup"
         )))

@@ -12,28 +12,30 @@ use tokio::time::Instant;
 
 use super::{Snapshots, StoredSnapshot};
 use crate::locked;
-use crate::threads::{Io, off_thread};
+use crate::threads::{Io, run_blocking};
 use crate::types::{Position, from_bytes, place_of};
 
 /// Before a snapshot is sent, a new one is made if the newest one is behind by this fraction of the
 /// normal interval between snapshots. Blocks after the snapshot take the receiver some twenty times
 /// as long as blocks in it. The fraction is not smaller, because each new snapshot also shortens
 /// the Raft log that is kept.
-const FRESH_PART: u64 = 8;
+const FRESH_DIVISOR: u64 = 8;
 /// How long to wait for the new snapshot before the newest existing one is sent. A busy ledger
 /// certifies several checkpoints per second.
-const FRESH_WITHIN: Duration = Duration::from_secs(2);
+const FRESH_TIMEOUT: Duration = Duration::from_secs(2);
 /// The interval between two checks for it.
-const FRESH_LOOK: Duration = Duration::from_millis(20);
+const FRESH_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 impl Snapshots {
     /// Makes a snapshot of the current state, if its newest block is certified.
-    pub(super) fn of_certified_tip(&self, height: u64) -> io::Result<()> {
+    pub(super) fn snapshot_certified_tip(&self, height: u64) -> io::Result<()> {
         let certificate = self.store.checkpoint_at(height).map_err(io::Error::other)?;
         let position = self.store.applied().map_err(io::Error::other)?;
         if let (Some(certificate), Some(position)) = (certificate, position) {
-            self.versions.keep(height).map_err(io::Error::other)?;
-            locked(&self.inner).begun();
+            self.versions
+                .create_snapshot(height)
+                .map_err(io::Error::other)?;
+            locked(&self.inner).reset_counters();
             self.certified(height, from_bytes(&position)?, certificate)?;
             self.made.notify_one();
             tracing::info!(height, "a snapshot of the state was made");
@@ -42,8 +44,8 @@ impl Snapshots {
     }
 
     /// Prevents changes of the state while the guard is held.
-    pub(crate) fn still(&self) -> MutexGuard<'_, ()> {
-        locked(&self.still)
+    pub(crate) fn lock_state(&self) -> MutexGuard<'_, ()> {
+        locked(&self.state_lock)
     }
 
     /// The newest snapshot, at least `known`. If many blocks came since, it waits for a new one.
@@ -52,29 +54,29 @@ impl Snapshots {
         known: &Arc<StoredSnapshot>,
         io: Io,
     ) -> io::Result<Arc<StoredSnapshot>> {
-        let until = Instant::now() + FRESH_WITHIN;
+        let until = Instant::now() + FRESH_TIMEOUT;
         while Instant::now() < until {
             {
                 let inner = &mut *locked(&self.inner);
                 let rules = &self.rules;
-                let stale = inner.blocks >= rules.every_blocks.div_ceil(FRESH_PART)
-                    || inner.bytes >= rules.every_bytes.div_ceil(FRESH_PART);
+                let stale = inner.blocks >= rules.every_blocks.div_ceil(FRESH_DIVISOR)
+                    || inner.bytes >= rules.every_bytes.div_ceil(FRESH_DIVISOR);
                 inner.wanted = stale;
                 if !stale && inner.pending.is_none() {
                     break;
                 }
             }
             let snapshots = self.clone();
-            off_thread(io, move || snapshots.of_resting_tip()).await?;
-            tokio::time::sleep(FRESH_LOOK).await;
+            run_blocking(io, move || snapshots.snapshot_idle_tip()).await?;
+            tokio::time::sleep(FRESH_POLL_INTERVAL).await;
         }
         Ok(self.newest().unwrap_or_else(|| known.clone()))
     }
 
     /// Makes a snapshot of the current state, if its newest block is certified and the newest
     /// snapshot is older.
-    pub(super) fn of_resting_tip(&self) -> io::Result<()> {
-        let _still = self.still();
+    pub(super) fn snapshot_idle_tip(&self) -> io::Result<()> {
+        let _state_lock = self.lock_state();
         let tip = apply::tip(&*self.store).map_err(io::Error::other)?;
         let Some(header) = tip.map(|tip| tip.header) else {
             return Ok(());
@@ -84,13 +86,13 @@ impl Snapshots {
         // Not every log entry makes a block, and the position of a snapshot must be that of its
         // block.
         let place = position.last_applied.map(|last| place_of(&last));
-        let rests = place == Some(Place::of(&header));
+        let is_idle = place == Some(Place::of(&header));
         let known = self
             .newest()
             .is_some_and(|snapshot| snapshot.height >= header.height);
-        if !rests || known || locked(&self.inner).pending.is_some() {
+        if !is_idle || known || locked(&self.inner).pending.is_some() {
             return Ok(());
         }
-        self.of_certified_tip(header.height)
+        self.snapshot_certified_tip(header.height)
     }
 }

@@ -117,7 +117,7 @@ struct Inner {
 
 impl Inner {
     /// Resets the counters, because a snapshot is being made.
-    fn begun(&mut self) {
+    fn reset_counters(&mut self) {
         (self.blocks, self.bytes, self.wanted) = (0, 0, false);
     }
 }
@@ -128,7 +128,7 @@ pub(crate) struct Snapshots {
     store: Arc<StateStore>,
     rules: SnapshotRules,
     /// Held while the state changes.
-    still: Mutex<()>,
+    state_lock: Mutex<()>,
     inner: Mutex<Inner>,
     /// Notified when a snapshot was made, whether or not it waits for its certificate.
     pub(crate) made: Notify,
@@ -142,7 +142,7 @@ pub(crate) fn meta_of(position: &Position) -> SnapshotMeta {
 }
 
 impl Snapshots {
-    /// Reads the snapshots on disk. If the Raft log is purged up to the index `gone`, a snapshot
+    /// Reads the snapshots on disk. If the Raft log is purged up to the index `purged`, a snapshot
     /// must reach it. After an install that was interrupted just before its end, there are only
     /// older ones. These are removed: a member that installed one would not find the log after it,
     /// and Raft expects no snapshot below the purged log.
@@ -150,10 +150,10 @@ impl Snapshots {
         versions: Arc<dyn DatabaseVersions>,
         store: Arc<StateStore>,
         rules: SnapshotRules,
-        gone: Option<u64>,
+        purged: Option<u64>,
     ) -> io::Result<Self> {
         let mut snapshots = Vec::new();
-        for (height, note) in versions.kept().map_err(io::Error::other)? {
+        for (height, note) in versions.snapshots().map_err(io::Error::other)? {
             let note: Note = from_bytes(&note)?;
             let certificate = v1::Checkpoint::decode(&note.certificate[..]);
             let snapshot = StoredSnapshot {
@@ -161,13 +161,13 @@ impl Snapshots {
                 meta: meta_of(&note.position),
                 certificate: certificate.map_err(io::Error::other)?,
             };
-            if gone.is_some_and(|gone| snapshot.index() < gone) {
+            if purged.is_some_and(|purged| snapshot.index() < purged) {
                 tracing::info!(
                     height,
-                    ?gone,
+                    ?purged,
                     "a snapshot from before the purged log is removed"
                 );
-                versions.forget(height).map_err(io::Error::other)?;
+                versions.remove_snapshot(height).map_err(io::Error::other)?;
             } else {
                 snapshots.push(Arc::new(snapshot));
             }
@@ -179,7 +179,7 @@ impl Snapshots {
             versions,
             store,
             rules,
-            still: Mutex::default(),
+            state_lock: Mutex::default(),
             inner: Mutex::new(Inner {
                 blocks: height.saturating_sub(newest),
                 snapshots,
@@ -187,8 +187,8 @@ impl Snapshots {
             }),
             made: Notify::new(),
         };
-        if gone.is_some() && snapshots.newest().is_none() {
-            snapshots.of_resting_tip()?;
+        if purged.is_some() && snapshots.newest().is_none() {
+            snapshots.snapshot_idle_tip()?;
             // Otherwise the next checkpoint makes one.
             locked(&snapshots.inner).wanted = snapshots.newest().is_none();
         }
@@ -213,10 +213,10 @@ impl Snapshots {
             if !header.checkpoint || !due || inner.pending.is_some() {
                 return Ok(());
             }
-            inner.begun();
+            inner.reset_counters();
         }
         self.versions
-            .keep(header.height)
+            .create_snapshot(header.height)
             .map_err(io::Error::other)?;
         tracing::info!(height = header.height, "a snapshot of the state was made");
         locked(&self.inner).pending = Some((header.height, position.clone()));
@@ -256,7 +256,9 @@ impl Snapshots {
             let inner = &mut *locked(&self.inner);
             inner.pending = None;
             inner.blocks = self.rules.every_blocks;
-            self.versions.forget(height).map_err(io::Error::other)?;
+            self.versions
+                .remove_snapshot(height)
+                .map_err(io::Error::other)?;
         }
         Ok(())
     }
@@ -272,7 +274,7 @@ impl Snapshots {
             certificate: certificate.encode_to_vec(),
         })?;
         self.versions
-            .note(height, &note)
+            .put_note(height, &note)
             .map_err(io::Error::other)?;
         let inner = &mut *locked(&self.inner);
         inner.pending = None;
@@ -291,7 +293,7 @@ impl Snapshots {
             .extract_if(.., |snapshot| Arc::strong_count(snapshot) == 1)
         {
             self.versions
-                .forget(snapshot.height)
+                .remove_snapshot(snapshot.height)
                 .map_err(io::Error::other)?;
         }
         Ok(())
@@ -306,18 +308,22 @@ impl Snapshots {
     ) -> io::Result<()> {
         let pending = locked(&self.inner).pending.take();
         if let Some((pending, _)) = pending {
-            self.versions.forget(pending).map_err(io::Error::other)?;
+            self.versions
+                .remove_snapshot(pending)
+                .map_err(io::Error::other)?;
         }
         let known = locked(&self.inner)
             .snapshots
             .iter()
             .any(|snapshot| snapshot.height == height);
         if !known {
-            self.versions.keep(height).map_err(io::Error::other)?;
+            self.versions
+                .create_snapshot(height)
+                .map_err(io::Error::other)?;
             self.certified(height, position, certificate)?;
         }
         let inner = &mut *locked(&self.inner);
-        inner.begun();
+        inner.reset_counters();
         inner.installs += 1;
         Ok(())
     }
@@ -343,7 +349,7 @@ impl Snapshots {
 
     /// A snapshot for openraft when it requires one: the newest one, or a position for which one is
     /// awaited.
-    pub(crate) fn insist(&self, position: &Position) -> RaftSnapshot {
+    pub(crate) fn snapshot_or_placeholder(&self, position: &Position) -> RaftSnapshot {
         if let Some(snapshot) = self.snapshot() {
             return snapshot;
         }

@@ -18,13 +18,13 @@ fn position(index: u64) -> Position {
 }
 
 fn note(versions: &SimDatabaseVersions, height: u64, index: u64) {
-    versions.keep(height).unwrap();
+    versions.create_snapshot(height).unwrap();
     let note = Note {
         position: position(index),
         certificate: Vec::new(),
     };
     let note = to_bytes(&note).unwrap();
-    versions.note(height, &note).unwrap();
+    versions.put_note(height, &note).unwrap();
 }
 
 /// The power fails after an install has replaced the state, and before the new state has a
@@ -32,7 +32,7 @@ fn note(versions: &SimDatabaseVersions, height: u64, index: u64) {
 #[test]
 fn no_snapshot_from_before_the_purged_log_is_offered_after_an_interrupted_install() {
     let ledger = fixture::Ledger::new(3, None);
-    for (gone, left) in [(None, vec![2, 5]), (Some(12), vec![5]), (Some(40), vec![])] {
+    for (purged, left) in [(None, vec![2, 5]), (Some(12), vec![5]), (Some(40), vec![])] {
         let versions = SimDatabaseVersions::new();
         let disk = versions.current().unwrap();
         let store = Arc::new(StateStore::open(disk, &ledger.chain.id).unwrap());
@@ -42,12 +42,18 @@ fn no_snapshot_from_before_the_purged_log_is_offered_after_an_interrupted_instal
 
         let disks = Arc::new(versions.clone());
         let rules = SnapshotRules::default();
-        let snapshots = Snapshots::open(disks, store, rules, gone).unwrap();
-        let kept: Vec<u64> = versions.kept().unwrap().iter().map(|k| k.0).collect();
-        assert_eq!(kept, left, "{gone:?}");
+        let snapshots = Snapshots::open(disks, store, rules, purged).unwrap();
+        let kept: Vec<u64> = versions.snapshots().unwrap().iter().map(|k| k.0).collect();
+        assert_eq!(kept, left, "{purged:?}");
         // The position that Raft gets at its start reaches the purged log.
-        let told = snapshots.insist(&position(40)).meta.last_log_id;
-        assert!(told.map(|id| id.index) >= gone, "{told:?}, {gone:?}");
+        let offered = snapshots
+            .snapshot_or_placeholder(&position(40))
+            .meta
+            .last_log_id;
+        assert!(
+            offered.map(|id| id.index) >= purged,
+            "{offered:?}, {purged:?}"
+        );
     }
 }
 
@@ -65,7 +71,7 @@ fn the_log_may_be_purged_below_the_older_of_two_snapshots_however_they_were_made
     let snapshots = Snapshots::open(disks, store, SnapshotRules::default(), None).unwrap();
     assert_eq!(snapshots.settle().unwrap(), None);
     let certified = |height, index| {
-        versions.keep(height).unwrap();
+        versions.create_snapshot(height).unwrap();
         let certificate = v1::Checkpoint::default();
         snapshots
             .certified(height, position(index), certificate)

@@ -18,9 +18,9 @@ use crate::secret;
 use crate::types::{Position, SnapshotMeta, from_bytes};
 
 /// How many certificates are read at a time.
-const PORTION: usize = 256;
+const PAGE_SIZE: usize = 256;
 
-pub(crate) fn rejected(detail: impl ToString) -> io::Error {
+pub(crate) fn invalid_data(detail: impl ToString) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, detail.to_string())
 }
 
@@ -32,13 +32,13 @@ pub(crate) fn check(
     meta: &SnapshotMeta,
     own: &StateStore,
 ) -> io::Result<()> {
-    let state = StateStore::open(disk.clone(), &chain.id).map_err(rejected)?;
-    let position: Option<Position> = match state.applied().map_err(rejected)? {
+    let state = StateStore::open(disk.clone(), &chain.id).map_err(invalid_data)?;
+    let position: Option<Position> = match state.applied().map_err(invalid_data)? {
         Some(bytes) => Some(from_bytes(&bytes)?),
         None => None,
     };
     if position.as_ref().map(meta_of).as_ref() != Some(meta) {
-        return Err(rejected(
+        return Err(invalid_data(
             "Raft's position in the snapshot differs from the offered one",
         ));
     }
@@ -66,7 +66,7 @@ pub(crate) fn check_state(
     state: &StateStore,
     certified: &CertifiedCheckpoint,
 ) -> io::Result<Checked> {
-    let checked = foreign::check(chain, state, certified, &secret()).map_err(rejected)?;
+    let checked = foreign::check(chain, state, certified, &secret()).map_err(invalid_data)?;
     check_certificates(&checked.epochs, state)?;
     Ok(checked)
 }
@@ -75,17 +75,19 @@ pub(crate) fn check_state(
 pub(crate) fn check_certificates(epochs: &Epochs, state: &StateStore) -> io::Result<()> {
     let mut from = 0;
     loop {
-        let portion = state.checkpoints_from(from, PORTION).map_err(rejected)?;
-        let Some((last, _)) = portion.last() else {
+        let page = state
+            .checkpoints_from(from, PAGE_SIZE)
+            .map_err(invalid_data)?;
+        let Some((last, _)) = page.last() else {
             return Ok(());
         };
         from = last + 1;
-        for (height, proto) in portion {
+        for (height, proto) in page {
             let certified = epochs.certify(&proto);
-            let hash = certified.map_err(rejected)?.header_hash();
-            let ours = apply::header_at(state, height).map_err(rejected)?;
+            let hash = certified.map_err(invalid_data)?.header_hash();
+            let ours = apply::header_at(state, height).map_err(invalid_data)?;
             if ours.map(|ours| checkpoint::header_hash(&ours)) != Some(hash) {
-                return Err(rejected(format!(
+                return Err(invalid_data(format!(
                     "the certificate at height {height} belongs to another block"
                 )));
             }

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use bytes::Bytes;
 
-use crate::database_versions::{ASIDE, CopyFile, DatabaseVersions, Of};
+use crate::database_versions::{BACKUP_FOLDER, BackupSource, DatabaseVersions, SnapshotFile};
 use crate::disk::{Disk, DiskError};
 use crate::rocks::files::{io_error, make_folder, remove_folder, sync_folder, write_durably};
 use crate::rocks::open::OpenDb;
@@ -131,7 +131,7 @@ impl RocksDatabaseVersions {
         });
     }
 
-    fn copy(&self, height: u64) -> PathBuf {
+    fn snapshot_folder(&self, height: u64) -> PathBuf {
         self.folder.join(KEPT).join(height.to_string())
     }
 
@@ -167,15 +167,15 @@ impl DatabaseVersions for RocksDatabaseVersions {
         write_pointer(&self.folder, number)?;
         let (before, old) = std::mem::replace(&mut open.current, (number, Arc::clone(&disk)));
         open.dropped.push((before, old.users()));
-        self.memory.give_way_to(&memory);
+        self.memory.shrink_for(&memory);
         Ok(disk)
     }
 
-    fn give_up(&self) {
+    fn abort(&self) {
         self.drop_begun(&mut self.opened());
     }
 
-    fn free(&self) -> Result<u64, DiskError> {
+    fn free_bytes(&self) -> Result<u64, DiskError> {
         let stat = rustix::fs::statvfs(&self.folder);
         let stat = stat.map_err(|error| {
             io_error("asking how much space is left", &self.folder)(error.into())
@@ -183,20 +183,20 @@ impl DatabaseVersions for RocksDatabaseVersions {
         Ok(stat.f_bavail.saturating_mul(stat.f_frsize))
     }
 
-    fn keep(&self, height: u64) -> Result<(), DiskError> {
-        self.forget(height)?;
+    fn create_snapshot(&self, height: u64) -> Result<(), DiskError> {
+        self.remove_snapshot(height)?;
         let kept = self.folder.join(KEPT);
         make_folder(&kept)?;
         let current = Arc::clone(&self.opened().current.1);
-        current.checkpoint(&self.copy(height))?;
+        current.checkpoint(&self.snapshot_folder(height))?;
         sync_folder(&kept)
     }
 
-    fn note(&self, height: u64, note: &[u8]) -> Result<(), DiskError> {
+    fn put_note(&self, height: u64, note: &[u8]) -> Result<(), DiskError> {
         write_durably(&self.note_of(height), note)
     }
 
-    fn kept(&self) -> Result<Vec<(u64, Bytes)>, DiskError> {
+    fn snapshots(&self) -> Result<Vec<(u64, Bytes)>, DiskError> {
         let mut kept = Vec::new();
         for height in versions(&self.folder.join(KEPT))? {
             let path = self.note_of(height);
@@ -210,7 +210,7 @@ impl DatabaseVersions for RocksDatabaseVersions {
         Ok(kept)
     }
 
-    fn forget(&self, height: u64) -> Result<(), DiskError> {
+    fn remove_snapshot(&self, height: u64) -> Result<(), DiskError> {
         // The note goes first: an incomplete snapshot must not have one.
         let note = self.note_of(height);
         match fs::remove_file(&note) {
@@ -218,16 +218,16 @@ impl DatabaseVersions for RocksDatabaseVersions {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
             Err(error) => return Err(io_error("removing a snapshot's note", &note)(error)),
         }
-        remove_folder(&self.copy(height))
+        remove_folder(&self.snapshot_folder(height))
     }
 
-    fn files(&self, height: u64) -> Result<Vec<CopyFile>, DiskError> {
-        let folder = self.copy(height);
+    fn files(&self, height: u64) -> Result<Vec<SnapshotFile>, DiskError> {
+        let folder = self.snapshot_folder(height);
         let failed = io_error("listing a snapshot", &folder);
         let mut files = Vec::new();
         for entry in fs::read_dir(&folder).map_err(&failed)? {
             let entry = entry.map_err(&failed)?;
-            files.push(CopyFile {
+            files.push(SnapshotFile {
                 name: entry.file_name().to_string_lossy().into_owned(),
                 bytes: entry.metadata().map_err(&failed)?.len(),
             });
@@ -243,7 +243,7 @@ impl DatabaseVersions for RocksDatabaseVersions {
         offset: u64,
         most: usize,
     ) -> Result<Bytes, DiskError> {
-        let path = self.copy(height).join(name);
+        let path = self.snapshot_folder(height).join(name);
         let failed = io_error("reading a snapshot", &path);
         let file = File::open(&path).map_err(&failed)?;
         let len = file.metadata().map_err(&failed)?.len();
@@ -253,25 +253,28 @@ impl DatabaseVersions for RocksDatabaseVersions {
         Ok(bytes.into())
     }
 
-    fn set_aside(&self, of: Of) -> Result<(), DiskError> {
-        let aside = self.folder.join(ASIDE);
-        remove_folder(&aside)?;
-        let height = match of {
-            Of::Current => {
+    fn stage_backup(&self, source: BackupSource) -> Result<(), DiskError> {
+        let backup = self.folder.join(BACKUP_FOLDER);
+        remove_folder(&backup)?;
+        let height = match source {
+            BackupSource::Current => {
                 let current = Arc::clone(&self.opened().current.1);
-                return current.checkpoint(&aside);
+                return current.checkpoint(&backup);
             }
-            Of::Begun => {
+            BackupSource::Begun => {
                 return match &self.opened().begun {
-                    Some((_, Begun::Disk(disk, _))) => disk.checkpoint(&aside),
+                    Some((_, Begun::Disk(disk, _))) => disk.checkpoint(&backup),
                     _ => Err(not_begun()),
                 };
             }
-            Of::Kept(height) => height,
+            BackupSource::Kept(height) => height,
         };
-        fs::create_dir(&aside).map_err(io_error("making a folder for a backup", &aside))?;
+        fs::create_dir(&backup).map_err(io_error("making a folder for a backup", &backup))?;
         for file in self.files(height)? {
-            let (from, to) = (self.copy(height).join(&file.name), aside.join(&file.name));
+            let (from, to) = (
+                self.snapshot_folder(height).join(&file.name),
+                backup.join(&file.name),
+            );
             fs::hard_link(&from, &to).map_err(io_error("linking a snapshot", &to))?;
         }
         Ok(())
@@ -283,13 +286,16 @@ impl DatabaseVersions for RocksDatabaseVersions {
         let number = self.opened().begun.as_ref().map(|(number, _)| *number);
         let folder = self.folder.join(number.ok_or_else(not_begun)?.to_string());
         for file in &files {
-            let (from, to) = (self.copy(height).join(&file.name), folder.join(&file.name));
+            let (from, to) = (
+                self.snapshot_folder(height).join(&file.name),
+                folder.join(&file.name),
+            );
             fs::copy(&from, &to).map_err(io_error("copying a snapshot", &to))?;
         }
         self.received()
     }
 
-    fn receive(&self, files: &[CopyFile]) -> Result<(), DiskError> {
+    fn receive(&self, files: &[SnapshotFile]) -> Result<(), DiskError> {
         if let Some(file) = files.iter().find(|file| !file.is_plain()) {
             return Err(not_plain(&file.name));
         }
@@ -330,7 +336,7 @@ impl DatabaseVersions for RocksDatabaseVersions {
                 .map_err(io_error("syncing a received file", &path))?;
         }
         sync_folder(&folder)?;
-        let memory = Memory::apart();
+        let memory = Memory::separate();
         let disk = Arc::new(open_version(&self.folder, number, &memory)?);
         open.begun = Some((number, Begun::Disk(Arc::clone(&disk), memory)));
         Ok(disk)

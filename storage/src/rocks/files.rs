@@ -33,7 +33,7 @@ pub(crate) fn write_durably(path: &Path, bytes: &[u8]) -> Result<(), DiskError> 
     file.write_all(bytes).map_err(&failed)?;
     file.sync_all().map_err(&failed)?;
     fs::rename(&new, path).map_err(&failed)?;
-    sync_folder(above(path))
+    sync_folder(parent(path))
 }
 
 /// Creates a folder and its missing parents, durably.
@@ -41,13 +41,13 @@ pub(crate) fn make_folder(folder: &Path) -> Result<(), DiskError> {
     if folder.is_dir() {
         return Ok(());
     }
-    make_folder(above(folder))?;
+    make_folder(parent(folder))?;
     fs::create_dir(folder).map_err(io_error("making a folder", folder))?;
-    sync_folder(above(folder))
+    sync_folder(parent(folder))
 }
 
 /// The parent folder.
-fn above(path: &Path) -> &Path {
+fn parent(path: &Path) -> &Path {
     match path.parent() {
         Some(folder) if !folder.as_os_str().is_empty() => folder,
         _ => Path::new("."),

@@ -110,12 +110,12 @@ impl Memory {
     /// A separate cache for a database whose files come from another node. RocksDB identifies a
     /// cached block by an id in the table's own file, so a received file with the same id as one of
     /// ours would answer reads of ours.
-    pub(crate) fn apart() -> Self {
+    pub(crate) fn separate() -> Self {
         Self(Cache::new_lru_cache(SMALL_CACHE_BYTES))
     }
 
     /// Makes `ledger` the cache of the state, and leaves this one to the Raft log.
-    pub(crate) fn give_way_to(&self, ledger: &Memory) {
+    pub(crate) fn shrink_for(&self, ledger: &Memory) {
         self.0.clone().set_capacity(SMALL_CACHE_BYTES);
         // Resized last, because both may be the same cache.
         ledger.0.clone().set_capacity(BLOCK_CACHE_BYTES);
@@ -221,11 +221,11 @@ impl RocksDisk {
             Purpose::RaftLog => Some(Mutex::new(TailMarker::open(path, latch.clone())?)),
             Purpose::Ledger => None,
         };
-        wal_gaps::expose(path)?;
+        wal_gaps::mark_gaps(path)?;
         let mut options = options(purpose, memory);
         // Flushes and compactions run at low CPU priority. If they fall far behind, writes wait for
         // them.
-        let mut env = Env::new().map_err(|error| typed("asking for threads", path, &error))?;
+        let mut env = Env::new().map_err(|error| disk_error("asking for threads", path, &error))?;
         env.lower_thread_pool_cpu_priority();
         env.lower_high_priority_thread_pool_cpu_priority();
         options.set_env(&env);
@@ -239,11 +239,11 @@ impl RocksDisk {
                     path: path.to_path_buf(),
                 };
             }
-            typed("opening the database", path, &error)
+            disk_error("opening the database", path, &error)
         })?;
         // The binding has no setter for this one.
         db.set_options(&[REWRITE_AFTER])
-            .map_err(|error| typed("setting an option of the database", path, &error))?;
+            .map_err(|error| disk_error("setting an option of the database", path, &error))?;
         Ok(Self {
             db: Arc::new(OpenDb::new(db)),
             path: path.to_path_buf(),
@@ -311,7 +311,7 @@ impl Disk for RocksDisk {
         }
         if let Some(marker) = self.marker() {
             // Stored in the write-ahead log only; reads never see it.
-            rocks.put_log_data(marker.carried());
+            rocks.put_log_data(marker.embedded());
         }
         let mut options = WriteOptions::default();
         options.set_sync(durability == Durability::Synced);
@@ -320,7 +320,7 @@ impl Disk for RocksDisk {
         self.latch.guard(|| {
             self.db
                 .write_opt(rocks, &options)
-                .map_err(|error| typed("writing", &self.path, &error))
+                .map_err(|error| disk_error("writing", &self.path, &error))
         })
     }
 
@@ -328,7 +328,7 @@ impl Disk for RocksDisk {
         self.latch.guard(|| {
             self.db
                 .flush_wal(true)
-                .map_err(|error| typed("syncing the write-ahead log", &self.path, &error))
+                .map_err(|error| disk_error("syncing the write-ahead log", &self.path, &error))
         })
     }
 
@@ -343,7 +343,7 @@ impl Disk for RocksDisk {
     fn checkpoint(&self, path: &Path) -> Result<(), DiskError> {
         rocksdb::checkpoint::Checkpoint::new(&**self.db)
             .and_then(|checkpoint| checkpoint.create_checkpoint(path))
-            .map_err(|error| typed("making a checkpoint folder", path, &error))
+            .map_err(|error| disk_error("making a checkpoint folder", path, &error))
     }
 
     fn approximate_bytes(&self) -> Result<u64, DiskError> {
@@ -355,7 +355,7 @@ impl Disk for RocksDisk {
             let bytes = self
                 .db
                 .property_int_value(name)
-                .map_err(|error| typed("asking for a size", &self.path, &error))?;
+                .map_err(|error| disk_error("asking for a size", &self.path, &error))?;
             total = total.saturating_add(bytes.unwrap_or(0));
         }
         Ok(total)
@@ -439,7 +439,7 @@ impl Reader<'_> {
     }
 
     fn failed(&self, error: &rocksdb::Error) -> DiskError {
-        typed("reading", self.path, error)
+        disk_error("reading", self.path, error)
     }
 
     fn get(&self, key: &[u8]) -> Result<Option<Bytes>, DiskError> {
@@ -534,8 +534,8 @@ impl Reader<'_> {
 
 /// Upper bound of an operation's size in RocksDB's batch: type, two lengths, key and value.
 fn encoded_len(op: &Op<'_>) -> usize {
-    const BESIDE: usize = 12;
-    BESIDE
+    const OVERHEAD: usize = 12;
+    OVERHEAD
         + match op {
             Op::Put { key, value } => key.len() + value.len(),
             Op::Delete { key } => key.len(),
@@ -548,7 +548,7 @@ fn copied(slice: DBPinnableSlice<'_>) -> Bytes {
 }
 
 /// Converts RocksDB's errors, which are only text, into typed ones.
-fn typed(doing: &'static str, path: &Path, error: &rocksdb::Error) -> DiskError {
+fn disk_error(doing: &'static str, path: &Path, error: &rocksdb::Error) -> DiskError {
     let detail = error.as_ref().to_owned();
     if detail.contains("No space left on device") || detail.contains("Disk quota exceeded") {
         return DiskError::Full { detail };

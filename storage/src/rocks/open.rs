@@ -48,10 +48,10 @@ impl Drop for Counted {
     }
 }
 
-/// Waits up to `patience` until every database of this process is closed, and returns how many are
+/// Waits up to `timeout` until every database of this process is closed, and returns how many are
 /// still open. The caller must have dropped its own handles.
-pub fn wait_until_closed(patience: Duration) -> usize {
+pub fn wait_until_closed(timeout: Duration) -> usize {
     let open = OPEN.lock().unwrap_or_else(PoisonError::into_inner);
-    let waited = CLOSED.wait_timeout_while(open, patience, |open| *open > 0);
+    let waited = CLOSED.wait_timeout_while(open, timeout, |open| *open > 0);
     *waited.unwrap_or_else(PoisonError::into_inner).0
 }

@@ -7,7 +7,7 @@
 //!   that a torn write damages only one. If the process dies, the kernel still has the newest
 //!   marker. For a power loss, a thread syncs the file soon after each change. No request waits for
 //!   it, because a second sync per answer would double the latency.
-//! - **Every write of the log** contains the newest marker ([`TailMarker::carried`]). So the
+//! - **Every write of the log** contains the newest marker ([`TailMarker::embedded`]). So the
 //!   write-ahead log itself shows that an earlier, damaged write was synced, even if the file is
 //!   old after a power loss. [`TailMarker::open`] looks for these copies before RocksDB replays the
 //!   log and removes its files.
@@ -37,9 +37,9 @@ use crate::rocks::wal_gaps::{self, BLOCK, HEADER};
 use crate::seal;
 
 /// Minimum pause between two syncs of the file.
-const REST: Duration = Duration::from_millis(50);
+const SYNC_PAUSE: Duration = Duration::from_millis(50);
 /// On a slow disk the pause is longer: this many times the duration of the last sync.
-const REST_FACTOR: u32 = 10;
+const SYNC_PAUSE_FACTOR: u32 = 10;
 /// Distance of the slots: each is on its own page, so that a torn page damages only one.
 const SLOT_STRIDE: u64 = 4096;
 /// The largest marker. The log store uses 16 bytes.
@@ -66,7 +66,7 @@ pub(crate) struct TailMarker {
     count: u64,
     newest: Option<Bytes>,
     /// The label and the newest slot, as contained in writes.
-    carried: Vec<u8>,
+    embedded: Vec<u8>,
     /// Wakes the thread that syncs the file. The thread starts with the first buffered marker.
     unsynced: Option<SyncSender<()>>,
     latch: Latch,
@@ -123,7 +123,7 @@ impl TailMarker {
             label,
             count,
             newest: newest.map(|(_, marker)| marker),
-            carried: Vec::new(),
+            embedded: Vec::new(),
             unsynced: None,
             latch,
         };
@@ -131,7 +131,7 @@ impl TailMarker {
             marker.count = in_log;
             marker.set(&bytes, Durability::Synced)?;
         } else if let Some(newest) = marker.newest.clone() {
-            marker.carry(&encode(count, &newest)?);
+            marker.embed(&encode(count, &newest)?);
         }
         Ok(marker)
     }
@@ -141,15 +141,15 @@ impl TailMarker {
     }
 
     /// The bytes that every write of the log contains.
-    pub(crate) fn carried(&self) -> &[u8] {
-        &self.carried
+    pub(crate) fn embedded(&self) -> &[u8] {
+        &self.embedded
     }
 
     /// Replaces the marker.
     pub(crate) fn set(&mut self, marker: &[u8], durability: Durability) -> Result<(), DiskError> {
         let count = self.count + 1;
         let mut slot = encode(count, marker)?;
-        self.carry(&slot);
+        self.embed(&slot);
         slot.resize(SLOT_BYTES, 0);
         self.file
             .write_all_at(&slot, (count % 2) * SLOT_STRIDE)
@@ -182,16 +182,16 @@ impl TailMarker {
                     if let Err(error) = file.sync_data() {
                         return latch.close(&io_error(SYNCING, &path)(error));
                     }
-                    std::thread::sleep(REST.max(began.elapsed() * REST_FACTOR));
+                    std::thread::sleep(SYNC_PAUSE.max(began.elapsed() * SYNC_PAUSE_FACTOR));
                 }
             })?;
         Ok(sender)
     }
 
-    fn carry(&mut self, slot: &[u8]) {
-        self.carried.clear();
-        self.carried.extend_from_slice(&self.label);
-        self.carried.extend_from_slice(slot);
+    fn embed(&mut self, slot: &[u8]) {
+        self.embedded.clear();
+        self.embedded.extend_from_slice(&self.label);
+        self.embedded.extend_from_slice(slot);
     }
 }
 
@@ -324,7 +324,7 @@ mod tests {
             marker.set(b"newer", Durability::Buffered).unwrap();
             // As in the log: a header where a block begins.
             let mut log = vec![7; before];
-            for byte in marker.carried() {
+            for byte in marker.embedded() {
                 if log.len() == BLOCK {
                     log.extend([1; HEADER]);
                 }
@@ -355,7 +355,7 @@ mod tests {
         for _ in 0..9 {
             forged.set(b"false", Durability::Buffered).unwrap();
         }
-        std::fs::write(folder.path().join("000004.log"), forged.carried()).unwrap();
+        std::fs::write(folder.path().join("000004.log"), forged.embedded()).unwrap();
         assert_eq!(open(folder.path()).unwrap().get().unwrap(), &b"true"[..]);
     }
 }

@@ -3,7 +3,7 @@
 //! After a power loss, a page that was not written reads as zeros. If it begins inside a record,
 //! the record's checksum fails and recovery ends there. If it begins at a record's header, RocksDB
 //! takes the zeros for unused space and continues at the next block, so writes are missing from the
-//! middle of the recovered data. [`expose`] writes an invalid header there, so that recovery ends
+//! middle of the recovered data. [`mark_gaps`] writes an invalid header there, so that recovery ends
 //! at the gap.
 //!
 //! The format: blocks of 32 KiB with consecutive records. Each record has a checksum (4), a length
@@ -22,7 +22,7 @@ pub(crate) const BLOCK: usize = 32 << 10;
 pub(crate) const HEADER: usize = 7;
 
 /// Marks gaps in the logs of the database in `folder`. Call it before RocksDB opens them.
-pub(crate) fn expose(folder: &Path) -> Result<(), DiskError> {
+pub(crate) fn mark_gaps(folder: &Path) -> Result<(), DiskError> {
     let failed = io_error("looking for gaps in the write-ahead log", folder);
     for path in logs(folder).map_err(&failed)? {
         let bytes = fs::read(&path).map_err(&failed)?;

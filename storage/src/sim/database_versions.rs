@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::{Buf, BufMut, Bytes};
 
-use crate::database_versions::{CopyFile, DatabaseVersions};
+use crate::database_versions::{DatabaseVersions, SnapshotFile};
 use crate::disk::{Batch, Disk, DiskError, Durability};
 use crate::sim::SimDisk;
 
@@ -150,12 +150,12 @@ impl DatabaseVersions for SimDatabaseVersions {
         Ok(Arc::new(disk))
     }
 
-    fn give_up(&self) {
+    fn abort(&self) {
         let mut disks = self.disks();
         (disks.begun, disks.incoming) = (None, None);
     }
 
-    fn free(&self) -> Result<u64, DiskError> {
+    fn free_bytes(&self) -> Result<u64, DiskError> {
         let disks = self.disks();
         Ok(disks.room.saturating_sub(disks.incoming()))
     }
@@ -168,7 +168,7 @@ impl DatabaseVersions for SimDatabaseVersions {
         Ok(Arc::new(begun))
     }
 
-    fn keep(&self, height: u64) -> Result<(), DiskError> {
+    fn create_snapshot(&self, height: u64) -> Result<(), DiskError> {
         let mut disks = self.disks();
         disks.current.sync()?;
         let pairs = pairs_of(&disks.current);
@@ -176,29 +176,29 @@ impl DatabaseVersions for SimDatabaseVersions {
         Ok(())
     }
 
-    fn note(&self, height: u64, note: &[u8]) -> Result<(), DiskError> {
+    fn put_note(&self, height: u64, note: &[u8]) -> Result<(), DiskError> {
         let mut disks = self.disks();
         let (_, slot) = disks.kept.get_mut(&height).ok_or_else(|| absent(height))?;
         *slot = Some(Bytes::copy_from_slice(note));
         Ok(())
     }
 
-    fn kept(&self) -> Result<Vec<(u64, Bytes)>, DiskError> {
+    fn snapshots(&self) -> Result<Vec<(u64, Bytes)>, DiskError> {
         let disks = self.disks();
         let noted =
             |(height, (_, note)): (&u64, &(Bytes, Option<Bytes>))| Some((*height, note.clone()?));
         Ok(disks.kept.iter().filter_map(noted).collect())
     }
 
-    fn forget(&self, height: u64) -> Result<(), DiskError> {
+    fn remove_snapshot(&self, height: u64) -> Result<(), DiskError> {
         self.disks().kept.remove(&height);
         Ok(())
     }
 
-    fn files(&self, height: u64) -> Result<Vec<CopyFile>, DiskError> {
+    fn files(&self, height: u64) -> Result<Vec<SnapshotFile>, DiskError> {
         let disks = self.disks();
         let (pairs, _) = disks.kept.get(&height).ok_or_else(|| absent(height))?;
-        Ok(vec![CopyFile {
+        Ok(vec![SnapshotFile {
             name: PAIRS.to_owned(),
             bytes: pairs.len() as u64,
         }])
@@ -227,7 +227,7 @@ impl DatabaseVersions for SimDatabaseVersions {
         Ok(Arc::new(disk))
     }
 
-    fn receive(&self, files: &[CopyFile]) -> Result<(), DiskError> {
+    fn receive(&self, files: &[SnapshotFile]) -> Result<(), DiskError> {
         if files.iter().any(|file| file.name != PAIRS) {
             return Err(not_begun());
         }

@@ -322,7 +322,7 @@ impl Medium {
     fn read(&self, key: &[u8], batch: u64) -> Result<Option<Bytes>, DiskError> {
         match self.pairs.get(key).and_then(|versions| at(versions, batch)) {
             None => Ok(None),
-            Some(version) => whole(key, version),
+            Some(version) => checked_value(key, version),
         }
     }
 
@@ -343,7 +343,7 @@ impl Medium {
             let Some(version) = at(versions, batch) else {
                 continue;
             };
-            let Some(value) = whole(key, version)? else {
+            let Some(value) = checked_value(key, version)? else {
                 continue;
             };
             let next = key.len() + value.len();
@@ -365,7 +365,7 @@ impl Medium {
         let range = (Bound::Included(prefix), end);
         for (key, versions) in self.pairs.range::<[u8], _>(range).rev() {
             if let Some(version) = at(versions, batch)
-                && let Some(value) = whole(key, version)?
+                && let Some(value) = checked_value(key, version)?
             {
                 return Ok(Some((key.clone(), value)));
             }
@@ -374,7 +374,7 @@ impl Medium {
     }
 }
 
-fn whole(key: &[u8], version: &Version) -> Result<Option<Bytes>, DiskError> {
+fn checked_value(key: &[u8], version: &Version) -> Result<Option<Bytes>, DiskError> {
     if version.damaged {
         return Err(DiskError::Corrupt {
             place: format!("simulated disk, key {key:02x?}"),

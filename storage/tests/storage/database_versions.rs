@@ -19,7 +19,7 @@ fn blocks_of_the_state_in_use_never_answer_for_a_received_one() {
     batch.put(KEY, &noise[..]);
     let ours = versions.current().unwrap();
     ours.write(&batch, Durability::Buffered).unwrap();
-    versions.keep(1).unwrap();
+    versions.create_snapshot(1).unwrap();
     // Now its block is in the cache.
     assert_eq!(ours.get(KEY).unwrap().unwrap(), &noise[..]);
 

@@ -293,13 +293,13 @@ fn a_version_replaces_the_state_at_one_instant_or_not_at_all() {
 /// are gone after `again`.
 fn copies_travel(from: &dyn DatabaseVersions, to: &dyn DatabaseVersions) {
     write(&*from.current().unwrap(), b"kept");
-    from.keep(7).unwrap();
+    from.create_snapshot(7).unwrap();
     write(&*from.current().unwrap(), b"later");
-    assert_eq!(from.kept().unwrap(), vec![]);
-    from.note(7, b"worth").unwrap();
-    from.keep(9).unwrap();
+    assert_eq!(from.snapshots().unwrap(), vec![]);
+    from.put_note(7, b"worth").unwrap();
+    from.create_snapshot(9).unwrap();
     assert_eq!(
-        from.kept().unwrap(),
+        from.snapshots().unwrap(),
         vec![(7, Bytes::from_static(b"worth"))]
     );
 
@@ -325,7 +325,7 @@ fn a_copy_travels_whole_and_what_is_not_noted_is_swept() {
     let (from, to) = (open("a"), open("b"));
     write(&*to.current().unwrap(), b"old");
     copies_travel(&from, &to);
-    let outside = cairn_storage::CopyFile {
+    let outside = cairn_storage::SnapshotFile {
         name: "../current".to_owned(),
         bytes: 1,
     };
@@ -341,12 +341,12 @@ fn a_copy_travels_whole_and_what_is_not_noted_is_swept() {
     drop((from, to));
 
     let from = open("a");
-    assert_eq!(from.kept().unwrap().len(), 1);
+    assert_eq!(from.snapshots().unwrap().len(), 1);
     assert!(!folder.path().join("a/kept/9").exists());
     assert_eq!(value(&*from.current().unwrap()).unwrap(), &b"later"[..]);
     assert_eq!(value(&*from.begin_from(7).unwrap()).unwrap(), &b"kept"[..]);
-    from.forget(7).unwrap();
-    assert_eq!(from.kept().unwrap(), vec![]);
+    from.remove_snapshot(7).unwrap();
+    assert_eq!(from.snapshots().unwrap(), vec![]);
     assert_eq!(value(&*open("b").current().unwrap()).unwrap(), &b"kept"[..]);
 }
 
@@ -360,7 +360,7 @@ fn a_simulated_copy_travels_as_a_folder_does() {
     // Keeping a snapshot syncs the state. The snapshot without a note is gone.
     let from = from.crash(|_| 0);
     assert_eq!(value(&*from.current().unwrap()).unwrap(), &b"later"[..]);
-    assert_eq!(from.kept().unwrap().len(), 1);
+    assert_eq!(from.snapshots().unwrap().len(), 1);
     assert!(from.files(9).is_err());
 }
 

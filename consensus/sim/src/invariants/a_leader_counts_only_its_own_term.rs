@@ -2,7 +2,7 @@
 //! unless an earlier leader had committed it. (Bug 4 in `planted`.)
 
 use crate::frames::{Ballot, LogId};
-use crate::invariants::one_vote_one_leader_one_cosignature::Said;
+use crate::invariants::one_vote_one_leader_one_cosignature::SentMessages;
 use crate::notes::Notes;
 
 const NAME: &str = "a_leader_counts_only_its_own_term";
@@ -19,11 +19,17 @@ impl Claims {
     }
 
     /// Checks the claim of `leader` that all entries up to `committed` are committed.
-    pub fn claims(&mut self, notes: &Notes, said: &Said, leader: Ballot, committed: LogId) {
+    pub fn claims(
+        &mut self,
+        notes: &Notes,
+        messages: &SentMessages,
+        leader: Ballot,
+        committed: LogId,
+    ) {
         let (term, index) = committed;
         let own = term == leader.0;
         // It committed the entry itself when it led in that term, but has not announced it.
-        let known = said.leader_of(term) == Some(leader.1);
+        let known = messages.leader_of(term) == Some(leader.1);
         // The first entry, which forms the cluster, has term 0.
         if index > self.highest && term > 0 && !own && !known {
             let what = format!("{leader:?} calls {committed:?} committed");

@@ -27,25 +27,25 @@ pub fn check(world: &World, acknowledged: &[Acknowledged]) -> Result<(), Violati
     let nodes = running.len();
     for (place, (id, core)) in running.into_iter().enumerate() {
         if world.is_damaged(id) {
-            says_nothing_wrong(id, &core, acknowledged)?;
+            damaged_node_is_consistent(id, &core, acknowledged)?;
             continue;
         }
         let Some(view) = core.view() else {
             return violation(format!("{id} has no view"));
         };
-        for (number, told) in acknowledged.iter().enumerate() {
-            let now = match core.entry_status(&told.id) {
+        for (number, ack) in acknowledged.iter().enumerate() {
+            let now = match core.entry_status(&ack.id) {
                 Ok(now) => now,
-                Err(error) => return violation(format!("{id}: {told:?}: {error}")),
+                Err(error) => return violation(format!("{id}: {ack:?}: {error}")),
             };
             if now.state() != v1::EntryState::Certified
-                || (now.height, now.leaf_index) != (told.height, told.leaf_index)
+                || (now.height, now.leaf_index) != (ack.height, ack.leaf_index)
             {
                 return violation(format!(
-                    "{id} says {now:?} of what was acknowledged as {told:?}"
+                    "{id} says {now:?} of what was acknowledged as {ack:?}"
                 ));
             }
-            let index = told.leaf_index;
+            let index = ack.leaf_index;
             let key = keyspace::key(keyspace::LEAF, &[&index.to_be_bytes()]);
             if !matches!(view.get(&key), Ok(Some(_))) {
                 return violation(format!("{id}: leaf {index} is not indexed"));
@@ -61,9 +61,9 @@ pub fn check(world: &World, acknowledged: &[Acknowledged]) -> Result<(), Violati
                 verify::receipt(chain, &read, None).map_err(|error| error.to_string())
             });
             match verified {
-                Ok(verified) if verified.id == told.id && verified.leaf_index == index => {}
-                Ok(other) => return violation(format!("{id} proves {other:?} for {told:?}")),
-                Err(error) => return violation(format!("{id}: {told:?}: {error}")),
+                Ok(verified) if verified.id == ack.id && verified.leaf_index == index => {}
+                Ok(other) => return violation(format!("{id} proves {other:?} for {ack:?}")),
+                Err(error) => return violation(format!("{id}: {ack:?}: {error}")),
             }
         }
     }
@@ -93,7 +93,7 @@ pub fn receipt(view: &View, leaf_index: u64) -> Result<Bytes, String> {
 /// Checks the order of each client's entries. A client waits for one before it submits the next.
 fn in_order(acknowledged: &[Acknowledged]) -> Result<(), Violation> {
     let mut sorted: Vec<&Acknowledged> = acknowledged.iter().collect();
-    sorted.sort_by_key(|told| told.by);
+    sorted.sort_by_key(|ack| ack.by);
     for pair in sorted.windows(2) {
         let (first, second) = (pair[0], pair[1]);
         let later = first.by.0 == second.by.0 && first.by.1 < second.by.1;
@@ -105,17 +105,17 @@ fn in_order(acknowledged: &[Acknowledged]) -> Result<(), Violation> {
 }
 
 /// A node with a damaged record may return errors, but no wrong answers.
-fn says_nothing_wrong(
+fn damaged_node_is_consistent(
     id: u64,
     core: &Core,
     acknowledged: &[Acknowledged],
 ) -> Result<(), Violation> {
     let applied = core.status().applied_height;
-    for told in acknowledged.iter().filter(|told| told.height <= applied) {
-        if let Ok(now) = core.entry_status(&told.id)
-            && (now.height, now.leaf_index) != (told.height, told.leaf_index)
+    for ack in acknowledged.iter().filter(|ack| ack.height <= applied) {
+        if let Ok(now) = core.entry_status(&ack.id)
+            && (now.height, now.leaf_index) != (ack.height, ack.leaf_index)
         {
-            return violation(format!("{id}, damaged, says {now:?} of {told:?}"));
+            return violation(format!("{id}, damaged, says {now:?} of {ack:?}"));
         }
     }
     Ok(())

@@ -14,10 +14,10 @@ pub const SKEW_MS: u64 = 750;
 const NAME: &str = "freshness_is_never_overstated";
 
 pub fn seen(notes: &Notes, by: u64, certified: &CertifiedCheckpoint, now_ms: u64) {
-    let says = certified.latest_as_of_ms();
-    if says > now_ms + SKEW_MS {
+    let claimed = certified.latest_as_of_ms();
+    if claimed > now_ms + SKEW_MS {
         let height = certified.header().height;
-        let ahead = says - now_ms;
+        let ahead = claimed - now_ms;
         let what = format!("{by} serves {height} as the latest of {ahead} ms ahead of now");
         notes.violation(NAME, what);
     }

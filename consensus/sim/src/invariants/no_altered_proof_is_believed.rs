@@ -22,7 +22,7 @@ pub fn check(world: &World, core: &Core, leaf_index: u64) -> Result<(), Violatio
     let bytes = acknowledged_is_never_lost::receipt(&view, leaf_index)
         .map_err(|error| Violation::of(NAME, error))?;
     let truth: v1::Receipt = canonical::decode(&bytes).unwrap();
-    if !believes(world, &truth, &truth) {
+    if !accepts(world, &truth, &truth) {
         return Err(Violation::of(NAME, "a true receipt is not believed"));
     }
     let bits = 8 * bytes.len() as u64;
@@ -33,13 +33,13 @@ pub fn check(world: &World, core: &Core, leaf_index: u64) -> Result<(), Violatio
         // Decoded as strictly as a proof file. Protobuf alone would ignore unknown fields, for
         // example instead of a cosignature that is not needed.
         let altered = canonical::decode::<v1::Receipt>(&altered);
-        if altered.is_ok_and(|altered| believes(world, &truth, &altered)) {
+        if altered.is_ok_and(|altered| accepts(world, &truth, &altered)) {
             let what = format!("the receipt of leaf {leaf_index} with bit {bit} flipped");
             return Err(Violation::of(NAME, what));
         }
     }
-    for (what, altered) in worse(&truth) {
-        if altered != truth && believes(world, &truth, &altered) {
+    for (what, altered) in malformed(&truth) {
+        if altered != truth && accepts(world, &truth, &altered) {
             return Err(Violation::of(NAME, format!("a receipt with {what}")));
         }
     }
@@ -47,7 +47,7 @@ pub fn check(world: &World, core: &Core, leaf_index: u64) -> Result<(), Violatio
 }
 
 /// Receipts with a missing or an additional part.
-fn worse(truth: &v1::Receipt) -> Vec<(&'static str, v1::Receipt)> {
+fn malformed(truth: &v1::Receipt) -> Vec<(&'static str, v1::Receipt)> {
     let with = |change: &dyn Fn(&mut v1::Receipt)| {
         let mut altered = truth.clone();
         change(&mut altered);
@@ -95,7 +95,7 @@ fn worse(truth: &v1::Receipt) -> Vec<(&'static str, v1::Receipt)> {
 
 /// Verifies a receipt. A planted bug skips the check of one part, by taking that part from the
 /// correct receipt.
-fn believes(world: &World, truth: &v1::Receipt, shown: &v1::Receipt) -> bool {
+fn accepts(world: &World, truth: &v1::Receipt, shown: &v1::Receipt) -> bool {
     let mut seen = shown.clone();
     match world.setup.planted {
         Planted::LinksSkipped => seen.epoch_changes.clone_from(&truth.epoch_changes),

@@ -117,15 +117,15 @@ pub fn elected(
     }
 }
 
-pub fn voted(notes: &Notes, node: u64, disk: &SimDisk, said: Ballot) {
+pub fn voted(notes: &Notes, node: u64, disk: &SimDisk, ballot: Ballot) {
     let (held, damaged) = vote(disk);
     if damaged {
         return;
     }
-    if held.is_none_or(|held| held.0 < said.0 || (held.0 == said.0 && held.1 != said.1)) {
+    if held.is_none_or(|held| held.0 < ballot.0 || (held.0 == ballot.0 && held.1 != ballot.1)) {
         notes.violation(
             NAME,
-            format!("{node} votes {said:?}, its disk has {held:?}"),
+            format!("{node} votes {ballot:?}, its disk has {held:?}"),
         );
     }
 }

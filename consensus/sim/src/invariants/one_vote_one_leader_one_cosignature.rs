@@ -12,13 +12,13 @@ const NAME: &str = "one_vote_one_leader_one_cosignature";
 
 /// The votes, leaders and cosignatures in all messages so far.
 #[derive(Debug, Default)]
-pub struct Said {
+pub struct SentMessages {
     votes: BTreeMap<(u64, u64), u64>,
     leaders: BTreeMap<u64, u64>,
     cosigned: BTreeMap<(u64, u64), Bytes>,
 }
 
-impl Said {
+impl SentMessages {
     pub fn voted(&mut self, notes: &Notes, voter: u64, (term, candidate): Ballot) {
         let first = *self.votes.entry((voter, term)).or_insert(candidate);
         if first != candidate {

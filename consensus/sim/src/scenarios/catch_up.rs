@@ -13,7 +13,7 @@ use tokio::time::Instant;
 use crate::failpoints::{CrashPoint, Failpoint};
 use crate::invariants::Violation;
 use crate::lies::{self, PART, first_part, offered};
-use crate::network::{Lie, Told};
+use crate::network::{Delivery, Lie};
 use crate::oracle::Oracle;
 use crate::storm::{begin, check};
 use crate::world::World;
@@ -136,10 +136,10 @@ pub async fn trouble(world: &World, id: u64) {
             let steps = usize::try_from(number - 2).unwrap();
             let (node, point) = (Some(id), CrashPoint::INSTALL[steps]);
             world.network.failpoints.set(Failpoint { node, point });
-            let blown = world.network.failpoints.blown();
-            let _ = tokio::time::timeout(INSTALL_WITHIN, blown).await;
+            let triggered = world.network.failpoints.triggered();
+            let _ = tokio::time::timeout(INSTALL_WITHIN, triggered).await;
             world.network.failpoints.disarm();
-            world.reap_blown().await;
+            world.reap_triggered().await;
         }
     }
 }
@@ -169,8 +169,8 @@ pub async fn unwanted(world: Arc<World>) -> Result<(), Violation> {
     world
         .network
         .tamper_messages(Arc::new(move |_, to, lane, _| match lane {
-            Lane::Snapshot if to == id => Told::Answer(Bytes::new()),
-            _ => Told::Truth,
+            Lane::Snapshot if to == id => Delivery::Answered(Bytes::new()),
+            _ => Delivery::Unchanged,
         }));
     world.start(id).await.unwrap();
     let victim = world.core(id).unwrap();
@@ -237,12 +237,12 @@ pub async fn checks_for_ever(world: Arc<World>) -> u64 {
         .network
         .tamper_messages(Arc::new(move |_, to, lane, request| {
             if to != id || lane != Lane::Snapshot {
-                return Told::Truth;
+                return Delivery::Unchanged;
             }
             if lies::is_offer(request) {
                 count.fetch_add(1, Ordering::Relaxed);
             }
-            Told::Answer(lies::checking(request))
+            Delivery::Answered(lies::checking(request))
         }));
     world.start(id).await.unwrap();
     tokio::time::sleep(Duration::from_secs(180)).await;
@@ -260,8 +260,8 @@ pub async fn altered(world: Arc<World>) -> Result<(), Violation> {
     core.submit(vec![entry.clone()], v1::WaitFor::Certified)
         .await;
     let deadline = Instant::now() + Duration::from_secs(5);
-    let told = core.wait(&entry.id, v1::WaitFor::Certified, deadline).await;
-    assert_eq!(told.unwrap().state(), v1::EntryState::Certified);
+    let status = core.wait(&entry.id, v1::WaitFor::Certified, deadline).await;
+    assert_eq!(status.unwrap().state(), v1::EntryState::Certified);
     write_beyond(&world, &oracle, 20).await;
     // The title in the entry's body, which occurs in each snapshot of the others.
     let title = entry.signed.body.slice(..40);

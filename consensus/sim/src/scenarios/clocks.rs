@@ -18,7 +18,7 @@ use crate::world::World;
 
 const NAME: &str = "writes_go_on_when_clocks_are_corrected";
 /// How long the clocks are wrong.
-const WRONG_FOR: Duration = Duration::from_secs(4);
+const SKEWED_FOR: Duration = Duration::from_secs(4);
 /// The time after the correction within which a write must be certified.
 const SOON: Duration = Duration::from_secs(5);
 /// How far a block's time may be ahead: the allowed difference of clocks, and the delay of an
@@ -29,7 +29,7 @@ const MOST_AHEAD_MS: u64 = 2_000;
 #[derive(Debug, Clone, Copy)]
 pub struct Case {
     /// The number of wrong clocks. The leader's is one of them.
-    pub wrong: usize,
+    pub skewed: usize,
     pub by_ms: i64,
     /// Whether a node with a right clock is down all the time.
     pub one_down: bool,
@@ -44,7 +44,7 @@ pub async fn any(world: Arc<World>) -> Result<(), Violation> {
     let sign = if world.rng.per_mille(300) { -1 } else { 1 };
     let by_ms = i64::try_from(world.rng.between(3_000, 24 * HOUR_MS)).unwrap();
     let case = Case {
-        wrong: usize::try_from(world.rng.between(1, all / 2)).unwrap(),
+        skewed: usize::try_from(world.rng.between(1, all / 2)).unwrap(),
         by_ms: sign * by_ms,
         // Of three members, all must cosign.
         one_down: all > 3 && world.rng.per_mille(300),
@@ -57,7 +57,7 @@ pub async fn any(world: Arc<World>) -> Result<(), Violation> {
 pub async fn corrected(world: Arc<World>, case: Case) -> Result<Duration, Violation> {
     begin(&world).await;
     let oracle = Oracle::default();
-    let until = Instant::now() + WRONG_FOR + Duration::from_secs(2);
+    let until = Instant::now() + SKEWED_FOR + Duration::from_secs(2);
     let client = oracle
         .clone()
         .client(world.clone(), 9, world.rng.fork(), until);
@@ -67,22 +67,22 @@ pub async fn corrected(world: Arc<World>, case: Case) -> Result<Duration, Violat
     let leader = world.leader().unwrap();
     let mut ids = world.ids();
     ids.sort_by_key(|id| *id != leader);
-    let wrong = &ids[..case.wrong];
+    let skewed = &ids[..case.skewed];
     if let Some(last) = ids.last().filter(|_| case.one_down) {
         world.crash(&[*last], false).await;
     }
     world.notes.fault("clocks that are corrected");
-    for id in wrong {
+    for id in skewed {
         world.set_skew(*id, case.by_ms);
     }
     if case.restarted {
-        world.crash(wrong, false).await;
-        for id in wrong {
+        world.crash(skewed, false).await;
+        for id in skewed {
             world.try_start(*id).await?;
         }
     }
-    tokio::time::sleep(WRONG_FOR).await;
-    for id in wrong {
+    tokio::time::sleep(SKEWED_FOR).await;
+    for id in skewed {
         world.set_skew(*id, 0);
     }
 
@@ -96,7 +96,7 @@ pub async fn corrected(world: Arc<World>, case: Case) -> Result<Duration, Violat
     }
     let took = corrected.elapsed();
     client.await.unwrap();
-    if 2 * case.wrong <= ids.len() {
+    if 2 * case.skewed <= ids.len() {
         no_block_is_ahead(&world, case)?;
         world.settle().await?;
         check(&world, &oracle)?;

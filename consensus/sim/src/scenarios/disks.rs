@@ -40,7 +40,7 @@ pub async fn record(world: &World, node: u64, number: u64) -> Option<Acknowledge
 /// Bug 2: an entry is acknowledged before it is synced, and then all nodes lose power.
 pub async fn power_loss(world: Arc<World>) -> Result<(), Violation> {
     begin(&world).await;
-    let told = record(&world, 2, 1)
+    let ack = record(&world, 2, 1)
         .await
         .expect("a healthy cluster commits");
     let all = world.ids();
@@ -54,7 +54,7 @@ pub async fn power_loss(world: Arc<World>) -> Result<(), Violation> {
     tokio::time::sleep(Duration::from_secs(5)).await;
     record(&world, 1, 2).await;
     world.settle().await?;
-    acknowledged_is_never_lost::check(&world, &[told])?;
+    acknowledged_is_never_lost::check(&world, &[ack])?;
     check(&world, &Oracle::default())
 }
 

@@ -14,7 +14,7 @@ const NAME: &str = "a_leader_that_is_heard_is_not_replaced";
 
 /// Long enough for a follower to give up its leader and to start an election.
 const BROKEN: Duration = Duration::from_millis(700);
-const CALM: Duration = Duration::from_secs(1);
+const CONNECTED: Duration = Duration::from_secs(1);
 
 /// Each follower in turn loses its link to the leader, while the others keep theirs.
 pub async fn flapping(world: Arc<World>) -> Result<(), Violation> {
@@ -27,7 +27,7 @@ pub async fn flapping(world: Arc<World>) -> Result<(), Violation> {
             world.network.cut_one_way(id, leader);
             tokio::time::sleep(BROKEN).await;
             world.network.heal();
-            tokio::time::sleep(CALM).await;
+            tokio::time::sleep(CONNECTED).await;
         }
     }
     if term(&world) != before {

@@ -14,7 +14,7 @@ use tokio::time::Instant;
 
 use crate::frames::{self, Ballot, Frame};
 use crate::invariants::Violation;
-use crate::network::{MessageTamper, Told};
+use crate::network::{Delivery, MessageTamper};
 use crate::oracle::Oracle;
 use crate::raft_frames::Payload;
 use crate::storm::{begin, check};
@@ -32,7 +32,7 @@ const SOON: Duration = Duration::from_secs(10);
 const MOST_DELAY: Duration = Duration::from_secs(120);
 
 /// Sends this message to all others in the name of `liar`.
-async fn tell(world: &World, liar: u64, lane: Lane, frame: &Bytes) {
+async fn broadcast(world: &World, liar: u64, lane: Lane, frame: &Bytes) {
     for (id, core) in world.running() {
         if id != liar {
             // The others should reject it.
@@ -71,21 +71,21 @@ pub async fn last_terms(world: Arc<World>) -> Result<(), Violation> {
     world.notes.fault("forged terms");
     for last in [(1 << 62) - 1, u64::MAX - 1, u64::MAX] {
         let (now, ballot): (u64, Ballot) = (world.now_ms(), (last, liar));
-        tell(
+        broadcast(
             &world,
             liar,
             Lane::Control,
             &tampering::vote(now, ballot, (last, last)),
         )
         .await;
-        tell(
+        broadcast(
             &world,
             liar,
             Lane::Append,
             &tampering::append(now, ballot, None, Payload::Blank),
         )
         .await;
-        tell(
+        broadcast(
             &world,
             liar,
             Lane::Snapshot,
@@ -94,8 +94,8 @@ pub async fn last_terms(world: Arc<World>) -> Result<(), Violation> {
         .await;
         let higher = tampering::higher(ballot);
         let tamper: MessageTamper = Arc::new(move |_, to, lane, _: &Bytes| match lane {
-            Lane::Control | Lane::Append if to == liar => Told::Answer(higher.clone()),
-            _ => Told::Truth,
+            Lane::Control | Lane::Append if to == liar => Delivery::Answered(higher.clone()),
+            _ => Delivery::Unchanged,
         });
         world.network.tamper_messages(tamper);
         records_soon(&world, last, "a forged term").await?;
@@ -121,13 +121,13 @@ pub async fn restless(world: Arc<World>, in_turn: bool, long: Duration) -> Resul
     let weak = Arc::downgrade(&world);
     let tamper: MessageTamper = Arc::new(move |_, to, lane, request: &Bytes| {
         let Some(world) = weak.upgrade().filter(|_| to == liar) else {
-            return Told::Truth;
+            return Delivery::Unchanged;
         };
         let later: Ballot = (term(&world) + 1, liar);
         match frames::read(lane, request) {
-            Frame::Append { .. } => Told::Answer(tampering::higher(later)),
-            Frame::Vote(_) | Frame::PreVote(_) => Told::Answer(tampering::no_vote(later)),
-            _ => Told::Truth,
+            Frame::Append { .. } => Delivery::Answered(tampering::higher(later)),
+            Frame::Vote(_) | Frame::PreVote(_) => Delivery::Answered(tampering::no_vote(later)),
+            _ => Delivery::Unchanged,
         }
     });
     world.network.tamper_messages(tamper);
@@ -149,7 +149,7 @@ pub async fn restless(world: Arc<World>, in_turn: bool, long: Duration) -> Resul
                     let _ = core.handle(liar, Lane::Control, vote).await;
                 }
             } else {
-                tell(&world, liar, Lane::Control, &vote).await;
+                broadcast(&world, liar, Lane::Control, &vote).await;
             }
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
@@ -188,9 +188,9 @@ pub async fn fallen_commit(world: Arc<World>) -> Result<(), Violation> {
     let later = (term(&world) + 1, liar);
     let before = (later.0, 5);
     let commits = tampering::beat(world.now_ms(), later, before);
-    tell(&world, liar, Lane::Append, &commits).await;
+    broadcast(&world, liar, Lane::Append, &commits).await;
     let blank = tampering::append(world.now_ms(), later, Some(before), Payload::Blank);
-    tell(&world, liar, Lane::Append, &blank).await;
+    broadcast(&world, liar, Lane::Append, &blank).await;
     records_soon(&world, 1, "a forged commit").await?;
     world.crash(&world.ids(), false).await;
     world.start_all().await;
@@ -217,7 +217,7 @@ pub async fn silenced_leader(world: Arc<World>) -> Result<(), Violation> {
             None,
             Payload::Normal(&early),
         );
-        tell(&world, liar, Lane::Append, &lie).await;
+        broadcast(&world, liar, Lane::Append, &lie).await;
         tokio::time::sleep(Duration::from_secs(2)).await;
         records_soon(&world, number, "a forged time").await?;
     }
@@ -238,7 +238,7 @@ pub async fn only_voter(world: Arc<World>) -> Result<(), Violation> {
     let last = (now.term, now.last_log_index.unwrap());
     let lie = Payload::Membership((vec![vec![liar]], nodes));
     let lie = tampering::append(world.now_ms(), (now.term, liar), Some(last), lie);
-    tell(&world, liar, Lane::Append, &lie).await;
+    broadcast(&world, liar, Lane::Append, &lie).await;
     world.crash(&[liar], false).await;
     records_soon(&world, 1, "a forged configuration").await?;
     world.settle().await?;

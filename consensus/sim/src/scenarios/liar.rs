@@ -19,7 +19,7 @@ use tokio::time::Instant;
 
 use crate::invariants::Violation;
 use crate::lies::Liar;
-use crate::network::{MessageTamper, Told};
+use crate::network::{Delivery, MessageTamper};
 use crate::notes::Mark;
 use crate::oracle::Oracle;
 use crate::planted::Planted;
@@ -55,9 +55,9 @@ pub async fn lying_member(world: Arc<World>) -> Result<u64, Violation> {
         .collect();
     let rng = world.rng.fork();
     while Instant::now() < until {
-        say(&world, &liar).await;
+        send_forged(&world, &liar).await;
         tokio::time::sleep(Duration::from_millis(rng.between(PAUSE_MS.0, PAUSE_MS.1))).await;
-        if look(&world, me)? {
+        if check_nodes(&world, me)? {
             return Ok(oracle.acknowledged().len() as u64);
         }
         // One of the others at a time restarts, and asks everybody what it voted for and signed.
@@ -72,7 +72,7 @@ pub async fn lying_member(world: Arc<World>) -> Result<u64, Violation> {
     for client in clients {
         client.await.unwrap();
     }
-    if look(&world, me)? {
+    if check_nodes(&world, me)? {
         return Ok(oracle.acknowledged().len() as u64);
     }
     world.network.honest();
@@ -87,41 +87,41 @@ fn message_tamper(world: &Arc<World>, liar: &Arc<Liar>) -> MessageTamper {
     let (liar, notes, rng) = (liar.clone(), world.notes.clone(), world.rng.fork());
     Arc::new(move |from, to, lane, request| {
         if from != liar.me && to != liar.me {
-            return Told::Truth;
+            return Delivery::Unchanged;
         }
-        liar.hears(from, request);
+        liar.observe_request(from, request);
         if to != liar.me || !rng.per_mille(ANSWERED) {
-            return Told::Truth;
+            return Delivery::Unchanged;
         }
         let Some(answer) = liar.answers(from, lane, request) else {
-            return Told::Truth;
+            return Delivery::Unchanged;
         };
         notes.fault("lie: answer");
-        if liar.is_asked_for_promises(lane, request) {
+        if liar.is_rollback_check(lane, request) {
             notes.mark(Mark::LiarAskedForPromises);
         }
-        Told::Answer(answer)
+        Delivery::Answered(answer)
     })
 }
 
 /// Sends a request to one of the others.
-async fn say(world: &Arc<World>, liar: &Arc<Liar>) {
+async fn send_forged(world: &Arc<World>, liar: &Arc<Liar>) {
     let newest = world.running().into_iter().find_map(|(_, core)| {
         let newest = core.certified().borrow().clone()?;
         Some(newest.to_proto())
     });
     if let Some(newest) = newest {
-        liar.sees(newest);
+        liar.observe_certificate(newest);
     }
     let running = world.running().into_iter();
     let others: Vec<_> = running.filter(|(id, _)| *id != liar.me).collect();
     let Some((to, core)) = world.rng.pick(&others).cloned() else {
         return;
     };
-    let said = liar.says(world.now_ms());
-    world.notes.fault(said.what);
-    let mark = blake3::hash(&said.request).to_hex();
-    let (what, me) = (said.what, liar.me);
+    let forged = liar.next_request(world.now_ms());
+    world.notes.fault(forged.what);
+    let mark = blake3::hash(&forged.request).to_hex();
+    let (what, me) = (forged.what, liar.me);
     world
         .trace
         .event(format_args!("{me}>{to} {what} {}", &mark[..8]));
@@ -132,16 +132,16 @@ async fn say(world: &Arc<World>, liar: &Arc<Liar>) {
     };
     let (liar, notes) = (liar.clone(), world.notes.clone());
     tokio::spawn(async move {
-        match core.handle(from, said.lane, said.request).await {
-            Ok(answer) => liar.is_answered(said.lane, &answer),
-            Err(_) if said.lane == Lane::Snapshot => notes.mark(Mark::LiarsCopyRejected),
+        match core.handle(from, forged.lane, forged.request).await {
+            Ok(answer) => liar.is_answered(forged.lane, &answer),
+            Err(_) if forged.lane == Lane::Snapshot => notes.mark(Mark::LiarsCopyRejected),
             Err(_) => {}
         }
     });
 }
 
 /// Checks that the others continue. Returns whether one of them stopped because it was deceived.
-fn look(world: &World, liar: u64) -> Result<bool, Violation> {
+fn check_nodes(world: &World, liar: u64) -> Result<bool, Violation> {
     for (id, core) in world.running() {
         let status = core.status();
         if id != liar && status.leader == Some(liar) {

@@ -18,7 +18,7 @@ use tokio::time::Instant;
 
 use crate::fixture::CHECKPOINT_EVERY;
 use crate::invariants::{Violation, no_two_certified_headers_conflict, same_log_same_roots};
-use crate::network::{Lie, MessageTamper, Told};
+use crate::network::{Delivery, Lie, MessageTamper};
 use crate::notes::Mark;
 use crate::oracle::Oracle;
 use crate::planted::Planted;
@@ -115,7 +115,7 @@ pub async fn conflicting_copy(world: Arc<World>) -> Result<u64, Violation> {
     if signed.is_ok() {
         write_beyond(&world, &oracle, last + 10).await;
         // It may refuse to start.
-        let stands = match world.start(id).await {
+        let stopped = match world.start(id).await {
             Err(_) => true,
             Ok(()) => {
                 tokio::time::sleep(Duration::from_secs(20)).await;
@@ -123,7 +123,7 @@ pub async fn conflicting_copy(world: Arc<World>) -> Result<u64, Violation> {
                 core.status().stopped.is_some()
             }
         };
-        if !stands {
+        if !stopped {
             let what = format!("{id} goes on with another history than the one it signed");
             return Err(Violation::of("a_conflicting_copy_is_rejected", what));
         }
@@ -159,18 +159,18 @@ pub async fn two_cosignatures(world: Arc<World>) -> Result<(), Violation> {
     world.notes.fault("two cosignatures");
     let (turn, weak) = (AtomicU64::new(0), Arc::downgrade(&world));
     let tamper: MessageTamper = Arc::new(move |from, _, lane, request: &Bytes| {
-        let said = Kind::split(request).filter(|_| from == liar && lane == Lane::Control);
-        let Some((Kind::Cosignature, notice)) = said else {
-            return Told::Truth;
+        let split = Kind::split(request).filter(|_| from == liar && lane == Lane::Control);
+        let Some((Kind::Cosignature, notice)) = split else {
+            return Delivery::Unchanged;
         };
         // The header alternates, so that every member gets both sooner or later.
         let lies = turn.fetch_add(1, Ordering::Relaxed) % 3 == 0;
         match (v1::CosignatureNotice::decode(notice), weak.upgrade()) {
             (Ok(notice), Some(world)) if lies => {
                 let lie = another(&world, liar, &notice).encode_to_vec();
-                Told::Instead(Kind::Cosignature.frame(&lie))
+                Delivery::Replaced(Kind::Cosignature.frame(&lie))
             }
-            _ => Told::Truth,
+            _ => Delivery::Unchanged,
         }
     });
     world.network.tamper_messages(tamper);
@@ -203,9 +203,9 @@ pub async fn held_back(world: Arc<World>) -> Result<(), Violation> {
         match asked {
             Ok(asked) if to == leader && lane == Lane::Forward => {
                 let rejected = vec![String::new(); asked.entries.len()];
-                Told::Answer(v1::ForwardResponse { rejected }.encode_to_vec().into())
+                Delivery::Answered(v1::ForwardResponse { rejected }.encode_to_vec().into())
             }
-            _ => Told::Truth,
+            _ => Delivery::Unchanged,
         }
     });
     world.network.tamper_messages(tamper);
@@ -270,11 +270,11 @@ pub async fn leader_ahead(world: Arc<World>) -> Result<(), Violation> {
     let until = Instant::now() + Duration::from_secs(24);
     let rng = world.rng.fork();
     let client = tokio::spawn(oracle.clone().client(world.clone(), 9, rng, until));
-    let wrong = world.leader().unwrap();
+    let skewed = world.leader().unwrap();
     let sign = if world.rng.per_mille(300) { -1 } else { 1 };
     for ahead in [500, 1_900, 60_000, 86_400_000_i64] {
         world.notes.fault("clock");
-        world.set_skew(wrong, sign * ahead);
+        world.set_skew(skewed, sign * ahead);
         tokio::time::sleep(Duration::from_secs(5)).await;
         let mut tips = world.running().into_iter().filter_map(|(id, _)| {
             let store = world.readable_store(id)?;
@@ -287,7 +287,7 @@ pub async fn leader_ahead(world: Arc<World>) -> Result<(), Violation> {
             return Err(Violation::of(NAME, what));
         }
     }
-    world.set_skew(wrong, 0);
+    world.set_skew(skewed, 0);
     client.await.unwrap();
     world.settle().await?;
     check(&world, &oracle)
@@ -300,11 +300,11 @@ pub async fn leader_behind(world: Arc<World>) -> Result<(), Violation> {
     begin(&world).await;
     // Long after the newest block, so that its time does not help.
     tokio::time::sleep(Duration::from_secs(60)).await;
-    let wrong = world.leader().unwrap();
+    let skewed = world.leader().unwrap();
     world.notes.fault("clock");
-    world.set_skew(wrong, -HALF_AN_HOUR_MS);
+    world.set_skew(skewed, -HALF_AN_HOUR_MS);
     tokio::time::sleep(Duration::from_secs(5)).await;
-    let term = |world: &World| world.core(wrong).unwrap().status().term;
+    let term = |world: &World| world.core(skewed).unwrap().status().term;
     let before = term(&world);
     for number in 0..5 {
         let entry = world.ledger.evidence(3, number);

@@ -70,12 +70,12 @@ pub async fn scenario(world: Arc<World>) -> Result<u64, Violation> {
         let taken = taken.map_err(|error| Violation::of(NAME, error.to_string()))?;
         let begun = taken.begun.unwrap();
         let first = *first_block.get_or_insert(begun.first_block);
-        if first != begun.first_block || !begun.computed_anew {
+        if first != begun.first_block || !begun.recomputed {
             return Err(Violation::of(NAME, "those who go on begin with two blocks"));
         }
         nodes.push((member.raft_id, versions));
     }
-    world.goes_on(height, nodes);
+    world.restart_from(height, nodes);
 
     // A node that starts first waits for the others. The power of each may fail.
     let after = Oracle::default();
@@ -88,7 +88,7 @@ pub async fn scenario(world: Arc<World>) -> Result<u64, Violation> {
     check(&world, &after)?;
     check_ledger(&world, &after)?;
     let mut kept = before.acknowledged();
-    kept.retain(|told| told.height <= height);
+    kept.retain(|ack| ack.height <= height);
     acknowledged_is_never_lost::check(&world, &kept)?;
     Ok((kept.len() + after.acknowledged().len()) as u64)
 }

@@ -17,7 +17,7 @@ use crate::world::World;
 const NAME: &str = "members_follow_the_epochs";
 
 /// Longer than any election or pause in these scenarios.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Waits until `holds` returns true. `what` describes it in the error message.
 pub async fn until(
@@ -25,16 +25,16 @@ pub async fn until(
     what: &str,
     holds: impl Fn(&World) -> bool,
 ) -> Result<(), Violation> {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while !holds(world) {
         if Instant::now() > deadline {
-            let mut said = what.to_owned();
+            let mut report = what.to_owned();
             for (id, core) in world.running() {
                 let epoch = core.epochs().borrow().newest().epoch;
                 let state = core.raft_members();
-                said += &format!("\n{id}: epoch {epoch}, {state:?}, {:?}", core.status());
+                report += &format!("\n{id}: epoch {epoch}, {state:?}, {:?}", core.status());
             }
-            return Err(Violation::of(NAME, said));
+            return Err(Violation::of(NAME, report));
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
@@ -48,7 +48,7 @@ pub async fn accepted(
     signers: &[u64],
 ) -> Result<(), Violation> {
     let entry = world.ledger.change(next, signers);
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while Instant::now() < deadline {
         for (_, core) in world.running() {
             core.submit(vec![entry.clone()], v1::WaitFor::Certified)
@@ -177,7 +177,7 @@ pub async fn scenario(world: Arc<World>) -> Result<(), Violation> {
     let core = world.core(3).unwrap();
     core.submit(vec![last.clone()], v1::WaitFor::Certified)
         .await;
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     let status = core.wait(&last.id, v1::WaitFor::Certified, deadline).await;
     if status.unwrap().state() != v1::EntryState::Certified {
         return Err(Violation::of(

@@ -24,7 +24,7 @@ use std::time::Duration;
 use crate::invariants::Violation;
 use crate::notes::Notes;
 use crate::storm;
-use crate::world::{Ran, Setup, World, simulate_noted};
+use crate::world::{Setup, SimulationResult, World, simulate_noted};
 
 /// The scenarios.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
@@ -92,7 +92,7 @@ impl Scenario {
     }
 
     /// Runs the scenario. Returns the number of acknowledged entries.
-    async fn tell(self, world: Arc<World>) -> Result<u64, Violation> {
+    async fn play(self, world: Arc<World>) -> Result<u64, Violation> {
         match self {
             Scenario::Storm => storm::storm(world).await,
             Scenario::Members => members::scenario(world).await.map(|()| 0),
@@ -132,10 +132,10 @@ pub struct Run {
 /// Runs one seed. A panic counts as a violation.
 pub fn run(seed: u64, setup: Setup, scenario: Scenario) -> Run {
     let ran = catch_unwind(AssertUnwindSafe(|| {
-        simulate_noted(seed, setup, |world| scenario.tell(world))
+        simulate_noted(seed, setup, |world| scenario.play(world))
     }));
     match ran {
-        Ok(Ran {
+        Ok(SimulationResult {
             answer,
             hash,
             events,

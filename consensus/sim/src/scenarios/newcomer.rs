@@ -87,20 +87,20 @@ pub async fn by_copy(world: Arc<World>) -> Result<u64, Violation> {
     // Without another member, nothing is certified unless this one cosigns.
     let away = follower_but(&world, behind);
     world.crash(&[away], true).await;
-    let told = record(&world, behind, 1).await;
-    let Some(told) = told else {
+    let ack = record(&world, behind, 1).await;
+    let Some(ack) = ack else {
         return Err(Violation::of(NAME, "the four that are left do not commit"));
     };
     let core = world.core(behind).unwrap();
     let deadline = Instant::now() + Duration::from_secs(20);
-    let status = core.wait(&told.id, v1::WaitFor::Certified, deadline).await;
+    let status = core.wait(&ack.id, v1::WaitFor::Certified, deadline).await;
     let key = world.ledger.cosign_key(behind).verifying_key().to_bytes();
     let certified = status.is_ok_and(|status| status.state() == v1::EntryState::Certified);
     if !certified || !certified_by(&core).1.contains(&key[..]) {
         return Err(Violation::of(NAME, format!("{behind} does not cosign")));
     }
     world.settle().await?;
-    no_altered_proof_is_believed::check(&world, &core, told.leaf_index)?;
+    no_altered_proof_is_believed::check(&world, &core, ack.leaf_index)?;
     check(&world, &oracle)?;
     Ok(oracle.acknowledged().len() as u64 + 1)
 }

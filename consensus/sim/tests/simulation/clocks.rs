@@ -7,7 +7,7 @@ use cairn_sim::world::{Setup, simulate};
 const HOUR_MS: i64 = 3_600_000;
 
 const TWO_OF_FOUR: Case = Case {
-    wrong: 2,
+    skewed: 2,
     by_ms: 8 * HOUR_MS,
     one_down: false,
     restarted: false,
@@ -33,7 +33,7 @@ fn writes_go_on_when_the_clocks_of_half_of_the_members_are_corrected() {
 #[test]
 fn a_leaders_clock_alone_holds_up_nothing_while_a_member_is_down() {
     run(&[Case {
-        wrong: 1,
+        skewed: 1,
         one_down: true,
         ..TWO_OF_FOUR
     }]);
@@ -52,7 +52,7 @@ fn nor_does_a_restart_while_clocks_are_wrong() {
 #[test]
 fn writes_go_on_when_all_clocks_were_ahead() {
     run(&[Case {
-        wrong: 4,
+        skewed: 4,
         ..TWO_OF_FOUR
     }]);
 }

@@ -18,7 +18,7 @@ use std::sync::{Arc, Mutex};
 
 use cairn_consensus::Lane;
 use cairn_sim::campaign::{self, What};
-use cairn_sim::network::Told;
+use cairn_sim::network::Delivery;
 use cairn_sim::scenarios::Scenario;
 use cairn_sim::scenarios::catch_up::behind_the_purge;
 use cairn_sim::scenarios::flapping::flapping;
@@ -91,7 +91,7 @@ fn a_liar_speaks_as_members_do() {
                 if understood.is_some() {
                     seen.lock().unwrap().insert(lane);
                 }
-                Told::Truth
+                Delivery::Unchanged
             }));
         behind_the_purge(world).await
     };

@@ -12,7 +12,7 @@ use cairn_ledger::checkpoint;
 use cairn_proto::v1;
 use cairn_sim::folders::Folders;
 use cairn_sim::logs;
-use cairn_sim::network::Told;
+use cairn_sim::network::Delivery;
 use cairn_sim::raft_frames::Kind;
 use cairn_sim::storm::begin;
 use cairn_sim::world::{Setup, World, simulate_noted};
@@ -20,7 +20,7 @@ use prost::Message as _;
 use tokio::time::Instant;
 
 const OLDER: &str = "older than what it signed";
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Runs a scenario with four members. No invariant may be violated meanwhile.
 fn run<F: Future<Output = ()>>(seed: u64, scenario: impl FnOnce(Arc<World>) -> F) {
@@ -40,8 +40,11 @@ impl Sent {
     }
 }
 
-/// Counts requests from now on. `told` decides over each: from, to, kind.
-fn watch(world: &World, told: impl Fn(u64, u64, Kind) -> Told + Send + Sync + 'static) -> Sent {
+/// Counts requests from now on. `delivery` decides over each: from, to, kind.
+fn watch(
+    world: &World,
+    delivery: impl Fn(u64, u64, Kind) -> Delivery + Send + Sync + 'static,
+) -> Sent {
     let sent = Sent::default();
     let count = sent.clone();
     world
@@ -49,10 +52,10 @@ fn watch(world: &World, told: impl Fn(u64, u64, Kind) -> Told + Send + Sync + 's
         .tamper_messages(Arc::new(move |from, to, lane, request| {
             let framed = matches!(lane, Lane::Control | Lane::Append);
             let Some((kind, _)) = Kind::split(request).filter(|_| framed) else {
-                return Told::Truth;
+                return Delivery::Unchanged;
             };
             *count.0.lock().unwrap().entry((from, kind)).or_default() += 1;
-            told(from, to, kind)
+            delivery(from, to, kind)
         }));
     sent
 }
@@ -68,7 +71,7 @@ async fn record(world: &World, blocks: u64) -> u64 {
 
 async fn certified(world: &World) -> u64 {
     let entry = world.ledger.evidence(1, world.rng.next());
-    let end = Instant::now() + PATIENCE;
+    let end = Instant::now() + TIMEOUT;
     while Instant::now() < end {
         for (_, core) in world.running() {
             if core.status().stopped.is_some() {
@@ -86,7 +89,7 @@ async fn certified(world: &World) -> u64 {
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
-    panic!("an entry is not certified within {PATIENCE:?}");
+    panic!("an entry is not certified within {TIMEOUT:?}");
 }
 
 async fn crash(world: &World, id: u64) {
@@ -97,7 +100,7 @@ async fn crash(world: &World, id: u64) {
 async fn stopped(world: &World, id: u64) -> String {
     let core = world.core(id).unwrap();
     let mut stopped = core.stopped();
-    let seen = tokio::time::timeout(PATIENCE, stopped.wait_for(Option::is_some)).await;
+    let seen = tokio::time::timeout(TIMEOUT, stopped.wait_for(Option::is_some)).await;
     let seen = seen.unwrap_or_else(|_| panic!("{:?}", core.status()));
     seen.unwrap().clone().unwrap()
 }
@@ -106,7 +109,7 @@ async fn stopped(world: &World, id: u64) -> String {
 async fn takes_part(world: &World, id: u64) -> Duration {
     let (core, begun) = (world.core(id).unwrap(), Instant::now());
     while core.status().raft_state == "asking" {
-        assert!(begun.elapsed() < PATIENCE);
+        assert!(begun.elapsed() < TIMEOUT);
         tokio::time::sleep(Duration::from_millis(1)).await;
     }
     begun.elapsed()
@@ -121,7 +124,7 @@ fn a_member_whose_folders_were_wiped_stops_and_signs_nothing() {
         let signed = world.folders(3).signed();
         assert!(signed >= Some(height - 1), "{signed:?}");
         world.put_back(3, Folders::default());
-        let sent = watch(&world, |_, _, _| Told::Truth);
+        let sent = watch(&world, |_, _, _| Delivery::Unchanged);
         world.start(3).await.unwrap();
         let why = stopped(&world, 3).await;
         assert!(
@@ -150,7 +153,7 @@ fn a_member_on_a_copy_from_fifty_blocks_ago_stops_and_signs_nothing() {
         assert!(new.signed() > was);
 
         world.put_back(2, old.copied());
-        let sent = watch(&world, |_, _, _| Told::Truth);
+        let sent = watch(&world, |_, _, _| Delivery::Unchanged);
         world.start(2).await.unwrap();
         let why = stopped(&world, 2).await;
         assert!(why.contains(OLDER), "{why}");
@@ -182,7 +185,7 @@ fn a_member_that_reaches_nobody_waits_and_promises_nothing() {
         record(&world, 5).await;
         crash(&world, 4).await;
         world.network.partition(&[3, 4].into(), &world.ids());
-        let sent = watch(&world, |_, _, _| Told::Truth);
+        let sent = watch(&world, |_, _, _| Delivery::Unchanged);
         world.start(4).await.unwrap();
         tokio::time::sleep(Duration::from_secs(120)).await;
         let status = world.core(4).unwrap().status();
@@ -245,8 +248,8 @@ fn a_member_that_may_have_voted_does_not_vote_in_a_term_that_others_know() {
         crash(&world, 4).await;
         world.put_back(4, fresh.copied());
         watch(&world, |_, _, kind| match kind {
-            Kind::Append | Kind::Vote => Told::Lost,
-            _ => Told::Truth,
+            Kind::Append | Kind::Vote => Delivery::Lost,
+            _ => Delivery::Unchanged,
         });
         world.start(4).await.unwrap();
         takes_part(&world, 4).await;
@@ -282,8 +285,8 @@ fn a_claim_without_this_nodes_own_signature_stops_nobody() {
         };
         let lie = Bytes::from(lie.encode_to_vec());
         let sent = watch(&world, move |from, to, kind| match (from, to, kind) {
-            (1, 2, Kind::RollbackCheck) => Told::Answer(lie.clone()),
-            _ => Told::Truth,
+            (1, 2, Kind::RollbackCheck) => Delivery::Answered(lie.clone()),
+            _ => Delivery::Unchanged,
         });
         world.start(1).await.unwrap();
         takes_part(&world, 1).await;
@@ -305,8 +308,8 @@ fn an_answer_that_is_worth_nothing_is_not_asked_for_again_at_once() {
         };
         let unknown = Bytes::from(unknown.encode_to_vec());
         let sent = watch(&world, move |_, _, kind| match kind {
-            Kind::RollbackCheck => Told::Answer(unknown.clone()),
-            _ => Told::Truth,
+            Kind::RollbackCheck => Delivery::Answered(unknown.clone()),
+            _ => Delivery::Unchanged,
         });
         world.start(1).await.unwrap();
         tokio::time::sleep(Duration::from_secs(10)).await;

@@ -3,8 +3,8 @@
 //! The voters are the certified members of one epoch or, during a change, those of one epoch *and*
 //! those of a later one, with a majority of each. They never return to an earlier epoch. So every
 //! commit and every election needs a majority of the members before or after the change. Honest
-//! leaders propose only such configurations (`membership`), and followers accept no others, in log
-//! entries and in snapshots. Learners have no vote and are checked separately ([`strangers`]).
+//! leaders propose only such configurations (`raft::membership`), and followers accept no others, in log
+//! entries and in snapshots. Learners have no vote and are checked separately ([`unknown_nodes`]).
 
 use std::collections::BTreeSet;
 
@@ -17,14 +17,14 @@ pub(crate) type Voters = [BTreeSet<u64>];
 
 /// The members of all epochs that this node knows, in order.
 #[derive(Debug)]
-pub(crate) struct Path(Vec<BTreeSet<u64>>);
+pub(crate) struct VoterHistory(Vec<BTreeSet<u64>>);
 
-impl Path {
-    pub(crate) fn of(epochs: &Epochs) -> Path {
+impl VoterHistory {
+    pub(crate) fn of(epochs: &Epochs) -> VoterHistory {
         let sets = (0..=epochs.newest().epoch).filter_map(|epoch| epochs.set(epoch));
         let ids =
             |set: &cairn_proto::v1::MemberSet| set.members.iter().map(|m| m.raft_id).collect();
-        Path(sets.map(ids).collect())
+        VoterHistory(sets.map(ids).collect())
     }
 
     /// The first epoch from `from` on that has exactly these members.
@@ -59,7 +59,7 @@ impl Path {
 
 /// Nodes in a configuration that never were members, and voters that are missing in its list of
 /// nodes, which would make Raft panic.
-pub(crate) fn strangers(membership: &Membership, epochs: &Epochs) -> BTreeSet<u64> {
+pub(crate) fn unknown_nodes(membership: &Membership, epochs: &Epochs) -> BTreeSet<u64> {
     let listed: BTreeSet<u64> = membership.nodes().map(|(id, _)| *id).collect();
     let unlisted = membership.voter_ids().filter(|id| !listed.contains(id));
     let unknown = listed.iter().copied().filter(|id| !epochs.had(*id));
@@ -79,7 +79,7 @@ mod tests {
     #[test]
     fn nobody_makes_itself_the_only_voter_nor_brings_back_who_left() {
         let (old, new) = (ids(&[1, 2, 3, 4]), ids(&[1, 3, 4, 5]));
-        let path = Path(vec![old.clone(), new.clone()]);
+        let path = VoterHistory(vec![old.clone(), new.clone()]);
         let [from_old, joint, from_new] = [
             vec![old.clone()],
             vec![old.clone(), new.clone()],
@@ -151,7 +151,7 @@ mod tests {
                 }
                 sets.push(set);
             }
-            let path = Path(sets.clone());
+            let path = VoterHistory(sets.clone());
             let mut now = Configuration {
                 configs: vec![sets[0].clone()],
                 nodes: sets[0].clone(),

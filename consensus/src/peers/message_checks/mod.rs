@@ -25,11 +25,11 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
+use self::clocks::ClockSkew;
 pub(crate) use self::clocks::FastClockLeaders;
-use self::clocks::Wrong;
 use self::term_rate_limit::TermRateLimit;
 use crate::network::Clock;
-use crate::peers::log_throttle::{ComplaintKind, ComplaintLog};
+use crate::peers::log_throttle::{LogThrottle, ProblemKind};
 use crate::types::{LogId, Types, Vote, from_shared};
 
 /// How far a number may have grown, by the age of the ledger. This does not depend on the node's
@@ -37,34 +37,34 @@ use crate::types::{LogId, Types, Vote, from_shared};
 struct Growth {
     /// The bound at the genesis. It leaves room for clocks that differ, and for a ledger that was
     /// just created.
-    at_once: u64,
+    burst: u64,
     /// By how much the bound grows per millisecond.
-    a_millisecond: u64,
+    per_millisecond: u64,
 }
 
 /// An election takes a round of synced votes, and members wait half a second before the next one.
 /// Together they hold some 20 per second if none ever succeeds.
 const TERMS: Growth = Growth {
-    at_once: 1 << 20,
-    a_millisecond: 1,
+    burst: 1 << 20,
+    per_millisecond: 1,
 };
 /// Entries of the Raft log, and so blocks. A majority syncs each, up to three at a time; the
 /// fastest disks manage some ten thousand per second.
 const ENTRIES: Growth = Growth {
-    at_once: 1 << 20,
-    a_millisecond: 100,
+    burst: 1 << 20,
+    per_millisecond: 100,
 };
 
 impl Growth {
     fn after(&self, age_ms: u64) -> u64 {
-        self.at_once
-            .saturating_add(self.a_millisecond.saturating_mul(age_ms))
+        self.burst
+            .saturating_add(self.per_millisecond.saturating_mul(age_ms))
     }
 }
 
 /// Why a number is rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Beyond {
+pub(crate) enum OutOfRange {
     #[error(
         "term {term} is too high: this ledger can have reached {most} at most, unless this node's clock is behind"
     )]
@@ -97,22 +97,22 @@ impl Bounds {
         }
     }
 
-    pub(crate) fn term(&self, term: u64) -> Result<(), Beyond> {
+    pub(crate) fn term(&self, term: u64) -> Result<(), OutOfRange> {
         let most = self.term;
         (term <= most)
             .then_some(())
-            .ok_or(Beyond::Term { term, most })
+            .ok_or(OutOfRange::Term { term, most })
     }
 
     /// Checks an index of the Raft log, or a height.
-    pub(crate) fn entry(&self, index: u64) -> Result<(), Beyond> {
+    pub(crate) fn entry(&self, index: u64) -> Result<(), OutOfRange> {
         let most = self.entry;
         (index <= most)
             .then_some(())
-            .ok_or(Beyond::Entry { index, most })
+            .ok_or(OutOfRange::Entry { index, most })
     }
 
-    fn admit(&self, claim: &impl Claim) -> Result<(), Beyond> {
+    fn admit(&self, claim: &impl Claim) -> Result<(), OutOfRange> {
         let term = claim.vote().map_or(self.term, |vote| vote.leader_id.term);
         self.term(term)?;
         claim.log_ids().try_for_each(|id| {
@@ -121,7 +121,7 @@ impl Bounds {
             let entry = *id.leader_id;
             (entry <= term)
                 .then_some(())
-                .ok_or(Beyond::Later { entry, term })
+                .ok_or(OutOfRange::Later { entry, term })
         })
     }
 }
@@ -149,7 +149,7 @@ pub(crate) struct MessageChecks {
     chain: Arc<Chain>,
     clock: Arc<dyn Clock>,
     term_rate_limit: Arc<TermRateLimit>,
-    complaints: Arc<ComplaintLog>,
+    log_throttle: Arc<LogThrottle>,
 }
 
 impl MessageChecks {
@@ -159,7 +159,7 @@ impl MessageChecks {
             chain,
             clock,
             term_rate_limit: Arc::default(),
-            complaints: Arc::default(),
+            log_throttle: Arc::default(),
         }
     }
 
@@ -180,7 +180,7 @@ impl MessageChecks {
         let claim: T = from_shared(message).map_err(|error| error.to_string())?;
         match self.bounds().admit(&claim) {
             Ok(()) => Ok(claim),
-            Err(beyond) => Err(self.reject(member, beyond.to_string())),
+            Err(error) => Err(self.reject(member, error.to_string())),
         }
     }
 
@@ -236,26 +236,26 @@ impl MessageChecks {
     pub(crate) fn observe_clock(
         &self,
         member: u64,
-        judged: Result<(), Wrong>,
+        checked: Result<(), ClockSkew>,
     ) -> Result<(), String> {
-        match judged {
-            Ok(()) if self.complaints.is_over(member, ComplaintKind::Clock) => {
+        match checked {
+            Ok(()) if self.log_throttle.is_over(member, ProblemKind::Clock) => {
                 tracing::info!(member, "a member's clock is right again");
                 Ok(())
             }
             Ok(()) => Ok(()),
-            Err(wrong) => {
-                if self.complaints.begins(member, ComplaintKind::Clock) {
-                    tracing::warn!(member, %wrong, "a member is not heard: set the clock that is wrong");
+            Err(skew) => {
+                if self.log_throttle.begins(member, ProblemKind::Clock) {
+                    tracing::warn!(member, %skew, "a member is not heard: set the clock that is wrong");
                 }
-                Err(wrong.to_string())
+                Err(skew.to_string())
             }
         }
     }
 
     /// Logs that `member` sent something that no honest member sends. Returns the reason.
     pub(crate) fn reject(&self, member: u64, why: String) -> String {
-        if let Some(times) = self.complaints.of(member, ComplaintKind::Claim) {
+        if let Some(times) = self.log_throttle.record(member, ProblemKind::Claim) {
             tracing::warn!(member, why, times, "what a member claims is not believed");
         }
         why
@@ -271,7 +271,7 @@ pub(crate) fn contradicts(id: LogId, committed: Option<LogId>) -> bool {
 
 /// Checks that a member sends a vote in its own name: a candidate an uncommitted one, and a leader
 /// a committed one.
-pub(crate) fn speaks(vote: &Vote, from: u64, leads: bool) -> Result<(), String> {
+pub(crate) fn check_sender(vote: &Vote, from: u64, leads: bool) -> Result<(), String> {
     let named = vote.leader_id.voted_for;
     if named != from {
         return Err(format!(

@@ -19,24 +19,24 @@ use crate::locked;
 /// How often something is allowed.
 #[derive(Debug, Clone, Copy)]
 struct Allowance {
-    at_once: u32,
+    burst: u32,
     /// The time after which one more is allowed.
-    another_after: Duration,
+    refill_interval: Duration,
 }
 
 /// The allowance while there is a leader. The interval is some ten times what an election takes, so
 /// leaders lead most of the time. Several are allowed at once for members that were disconnected
 /// from each other in turn.
 const OF_LEADERS: Allowance = Allowance {
-    at_once: 5,
-    another_after: Duration::from_secs(20),
+    burst: 5,
+    refill_interval: Duration::from_secs(20),
 };
 /// The allowance while there is no leader. A node that was asked for a vote accepts no other
 /// candidate for some time, so a malicious member must not ask again at once. An honest one asks
 /// only after a successful pre-vote.
 const OF_ELECTIONS: Allowance = Allowance {
-    at_once: 5,
-    another_after: Duration::from_secs(5),
+    burst: 5,
+    refill_interval: Duration::from_secs(5),
 };
 
 /// The allowances that one member has used.
@@ -78,7 +78,7 @@ impl TermRateLimit {
     /// leadership.
     pub(crate) fn may_end_dispute(&self, now: Instant) -> bool {
         let last = &mut *locked(&self.disputed);
-        let due = last.is_none_or(|last| now >= last + OF_LEADERS.another_after);
+        let due = last.is_none_or(|last| now >= last + OF_LEADERS.refill_interval);
         if due {
             *last = Some(now);
         }
@@ -103,8 +103,8 @@ impl TermRateLimit {
             true => (0, OF_LEADERS),
             false => (1, OF_ELECTIONS),
         };
-        let until = used.until[of].max(now) + allowance.another_after;
-        let allowed = until <= now + allowance.another_after * allowance.at_once;
+        let until = used.until[of].max(now) + allowance.refill_interval;
+        let allowed = until <= now + allowance.refill_interval * allowance.burst;
         if allowed {
             used.term = term;
             used.until[of] = until;
@@ -123,13 +123,13 @@ mod tests {
         for term in 1..=60 {
             limit.reached(term, true);
             limit.lost(true);
-            now += OF_ELECTIONS.another_after;
+            now += OF_ELECTIONS.refill_interval;
             assert!(limit.allow(2, term + 1, now), "{term}");
         }
         limit.reached(61, true);
         limit.lost(false);
         let heard = (62..).take_while(|term| limit.allow(2, *term, now));
-        assert_eq!(heard.count(), OF_LEADERS.at_once as usize);
+        assert_eq!(heard.count(), OF_LEADERS.burst as usize);
     }
 
     #[test]
@@ -142,7 +142,7 @@ mod tests {
             let now = begun + hour * tenth / 36_000;
             heard += u32::from(limit.allow(2, u64::from(tenth) + 1, now));
         }
-        assert_eq!(heard, OF_LEADERS.at_once - 1 + 180, "one each 20 s");
+        assert_eq!(heard, OF_LEADERS.burst - 1 + 180, "one each 20 s");
         assert!(limit.allow(3, 40_000, begun + hour));
         limit.reached(40_000, true);
         assert!(limit.allow(2, 40_000, begun + hour), "that is no news");
@@ -154,7 +154,7 @@ mod tests {
         limit.reached(0, true);
         assert!(limit.allow(2, 1 << 20, now) && limit.allow(2, 1 << 20, now));
         let heard = (1..=100).filter(|term| limit.allow(2, *term, now)).count();
-        assert_eq!(heard, OF_LEADERS.at_once as usize - 1);
+        assert_eq!(heard, OF_LEADERS.burst as usize - 1);
     }
 
     #[test]
@@ -163,7 +163,7 @@ mod tests {
         limit.reached(0, true);
         while limit.allow(2, u64::from(u32::MAX), begun) && limit.allow(2, 1, begun) {}
         limit.reached(1, false);
-        let round = OF_ELECTIONS.another_after;
+        let round = OF_ELECTIONS.refill_interval;
         assert!((2..4_000).all(|at: u32| limit.allow(2, at.into(), begun + round * at)));
     }
 }

@@ -157,7 +157,7 @@ fn nobody_tells_a_node_that_it_was_elected() {
 #[test]
 fn who_speaks_does_so_in_its_own_name_and_as_what_it_is() {
     let (asks, leads) = (Vote::new(3, 2), Vote::new_committed(3, 2));
-    assert!(speaks(&asks, 2, false).is_ok() && speaks(&leads, 2, true).is_ok());
-    assert!(speaks(&asks, 1, false).is_err() && speaks(&leads, 1, true).is_err());
-    assert!(speaks(&leads, 2, false).is_err() && speaks(&asks, 2, true).is_err());
+    assert!(check_sender(&asks, 2, false).is_ok() && check_sender(&leads, 2, true).is_ok());
+    assert!(check_sender(&asks, 1, false).is_err() && check_sender(&leads, 1, true).is_err());
+    assert!(check_sender(&leads, 2, false).is_err() && check_sender(&asks, 2, true).is_err());
 }

@@ -18,7 +18,7 @@ use cairn_ledger::apply::Place;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::{CertifiedCheckpoint, CertifyError};
 use cairn_proto::v1;
-use cairn_storage::{CopyFile, DatabaseVersions, DiskError, StateStore};
+use cairn_storage::{DatabaseVersions, DiskError, SnapshotFile, StateStore};
 use openraft::storage::Snapshot;
 use prost::Message as _;
 use tokio::task::JoinHandle;
@@ -26,21 +26,21 @@ use tokio::time::Instant;
 
 use crate::apply::applier::Applier;
 use crate::cosign::Cosigner;
-use crate::peers::message_checks::configuration::{Path, strangers};
+use crate::peers::message_checks::configuration::{VoterHistory, unknown_nodes};
 use crate::peers::message_checks::{MessageChecks, contradicts};
 use crate::raft::handle::RaftHandle;
 use crate::raft::snapshot_transfer::{Answer, Request};
 use crate::snapshot::{Checked, RaftSnapshot, SnapshotData, verify};
-use crate::threads::{Io, off_thread};
+use crate::threads::{Io, run_blocking};
 use crate::types::{SnapshotMeta, StoredMembership, Types, Vote, place_of, to_bytes};
 
 /// The most files in a snapshot. At 64 MiB each, this allows some terabytes.
 const MAX_FILES: usize = 65_536;
 /// How long a request waits for the verification. It is less than the lane's deadline.
-const PATIENCE: Duration = Duration::from_secs(5);
+const VERIFY_WAIT: Duration = Duration::from_secs(5);
 /// A snapshot may take the free disk space divided by this. The node needs the rest for its growing
 /// Raft log, and for compactions, in which the database writes files anew.
-const SPACE_PART: u64 = 2;
+const FREE_SPACE_DIVISOR: u64 = 2;
 /// A transfer without any request for this time is abandoned. This is a few times the lane's
 /// deadline.
 pub const STALLED_AFTER: Duration = Duration::from_secs(60);
@@ -69,10 +69,10 @@ pub(crate) struct Transfers {
 struct Incoming {
     transfer: u64,
     from: u64,
-    heard: Instant,
+    last_request: Instant,
     meta: SnapshotMeta,
     certificate: v1::Checkpoint,
-    files: Vec<CopyFile>,
+    files: Vec<SnapshotFile>,
     /// The position of the next byte.
     file: usize,
     offset: u64,
@@ -81,7 +81,7 @@ struct Incoming {
 
 impl Incoming {
     /// Skips files that are complete.
-    fn settle(&mut self) {
+    fn skip_complete_files(&mut self) {
         while self
             .files
             .get(self.file)
@@ -150,7 +150,7 @@ impl Receiver {
                 let now = current(transfers, from, transfer)?;
                 let answer = self.chunk(now, file, offset, bytes.0).await;
                 if answer.is_err() {
-                    self.give_up(transfers).await;
+                    self.abort(transfers).await;
                 }
                 answer
             }
@@ -159,20 +159,20 @@ impl Receiver {
                 let answer = self.finish(transfers, vote).await;
                 if transfers.now.is_none() {
                     // This has no effect on a snapshot that became the state.
-                    self.give_up(transfers).await;
+                    self.abort(transfers).await;
                 }
                 answer
             }
         }
     }
 
-    async fn give_up(&self, transfers: &mut Transfers) {
+    async fn abort(&self, transfers: &mut Transfers) {
         transfers.now = None;
-        let given_up = self.on_disk(|versions| {
-            versions.give_up();
+        let aborted = self.on_disk(|versions| {
+            versions.abort();
             Ok(())
         });
-        if let Err(error) = given_up.await {
+        if let Err(error) = aborted.await {
             tracing::warn!(error, "an incomplete snapshot could not be removed");
         }
     }
@@ -185,7 +185,7 @@ impl Receiver {
     ) -> Result<T, String> {
         let versions = self.versions.clone();
         let work = move || work(&*versions).map_err(io::Error::other);
-        off_thread(self.io, work).await.map_err(text)
+        run_blocking(self.io, work).await.map_err(text)
     }
 
     async fn offered(
@@ -213,11 +213,11 @@ impl Receiver {
             return Ok(Answer::Done);
         }
         self.check_voters(from, &here.membership, &meta)?;
-        let files: Vec<CopyFile> = files
+        let files: Vec<SnapshotFile> = files
             .into_iter()
-            .map(|(name, bytes)| CopyFile { name, bytes })
+            .map(|(name, bytes)| SnapshotFile { name, bytes })
             .collect();
-        if files.len() > MAX_FILES || !files.iter().all(CopyFile::is_plain) {
+        if files.len() > MAX_FILES || !files.iter().all(SnapshotFile::is_plain) {
             return Err(
                 "a snapshot with too many files, or with file names that no database has"
                     .to_owned(),
@@ -229,14 +229,14 @@ impl Receiver {
             && now.files == files
             && now.certificate.header == certificate.header
         {
-            now.heard = Instant::now();
+            now.last_request = Instant::now();
             return Ok(now.go());
         }
-        self.give_up(transfers).await;
+        self.abort(transfers).await;
         let bytes = files
             .iter()
             .try_fold(0u64, |sum, file| sum.checked_add(file.bytes));
-        let room = self.on_disk(|versions| versions.free()).await? / SPACE_PART;
+        let room = self.on_disk(|versions| versions.free_bytes()).await? / FREE_SPACE_DIVISOR;
         let Some(bytes) = bytes.filter(|bytes| *bytes <= room) else {
             return Err(format!(
                 "there is no space for the snapshot: {room} bytes of the disk may be used for one"
@@ -251,7 +251,7 @@ impl Receiver {
         let mut incoming = Incoming {
             transfer: transfers.last,
             from,
-            heard: Instant::now(),
+            last_request: Instant::now(),
             meta,
             certificate,
             files,
@@ -259,7 +259,7 @@ impl Receiver {
             offset: 0,
             checking: None,
         };
-        incoming.settle();
+        incoming.skip_complete_files();
         tokio::spawn(watch(Arc::downgrade(self), transfers.last));
         Ok(transfers.now.insert(incoming).go())
     }
@@ -291,7 +291,9 @@ impl Receiver {
             here.membership().get_joint_config(),
             next.get_joint_config(),
         );
-        if strangers(next, &epochs).is_empty() && Path::of(&epochs).reaches(here, voters) {
+        if unknown_nodes(next, &epochs).is_empty()
+            && VoterHistory::of(&epochs).reaches(here, voters)
+        {
             return Ok(());
         }
         self.cosigner.request_epochs_from(from);
@@ -314,7 +316,7 @@ impl Receiver {
             return Err(format!("byte {offset} of file {file} is not the next one"));
         };
         let end = offset + bytes.len() as u64;
-        now.heard = Instant::now();
+        now.last_request = Instant::now();
         if bytes.is_empty() || end > target.bytes {
             return Err(format!("a chunk that does not fit into file {file}"));
         }
@@ -322,7 +324,7 @@ impl Receiver {
         self.on_disk(move |versions| versions.write_file(&name, offset, &bytes))
             .await?;
         now.offset = end;
-        now.settle();
+        now.skip_complete_files();
         Ok(now.go())
     }
 
@@ -337,9 +339,9 @@ impl Receiver {
             Some(checking) => checking,
             None => self.check(&now)?,
         };
-        match tokio::time::timeout(PATIENCE, &mut checking).await {
+        match tokio::time::timeout(VERIFY_WAIT, &mut checking).await {
             Err(_) => {
-                now.heard = Instant::now();
+                now.last_request = Instant::now();
                 now.checking = Some(checking);
                 transfers.now = Some(now);
                 return Ok(Answer::Checking);
@@ -402,13 +404,13 @@ async fn watch(receiver: Weak<Receiver>, transfer: u64) {
         let Some(now) = now.filter(|now| now.transfer == transfer) else {
             return;
         };
-        until = now.heard + STALLED_AFTER;
+        until = now.last_request + STALLED_AFTER;
         if until <= Instant::now() {
             tracing::warn!(
                 from = now.from,
                 "a snapshot of the state stalled and is given up"
             );
-            receiver.give_up(transfers).await;
+            receiver.abort(transfers).await;
             return;
         }
     }

@@ -18,8 +18,7 @@ use prost::Message as _;
 use super::{Answer, Request};
 use crate::network::{Lane, Network};
 use crate::snapshot::{RaftSnapshot, SnapshotData, Snapshots, StoredSnapshot};
-use crate::threads::Io;
-use crate::threads::off_thread;
+use crate::threads::{Io, run_blocking};
 use crate::types::{Payload, Types, Vote, from_bytes, to_bytes};
 
 /// Bytes of a file in one frame: an eighth of the lane's limit, so that a frame is acknowledged in
@@ -28,11 +27,11 @@ pub const CHUNK_BYTES: usize = 1 << 20;
 /// The most frames in flight: enough that disk and network work at the same time.
 const CHUNKS_IN_FLIGHT: usize = 4;
 /// How often the receiver is asked while it verifies the snapshot.
-const ASK_AGAIN: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// The least bytes per second that a receiver verifies: a tenth of the speed of a slow disk.
-const CHECKED_A_SECOND: u64 = 4 << 20;
+const MIN_VERIFY_BYTES_PER_SECOND: u64 = 4 << 20;
 /// The time that a receiver may need in addition. If it takes longer, the transfer is abandoned.
-const CHECK_BEGINS_WITHIN: Duration = Duration::from_secs(60);
+const VERIFY_GRACE_PERIOD: Duration = Duration::from_secs(60);
 
 /// The member that a snapshot is sent to, and what sending needs.
 pub(crate) struct Destination {
@@ -134,7 +133,7 @@ impl Sending<'_> {
             "sending a snapshot of the state"
         );
         self.chunks(transfer, &files, file, offset).await?;
-        let most = CHECK_BEGINS_WITHIN + Duration::from_secs(bytes / CHECKED_A_SECOND);
+        let most = VERIFY_GRACE_PERIOD + Duration::from_secs(bytes / MIN_VERIFY_BYTES_PER_SECOND);
         match tokio::time::timeout(most, self.checked(transfer)).await {
             Ok(checked) => checked,
             Err(_) => Err(unreachable(format!(
@@ -147,7 +146,7 @@ impl Sending<'_> {
         loop {
             match self.ask(&Request::Finish { transfer }).await? {
                 Answer::Done => return Ok(()),
-                Answer::Checking => tokio::time::sleep(ASK_AGAIN).await,
+                Answer::Checking => tokio::time::sleep(POLL_INTERVAL).await,
                 Answer::Go { .. } => {
                     return Err(unreachable("it lacks a part of the snapshot that was sent"));
                 }
@@ -192,7 +191,7 @@ impl Sending<'_> {
     async fn read(&self, name: String, offset: u64) -> Result<Bytes, Failure> {
         let versions = self.peer.snapshots.versions().clone();
         let height = self.snapshot.height;
-        off_thread(self.peer.io, move || {
+        run_blocking(self.peer.io, move || {
             versions
                 .read_file(height, &name, offset, CHUNK_BYTES)
                 .map_err(std::io::Error::other)
