@@ -11,8 +11,9 @@ use cairn_storage::disk::{Batch, Disk, DiskError, Durability};
 use cairn_storage::{SimDatabaseVersions, SimDisk, StateStore};
 use tokio::time::Instant;
 
-use crate::disks::{APPLIED, FaultyDisk, OldBlocks, Tamper};
+use crate::disks::{FaultyDisk, OldBlocks, Tamper};
 use crate::failpoints::{CrashPoint, Failpoints};
+use crate::frames::APPLIED;
 use crate::notes::Mark;
 use crate::planted::Planted;
 use crate::rng::Rng;

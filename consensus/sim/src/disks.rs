@@ -13,13 +13,11 @@ use cairn_proto::v1;
 use cairn_storage::SimDisk;
 use cairn_storage::disk::{Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
 
-use crate::invariants::no_reply_leaves_before_it_is_durable::{GUARD, VOTE};
+use crate::frames::{APPLIED, GUARD, VOTE};
 use crate::notes::{Mark, Notes};
 use crate::planted::Planted;
 use crate::tampering;
 
-/// Keys of the state. They must be those in `storage/src/state_store.rs`.
-pub const APPLIED: &[u8] = &[0, b'a'];
 const EQUIVOCATION: &[u8] = &[0, b'e'];
 
 /// For how many blocks the planted bug in detecting duplicates remembers entries.

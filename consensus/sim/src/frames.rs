@@ -11,6 +11,13 @@ use prost::Message as _;
 pub use crate::raft_frames::LogId;
 use crate::raft_frames::{self, Append, Copying, Kind, Sent, Vote, Voted, WireVote, written};
 
+/// Keys of the Raft database. They must be those in `storage/src/log_store.rs`.
+pub const VOTE: &[u8] = b"mv";
+pub const GUARD: &[u8] = b"mg";
+pub const PURGED: &[u8] = b"mp";
+/// Keys of the state. They must be those in `storage/src/state_store.rs`.
+pub const APPLIED: &[u8] = &[0, b'a'];
+
 /// A term, and the candidate that got the vote.
 pub type Ballot = (u64, u64);
 

@@ -5,6 +5,23 @@
 //! clock, and no node links this crate. `CAIRN_SIM_TRACE=1` prints all events, and
 //! `CAIRN_SIM_LOG=1` the nodes' logs. RocksDB, libp2p and threads are covered by tests with real
 //! processes.
+//!
+//! # Modules
+//!
+//! From the top down:
+//!
+//! - **Many seeds.** `campaign`: runs them and reports. `hunt`: checks that each planted bug is caught.
+//! - **One seed.** `run`: the runtime with simulated time. `scenarios`, `storm`: what happens.
+//!   `settle`: the end of every scenario. `oracle`: clients, and what was acknowledged to them.
+//! - **Checks.** `invariants`: what must always hold. `observer`: sees every message. `notes`: faults,
+//!   marks and violations. `trace`: a hash of all events.
+//! - **The cluster.** `world`: its members. `faults`: crashes and damaged disks. `folders`: copied
+//!   and wiped data folders.
+//! - **What a node runs on.** `network`, `port`, `clock`, `disks`, `database_versions`.
+//! - **Misbehaviour.** `failpoints`: power failures inside an operation. `planted`: known bugs.
+//!   `lies`, `tampering`: messages of a lying member.
+//! - **Basics.** `fixture`: a small ledger. `frames`, `raft_frames`: the formats of messages and
+//!   records. `rng`: random numbers from the seed.
 
 #![allow(
     clippy::unwrap_used,
@@ -21,6 +38,7 @@ mod faults;
 pub mod fixture;
 pub mod folders;
 pub mod frames;
+pub mod hunt;
 pub mod invariants;
 pub mod lies;
 pub mod network;

@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use cairn_sim::campaign::What;
 use cairn_sim::scenarios::Scenario;
-use cairn_sim::{campaign, logs, planted};
+use cairn_sim::{campaign, hunt, logs};
 use clap::Parser;
 
 /// Runs real members on simulated disks, networks and clocks, and checks invariants
@@ -88,8 +88,8 @@ fn bugs() -> bool {
     std::panic::set_hook(Box::new(|_| {}));
     let mut good = true;
     println!("{:>3}  {:<42} {:>5}  caught by", "bug", "planted", "seeds");
-    for bug in planted::table() {
-        let (seeds, by) = match planted::hunt(&bug) {
+    for bug in hunt::table() {
+        let (seeds, by) = match hunt::hunt(&bug) {
             Some(caught) => {
                 if let Err(without) = caught.without {
                     good = false;

@@ -17,7 +17,6 @@ use crate::failpoints::Failpoints;
 use crate::frames::{self, Frame};
 use crate::observer::Observer;
 use crate::planted::Planted;
-use crate::port::Port;
 use crate::rng::Rng;
 use crate::tampering;
 use crate::trace::Trace;
@@ -162,11 +161,6 @@ impl SimNetwork {
     /// From now on, `tamper` decides about every request.
     pub fn tamper_messages(&self, tamper: MessageTamper) {
         self.state().tamper = Some(tamper);
-    }
-
-    /// The network connection of `node` until it crashes.
-    pub fn port(&self, node: u64) -> Port {
-        Port::new(node, self.clone())
     }
 
     pub(crate) fn delivery(&self, from: u64, to: u64, lane: Lane, request: &Bytes) -> Delivery {

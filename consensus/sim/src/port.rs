@@ -25,6 +25,7 @@ pub struct Port {
 }
 
 impl Port {
+    /// The connection of `me`, until it crashes.
     pub fn new(me: u64, network: SimNetwork) -> Self {
         let alive = Arc::new(AtomicBool::new(true));
         Self { me, alive, network }

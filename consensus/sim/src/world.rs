@@ -31,7 +31,6 @@ use crate::observer::{Disks, Observer};
 use crate::planted::Planted;
 use crate::port::Port;
 use crate::rng::Rng;
-pub use crate::run::{SimulationResult, simulate, simulate_noted};
 use crate::trace::Trace;
 
 /// The duration of a sync on a simulated disk.
@@ -250,7 +249,7 @@ impl World {
             if node.running.is_some() {
                 return Ok(());
             }
-            let port = self.network.port(id);
+            let port = Port::new(id, self.network.clone());
             let config_disk = node.raft.clone();
             let tamper = self.tamper.clone();
             let raft_disk = FaultyDisk::new(node.raft.clone(), tamper.clone());

@@ -4,6 +4,14 @@
 //! Each key has one purpose. A key file that other users can access is rejected, and an existing
 //! file is never overwritten. Secrets are wiped from memory when dropped, and `Debug` does not
 //! print them.
+//!
+//! # Modules
+//!
+//! This file has the line of a plain key, and the types of its purpose and secret.
+//!
+//! - `file`: reads and creates key files, and checks who may access them.
+//! - `locked`: keys with a passphrase.
+//! - `token`: keys in a token.
 
 mod file;
 mod locked;

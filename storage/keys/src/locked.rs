@@ -44,10 +44,10 @@ impl Locked {
             salt,
             sealed: Vec::new(),
         };
-        let names = locked.names();
+        let associated_data = locked.associated_data();
         let payload = Payload {
             msg: &secret[..],
-            aad: names.as_bytes(),
+            aad: associated_data.as_bytes(),
         };
         let cipher = cipher(passphrase, &salt)?;
         locked.sealed = cipher.encrypt(&Nonce::from(NONCE), payload).ok()?;
@@ -56,10 +56,10 @@ impl Locked {
 
     /// The secret. None if the passphrase is wrong, or the file was changed.
     pub fn unlock(&self, passphrase: &str) -> Option<Secret> {
-        let names = self.names();
+        let associated_data = self.associated_data();
         let payload = Payload {
             msg: &self.sealed[..],
-            aad: names.as_bytes(),
+            aad: associated_data.as_bytes(),
         };
         let cipher = cipher(passphrase, &self.salt)?;
         let opened = Zeroizing::new(cipher.decrypt(&Nonce::from(NONCE), payload).ok()?);
@@ -69,7 +69,7 @@ impl Locked {
     }
 
     /// What the seal covers, besides the secret.
-    fn names(&self) -> String {
+    fn associated_data(&self) -> String {
         format!(
             "cairn-{}-key-v2 {}",
             self.purpose,
@@ -79,26 +79,26 @@ impl Locked {
 
     /// The text of the key file.
     pub(crate) fn render(&self) -> String {
-        let (names, salt) = (self.names(), hex::encode(self.salt));
-        format!("{names} {salt} {}\n", hex::encode(&self.sealed))
+        let (associated_data, salt) = (self.associated_data(), hex::encode(self.salt));
+        format!("{associated_data} {salt} {}\n", hex::encode(&self.sealed))
     }
 
     /// Parses a key file. None if it is none with a passphrase.
     pub(crate) fn parse(text: &[u8]) -> Option<Locked> {
-        let mut words = std::str::from_utf8(text).ok()?.trim_end().split(' ');
-        let name = words.next()?.strip_prefix("cairn-")?;
+        let mut fields = std::str::from_utf8(text).ok()?.trim_end().split(' ');
+        let name = fields.next()?.strip_prefix("cairn-")?;
         let purpose = name.strip_suffix("-key-v2")?.parse().ok()?;
-        let public = hex::decode(words.next()?).ok()?;
+        let public = hex::decode(fields.next()?).ok()?;
         let mut salt = [0; SALT];
-        hex::decode_to_slice(words.next()?, &mut salt).ok()?;
-        let sealed = hex::decode(words.next()?).ok()?;
+        hex::decode_to_slice(fields.next()?, &mut salt).ok()?;
+        let sealed = hex::decode(fields.next()?).ok()?;
         let locked = Locked {
             purpose,
             public,
             salt,
             sealed,
         };
-        words.next().is_none().then_some(locked)
+        fields.next().is_none().then_some(locked)
     }
 }
 
@@ -130,12 +130,12 @@ mod tests {
             let changed = Locked::parse(changed.as_bytes()).unwrap();
             assert_eq!(changed.unlock("湖滨 2026"), None);
         }
-        for wrong in [
+        for invalid in [
             "cairn-author-key-v2 09 01 02\n",
             "cairn-author-key-v1 09\n",
             "",
         ] {
-            assert_eq!(Locked::parse(wrong.as_bytes()), None, "{wrong}");
+            assert_eq!(Locked::parse(invalid.as_bytes()), None, "{invalid}");
         }
         assert_eq!(
             Locked::parse(format!("{} 00", text.trim()).as_bytes()),

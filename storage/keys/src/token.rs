@@ -48,12 +48,12 @@ mod tests {
             module: PathBuf::from("/usr/lib/some token/module.so"),
         };
         assert_eq!(TokenKey::parse(key.render().as_bytes()), Some(key.clone()));
-        for wrong in [
+        for invalid in [
             key.render().replace("07", "x7"),
             key.render().replace(" /", " "),
             NAME.to_owned(),
         ] {
-            assert_eq!(TokenKey::parse(wrong.as_bytes()), None, "{wrong}");
+            assert_eq!(TokenKey::parse(invalid.as_bytes()), None, "{invalid}");
         }
     }
 }

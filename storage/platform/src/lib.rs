@@ -2,14 +2,22 @@
 //!
 //! On Windows, a new file or folder has the access rights of the folder that it is in. Other users cannot
 //! read what is in the user's own folder, so the functions for private files rely on that.
+//!
+//! This file is the interface; `unix` and `windows` implement it.
 
-#[cfg_attr(unix, path = "unix.rs")]
-#[cfg_attr(windows, path = "windows.rs")]
-mod system;
+#[cfg(unix)]
+mod unix;
+#[cfg(windows)]
+mod windows;
 
 use std::fs::{File, OpenOptions};
 use std::io::Result;
 use std::path::Path;
+
+#[cfg(unix)]
+use self::unix as system;
+#[cfg(windows)]
+use self::windows as system;
 
 /// Whether programs can ask a node on the same machine through its socket.
 pub const HAS_SOCKETS: bool = cfg!(unix);

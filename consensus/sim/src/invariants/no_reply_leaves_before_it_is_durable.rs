@@ -9,16 +9,11 @@ use cairn_proto::v1;
 use cairn_storage::seal::unseal;
 use cairn_storage::{DiskRead as _, SimDisk};
 
-use crate::disks::APPLIED;
+use crate::frames::{APPLIED, GUARD, PURGED, VOTE};
 use crate::frames::{Ballot, LogId, stored_applied, stored_guard, stored_log_id, stored_vote};
 use crate::notes::Notes;
 
 const NAME: &str = "no_reply_leaves_before_it_is_durable";
-
-/// Keys of the Raft database. They must be those in `storage/src/log_store.rs`.
-pub const VOTE: &[u8] = b"mv";
-pub const GUARD: &[u8] = b"mg";
-const PURGED: &[u8] = b"mp";
 
 pub fn record(index: u64) -> Vec<u8> {
     let mut key = vec![b'r'];

@@ -23,8 +23,9 @@ use std::time::Duration;
 
 use crate::invariants::Violation;
 use crate::notes::Notes;
+use crate::run::{SimulationResult, simulate_noted};
 use crate::storm;
-use crate::world::{Setup, SimulationResult, World, simulate_noted};
+use crate::world::{Setup, World};
 
 /// The scenarios.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]

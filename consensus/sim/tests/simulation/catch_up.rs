@@ -2,11 +2,12 @@
 //! completely or not at all, and reject altered ones.
 
 use cairn_sim::logs;
+use cairn_sim::run::simulate;
 use cairn_sim::scenarios::catch_up::{
     altered, behind_the_purge, checks_for_ever, copy_gone, interrupted, unwanted,
 };
 use cairn_sim::scenarios::liars::conflicting_copy;
-use cairn_sim::world::{Setup, simulate};
+use cairn_sim::world::Setup;
 
 #[test]
 fn a_member_behind_the_purge_catches_up_from_a_copy_while_writes_go_on() {

@@ -1,8 +1,9 @@
 //! Tests that writes continue after wrong clocks were corrected.
 
 use cairn_sim::logs;
+use cairn_sim::run::simulate;
 use cairn_sim::scenarios::clocks::{Case, corrected};
-use cairn_sim::world::{Setup, simulate};
+use cairn_sim::world::Setup;
 
 const HOUR_MS: i64 = 3_600_000;
 

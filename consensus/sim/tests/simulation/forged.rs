@@ -4,11 +4,12 @@
 use std::time::Duration;
 
 use cairn_sim::logs;
+use cairn_sim::run::simulate;
 use cairn_sim::scenarios::forged::{
     fallen_commit, last_terms, only_voter, restless, silenced_leader,
 };
 use cairn_sim::scenarios::liars::leader_behind;
-use cairn_sim::world::{Setup, simulate};
+use cairn_sim::world::Setup;
 
 #[test]
 fn a_term_near_the_last_one_is_believed_on_no_lane_and_in_no_answer() {

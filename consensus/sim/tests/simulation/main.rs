@@ -19,11 +19,12 @@ use std::sync::{Arc, Mutex};
 use cairn_consensus::Lane;
 use cairn_sim::campaign::{self, What};
 use cairn_sim::network::Delivery;
+use cairn_sim::run::{simulate, simulate_noted};
 use cairn_sim::scenarios::Scenario;
 use cairn_sim::scenarios::catch_up::behind_the_purge;
 use cairn_sim::scenarios::flapping::flapping;
 use cairn_sim::storm::storm;
-use cairn_sim::world::{Setup, World, simulate, simulate_noted};
+use cairn_sim::world::{Setup, World};
 use cairn_sim::{lies, logs};
 
 /// The seeds of every test run. A seed that once failed is added here and stays.

@@ -2,10 +2,11 @@
 //! configuration, and certificates of the new members.
 
 use cairn_sim::logs;
+use cairn_sim::run::simulate;
 use cairn_sim::scenarios::lost::scenario as lost;
 use cairn_sim::scenarios::members::{away, scenario};
 use cairn_sim::scenarios::newcomer::by_copy;
-use cairn_sim::world::{Setup, simulate};
+use cairn_sim::world::Setup;
 
 #[test]
 fn a_change_of_members_ends_in_the_same_place_whatever_crashes() {

@@ -1,11 +1,13 @@
 //! Tests that the invariants detect planted bugs. `sim --planted` runs all of them.
 
+use cairn_sim::hunt::{hunt, table};
 use cairn_sim::invariants::{no_two_certified_headers_conflict, same_log_same_roots};
 use cairn_sim::logs;
-use cairn_sim::planted::{Planted, hunt, table};
+use cairn_sim::planted::Planted;
+use cairn_sim::run::simulate;
 use cairn_sim::scenarios::disks::{failed_sync, power_loss};
 use cairn_sim::scenarios::liars::{alarms, two_faced_leader};
-use cairn_sim::world::{Setup, World, simulate};
+use cairn_sim::world::{Setup, World};
 use std::sync::Arc;
 use std::time::Duration;
 

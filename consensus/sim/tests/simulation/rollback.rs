@@ -14,8 +14,9 @@ use cairn_sim::folders::Folders;
 use cairn_sim::logs;
 use cairn_sim::network::Delivery;
 use cairn_sim::raft_frames::Kind;
+use cairn_sim::run::simulate_noted;
 use cairn_sim::storm::begin;
-use cairn_sim::world::{Setup, World, simulate_noted};
+use cairn_sim::world::{Setup, World};
 use prost::Message as _;
 use tokio::time::Instant;
 

@@ -7,9 +7,10 @@ use cairn_consensus::{Lag, SubmitRejected};
 use cairn_proto::v1;
 use cairn_sim::logs;
 use cairn_sim::oracle::Oracle;
+use cairn_sim::run::simulate;
 use cairn_sim::scenarios::catch_up::away;
 use cairn_sim::storm::begin;
-use cairn_sim::world::{Setup, World, simulate};
+use cairn_sim::world::{Setup, World};
 use tokio::time::Instant;
 
 /// How soon a node notices that members are away, or back.

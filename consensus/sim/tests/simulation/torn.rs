@@ -3,8 +3,9 @@
 use cairn_sim::logs;
 use cairn_sim::notes::Mark;
 use cairn_sim::planted::Planted;
+use cairn_sim::run::{simulate, simulate_noted};
 use cairn_sim::scenarios::torn::torn_log;
-use cairn_sim::world::{Setup, simulate, simulate_noted};
+use cairn_sim::world::Setup;
 
 #[test]
 fn a_log_that_a_power_loss_tore_opens_with_everything_that_was_synced() {

@@ -4,8 +4,9 @@
 use std::time::Duration;
 
 use cairn_sim::logs;
+use cairn_sim::run::simulate;
 use cairn_sim::scenarios::unfit::{self, Lost};
-use cairn_sim::world::{Setup, simulate};
+use cairn_sim::world::Setup;
 
 const SEEDS: std::ops::Range<u64> = 0..4;
 
