@@ -113,10 +113,7 @@ impl StateStore {
                 let equivocation = EquivocationKey::from_slice(&key[EQUIVOCATIONS.len()..]);
                 let read = equivocation.zip(v1::Equivocation::decode(record.clone()).ok());
                 if read.is_none() {
-                    tracing::warn!(
-                        ?key,
-                        "a record of evidence cannot be read and is passed over"
-                    );
+                    tracing::warn!(?key, "skipping an unreadable record of evidence");
                 }
                 read
             }));

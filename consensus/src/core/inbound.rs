@@ -158,7 +158,7 @@ async fn end_disputed_term(shared: &Shared, (from, term): (u64, u64)) {
             term,
             one = other,
             other = from,
-            "two members say that they lead"
+            "two members claim to be leader in one term"
         );
         // If Raft has ended, this is reported elsewhere.
         let _ = shared.raft.trigger().elect(false).await;

@@ -371,7 +371,7 @@ impl Core {
             let _ = task.await;
         }
         if let Err(error) = self.shared.raft.shutdown().await {
-            tracing::warn!(%error, "Raft did not end by itself");
+            tracing::warn!(%error, "Raft did not shut down cleanly");
         }
     }
 }

@@ -107,7 +107,7 @@ impl Cosigner {
         if epochs.newest().epoch > self.epochs.borrow().newest().epoch {
             let set = epochs.newest();
             let (epoch, members) = (set.epoch, set.members.len());
-            tracing::info!(epoch, members, "the members have changed");
+            tracing::info!(epoch, members, "member set updated");
             if !epochs.has(self.me) {
                 tracing::warn!(epoch, "this node is not among the members");
             }

@@ -99,6 +99,6 @@ pub(crate) async fn renew(
 
 /// Stops the node after a cosigning error.
 pub(crate) fn stop(failed: &watch::Sender<Option<String>>, error: &CosignError) {
-    tracing::error!(%error, "this node must not go on");
+    tracing::error!(%error, "cosigning failed; this node stops");
     failed.send_replace(Some(error.to_string()));
 }

@@ -97,7 +97,7 @@ impl Cosigner {
                             height = wanted.height,
                             %error,
                             times,
-                            "a member passed on an invalid cosignature"
+                            "a member relayed an invalid cosignature"
                         );
                     }
                     return Ok(());

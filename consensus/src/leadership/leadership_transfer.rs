@@ -85,7 +85,7 @@ impl LeadershipTransfer {
     /// Hands leadership to `target`, and waits for one round of votes. Returns whether this node no
     /// longer leads.
     async fn to(&self, target: u64) -> bool {
-        tracing::info!(to = target, "handing leadership over");
+        tracing::info!(to = target, "transferring leadership");
         let term = self.raft.metrics().borrow_watched().current_term;
         *locked(&self.successor) = Some((target, term));
         if self.raft.trigger().transfer_leader(target).await.is_err() {

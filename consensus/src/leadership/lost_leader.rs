@@ -63,7 +63,7 @@ pub(crate) async fn watch(
             leader = lost => leader,
         };
         let term = now.term;
-        tracing::info!(term, leader, "the leader's connection is gone");
+        tracing::info!(term, leader, "lost the connection to the leader");
         checks.lost_leader(true);
         let campaign = async {
             let turn = expire_lease(&raft, leader, term, checks.me).await?;

@@ -90,7 +90,7 @@ impl Relay {
                 tracing::warn!(
                     to = better,
                     "too few cosigning members answer this leader for a certificate, and another member \
-                     reaches enough: handing leadership to it"
+                     reaches enough: transferring leadership to it"
                 );
                 next_transfer = Instant::now() + TRANSFER_COOLDOWN;
                 if !self.transfer.step_down(now.term, Some(better)).await {

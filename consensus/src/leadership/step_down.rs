@@ -73,14 +73,13 @@ impl LeaderMonitor {
             match fault {
                 LeaderFault::NoMajority => tracing::warn!(
                     term = now.term,
-                    "too few members answer this leader: it gives leadership up"
+                    "stepping down: too few members answer this leader"
                 ),
                 LeaderFault::Disk => {
                     cooldown_end = Instant::now() + SLOW_DISK_COOLDOWN;
                     tracing::warn!(
                         term = now.term,
-                        "this leader's disk is too slow, or hangs: it gives leadership up; see to the disk of the \
-                         data folder"
+                        "stepping down: this leader's disk is too slow, or hangs; check the disk of the data folder"
                     );
                 }
             }

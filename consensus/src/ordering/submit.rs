@@ -206,7 +206,7 @@ impl Submitter {
             }
             let entries = self.tracker.all().len();
             if entries > 0 {
-                tracing::info!(entries, "handing pending entries to the new leader");
+                tracing::info!(entries, "resubmitting pending entries to the new leader");
             }
             loop {
                 let pending = self.tracker.all();

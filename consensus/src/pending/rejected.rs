@@ -39,7 +39,7 @@ pub enum SubmitRejected {
     /// The author has used up its hourly quota. Blocks leave out its entries until the next full
     /// hour.
     #[error(
-        "this author had as much recorded, or rejected, as anybody may in an hour; mend what was rejected, and submit again after the next full hour"
+        "this author had as much recorded, or rejected, as anybody may in an hour; fix what was rejected, and submit again after the next full hour"
     )]
     AllowanceSpent,
     /// The ledger's edition of the rules does not know the entry's kind, or one of its fields.

@@ -54,7 +54,10 @@ pub(crate) async fn follow(
         leadership.send_if_modified(|known| {
             let changed = *known != now;
             if changed {
-                tracing::info!(term = now.term, leader = now.leader, "leadership");
+                match now.leader {
+                    Some(leader) => tracing::info!(term = now.term, leader, "elected leader"),
+                    None => tracing::info!(term = now.term, "no leader"),
+                }
                 known.clone_from(&now);
             }
             changed
@@ -88,7 +91,7 @@ pub(crate) async fn shut_down_when(raft: RaftHandle, mut stopped: watch::Receive
     if stopped.wait_for(Option::is_some).await.is_ok()
         && let Err(error) = raft.shutdown().await
     {
-        tracing::warn!(%error, "Raft did not end by itself");
+        tracing::warn!(%error, "Raft did not shut down cleanly");
     }
 }
 

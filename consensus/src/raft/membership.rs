@@ -149,7 +149,7 @@ impl MembershipFollower {
         let members: BTreeSet<u64> = newest.members.iter().map(|m| m.raft_id).collect();
         if configuration.configs == [members.clone()] && *voting != Some(newest.epoch) {
             *voting = Some(newest.epoch);
-            tracing::info!(epoch = newest.epoch, "the members vote, and nobody else");
+            tracing::info!(epoch = newest.epoch, "voter set updated");
         }
         if metrics.state != ServerState::Leader || !epochs.has(self.me) {
             return false;
@@ -163,7 +163,7 @@ impl MembershipFollower {
         let Some(step) = configuration.step(&members, caught_up) else {
             return false;
         };
-        tracing::info!(?step, "Raft's configuration follows the members");
+        tracing::info!(?step, "proposing a configuration change");
         let unchanged = Precondition::LastMembershipLogId {
             last_membership_log_id: *stored.log_id(),
         };
@@ -176,7 +176,7 @@ impl MembershipFollower {
         match tokio::time::timeout(STEP_DEADLINE, taken).await {
             Ok(Ok(_)) => true,
             Ok(Err(error)) => {
-                tracing::info!(?step, %error, "not yet");
+                tracing::info!(?step, %error, "configuration change failed; retrying");
                 false
             }
             Err(_) => false,

@@ -74,7 +74,11 @@ impl RollbackCheck {
             return gossip::stop(&self.stopped, &error);
         }
         let took = started.elapsed();
-        tracing::info!(term, ?took, "this node takes part");
+        tracing::info!(
+            term,
+            ?took,
+            "rollback check passed; this node votes and cosigns"
+        );
         self.ready.send_replace(true);
         self.raft.runtime_config().elect(true);
     }
@@ -123,7 +127,7 @@ impl RollbackCheck {
                         tracing::warn!(
                             ?silent,
                             needed,
-                            "too few members answer what this node promised before; it takes no part yet"
+                            "too few members answer the rollback check; this node does not vote or cosign yet"
                         );
                     }
                 }

@@ -16,7 +16,7 @@ use crate::rocks::{Memory, Purpose, RocksDisk};
 
 fn not_begun() -> DiskError {
     DiskError::Unsupported {
-        what: "generation that was begun",
+        what: "database version that was begun",
     }
 }
 
@@ -360,7 +360,7 @@ fn read_pointer(folder: &Path) -> Result<Option<u64>, DiskError> {
         Ok(number) if folder.join(text.trim_end()).is_dir() || number == 0 => Ok(Some(number)),
         _ => Err(DiskError::Corrupt {
             place: path.display().to_string(),
-            detail: format!("it names no generation: {text:?}"),
+            detail: format!("it names no database version: {text:?}"),
         }),
     }
 }
@@ -372,7 +372,7 @@ fn without_pointer(folder: &Path) -> Result<Option<u64>, DiskError> {
     }
     Err(DiskError::Corrupt {
         place: folder.join(POINTER).display().to_string(),
-        detail: "it is missing, and there are generations".into(),
+        detail: "it is missing, and there are database versions".into(),
     })
 }
 
@@ -381,7 +381,7 @@ fn write_pointer(folder: &Path, number: u64) -> Result<(), DiskError> {
 }
 
 fn versions(folder: &Path) -> Result<Vec<u64>, DiskError> {
-    let failed = io_error("listing generations", folder);
+    let failed = io_error("listing database versions", folder);
     let mut numbers = Vec::new();
     let entries = match fs::read_dir(folder) {
         Ok(entries) => entries,
@@ -401,7 +401,7 @@ fn sweep(folder: &Path, current: u64) -> Result<(), DiskError> {
     for number in versions(folder)? {
         if number != current {
             let path = folder.join(number.to_string());
-            fs::remove_dir_all(&path).map_err(io_error("removing a generation", &path))?;
+            fs::remove_dir_all(&path).map_err(io_error("removing a database version", &path))?;
         }
     }
     Ok(())

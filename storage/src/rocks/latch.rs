@@ -24,7 +24,7 @@ impl Latch {
 
     /// Rejects every change from now on.
     pub(crate) fn close(&self, error: &DiskError) {
-        tracing::error!(path = %self.path.display(), %error, "the disk is latched");
+        tracing::error!(path = %self.path.display(), %error, "a write or sync failed; the database accepts no more writes");
         let _ = self.first.set(error.to_string());
     }
 

@@ -246,7 +246,7 @@ impl MessageChecks {
             Ok(()) => Ok(()),
             Err(skew) => {
                 if self.log_throttle.begins(member, ProblemKind::Clock) {
-                    tracing::warn!(member, %skew, "a member is not heard: set the clock that is wrong");
+                    tracing::warn!(member, %skew, "rejecting a member's messages for clock skew: set the clock that is wrong");
                 }
                 Err(skew.to_string())
             }
@@ -256,7 +256,12 @@ impl MessageChecks {
     /// Logs that `member` sent something that no honest member sends. Returns the reason.
     pub(crate) fn reject(&self, member: u64, why: String) -> String {
         if let Some(times) = self.log_throttle.record(member, ProblemKind::Claim) {
-            tracing::warn!(member, why, times, "what a member claims is not believed");
+            tracing::warn!(
+                member,
+                why,
+                times,
+                "rejected an implausible message from a member"
+            );
         }
         why
     }

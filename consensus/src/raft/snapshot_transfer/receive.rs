@@ -347,7 +347,7 @@ impl Receiver {
                 return Ok(Answer::Checking);
             }
             Ok(ended) => ended.map_err(text)?.map_err(|error| {
-                tracing::error!(from = now.from, %error, "a snapshot of the state was not believed");
+                tracing::error!(from = now.from, %error, "a received snapshot failed verification");
                 error.to_string()
             })?,
         }
@@ -408,7 +408,7 @@ async fn watch(receiver: Weak<Receiver>, transfer: u64) {
         if until <= Instant::now() {
             tracing::warn!(
                 from = now.from,
-                "a snapshot of the state stalled and is given up"
+                "a snapshot transfer stalled and was aborted"
             );
             receiver.abort(transfers).await;
             return;
