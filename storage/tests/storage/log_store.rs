@@ -220,13 +220,13 @@ fn a_gap_is_rejected_and_a_new_log_begins_anywhere() {
     let disk = SimDisk::new();
     let store = on(&disk).unwrap();
     store.append(unsealed(&records(5..7, 1))).unwrap();
-    for wrong in [4, 6, 8] {
-        let gap = store.append(unsealed(&records(wrong..wrong + 1, 1)));
+    for index in [4, 6, 8] {
+        let gap = store.append(unsealed(&records(index..index + 1, 1)));
         assert_eq!(
             gap,
             Err(LogError::Gap {
                 expected: 7,
-                got: wrong
+                got: index
             })
         );
     }
