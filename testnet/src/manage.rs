@@ -19,11 +19,11 @@ use crate::steps::count;
 /// Unless `--nodes` says otherwise.
 const DEFAULT_NODES: usize = 4;
 
-fn here(layout: &Layout, plan: ClusterPlan) -> anyhow::Result<Cluster> {
+fn attach(layout: &Layout, plan: ClusterPlan) -> anyhow::Result<Cluster> {
     Cluster::new(layout, &Programs::find()?, plan)
 }
 
-fn existing(layout: &Layout) -> anyhow::Result<ClusterPlan> {
+fn load_plan(layout: &Layout) -> anyhow::Result<ClusterPlan> {
     ClusterPlan::load(layout)?.with_context(|| {
         let name = layout.name();
         format!(
@@ -67,11 +67,11 @@ pub async fn up(layout: Layout, nodes: Option<usize>, granters: Option<u32>) -> 
             layout.create_root()?;
             let cairn = Cairn::offline(&programs.cairn, layout.root(), &layout.commands_log());
             let ports = ports::choose(institutions.len())?;
-            let fixed = plan::Fixed {
+            let overrides = plan::Overrides {
                 granters,
-                ..plan::Fixed::default()
+                ..plan::Overrides::default()
             };
-            plan::prepare(&layout, &cairn, &institutions, ports, fixed).await?
+            plan::prepare(&layout, &cairn, &institutions, ports, overrides).await?
         }
     };
     let certified = Cairn::offline(&programs.cairn, layout.root(), &layout.commands_log())
@@ -95,7 +95,7 @@ pub async fn up(layout: Layout, nodes: Option<usize>, granters: Option<u32>) -> 
             return Err(error);
         }
     };
-    cluster.leave();
+    cluster.detach();
     let seconds = began.elapsed().as_secs_f64();
     match started {
         0 => println!("\"{}\" runs already\n", layout.name()),
@@ -105,12 +105,12 @@ pub async fn up(layout: Layout, nodes: Option<usize>, granters: Option<u32>) -> 
             count(n as u64, "node", "nodes")
         ),
     }
-    print_use(&layout, &programs, &cluster.plan, None);
+    print_usage(&layout, &programs, &cluster.plan, None);
     Ok(())
 }
 
 /// How to use a cluster that runs, and how to stop it. `code`: one that was issued.
-pub fn print_use(layout: &Layout, programs: &Programs, plan: &ClusterPlan, code: Option<&str>) {
+pub fn print_usage(layout: &Layout, programs: &Programs, plan: &ClusterPlan, code: Option<&str>) {
     print_endpoints(layout, plan);
     print_commands(layout, programs, plan, code);
     println!("\nstop it with: {}", layout.stop_command());
@@ -169,9 +169,9 @@ fn print_commands(layout: &Layout, programs: &Programs, plan: &ClusterPlan, code
 /// Stops a cluster.
 pub async fn down(layout: Layout, delete: bool) -> anyhow::Result<()> {
     if let Some(plan) = ClusterPlan::load(&layout)? {
-        let endings = here(&layout, plan)?.stop_all().await?;
-        let killed: Vec<_> = endings.iter().filter(|(_, code)| code.is_none()).collect();
-        match endings.len() {
+        let exits = attach(&layout, plan)?.stop_all().await?;
+        let killed: Vec<_> = exits.iter().filter(|(_, code)| code.is_none()).collect();
+        match exits.len() {
             0 => println!("\"{}\" does not run", layout.name()),
             n => println!(
                 "\"{}\": {} stopped",
@@ -183,7 +183,7 @@ pub async fn down(layout: Layout, delete: bool) -> anyhow::Result<()> {
             bail!("did not end after SIGTERM and were killed: {killed:?}; their logs say why");
         }
     } else if !delete {
-        existing(&layout)?;
+        load_plan(&layout)?;
     }
     if delete {
         layout.delete()?;
@@ -194,7 +194,7 @@ pub async fn down(layout: Layout, delete: bool) -> anyhow::Result<()> {
 
 /// Shows a cluster's nodes.
 pub async fn status(layout: Layout, as_json: bool) -> anyhow::Result<()> {
-    let cluster = here(&layout, existing(&layout)?)?;
+    let cluster = attach(&layout, load_plan(&layout)?)?;
     let mut rows = Vec::new();
     for node in &cluster.plan.nodes {
         let pid = cluster.pid(node.raft_id);

@@ -165,7 +165,7 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     cluster.listing_and_blocks_agree(5).await;
     // And it is needed. Until Raft has followed, the lost member's vote is missed too.
     cluster
-        .says(1, "the members vote, and nobody else epoch=1")
+        .wait_for_log(1, "the members vote, and nobody else epoch=1")
         .await;
     cluster.kill(3);
     cluster.certified(5, cluster.evidence(4)).await;

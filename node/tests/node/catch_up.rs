@@ -48,7 +48,7 @@ async fn a_member_behind_the_purge_gets_a_copy_and_serves_answers_that_verify() 
         .await;
     cluster.caught_up(away, certified.height).await;
     // What it serves is there a moment before it says so.
-    cluster.says(away, INSTALLED).await;
+    cluster.wait_for_log(away, INSTALLED).await;
     cluster.receipt_verifies(away, &first.entry_id).await;
     cluster.caught_up(away, last.height).await;
     cluster.receipt_verifies(away, &last.entry_id).await;

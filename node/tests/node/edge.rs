@@ -15,7 +15,7 @@ use tonic::transport::{Certificate, Channel, ClientTlsConfig};
 use crate::cluster::{Cluster, authority, free_address, run_to_end};
 
 /// Longer than anything here takes where nobody is kept out.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A socket whose other end sees `from` as its caller.
 async fn socket(from: [u8; 4], to: SocketAddr) -> TcpStream {
@@ -36,9 +36,9 @@ const RESET: u8 = 3;
 const SETTINGS: u8 = 4;
 const PING: u8 = 6;
 const GO_AWAY: u8 = 7;
-/// Flags: the stream ends, and headers are whole.
-const END: u8 = 1;
-const WHOLE: u8 = 4;
+// Flags.
+const END_STREAM: u8 = 1;
+const END_HEADERS: u8 = 4;
 
 fn frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Vec<u8> {
     let length = u32::try_from(payload.len()).unwrap().to_be_bytes();
@@ -63,7 +63,7 @@ impl Raw {
         let path = text(&format!("/cairn.v1.LedgerService/{method}"));
         let kind = text("application/grpc");
         let headers = [&[0x83, 0x86, 0x04], &path[..], &[0x0f, 0x10], &kind].concat();
-        (stream, frame(HEADERS, WHOLE, stream, &headers))
+        (stream, frame(HEADERS, END_HEADERS, stream, &headers))
     }
 
     /// The same with its only message.
@@ -74,7 +74,7 @@ impl Raw {
         let message = [&[0], &length[..], &message].concat();
         (
             stream,
-            [headers, frame(DATA, END, stream, &message)].concat(),
+            [headers, frame(DATA, END_STREAM, stream, &message)].concat(),
         )
     }
 
@@ -96,7 +96,7 @@ impl Raw {
     }
 }
 
-fn more_files() {
+fn raise_file_limit() {
     use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
     let limit = getrlimit(Resource::Nofile);
     let current = limit.maximum;
@@ -113,7 +113,7 @@ fn gauge(metrics: &str, name: &str) -> i64 {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn sockets_that_say_nothing_keep_nobody_out() {
-    more_files();
+    raise_file_limit();
     let mut cluster = Cluster::new();
     cluster.start(1);
     let mut silent = Vec::new();
@@ -124,7 +124,7 @@ async fn sockets_that_say_nothing_keep_nobody_out() {
         silent.push(socket);
         if number == 2_400 {
             let mut client = cluster.ledger(1).await;
-            let answer = timeout(PATIENCE, client.get_genesis(v1::GetGenesisRequest {}));
+            let answer = timeout(TIMEOUT, client.get_genesis(v1::GetGenesisRequest {}));
             answer.await.expect("strangers keep a client out").unwrap();
         }
     }
@@ -158,7 +158,7 @@ async fn time_outs_of_honest_clients_end_no_connection_and_rapid_resets_do() {
     }
     let (stream, call) = honest.request("GetGenesis", &v1::GetGenesisRequest {});
     honest.socket.write_all(&call).await.unwrap();
-    let answered = timeout(PATIENCE, honest.read_to(HEADERS, stream)).await;
+    let answered = timeout(TIMEOUT, honest.read_to(HEADERS, stream)).await;
     answered.unwrap().expect("the connection was ended");
 
     let mut rapid = Raw::connect([127, 0, 0, 3], cluster.grpc(1)).await;
@@ -171,7 +171,7 @@ async fn time_outs_of_honest_clients_end_no_connection_and_rapid_resets_do() {
     calls.extend(frame(PING, 0, 0, &[0; 8]));
     // It fails where the node has closed the connection meanwhile.
     let _ = rapid.socket.write_all(&calls).await;
-    let end = timeout(PATIENCE, rapid.read_to(PING, 0)).await.unwrap();
+    let end = timeout(TIMEOUT, rapid.read_to(PING, 0)).await.unwrap();
     assert_eq!(end, None, "ten thousand resets in a row");
 }
 
@@ -200,7 +200,7 @@ async fn answers_that_nobody_reads_hold_little_memory() {
             last = stream;
         }
         // All are answered as far as a client that reads nothing lets them.
-        timeout(PATIENCE, stranger.read_to(HEADERS, last))
+        timeout(TIMEOUT, stranger.read_to(HEADERS, last))
             .await
             .unwrap()
             .unwrap();
@@ -241,13 +241,13 @@ async fn who_watches_and_who_may_not_write_keep_no_registrar_out() {
             } else {
                 // Streams of entries on which none comes.
                 let stream = ledger.submit_entries(futures::stream::pending());
-                let _ = timeout(PATIENCE, stream).await.unwrap();
+                let _ = timeout(TIMEOUT, stream).await.unwrap();
             }
         }
     }
     println!("{watched} watch");
     let entries = (1..=20).map(|number| cluster.evidence(number)).collect();
-    let (recorded, _) = timeout(PATIENCE, cluster.stream(1, entries)).await.unwrap();
+    let (recorded, _) = timeout(TIMEOUT, cluster.stream(1, entries)).await.unwrap();
     assert_eq!(recorded.len(), 20);
 }
 
@@ -337,7 +337,7 @@ async fn auditors_are_known_by_their_certificates_read_all_change_nothing_and_ar
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     };
-    timeout(PATIENCE, certified).await.unwrap();
+    timeout(TIMEOUT, certified).await.unwrap();
     let mut ledger = LedgerServiceClient::new(channel(Some(&court)));
     ledger
         .get_block(v1::GetBlockRequest { height: 0 })
@@ -430,7 +430,7 @@ async fn one_port_speaks_tls_and_both_versions_of_http_and_renews_its_certificat
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     };
-    timeout(PATIENCE, renewed).await.unwrap();
+    timeout(TIMEOUT, renewed).await.unwrap();
     ledger.get_genesis(v1::GetGenesisRequest {}).await.unwrap();
     assert!(!cluster.log(1).contains("WARN tls"), "{}", cluster.log(1));
 

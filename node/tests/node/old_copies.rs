@@ -42,7 +42,7 @@ async fn an_old_copy_of_a_data_folder_stops_its_node_and_the_newer_one_goes_on()
     fs::rename(&old, &data).unwrap();
 
     cluster.start(4);
-    cluster.says(4, OLDER).await;
+    cluster.wait_for_log(4, OLDER).await;
     assert!(!cluster.healthy(4).await, "it takes no part");
     let others = cluster.certified(1, cluster.evidence(8)).await;
     assert_eq!(cluster.terminate(4), Some(0), "{}", cluster.log(4));

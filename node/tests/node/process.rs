@@ -32,7 +32,7 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     cluster.caught_up(2, 0).await;
     assert!(cluster.healthy(2).await);
     cluster.hang_up(2);
-    cluster.says(2, "SIGHUP").await;
+    cluster.wait_for_log(2, "SIGHUP").await;
     assert!(cluster.healthy(2).await);
     let early = cluster.submit(2, cluster.evidence(0)).await.unwrap_err();
     let details = early.get_error_details();
@@ -106,9 +106,11 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     assert_eq!(text.matches("  connected").count(), 3, "{text}");
     let (code, text) = run_to_end(&cluster, "log-levels", 2, &["info,h2=debug"]);
     assert_eq!(code, Some(0), "{text}");
-    cluster.says(2, "the operator changed what is logged").await;
+    cluster
+        .wait_for_log(2, "the operator changed what is logged")
+        .await;
     cluster.certified(2, cluster.evidence(900)).await;
-    cluster.says(2, "DEBUG").await;
+    cluster.wait_for_log(2, "DEBUG").await;
     let (code, text) = run_to_end(&cluster, "log-levels", 2, &["loud=very"]);
     assert_eq!(code, Some(1), "{text}");
 

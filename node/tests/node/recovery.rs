@@ -30,7 +30,7 @@ async fn the_ledger_goes_on_with_other_nodes_after_most_disks_are_lost() {
     let old = cluster.certified(1, cluster.evidence(1)).await;
     cluster.caught_up(5, old.height).await;
     cluster
-        .says(1, "the members vote, and nobody else epoch=1")
+        .wait_for_log(1, "the members vote, and nobody else epoch=1")
         .await;
 
     // Three of five order entries, and certify nothing.
@@ -123,7 +123,7 @@ async fn the_ledger_goes_on_with_other_nodes_after_most_disks_are_lost() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-async fn a_damaged_state_is_found_and_mended_from_another_members_backup() {
+async fn a_damaged_state_is_found_and_repaired_from_another_members_backup() {
     let mut cluster = Cluster::new();
     cluster.form().await;
     let first = cluster.certified(1, cluster.evidence(1)).await;

@@ -32,7 +32,7 @@ fn reason(status: &Status) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-async fn what_is_not_sound_is_rejected_with_its_reason_and_leaves_no_trace() {
+async fn an_invalid_entry_is_rejected_with_its_reason_and_leaves_no_trace() {
     let mut cluster = Cluster::new();
     cluster.form().await;
     let entry = cluster.evidence(1);

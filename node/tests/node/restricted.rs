@@ -145,7 +145,7 @@ async fn bodies(channel: Channel, recorded: &Recorded) -> Vec<Bytes> {
 }
 
 /// The entry is in the log, whether its body is at hand or not, and the map says who erased it.
-async fn proofs_stand(cluster: &Cluster, channel: Channel, recorded: &Recorded, erasure: u64) {
+async fn proofs_verify(cluster: &Cluster, channel: Channel, recorded: &Recorded, erasure: u64) {
     let mut ledger = LedgerServiceClient::new(channel);
     let key = v1::get_receipt_request::Key::EntryId(recorded.status.entry_id.clone());
     let request = v1::GetReceiptRequest { key: Some(key) };
@@ -222,7 +222,7 @@ async fn restricted_is_for_auditors_and_an_erased_body_is_shown_by_nobody_while_
     let height = cluster.verified_checkpoint(writer).await.height;
     cluster.start(away);
     cluster.caught_up(away, height).await;
-    cluster.says(away, INSTALLED).await;
+    cluster.wait_for_log(away, INSTALLED).await;
     is_gone(&cluster, away, &recorded, erased.leaf_index).await;
     histories_are_for_auditors(&cluster, away).await;
 }
@@ -236,7 +236,7 @@ async fn is_gone(cluster: &Cluster, id: u8, recorded: &[Recorded], erasure: u64)
         ] {
             let found = bodies(channel.clone(), entry).await;
             assert!(found.iter().all(Bytes::is_empty));
-            proofs_stand(cluster, channel, entry, erasure).await;
+            proofs_verify(cluster, channel, entry, erasure).await;
         }
     }
 }

@@ -45,7 +45,7 @@ impl Thief {
             .build();
         let others: Vec<u8> = (1..=4).filter(|id| *id != member).collect();
         for other in &others {
-            let at = cluster.listens(*other);
+            let at = cluster.peer_address(*other);
             let at: Multiaddr = format!("/ip4/{}/tcp/{}", at.ip(), at.port())
                 .parse()
                 .unwrap();
@@ -69,11 +69,11 @@ impl Thief {
         }
     }
 
-    /// Says this to all others. Why they reject it, if they do.
-    async fn says(&mut self, lane: &str, request: &Bytes) -> Vec<Option<String>> {
+    /// Sends a request to all others. Why they reject it, if they do.
+    async fn send(&mut self, stream_name: &str, request: &Bytes) -> Vec<Option<String>> {
         let mut answers = Vec::new();
         for other in &self.others {
-            let protocol = format!("{}/{lane}", self.protocols);
+            let protocol = format!("{}/{stream_name}", self.protocols);
             let protocol = StreamProtocol::try_from_owned(protocol).unwrap();
             let peer = network_key(*other).public().to_peer_id();
             let mut stream = self.control.open_stream(peer, protocol).await.unwrap();
@@ -87,17 +87,20 @@ impl Thief {
             let mut head = [0; HEAD];
             stream.read_exact(&mut head).await.unwrap();
             let length = u32::from_be_bytes(*head.first_chunk().unwrap());
-            let mut said = vec![0; usize::try_from(length).unwrap() + 4 - HEAD];
-            stream.read_exact(&mut said).await.unwrap();
+            let mut payload = vec![0; usize::try_from(length).unwrap() + 4 - HEAD];
+            stream.read_exact(&mut payload).await.unwrap();
             let rejected = head[HEAD - 1] == REJECTION;
-            answers.push(rejected.then(|| String::from_utf8_lossy(&said).into_owned()));
+            answers.push(rejected.then(|| String::from_utf8_lossy(&payload).into_owned()));
         }
         answers
     }
 
-    async fn is_rejected(&mut self, lane: &str, request: &Bytes) {
-        let answers = self.says(lane, request).await;
-        assert!(answers.iter().all(Option::is_some), "{lane}: {answers:?}");
+    async fn is_rejected(&mut self, stream_name: &str, request: &Bytes) {
+        let answers = self.send(stream_name, request).await;
+        assert!(
+            answers.iter().all(Option::is_some),
+            "{stream_name}: {answers:?}"
+        );
     }
 }
 
@@ -147,7 +150,7 @@ async fn frames_under_a_stolen_network_key_neither_end_the_ledger_nor_its_leader
         let alone = Payload::Membership((vec![vec![me]], nodes));
         let last = Some((newest.term, last));
         let alone = tampering::append(now_ms(), (newest.term, me), last, alone);
-        rejected.extend(thief.says("append", &alone).await.into_iter().flatten());
+        rejected.extend(thief.send("append", &alone).await.into_iter().flatten());
     }
     assert!(!rejected.is_empty());
     for why in rejected {

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, bail};
 use bytes::Bytes;
-use cairn_load::{Asked, Http2, LoadGenerator, Scheme, connect, source};
+use cairn_load::{Attempt, Http2, LoadGenerator, Scheme, connect, source};
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use prost::Message as _;
@@ -18,7 +18,7 @@ use tokio::io::{AsyncWriteExt as _, copy, sink};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
-use super::load::{HandIn, Load, Measured, Reach};
+use super::load::{ConnectionMode, Load, Measured, SubmitCall};
 use super::print_group;
 use crate::harness::admin::peak_memory;
 use crate::harness::cluster::Cluster;
@@ -33,7 +33,7 @@ const NETWORK: u8 = 9;
 /// Before a connection that was ended is made again.
 const PAUSE: Duration = Duration::from_millis(100);
 /// Between two looks at the node's memory.
-const LOOK: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 const MAX_GROWTH: u64 = 2 << 30;
 /// More than a node has places for, of each kind.
 const SILENT: usize = 128;
@@ -47,28 +47,28 @@ const STREAMS: usize = 8;
 const DOCUMENTS_EACH: usize = 1_000;
 const TEXT: usize = 200;
 /// After the strangers have left, the longest wait for a certificate.
-const RECOVERY: Duration = Duration::from_secs(30);
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Connections that all do the same.
 #[derive(Debug, Clone)]
-struct Strangers {
+struct Attack {
     at: SocketAddr,
     connections: usize,
-    says: Vec<u8>,
+    payload: Vec<u8>,
     /// Otherwise nothing of what the node sends is read.
-    listens: bool,
+    reads: bool,
 }
 
 /// Each attack, with honest clients beside it, for `time`.
 pub async fn run(load: &Load, cluster: &mut Cluster, time: Duration) -> anyhow::Result<()> {
-    let calm = load.together(honest(load), time).await?;
-    print("no strangers", &calm, &calm);
+    let baseline = load.together(honest(load), time).await?;
+    print("no strangers", &baseline, &baseline);
     let at = load.node.ports.grpc;
-    let strangers = |connections, says, listens| Strangers {
+    let strangers = |connections, payload, reads| Attack {
         at,
         connections,
-        says,
-        listens,
+        payload,
+        reads,
     };
     let watching = calls(
         "/cairn.v1.LedgerService/WatchCheckpoints",
@@ -91,7 +91,7 @@ pub async fn run(load: &Load, cluster: &mut Cluster, time: Duration) -> anyhow::
     ] {
         let began = peak_memory(load.pid()).context("the node ended")?;
         let measured = beside(load, vec![attack], time).await?;
-        print(name, &measured, &calm);
+        print(name, &measured, &baseline);
         let now = peak_memory(load.pid()).context("the node ended")?;
         let grew = now.saturating_sub(began);
         let ended = if grew > MAX_GROWTH {
@@ -100,14 +100,14 @@ pub async fn run(load: &Load, cluster: &mut Cluster, time: Duration) -> anyhow::
             ""
         };
         println!("  the node grew by {} MiB{ended}", thousands(grew >> 20));
-        load.calm(measured.ended).await;
+        load.recovery_time(measured.ended).await;
     }
     let nodes = cluster.plan.nodes.iter();
-    let silent = nodes.map(|node| Strangers {
+    let silent = nodes.map(|node| Attack {
         at: node.ports.peers,
         connections: SILENT,
-        says: Vec::new(),
-        listens: true,
+        payload: Vec::new(),
+        reads: true,
     });
     let silent = silent.collect();
     restart(
@@ -116,11 +116,11 @@ pub async fn run(load: &Load, cluster: &mut Cluster, time: Duration) -> anyhow::
         "two members restart",
         Vec::new(),
         time,
-        &calm,
+        &baseline,
     )
     .await?;
     let name = "silent sockets at their ports";
-    restart(load, cluster, name, silent, time, &calm).await
+    restart(load, cluster, name, silent, time, &baseline).await
 }
 
 /// Two members restart, and strangers are at the ports where members find each other.
@@ -128,9 +128,9 @@ async fn restart(
     load: &Load,
     cluster: &mut Cluster,
     name: &str,
-    attacks: Vec<Strangers>,
+    attacks: Vec<Attack>,
     time: Duration,
-    calm: &Measured,
+    baseline: &Measured,
 ) -> anyhow::Result<()> {
     let nodes = cluster.plan.nodes.iter().map(|node| node.raft_id);
     let others: Vec<u64> = nodes.filter(|id| *id != load.node.raft_id).collect();
@@ -141,15 +141,17 @@ async fn restart(
         for &id in others.iter().take(2) {
             cluster.start(id).await?;
             let pid = cluster.pid(id).context("a node ended")?;
-            load.processors[0].keep_process(pid)?;
+            load.cpus[0].pin_process(pid)?;
         }
         anyhow::Ok(())
     };
     let (measured, restarted) = tokio::join!(beside(load, attacks, time), restart);
     restarted?;
-    print(name, &measured?, calm);
+    print(name, &measured?, baseline);
     let (ids, oracle) = ([load.node.raft_id], Oracle::new());
-    let certified = load.author.certified(&ids, &load.dice, &oracle, RECOVERY);
+    let certified = load
+        .author
+        .certified(&ids, &load.rng, &oracle, RECOVERY_TIMEOUT);
     match certified.await {
         Ok(took) => println!(
             "  a document is certified {:.1} s later",
@@ -161,27 +163,27 @@ async fn restart(
 }
 
 fn honest(load: &Load) -> Vec<LoadGenerator> {
-    let reach = Reach {
+    let mode = ConnectionMode {
         connections: 100,
         fresh: true,
         oldest_first: false,
     };
     // Strangers reach the public's listener only, and so there is what they could take.
     let in_public = |generator| LoadGenerator {
-        at: load.node.ports.grpc,
+        address: load.node.ports.grpc,
         ..generator
     };
     vec![
-        load.citizens(CITIZENS, reach),
+        load.citizens(CITIZENS, mode),
         in_public(load.gates()),
-        in_public(load.offices(WRITES, HandIn::Stream)),
+        in_public(load.offices(WRITES, SubmitCall::Stream)),
         load.operator(),
     ]
 }
 
-fn print(name: &str, measured: &Measured, calm: &Measured) {
-    let slowest = |measured: &Measured| measured.tallies.first()?.time_of(0.99);
-    let share = match (slowest(measured), slowest(calm)) {
+fn print(name: &str, measured: &Measured, baseline: &Measured) {
+    let slowest = |measured: &Measured| measured.tallies.first()?.percentile(0.99);
+    let share = match (slowest(measured), slowest(baseline)) {
         (Some(now), Some(before)) => {
             format!("p99 × {:.1}", now.as_secs_f64() / before.as_secs_f64())
         }
@@ -196,7 +198,7 @@ fn print(name: &str, measured: &Measured, calm: &Measured) {
 }
 
 /// Honest clients, while strangers are there.
-async fn beside(load: &Load, attacks: Vec<Strangers>, time: Duration) -> anyhow::Result<Measured> {
+async fn beside(load: &Load, attacks: Vec<Attack>, time: Duration) -> anyhow::Result<Measured> {
     let mut all = JoinSet::new();
     let mut number = 0;
     for attack in attacks {
@@ -208,7 +210,7 @@ async fn beside(load: &Load, attacks: Vec<Strangers>, time: Duration) -> anyhow:
     let before = peak_memory(load.pid()).context("the node ended")?;
     let watch = async {
         while peak_memory(load.pid()).is_some_and(|now| now < before + MAX_GROWTH) {
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
         all.abort_all();
         pending::<Infallible>().await
@@ -219,15 +221,15 @@ async fn beside(load: &Load, attacks: Vec<Strangers>, time: Duration) -> anyhow:
     }
 }
 
-impl Strangers {
+impl Attack {
     /// Holds one connection, for ever.
     async fn hold(self, number: usize) {
         loop {
             if let Ok(mut stream) = connect(source(NETWORK, number), self.at).await {
-                let said = stream.write_all(&self.says).await;
-                match self.listens {
+                let written = stream.write_all(&self.payload).await;
+                match self.reads {
                     true => drop(copy(&mut stream, &mut sink()).await),
-                    false if said.is_ok() => pending().await,
+                    false if written.is_ok() => pending().await,
                     false => {}
                 }
             }
@@ -236,15 +238,15 @@ impl Strangers {
     }
 }
 
-/// What a client says that makes so many calls at once.
+/// What a client sends to make so many calls at once.
 fn calls(path: &'static str, at: SocketAddr, count: usize, message: &[u8]) -> Vec<u8> {
     let mut http = Http2::new(path, Scheme::Http, at.to_string());
-    let asked = Asked {
+    let attempt = Attempt {
         due: Instant::now(),
-        tries: 0,
+        retries: 0,
     };
     for _ in 0..count {
-        http.call(asked, message, Duration::from_secs(60));
+        http.call(attempt, message, Duration::from_secs(60));
     }
     http.out
 }
@@ -253,10 +255,10 @@ fn calls(path: &'static str, at: SocketAddr, count: usize, message: &[u8]) -> Ve
 async fn largest_block(load: &Load) -> anyhow::Result<Bytes> {
     let mut streams = JoinSet::new();
     for _ in 0..STREAMS {
-        let (author, id, dice) = (load.author.clone(), load.node.raft_id, load.dice.fork());
+        let (author, id, rng) = (load.author.clone(), load.node.raft_id, load.rng.fork());
         streams.spawn(async move {
             let text = "x".repeat(TEXT);
-            let documents = (0..DOCUMENTS_EACH).map(|_| author.entry_with(&dice, &text));
+            let documents = (0..DOCUMENTS_EACH).map(|_| author.entry_with(&rng, &text));
             author
                 .stream(id, &documents.collect::<Vec<_>>(), None)
                 .await

@@ -14,7 +14,7 @@ use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use prost::Message as _;
 
-use super::load::{HandIn, IN_FLIGHT, Load};
+use super::load::{IN_FLIGHT, Load, SubmitCall};
 use super::print_group;
 use super::table::percent;
 use crate::steps::thousands;
@@ -28,7 +28,7 @@ const STRIDE: u64 = 7_919;
 pub async fn run(load: &Load, time: Duration) -> anyhow::Result<()> {
     let offices = LoadGenerator {
         pace: Pace::Full(IN_FLIGHT / 10),
-        ..load.offices(0.0, HandIn::One)
+        ..load.offices(0.0, SubmitCall::One)
     };
     print_group(
         &["offices record documents"],
@@ -91,10 +91,10 @@ pub async fn run(load: &Load, time: Duration) -> anyhow::Result<()> {
         ),
     ];
     for ((name, proofs, path, message), bytes) in questions.into_iter().zip(answers) {
-        let most = load.most(false);
+        let most = load.saturating(false);
         let echo = load.echo(bytes)?;
         let limit = LoadGenerator {
-            at: echo.at,
+            address: echo.address,
             ..most.clone()
         };
         let limit = load.together(vec![limit], time).await?;

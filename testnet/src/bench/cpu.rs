@@ -10,76 +10,76 @@ use anyhow::{Context as _, bail};
 use rustix::process::{Pid, Resource, getrlimit, setrlimit};
 use rustix::thread::{CpuSet, sched_getaffinity, sched_setaffinity};
 
-/// Linux tells processor time in hundredths of a second.
+/// Linux reports processor time in hundredths of a second.
 const TICK: Duration = Duration::from_millis(10);
 
 /// One processor, by its number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Processor(usize);
+pub struct Cpu(usize);
 
-impl Processor {
+impl Cpu {
     /// One for the nodes and one for the generator, of those that this process may use.
-    pub fn two() -> anyhow::Result<[Processor; 2]> {
+    pub fn two() -> anyhow::Result<[Cpu; 2]> {
         let ours = sched_getaffinity(None)?;
         let mut ours = (0..CpuSet::MAX_CPU).filter(|&number| ours.is_set(number));
         match (ours.next(), ours.next()) {
-            (Some(first), Some(second)) => Ok([Processor(first), Processor(second)]),
+            (Some(first), Some(second)) => Ok([Cpu(first), Cpu(second)]),
             _ => bail!("nodes and generator need a processor each, and there is only one"),
         }
     }
 
     /// Runs this thread here from now on, and those that it starts.
-    pub fn keep_this_thread(self) -> anyhow::Result<()> {
-        keep(None, &[self])
+    pub fn pin_this_thread(self) -> anyhow::Result<()> {
+        pin(None, &[self])
     }
 
     /// Runs all threads of a process here from now on.
-    pub fn keep_process(self, pid: u32) -> anyhow::Result<()> {
-        keep_process(pid, &[self])
+    pub fn pin_process(self, pid: u32) -> anyhow::Result<()> {
+        pin_process(pid, &[self])
     }
 }
 
 /// The processors while the leader has one of its own. The other nodes and the clients share the second one.
-pub struct LeaderApart<'a> {
-    processors: [Processor; 2],
+pub struct IsolatedLeader<'a> {
+    cpus: [Cpu; 2],
     nodes: &'a [u32],
 }
 
-impl<'a> LeaderApart<'a> {
+impl<'a> IsolatedLeader<'a> {
     /// Separates the process `leader` from the others in `nodes`, and from this thread.
-    pub fn begin(leader: u32, nodes: &'a [u32]) -> anyhow::Result<LeaderApart<'a>> {
-        let processors = Processor::two()?;
+    pub fn begin(leader: u32, nodes: &'a [u32]) -> anyhow::Result<IsolatedLeader<'a>> {
+        let cpus = Cpu::two()?;
         for &pid in nodes {
-            processors[usize::from(pid != leader)].keep_process(pid)?;
+            cpus[usize::from(pid != leader)].pin_process(pid)?;
         }
-        processors[1].keep_this_thread()?;
-        Ok(LeaderApart { processors, nodes })
+        cpus[1].pin_this_thread()?;
+        Ok(IsolatedLeader { cpus, nodes })
     }
 
     /// Lets everything run on both processors again, also what this thread starts later.
     pub fn end(self) -> anyhow::Result<()> {
         for &pid in self.nodes {
-            keep_process(pid, &self.processors)?;
+            pin_process(pid, &self.cpus)?;
         }
-        keep(None, &self.processors)
+        pin(None, &self.cpus)
     }
 }
 
 /// Runs all threads of a process on these processors from now on.
-fn keep_process(pid: u32, on: &[Processor]) -> anyhow::Result<()> {
+fn pin_process(pid: u32, on: &[Cpu]) -> anyhow::Result<()> {
     let threads = fs::read_dir(format!("/proc/{pid}/task")).context("the process ended")?;
     for thread in threads {
         let thread = thread?.file_name();
         let thread = thread.to_str().and_then(|name| name.parse().ok());
-        keep(thread.and_then(Pid::from_raw), on)?;
+        pin(thread.and_then(Pid::from_raw), on)?;
     }
     Ok(())
 }
 
-fn keep(thread: Option<Pid>, on: &[Processor]) -> anyhow::Result<()> {
+fn pin(thread: Option<Pid>, on: &[Cpu]) -> anyhow::Result<()> {
     let mut only = CpuSet::new();
-    for processor in on {
-        only.set(processor.0);
+    for cpu in on {
+        only.set(cpu.0);
     }
     match sched_setaffinity(thread, &only) {
         // It ended a moment ago.
@@ -94,13 +94,13 @@ pub fn time_of(pid: u32) -> Duration {
     ticks(&stat).map_or(Duration::ZERO, |ticks| TICK * ticks)
 }
 
-/// The same of this thread alone.
+/// The processor time of this thread.
 pub fn time_of_this_thread() -> Duration {
     let stat = fs::read_to_string("/proc/thread-self/stat").unwrap_or_default();
     ticks(&stat).map_or(Duration::ZERO, |ticks| TICK * ticks)
 }
 
-/// The same of whatever runs on this machine, and of what its host took away.
+/// The processor time of whatever runs on this machine, and of what its host took away.
 pub fn time_of_all() -> Duration {
     let stat = fs::read_to_string("/proc/stat").unwrap_or_default();
     busy_ticks(&stat).map_or(Duration::ZERO, |ticks| TICK * ticks)
@@ -149,11 +149,11 @@ mod tests {
 
     #[test]
     fn a_thread_stays_where_it_was_put_and_so_do_those_it_starts() {
-        let Ok([_, second]) = Processor::two() else {
+        let Ok([_, second]) = Cpu::two() else {
             return;
         };
         let seen = std::thread::spawn(move || {
-            second.keep_this_thread().unwrap();
+            second.pin_this_thread().unwrap();
             let inner = std::thread::spawn(|| sched_getaffinity(None).unwrap());
             inner.join().unwrap()
         });
@@ -163,7 +163,7 @@ mod tests {
 
     #[test]
     fn a_leader_is_apart_from_the_others_until_this_ends() {
-        let Ok(both) = Processor::two() else {
+        let Ok(both) = Cpu::two() else {
             return;
         };
         let sleeper = || Command::new("sleep").arg("60").spawn().unwrap();
@@ -171,10 +171,10 @@ mod tests {
         let pids = [nodes[0].id(), nodes[1].id()];
         let on = move |pid: u32| {
             let set = sched_getaffinity(Pid::from_raw(pid.cast_signed())).unwrap();
-            both.map(|processor| set.is_set(processor.0))
+            both.map(|cpu| set.is_set(cpu.0))
         };
         let seen = std::thread::spawn(move || {
-            let apart = LeaderApart::begin(pids[1], &pids).unwrap();
+            let apart = IsolatedLeader::begin(pids[1], &pids).unwrap();
             let here = sched_getaffinity(None).unwrap();
             let meanwhile = (on(pids[0]), on(pids[1]), here.is_set(both[0].0));
             apart.end().unwrap();

@@ -25,7 +25,7 @@ use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, interval, sleep};
 
-use super::cpu::{self, LeaderApart};
+use super::cpu::{self, IsolatedLeader};
 use crate::harness::cairn::Cairn;
 use crate::harness::cluster::{self, Cluster};
 use crate::harness::institutions;
@@ -35,7 +35,7 @@ use crate::harness::ports;
 use crate::harness::programs::Programs;
 use crate::harness::signals::interrupted;
 use crate::workload::client::Client;
-use crate::workload::rng::Dice;
+use crate::workload::rng::Rng;
 
 const NODES: usize = 3;
 /// Calls under way at once, and over how many connections.
@@ -44,13 +44,13 @@ const CONNECTIONS: usize = 32;
 /// What an etcd value has: as much as an entry's envelope, signature and body.
 const VALUE_BYTES: usize = 512;
 /// Messages that are made for each second of a run: more than either system takes.
-const A_SECOND: usize = 20_000;
+const MESSAGES_PER_SECOND: usize = 20_000;
 /// Nobody gives up here.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 /// Until a cluster has a leader.
-const FORMED: Duration = Duration::from_secs(30);
+const LEADER_TIMEOUT: Duration = Duration::from_secs(30);
 /// While there is none, somebody tries to write so often.
-const AGAIN: Duration = Duration::from_millis(20);
+const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -104,7 +104,7 @@ struct System {
     messages: Arc<Messages>,
 }
 
-/// Each is said once: an entry that was recorded before would be answered from memory.
+/// Each is sent once: an entry that was recorded before would be answered from memory.
 struct Messages {
     all: Vec<Bytes>,
     next: AtomicUsize,
@@ -230,14 +230,14 @@ async fn limit(folder: &Path, time: Duration) -> anyhow::Result<Duration> {
     let echo = Echo::start(100, None, || {})?;
     let nothing = Messages::new(vec![Bytes::new()]);
     let system = System {
-        at: echo.at,
+        at: echo.address,
         path: GET_STATUS,
         pids: Vec::new(),
         leader: 0,
         apart: false,
         messages: nothing,
     };
-    let trip = half(&system.call(1, 1, time).await)?;
+    let trip = median_latency(&system.call(1, 1, time).await)?;
     let path = folder.join("sync");
     let mut file = File::create(&path)?;
     let (began, mut syncs) = (Instant::now(), Vec::new());
@@ -255,9 +255,9 @@ async fn limit(folder: &Path, time: Duration) -> anyhow::Result<Duration> {
     Ok(trip * 2 + *sync)
 }
 
-fn half(tally: &Tally) -> anyhow::Result<Duration> {
+fn median_latency(tally: &Tally) -> anyhow::Result<Duration> {
     tally
-        .time_of(0.5)
+        .percentile(0.5)
         .context("more than half of the calls had no answer")
 }
 
@@ -271,9 +271,9 @@ impl System {
     ) -> anyhow::Result<Run> {
         let apart = self
             .apart
-            .then(|| LeaderApart::begin(self.leader, &self.pids));
+            .then(|| IsolatedLeader::begin(self.leader, &self.pids));
         let apart = apart.transpose()?;
-        let alone = half(&self.call(1, 1, time).await)?;
+        let alone = median_latency(&self.call(1, 1, time).await)?;
         let used = || {
             self.pids
                 .iter()
@@ -288,7 +288,7 @@ impl System {
         }
         let work = (used() - before) / appends;
         let leaders_work = (cpu::time_of(self.leader) - leader_before) / appends;
-        apart.map_or(Ok(()), LeaderApart::end)?;
+        apart.map_or(Ok(()), IsolatedLeader::end)?;
         // Until all nodes have what was recorded last.
         sleep(Duration::from_secs(1)).await;
         kill()?;
@@ -309,12 +309,12 @@ impl System {
     /// that came before the next leader differs.
     async fn written_again(self) -> anyhow::Result<Duration> {
         let began = Instant::now();
-        let (mut again, mut calls) = (interval(AGAIN), JoinSet::new());
-        while began.elapsed() < FORMED {
+        let (mut again, mut calls) = (interval(RETRY_INTERVAL), JoinSet::new());
+        while began.elapsed() < LEADER_TIMEOUT {
             tokio::select! {
                 now = again.tick() => {
                     let one = self.clone();
-                    calls.spawn(async move { one.call_from(now, 1, 1, AGAIN / 10).await });
+                    calls.spawn(async move { one.call_from(now, 1, 1, RETRY_INTERVAL / 10).await });
                 }
                 Some(called) = calls.join_next() => {
                     let tally = called?;
@@ -324,7 +324,7 @@ impl System {
                 }
             }
         }
-        bail!("nothing was recorded for {FORMED:?} after the leader had ended")
+        bail!("nothing was recorded for {LEADER_TIMEOUT:?} after the leader had ended")
     }
 
     async fn call(&self, connections: usize, in_flight: usize, time: Duration) -> Tally {
@@ -341,15 +341,15 @@ impl System {
     ) -> Tally {
         let messages = self.messages.clone();
         let generator = LoadGenerator {
-            at: self.at,
+            address: self.at,
             socket: None,
             path: self.path,
             message: Arc::new(move |_| messages.next()),
             network: 5,
             connections,
             pace: Pace::Full(in_flight),
-            patience: PATIENCE,
-            comes_back: false,
+            timeout: TIMEOUT,
+            retry: false,
             oldest_first: true,
             fresh: false,
             tls: None,
@@ -369,7 +369,14 @@ async fn of_cairn(
     layout.create_root()?;
     let offline = Cairn::offline(&programs.cairn, layout.root(), &layout.commands_log());
     let (ports, members) = (ports::choose(NODES)?, institutions::of(NODES));
-    let plan = plan::prepare(layout, &offline, &members, ports, plan::Fixed::default()).await?;
+    let plan = plan::prepare(
+        layout,
+        &offline,
+        &members,
+        ports,
+        plan::Overrides::default(),
+    )
+    .await?;
     let mut cluster = Cluster::new(layout, programs, plan)?;
     let measured = async {
         cluster.start_all().await?;
@@ -380,15 +387,15 @@ async fn of_cairn(
         let other = nodes.iter().find(|node| node.raft_id != leader);
         let other = other.context("there is no other member")?.ports.offices;
         let author = Client::new(&layout.genesis(), &layout.author_key(1), &[])?;
-        let dice = Dice::new(0);
+        let rng = Rng::new(0);
         let message = || {
             let request = v1::SubmitEntryRequest {
-                entry: author.entry_with(&dice, "versus").0.encode_to_vec().into(),
+                entry: author.entry_with(&rng, "versus").0.encode_to_vec().into(),
                 wait_for: v1::WaitFor::Committed.into(),
             };
             Bytes::from(request.encode_to_vec())
         };
-        let count = A_SECOND * usize::try_from(time.as_secs())?;
+        let count = MESSAGES_PER_SECOND * usize::try_from(time.as_secs())?;
         let system = System {
             at: node.context("the leader is no member")?.ports.offices,
             path: "/cairn.v1.LedgerService/SubmitEntry",
@@ -463,7 +470,7 @@ async fn of_etcd(folder: &Path, options: &Options, time: Duration) -> anyhow::Re
             .context("cannot start etcd")?;
         etcd.0.push(child);
     }
-    let count = A_SECOND * usize::try_from(time.as_secs())?;
+    let count = MESSAGES_PER_SECOND * usize::try_from(time.as_secs())?;
     let messages = Messages::new((0..count).map(put).collect());
     let systems = ports.iter().zip(&etcd.0).map(|(ports, node)| System {
         at: ports.grpc,
@@ -487,8 +494,8 @@ async fn of_etcd(folder: &Path, options: &Options, time: Duration) -> anyhow::Re
                 return system.measure(time, kill, other).await;
             }
         }
-        if began.elapsed() > FORMED {
-            bail!("no leader; its words are in {}", folder.display());
+        if began.elapsed() > LEADER_TIMEOUT {
+            bail!("no leader; its logs are in {}", folder.display());
         }
         sleep(Duration::from_millis(200)).await;
     }

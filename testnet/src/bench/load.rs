@@ -21,16 +21,16 @@ use tokio::time::{Instant, sleep, sleep_until};
 use tokio_rustls::TlsConnector;
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 
-use super::cpu::{self, Processor};
+use super::cpu::{self, Cpu};
 use crate::harness::cluster::Cluster;
 use crate::harness::plan::NodePlan;
 use crate::scene::Scene;
 use crate::scene::code_files;
 use crate::workload::client::Client;
-use crate::workload::rng::Dice;
+use crate::workload::rng::Rng;
 
 /// People wait so long, and gates and offices no longer.
-const PATIENCE: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(2);
 /// Calls under way at once while a peak is looked for, and over how many connections.
 pub const IN_FLIGHT: usize = 256;
 const BUSY_CONNECTIONS: usize = 32;
@@ -39,17 +39,17 @@ const CODES: usize = 10_000;
 /// What gates and the operator ask a second.
 const GATES: f64 = 100.0;
 const OPERATOR: f64 = 10.0;
-/// A node is calm when it answers new connections so often, one after another, as soon as this.
-const CALM_ANSWERS: u32 = 5;
-const CALM: Duration = Duration::from_millis(100);
+/// A node has recovered when it answers new connections so often, one after another, as soon as this.
+const FAST_ANSWERS: u32 = 5;
+const FAST: Duration = Duration::from_millis(100);
 /// After this it is not waited for any longer.
-const CALM_PATIENCE: Duration = Duration::from_secs(60);
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(60);
 
 const GET_NODE_STATUS: &str = "/cairn.v1.AdminService/GetNodeStatus";
 
-/// Which call hands an entry in.
+/// Which call submits an entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum HandIn {
+pub enum SubmitCall {
     /// One entry a call.
     One,
     /// A stream of entries, here of one.
@@ -58,7 +58,7 @@ pub enum HandIn {
 
 /// How citizens reach the node.
 #[derive(Debug, Clone, Copy)]
-pub struct Reach {
+pub struct ConnectionMode {
     pub connections: usize,
     /// A connection for each call.
     pub fresh: bool,
@@ -72,20 +72,20 @@ pub struct Load {
     /// Where its operator asks.
     socket: PathBuf,
     /// Where the nodes run, and where this process does.
-    pub processors: [Processor; 2],
+    pub cpus: [Cpu; 2],
     /// The node's process, and those of the others.
     pids: (u32, Vec<u32>),
     status: Message,
     /// The offices' common author, who knows all nodes.
     pub author: Client,
     /// For documents, none of which may be recorded twice.
-    pub dice: Dice,
+    pub rng: Rng,
     /// Of an answer to a citizen.
     pub answer_bytes: usize,
     tls: Option<Tls>,
 }
 
-/// How the node and those who ask it keep what they say to themselves.
+/// The TLS settings of the node and of its clients.
 struct Tls {
     generators: TlsConnector,
     /// In PEM.
@@ -134,16 +134,16 @@ impl Load {
             .iter()
             .find(|node| node.raft_id == leader);
         let node = node.context("the leader is no member")?.clone();
-        let processors = Processor::two()?;
+        let cpus = Cpu::two()?;
         let mut others = Vec::new();
         for other in &cluster.plan.nodes {
             let pid = cluster.pid(other.raft_id).context("a node ended")?;
-            processors[0].keep_process(pid)?;
+            cpus[0].pin_process(pid)?;
             if other.raft_id != leader {
                 others.push(pid);
             }
         }
-        processors[1].keep_this_thread()?;
+        cpus[1].pin_this_thread()?;
         let (genesis, key) = (scene.layout.genesis(), scene.layout.key("organiser"));
         let nodes = cluster.plan.nodes.iter();
         let nodes: Vec<_> = nodes.map(|node| (node.raft_id, node.ports.grpc)).collect();
@@ -151,9 +151,9 @@ impl Load {
         let load = Load {
             socket: cluster.layout().node_socket(leader),
             pids: (cluster.pid(leader).context("the leader ended")?, others),
-            processors,
+            cpus,
             author: Client::new(&genesis, &key, &nodes)?,
-            dice: Dice::new(0),
+            rng: Rng::new(0),
             status: Arc::new(move |number| requests[number as usize % requests.len()].clone()),
             answer_bytes: answer_bytes(&node, first, None).await?,
             tls: None,
@@ -183,7 +183,7 @@ impl Load {
         cluster.stop(id).await?;
         cluster.start(id).await?;
         self.pids.0 = cluster.pid(id).context("the node ended")?;
-        self.processors[0].keep_process(self.pids.0)?;
+        self.cpus[0].pin_process(self.pids.0)?;
         self.tls = Some(tls);
         Ok(())
     }
@@ -191,11 +191,11 @@ impl Load {
     /// What would answer fastest in the node's place: a server on its processor that does nothing, with
     /// answers of so many bytes.
     pub fn echo(&self, bytes: usize) -> anyhow::Result<Echo> {
-        let processor = self.processors[0];
+        let cpu = self.cpus[0];
         let identity = self.tls.as_ref();
         let identity = identity.map(|tls| Identity::from_pem(&tls.certificate, &tls.key));
         let echo = Echo::start(bytes, identity, move || {
-            if let Err(error) = processor.keep_this_thread() {
+            if let Err(error) = cpu.pin_this_thread() {
                 eprintln!("the echo runs on any processor: {error:#}");
             }
         });
@@ -212,35 +212,35 @@ impl Load {
     }
 
     /// People who look at their codes, `rate` times a second.
-    pub fn citizens(&self, rate: f64, reach: Reach) -> LoadGenerator {
+    pub fn citizens(&self, rate: f64, mode: ConnectionMode) -> LoadGenerator {
         LoadGenerator {
-            at: self.node.ports.grpc,
+            address: self.node.ports.grpc,
             socket: None,
             path: GET_STATUS,
             message: self.status.clone(),
             network: 1,
-            connections: reach.connections,
+            connections: mode.connections,
             pace: Pace::Steady(rate),
-            patience: PATIENCE,
-            comes_back: true,
-            oldest_first: reach.oldest_first,
-            fresh: reach.fresh,
+            timeout: TIMEOUT,
+            retry: true,
+            oldest_first: mode.oldest_first,
+            fresh: mode.fresh,
             tls: self.connector(),
         }
     }
 
     /// As many of them as can be answered: [`IN_FLIGHT`] calls under way at any time.
-    pub fn most(&self, fresh: bool) -> LoadGenerator {
+    pub fn saturating(&self, fresh: bool) -> LoadGenerator {
         let connections = if fresh { IN_FLIGHT } else { BUSY_CONNECTIONS };
-        let reach = Reach {
+        let mode = ConnectionMode {
             connections,
             fresh,
             oldest_first: false,
         };
         LoadGenerator {
             pace: Pace::Full(IN_FLIGHT / connections),
-            comes_back: false,
-            ..self.citizens(0.0, reach)
+            retry: false,
+            ..self.citizens(0.0, mode)
         }
     }
 
@@ -250,19 +250,19 @@ impl Load {
     }
 
     /// Offices, which record documents.
-    pub fn offices(&self, rate: f64, by: HandIn) -> LoadGenerator {
+    pub fn offices(&self, rate: f64, by: SubmitCall) -> LoadGenerator {
         let path = match by {
-            HandIn::One => "/cairn.v1.LedgerService/SubmitEntry",
-            HandIn::Stream => "/cairn.v1.LedgerService/SubmitEntries",
+            SubmitCall::One => "/cairn.v1.LedgerService/SubmitEntry",
+            SubmitCall::Stream => "/cairn.v1.LedgerService/SubmitEntries",
         };
         let author = self.author.clone();
         // An entry that was handed in before would be answered from memory.
-        let group = self.dice.next();
+        let group = self.rng.next();
         let message = move |number: u64| {
-            let dice = Dice::new(group ^ number);
+            let rng = Rng::new(group ^ number);
             // A stream's messages have the same fields.
             let request = v1::SubmitEntryRequest {
-                entry: author.entry_with(&dice, "surge").0.encode_to_vec().into(),
+                entry: author.entry_with(&rng, "surge").0.encode_to_vec().into(),
                 wait_for: v1::WaitFor::Committed.into(),
             };
             Bytes::from(request.encode_to_vec())
@@ -283,15 +283,15 @@ impl Load {
     /// Those who call now and then, on a listener that the public cannot reach.
     fn few(&self, network: u8, rate: f64, path: &'static str, message: Message) -> LoadGenerator {
         LoadGenerator {
-            at: self.node.ports.offices,
+            address: self.node.ports.offices,
             socket: None,
             path,
             message,
             network,
             connections: 10,
             pace: Pace::Steady(rate),
-            patience: PATIENCE,
-            comes_back: false,
+            timeout: TIMEOUT,
+            retry: false,
             oldest_first: false,
             fresh: false,
             tls: self.connector(),
@@ -311,10 +311,10 @@ impl Load {
             calling.spawn(async move { (index, generator.call(began, time).await) });
         }
         sleep_until(began).await;
-        let before = self.processor_times();
+        let before = self.cpu_times();
         let ended = began + time;
         sleep_until(ended).await;
-        let (after, took) = (self.processor_times(), began.elapsed());
+        let (after, took) = (self.cpu_times(), began.elapsed());
         while let Some(called) = calling.join_next().await {
             let (index, tally) = called?;
             tallies[index] = tally;
@@ -331,7 +331,7 @@ impl Load {
         })
     }
 
-    fn processor_times(&self) -> [Duration; 4] {
+    fn cpu_times(&self) -> [Duration; 4] {
         let (node, others) = &self.pids;
         let others = others.iter().map(|&pid| cpu::time_of(pid)).sum();
         let node = cpu::time_of(*node);
@@ -342,17 +342,17 @@ impl Load {
 
     /// Waits until the node answers new connections as if nothing had been, but not for ever; how long
     /// after `ended` that is.
-    pub async fn calm(&self, ended: Instant) -> Duration {
-        let mut calm = 0;
-        while calm < CALM_ANSWERS && ended.elapsed() < CALM_PATIENCE {
+    pub async fn recovery_time(&self, ended: Instant) -> Duration {
+        let mut fast_answers = 0;
+        while fast_answers < FAST_ANSWERS && ended.elapsed() < RECOVERY_TIMEOUT {
             let began = Instant::now();
             let answered = answer_bytes(&self.node, (self.status)(0), self.tls.as_ref()).await;
-            calm = if answered.is_ok() && began.elapsed() < CALM {
-                calm + 1
+            fast_answers = if answered.is_ok() && began.elapsed() < FAST {
+                fast_answers + 1
             } else {
                 0
             };
-            sleep(CALM / 10).await;
+            sleep(FAST / 10).await;
         }
         ended.elapsed()
     }
@@ -369,7 +369,7 @@ async fn answer_bytes(node: &NodePlan, request: Bytes, tls: Option<&Tls>) -> any
             Endpoint::from_shared(format!("https://{at}"))?.tls_config(trust)?
         }
     };
-    let endpoint = endpoint.connect_timeout(PATIENCE).timeout(PATIENCE);
+    let endpoint = endpoint.connect_timeout(TIMEOUT).timeout(TIMEOUT);
     let mut client = CodeStatusServiceClient::new(endpoint.connect().await?);
     let answer = client.get_status(v1::GetStatusRequest::decode(request)?);
     Ok(answer.await?.into_inner().encoded_len())

@@ -28,7 +28,7 @@ use crate::harness::signals::interrupted;
 use crate::scene::Scene;
 use crate::steps::Steps;
 
-use load::{HandIn, IN_FLIGHT, Load, Measured, Reach};
+use load::{ConnectionMode, IN_FLIGHT, Load, Measured, SubmitCall};
 use table::{percent, print_busy, print_header, print_row};
 
 /// A peak does not get higher by being looked for longer.
@@ -99,14 +99,21 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     let offline = Cairn::offline(&programs.cairn, layout.root(), &layout.commands_log());
     let ports = ports::choose(options.nodes)?;
     let members = institutions::of(options.nodes);
-    let plan = plan::prepare(&layout, &offline, &members, ports, plan::Fixed::default()).await?;
+    let plan = plan::prepare(
+        &layout,
+        &offline,
+        &members,
+        ports,
+        plan::Overrides::default(),
+    )
+    .await?;
     let mut cluster = Cluster::new(&layout, &programs, plan)?;
     let scene = Scene::new(&layout, offline, &cluster.plan, Steps::new())?;
     let done = tokio::select! {
         done = measure(scene, &mut cluster, &options) => done,
         () = interrupted() => Err(anyhow!("interrupted")),
     };
-    let nodes = cluster.ended().unwrap_or_default();
+    let nodes = cluster.describe_exits().unwrap_or_default();
     let stopped = cluster.stop_all().await;
     if let Err(error) = done {
         bail!(
@@ -139,16 +146,16 @@ async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> 
         return auditors::run(&load, time).await;
     }
     let peak = peaks(&load, options, time.min(PEAK_TIME)).await?;
-    let reach = Reach {
+    let mode = ConnectionMode {
         connections: options.connections as usize,
         fresh: options.fresh,
         oldest_first: options.oldest_first,
     };
     for times in &options.times {
         let generators = vec![
-            load.citizens(peak * times, reach),
+            load.citizens(peak * times, mode),
             load.gates(),
-            load.offices(options.writes.into(), HandIn::One),
+            load.offices(options.writes.into(), SubmitCall::One),
             load.operator(),
         ];
         let measured = load.together(generators, time).await?;
@@ -156,10 +163,10 @@ async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> 
         let citizens = format!("{times} × the peak: citizens");
         let names = [citizens.as_str(), "gates", "offices", "the operator"];
         print_group(&names, &measured, &share);
-        let calm = load.calm(measured.ended).await;
+        let recovery = load.recovery_time(measured.ended).await;
         println!(
-            "  calm again {:.1} s after the last call was due\n",
-            calm.as_secs_f64()
+            "  recovered {:.1} s after the last call was due\n",
+            recovery.as_secs_f64()
         );
     }
     Ok(())
@@ -174,9 +181,9 @@ async fn peaks(load: &Load, options: &Options, time: Duration) -> anyhow::Result
         (false, "calls at once"),
         (true, "connections at once, one a call"),
     ] {
-        let most = load.most(fresh);
+        let most = load.saturating(fresh);
         let limit = LoadGenerator {
-            at: echo.at,
+            address: echo.address,
             ..most.clone()
         };
         let limit = load.together(vec![limit], time).await?;
@@ -194,7 +201,7 @@ async fn peaks(load: &Load, options: &Options, time: Duration) -> anyhow::Result
             &found,
             &of_limit(&found),
         );
-        let offices = load.offices(options.writes.into(), HandIn::One);
+        let offices = load.offices(options.writes.into(), SubmitCall::One);
         let found = load.together(vec![most, offices], time).await?;
         print_group(
             &["the same, and offices write", "offices"],

@@ -17,13 +17,13 @@ pub fn print_header() {
 /// What came of one group in `time`; `remark` stands behind it.
 pub fn print_row(name: &str, tally: &Tally, time: Duration, remark: &str) {
     let a_second = |count: u64| thousands((count as f64 / time.as_secs_f64()).round() as u64);
-    let ms = |share: f64| match tally.time_of(share) {
+    let ms = |share: f64| match tally.percentile(share) {
         Some(time) => format!("{:.1}", time.as_secs_f64() * 1_000.0),
         None => "-".to_owned(),
     };
     println!(
         "{name:<46}{:>9}{:>9}{:>9}{:>9}{:>9}{:>9}{:>9}  {remark}",
-        a_second(tally.due + tally.came_back),
+        a_second(tally.due + tally.retries),
         a_second(tally.sent),
         a_second(tally.rejected),
         a_second(tally.within),
@@ -35,7 +35,7 @@ pub fn print_row(name: &str, tally: &Tally, time: Duration, remark: &str) {
         println!(
             "  {} connections failed or were ended, and {} calls with them",
             thousands(tally.lost_connections),
-            thousands(tally.cut_off)
+            thousands(tally.disconnected)
         );
     }
 }

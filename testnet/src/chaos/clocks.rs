@@ -18,12 +18,12 @@ use crate::harness::cluster::Cluster;
 use crate::harness::layout::Layout;
 use crate::workload::client::Client;
 use crate::workload::oracle::Oracle;
-use crate::workload::rng::Dice;
+use crate::workload::rng::Rng;
 
 /// Clocks are wrong for so long.
-const WRONG: Duration = Duration::from_secs(6);
+const SKEW_TIME: Duration = Duration::from_secs(6);
 /// After the correction something is certified within this time; usually it takes less than a second.
-const HEALS: Duration = Duration::from_secs(30);
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);
 const LIBRARY: &str = include_str!("shifted_clock.c");
 
 /// Seconds, and their name.
@@ -36,7 +36,7 @@ const STEPS: [(i64, &str); 4] = [
 
 /// Whose clocks are wrong.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Whose {
+enum Victims {
     /// Of half of the nodes, the leader among them.
     Half,
     /// The leader's, while another node is down.
@@ -45,11 +45,11 @@ enum Whose {
     HalfRestarted,
 }
 
-impl Whose {
-    const ALL: [(Whose, &'static str); 3] = [
-        (Whose::Half, "half of the nodes"),
-        (Whose::LeaderOneDown, "the leader, one node down"),
-        (Whose::HalfRestarted, "half of the nodes, restarted"),
+impl Victims {
+    const ALL: [(Victims, &'static str); 3] = [
+        (Victims::Half, "half of the nodes"),
+        (Victims::LeaderOneDown, "the leader, one node down"),
+        (Victims::HalfRestarted, "half of the nodes, restarted"),
     ];
 }
 
@@ -57,13 +57,13 @@ impl Whose {
 pub fn library(layout: &Layout) -> anyhow::Result<PathBuf> {
     let library = fs::canonicalize(layout.root())?.join("shifted_clock.so");
     let at = library.to_str().context("the run's folder is no text")?;
-    let words = ["-x", "c", "-", "-shared", "-fPIC", "-O1", "-o", at];
-    run("cc", &words, LIBRARY).context("a C compiler is needed, such as gcc")?;
+    let args = ["-x", "c", "-", "-shared", "-fPIC", "-O1", "-o", at];
+    run("cc", &args, LIBRARY).context("a C compiler is needed, such as gcc")?;
     Ok(library)
 }
 
-/// The words that run a node by the clock that its file gives it.
-pub fn within(library: &Path, layout: &Layout, raft_id: u64) -> anyhow::Result<Vec<String>> {
+/// The command that runs a node by the clock that its file gives it.
+pub fn wrapper(library: &Path, layout: &Layout, raft_id: u64) -> anyhow::Result<Vec<String>> {
     let file = file(layout, raft_id);
     fs::write(&file, 0_i64.to_ne_bytes())?;
     Ok(vec![
@@ -90,7 +90,7 @@ pub async fn storm(
     cluster: &mut Cluster,
     client: &Client,
     layout: &Layout,
-    (oracle, dice): (&Oracle, &Dice),
+    (oracle, rng): (&Oracle, &Rng),
     rounds: u32,
 ) -> anyhow::Result<Times<String>> {
     ensure!(
@@ -101,43 +101,44 @@ pub async fn storm(
     let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
     let mut times = Times::default();
     for round in 0..usize::try_from(rounds)? {
-        let (whose, named) = Whose::ALL[round % Whose::ALL.len()];
-        let (ahead_s, step) = STEPS[round / Whose::ALL.len() % STEPS.len()];
+        let (victims, named) = Victims::ALL[round % Victims::ALL.len()];
+        let (ahead_s, step) = STEPS[round / Victims::ALL.len() % STEPS.len()];
         let leader = cluster.leader().await?;
         let mut others: Vec<u64> = all.iter().copied().filter(|id| *id != leader).collect();
-        let first = usize::try_from(dice.below(others.len() as u64))?;
+        let first = usize::try_from(rng.below(others.len() as u64))?;
         others.rotate_left(first);
-        let down = others.pop().filter(|_| whose == Whose::LeaderOneDown);
-        let more = match whose {
-            Whose::LeaderOneDown => 0,
-            Whose::Half | Whose::HalfRestarted => all.len() / 2 - 1,
+        let down = others.pop().filter(|_| victims == Victims::LeaderOneDown);
+        let more = match victims {
+            Victims::LeaderOneDown => 0,
+            Victims::Half | Victims::HalfRestarted => all.len() / 2 - 1,
         };
-        let wrong: Vec<u64> = [leader].into_iter().chain(others).take(1 + more).collect();
+        let skewed: Vec<u64> = [leader].into_iter().chain(others).take(1 + more).collect();
         if let Some(down) = down {
             cluster.kill(down)?;
         }
-        for id in &wrong {
+        for id in &skewed {
             set(layout, *id, ahead_s)?;
         }
-        if whose == Whose::HalfRestarted {
-            for id in &wrong {
+        if victims == Victims::HalfRestarted {
+            for id in &skewed {
                 cluster.kill(*id)?;
                 cluster.start(*id).await?;
             }
         }
-        sleep(WRONG).await;
-        for id in &wrong {
+        sleep(SKEW_TIME).await;
+        for id in &skewed {
             set(layout, *id, 0)?;
         }
         let name = format!("{step}: {named}");
         let running: Vec<u64> = all.iter().copied().filter(|id| Some(*id) != down).collect();
-        let took = client.certified(&running, dice, oracle, HEALS).await;
-        let took = took.with_context(|| format!("{name}; wrong: {wrong:?}"))?;
+        let took = client
+            .certified(&running, rng, oracle, RECOVERY_TIMEOUT)
+            .await;
+        let took = took.with_context(|| format!("{name}; wrong: {skewed:?}"))?;
         eprintln!("  {name}: {:.2} s", took.as_secs_f64());
         times.add(name, took);
         cluster.start_all().await?;
-        let height = oracle.all().iter().map(|told| told.height).max();
-        cluster.caught_up(height.unwrap_or(0)).await?;
+        cluster.caught_up(oracle.height()).await?;
     }
     Ok(times)
 }

@@ -21,23 +21,23 @@ use crate::harness::layout::Layout;
 use crate::harness::plan::{self, NodePlan};
 use crate::workload::client::Client;
 use crate::workload::oracle::Oracle;
-use crate::workload::rng::Dice;
+use crate::workload::rng::Rng;
 
 /// While enough nodes hear each other, and after a cut, something is certified within this time.
 /// A connection that lost packets for seconds sends again only after seconds.
-const HEALS: Duration = Duration::from_secs(30);
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);
 /// Cuts last so long at least, and so much longer at most.
-const CUT: Duration = Duration::from_millis(500);
-const CUT_LONGER: u64 = 5_000;
+const MIN_CUT: Duration = Duration::from_millis(500);
+const MAX_EXTRA_CUT_MS: u64 = 5_000;
 /// Of a hundred packets so many are lost at most.
-const MOST_LOSS: u64 = 20;
+const MAX_LOSS_PERCENT: u64 = 20;
 /// So many milliseconds a slow line takes at most: with both ways and a block on the line that is
 /// still below the shortest election timeout.
-const MOST_DELAY: u64 = 150;
+const MAX_DELAY_MS: u64 = 150;
 /// Every so many rounds the lines are slow instead of cut.
-const SLOW: u32 = 4;
+const SLOW_EVERY: u32 = 4;
 /// Where the proxies listen: this, ten times who connects, and to whom.
-const PROXIES: u16 = 20_000;
+const PROXY_BASE_PORT: u16 = 20_000;
 
 /// What happens to the lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -89,7 +89,7 @@ pub type Pairs = BTreeSet<(u64, u64)>;
 pub async fn storm(
     cluster: &mut Cluster,
     client: &Client,
-    (net, oracle, dice): (&Net, &Oracle, &Dice),
+    (net, oracle, rng): (&Net, &Oracle, &Rng),
     rounds: u32,
 ) -> anyhow::Result<Measured> {
     let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
@@ -99,37 +99,36 @@ pub async fn storm(
         // Each kind once before chance decides.
         let (cut, name) = match Cut::ALL.get(usize::try_from(round)?) {
             Some(next) => *next,
-            None => *dice.pick(&Cut::ALL).context("no cuts")?,
+            None => *rng.pick(&Cut::ALL).context("no cuts")?,
         };
-        let victim = match (cut, dice.below(2)) {
+        let victim = match (cut, rng.below(2)) {
             (Cut::Leader, _) | (Cut::Deaf | Cut::Mute | Cut::OneWay, 0) => cluster.leader().await?,
-            _ => *dice.pick(&all).context("no nodes")?,
+            _ => *rng.pick(&all).context("no nodes")?,
         };
-        let (lost, percent) = pairs(cut, &all, victim, dice);
+        let (lost, percent) = pairs(cut, &all, victim, rng);
         let leader = cluster.leader().await?;
-        net.lose(&losses(&all, &lost, percent, dice))?;
+        net.lose(&losses(&all, &lost, percent, rng))?;
         let began = Instant::now();
         let mut meanwhile = None;
-        if let Some(group) = enough(&all, &lost).filter(|_| !needs_all) {
-            let took = client.certified(&group, dice, oracle, HEALS).await;
+        if let Some(group) = connected_quorum(&all, &lost).filter(|_| !needs_all) {
+            let took = client
+                .certified(&group, rng, oracle, RECOVERY_TIMEOUT)
+                .await;
             let took = took.with_context(|| format!("{name}, victim {victim}, leader {leader}"))?;
             measured.meanwhile.add(name, took);
             meanwhile = Some(took);
         } else if let Cut::Halves | Cut::All = cut {
             // Too few hear each other, whoever they are.
-            let (signed, told) = client.entry(dice);
+            let (signed, ack) = client.entry(rng);
             let wait_for = v1::WaitFor::Certified;
-            let promised = client
-                .hand_in(victim, &signed, told, wait_for, oracle)
+            let answer = client
+                .submit(victim, &signed, ack, wait_for, oracle)
                 .await?;
-            ensure!(
-                promised.is_err(),
-                "{name}: node {victim} promised {promised:?}"
-            );
+            ensure!(answer.is_err(), "{name}: node {victim} promised {answer:?}");
         }
-        sleep((CUT + dice.millis(CUT_LONGER)).saturating_sub(began.elapsed())).await;
+        sleep((MIN_CUT + rng.millis(MAX_EXTRA_CUT_MS)).saturating_sub(began.elapsed())).await;
         net.lose(&[])?;
-        let took = healed(cluster, client, oracle, dice, &all).await;
+        let took = healed(cluster, client, oracle, rng, &all).await;
         let took = took.with_context(|| format!("after {name}, victim {victim}"))?;
         measured.healed.add(name, took);
         eprintln!(
@@ -146,41 +145,43 @@ pub async fn slow(
     cluster: &mut Cluster,
     client: &Client,
     layout: &Layout,
-    (net, oracle, dice): (&Net, &Oracle, &Dice),
+    (net, oracle, rng): (&Net, &Oracle, &Rng),
     rounds: u32,
 ) -> anyhow::Result<(&'static str, Measured)> {
     let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
     let by_kernel = net.delay(0, 0)?;
     let mut proxies = Proxies::default();
     if !by_kernel {
-        through_proxies(cluster, layout, &mut proxies, dice).await?;
-        client.certified(&all, dice, oracle, HEALS).await?;
+        through_proxies(cluster, layout, &mut proxies, rng).await?;
+        client
+            .certified(&all, rng, oracle, RECOVERY_TIMEOUT)
+            .await?;
     }
     let mut measured = Measured::default();
     for _ in 0..rounds {
-        let millis = dice.below(MOST_DELAY);
-        let jitter = dice.below(MOST_DELAY - millis + 1);
-        let percent = dice.below(MOST_LOSS / 4);
+        let millis = rng.below(MAX_DELAY_MS);
+        let jitter = rng.below(MAX_DELAY_MS - millis + 1);
+        let percent = rng.below(MAX_LOSS_PERCENT / 4);
         match by_kernel {
             true => {
                 net.delay(millis, jitter)?;
             }
             false => proxies.delay(millis, jitter),
         }
-        net.lose(&losses(&all, &Pairs::new(), percent, dice))?;
+        net.lose(&losses(&all, &Pairs::new(), percent, rng))?;
         let began = Instant::now();
-        let took = client.certified(&all, dice, oracle, HEALS).await;
+        let took = client.certified(&all, rng, oracle, RECOVERY_TIMEOUT).await;
         let what = || format!("lines of {millis} ms, up to {jitter} ms more, {percent} % lost");
         measured
             .meanwhile
             .add("slow lines", took.with_context(what)?);
-        sleep((CUT + dice.millis(CUT_LONGER)).saturating_sub(began.elapsed())).await;
+        sleep((MIN_CUT + rng.millis(MAX_EXTRA_CUT_MS)).saturating_sub(began.elapsed())).await;
         proxies.delay(0, 0);
         if by_kernel {
             net.delay(0, 0)?;
         }
         net.lose(&[])?;
-        let took = healed(cluster, client, oracle, dice, &all).await;
+        let took = healed(cluster, client, oracle, rng, &all).await;
         measured.healed.add("slow lines", took.with_context(what)?);
     }
     if !by_kernel {
@@ -191,7 +192,7 @@ pub async fn slow(
 
 /// How many of so many rounds are slow ones.
 pub fn slow_rounds(rounds: u32) -> u32 {
-    rounds.div_ceil(SLOW)
+    rounds.div_ceil(SLOW_EVERY)
 }
 
 impl Measured {
@@ -202,9 +203,9 @@ impl Measured {
 }
 
 /// Which packets a cut loses, and how many of a hundred of all.
-fn pairs(cut: Cut, all: &[u64], victim: u64, dice: &Dice) -> (Pairs, u64) {
+fn pairs(cut: Cut, all: &[u64], victim: u64, rng: &Rng) -> (Pairs, u64) {
     let others: Vec<u64> = all.iter().copied().filter(|id| *id != victim).collect();
-    let other = dice.pick(&others).copied().unwrap_or(victim);
+    let other = rng.pick(&others).copied().unwrap_or(victim);
     let to_all = others.iter().map(|&id| (victim, id));
     let from_all = others.iter().map(|&id| (id, victim));
     let lost: Pairs = match cut {
@@ -216,14 +217,14 @@ fn pairs(cut: Cut, all: &[u64], victim: u64, dice: &Dice) -> (Pairs, u64) {
         Cut::Halves => {
             let mut left: BTreeSet<u64> = [victim].into();
             while left.len() < all.len() / 2 {
-                left.extend(dice.pick(&others));
+                left.extend(rng.pick(&others));
             }
             every_pair(all)
                 .filter(|(a, b)| left.contains(a) != left.contains(b))
                 .collect()
         }
         Cut::All => every_pair(all).collect(),
-        Cut::Lossy => return (Pairs::new(), 1 + dice.below(MOST_LOSS)),
+        Cut::Lossy => return (Pairs::new(), 1 + rng.below(MAX_LOSS_PERCENT)),
     };
     (lost, 0)
 }
@@ -234,8 +235,8 @@ fn every_pair(all: &[u64]) -> impl Iterator<Item = (u64, u64)> {
 }
 
 /// Each loss at the one end or at the other.
-pub fn losses(all: &[u64], lost: &Pairs, percent: u64, dice: &Dice) -> Vec<(u64, Losses)> {
-    let at_sender: Vec<bool> = lost.iter().map(|_| dice.below(2) == 0).collect();
+pub fn losses(all: &[u64], lost: &Pairs, percent: u64, rng: &Rng) -> Vec<(u64, Losses)> {
+    let at_sender: Vec<bool> = lost.iter().map(|_| rng.below(2) == 0).collect();
     let mut losses = Vec::new();
     for &id in all {
         let mut own = Losses {
@@ -255,15 +256,15 @@ pub fn losses(all: &[u64], lost: &Pairs, percent: u64, dice: &Dice) -> Vec<(u64,
 }
 
 /// The nodes, if all but one or all of them, that hear each other both ways: they certify.
-fn enough(all: &[u64], lost: &Pairs) -> Option<Vec<u64>> {
-    let whole = |group: &[u64]| {
+fn connected_quorum(all: &[u64], lost: &Pairs) -> Option<Vec<u64>> {
+    let is_connected = |group: &[u64]| {
         !lost
             .iter()
             .any(|(a, b)| group.contains(a) && group.contains(b))
     };
     let without = |absent: &u64| all.iter().copied().filter(|id| id != absent).collect();
     let mut groups = std::iter::once(all.to_vec()).chain(all.iter().map(without));
-    groups.find(|group: &Vec<u64>| whole(group))
+    groups.find(|group: &Vec<u64>| is_connected(group))
 }
 
 /// Until something new is certified and every node has it.
@@ -271,19 +272,18 @@ async fn healed(
     cluster: &mut Cluster,
     client: &Client,
     oracle: &Oracle,
-    dice: &Dice,
+    rng: &Rng,
     all: &[u64],
 ) -> anyhow::Result<Duration> {
     let began = Instant::now();
-    client.certified(all, dice, oracle, HEALS).await?;
-    let height = oracle.all().iter().map(|told| told.height).max();
-    cluster.caught_up(height.unwrap_or(0)).await?;
+    client.certified(all, rng, oracle, RECOVERY_TIMEOUT).await?;
+    cluster.caught_up(oracle.height()).await?;
     oracle.consistent()?;
-    if let Some(words) = cluster.ended() {
-        bail!("a node ended by itself:{words}");
+    if let Some(exits) = cluster.describe_exits() {
+        bail!("a node ended by itself:{exits}");
     }
     let took = began.elapsed();
-    if took > HEALS {
+    if took > RECOVERY_TIMEOUT {
         bail!("a node had not everything after {took:.1?}");
     }
     Ok(took)
@@ -294,17 +294,17 @@ pub async fn through_proxies(
     cluster: &mut Cluster,
     layout: &Layout,
     proxies: &mut Proxies,
-    dice: &Dice,
+    rng: &Rng,
 ) -> anyhow::Result<()> {
     let at = |from: &NodePlan, to: &NodePlan| {
         let port = u16::try_from(from.raft_id * 10 + to.raft_id).unwrap_or(0);
-        SocketAddr::new(Net::own_address(), PROXIES + port)
+        SocketAddr::new(Net::own_address(), PROXY_BASE_PORT + port)
     };
     let nodes = &cluster.plan.nodes;
     for from in nodes {
         for to in nodes.iter().filter(|to| to.raft_id != from.raft_id) {
-            let dice = dice.fork();
-            proxies.line(at(from, to), to.ports.peers, dice).await?;
+            let rng = rng.fork();
+            proxies.line(at(from, to), to.ports.peers, rng).await?;
         }
     }
     plan::write_node_configs(layout, &cluster.plan, at)?;
@@ -330,9 +330,9 @@ mod tests {
     const FOUR: [u64; 4] = [1, 2, 3, 4];
 
     #[test]
-    fn enough_nodes_are_those_that_hear_each_other() {
-        let dice = Dice::new(1);
-        let group = |cut| enough(&FOUR, &pairs(cut, &FOUR, 2, &dice).0);
+    fn a_quorum_is_of_nodes_that_reach_each_other() {
+        let rng = Rng::new(1);
+        let group = |cut| connected_quorum(&FOUR, &pairs(cut, &FOUR, 2, &rng).0);
         for cut in [Cut::Leader, Cut::Node, Cut::Mute, Cut::Deaf] {
             assert_eq!(group(cut), Some(vec![1, 3, 4]), "{cut:?}");
         }
@@ -344,10 +344,10 @@ mod tests {
 
     #[test]
     fn every_loss_stands_at_one_end_of_its_line() {
-        let dice = Dice::new(1);
-        let (lost, _) = pairs(Cut::Halves, &FOUR, 3, &dice);
+        let rng = Rng::new(1);
+        let (lost, _) = pairs(Cut::Halves, &FOUR, 3, &rng);
         assert_eq!(lost.len(), 8);
-        let losses = losses(&FOUR, &lost, 0, &dice);
+        let losses = losses(&FOUR, &lost, 0, &rng);
         let mut found = Pairs::new();
         for (id, own) in losses {
             found.extend(own.from.iter().map(|from| (*from, id)));

@@ -14,23 +14,23 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, ensure};
 use tokio::time::sleep;
 
-use super::examine::{Outcome, Truth, examine};
+use super::examine::{Expected, Outcome, examine};
 use crate::harness::cluster::Cluster;
 use crate::harness::layout::Layout;
 use crate::harness::programs::Programs;
 use crate::steps::thousands;
 use crate::workload::client::Client;
 use crate::workload::oracle::{self, Oracle};
-use crate::workload::rng::Dice;
+use crate::workload::rng::Rng;
 
 /// Entries before the node's files became tables, and after.
 const ENTRIES: usize = 30;
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 /// A node opens a small ledger in a fraction of this, or hangs.
-const STARTS: Duration = Duration::from_secs(20);
+const START_TIMEOUT: Duration = Duration::from_secs(20);
 /// An examination takes a fraction of this, or the node hangs.
-const ANSWERS: Duration = Duration::from_secs(30);
-const LOOK: Duration = Duration::from_millis(5);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// More would say nothing new.
 const MAX_VIOLATIONS: u32 = 20;
 /// Bytes that are lost together.
@@ -38,7 +38,7 @@ const BLOCK: u64 = 512;
 
 /// What happens to a file.
 #[derive(Debug, Clone, Copy)]
-enum Wound {
+enum Corruption {
     /// One bit of the byte at this place.
     Flip(u64, u8),
     /// A block of zeros from here.
@@ -54,13 +54,13 @@ pub async fn run(
     layout: &Layout,
     programs: &Programs,
     client: &Client,
-    dice: &Dice,
+    rng: &Rng,
     flips: u64,
 ) -> anyhow::Result<()> {
     let victim = cluster.plan.nodes.first().context("no nodes")?.raft_id;
-    let truth = record(cluster, client, dice, victim).await?;
-    let subject = Subject::new(layout, programs, client, victim)?;
-    let (outcome, _) = subject.trial(&truth).await?;
+    let expected = record(cluster, client, rng, victim).await?;
+    let subject = Victim::new(layout, programs, client, victim)?;
+    let (outcome, _) = subject.trial(&expected).await?;
     ensure!(
         outcome == Outcome::Works,
         "the undamaged node does not work alone: {outcome:?}"
@@ -73,7 +73,7 @@ pub async fn run(
     let mut seen: BTreeMap<(String, Outcome), u64> = BTreeMap::new();
     let (mut tried, mut violations) = (0_u64, 0);
     let all = if flips == 0 {
-        every(&files, dice)
+        all_corruptions(&files, rng)
     } else {
         Vec::new()
     };
@@ -81,20 +81,24 @@ pub async fn run(
     loop {
         let next = match flips {
             0 => all.next(),
-            _ => (tried < flips).then(|| some(&files, dice)).flatten(),
+            _ => (tried < flips)
+                .then(|| random_corruption(&files, rng))
+                .flatten(),
         };
-        let Some((path, wound)) = next else { break };
+        let Some((path, corruption)) = next else {
+            break;
+        };
         subject.restore()?;
-        wound.inflict(&subject.data.join(&path))?;
-        let outcome = match subject.trial(&truth).await {
+        corruption.apply(&subject.data.join(&path))?;
+        let outcome = match subject.trial(&expected).await {
             Ok((outcome, _)) => outcome,
             Err(error) => {
                 violations += 1;
                 let kept = layout.root().join(format!("violation-{violations}"));
                 copy(&subject.data, &kept)?;
-                eprintln!("{wound:?} in {}: {error:#}\n", path.display());
+                eprintln!("{corruption:?} in {}: {error:#}\n", path.display());
                 ensure!(violations < MAX_VIOLATIONS, "too many violations");
-                Outcome::Wrong
+                Outcome::Violation
             }
         };
         tried += 1;
@@ -105,7 +109,7 @@ pub async fn run(
     }
     print(&seen);
     println!(
-        "{} wounds in {} files in {:.0} s; wrong: {violations}",
+        "{} corruptions in {} files in {:.0} s; violations: {violations}",
         thousands(tried),
         files.len(),
         began.elapsed().as_secs_f64()
@@ -115,7 +119,7 @@ pub async fn run(
     subject.restore()?;
     cluster.start_all().await?;
     let oracle = Oracle::new();
-    client.certified(&[victim], dice, &oracle, PATIENCE).await?;
+    client.certified(&[victim], rng, &oracle, TIMEOUT).await?;
     Ok(())
 }
 
@@ -123,82 +127,81 @@ pub async fn run(
 async fn record(
     cluster: &mut Cluster,
     client: &Client,
-    dice: &Dice,
+    rng: &Rng,
     victim: u64,
-) -> anyhow::Result<Truth> {
+) -> anyhow::Result<Expected> {
     let oracle = Oracle::new();
     for _ in 0..2 {
         for _ in 0..ENTRIES {
-            client.certified(&[victim], dice, &oracle, PATIENCE).await?;
+            client.certified(&[victim], rng, &oracle, TIMEOUT).await?;
         }
         cluster.kill(victim)?;
         cluster.start(victim).await?;
         cluster.caught_up(0).await?;
     }
     for _ in 0..ENTRIES {
-        client.certified(&[victim], dice, &oracle, PATIENCE).await?;
+        client.certified(&[victim], rng, &oracle, TIMEOUT).await?;
     }
-    let told = oracle.all();
-    let height = told.iter().map(|told| told.height).max().unwrap_or(0);
-    cluster.caught_up(height).await?;
+    let acks = oracle.all();
+    cluster.caught_up(oracle.height()).await?;
     let mut ledger = client.ledger(victim)?;
-    let headers = oracle::check(&mut ledger, &client.chain, &told).await?;
+    let headers = oracle::check(&mut ledger, &client.chain, &acks).await?;
     cluster.kill(victim)?;
     cluster.stop_all().await?;
-    Ok(Truth {
+    Ok(Expected {
         chain: client.chain.clone(),
-        told,
+        acks,
         headers,
     })
 }
 
 /// The node whose files are damaged.
-struct Subject<'a> {
+struct Victim<'a> {
     client: &'a Client,
     raft_id: u64,
     program: PathBuf,
     config: PathBuf,
     data: PathBuf,
-    whole: PathBuf,
+    intact: PathBuf,
     log: PathBuf,
 }
 
-impl Subject<'_> {
+impl Victim<'_> {
     fn new<'a>(
         layout: &Layout,
         programs: &Programs,
         client: &'a Client,
         raft_id: u64,
-    ) -> anyhow::Result<Subject<'a>> {
-        let subject = Subject {
+    ) -> anyhow::Result<Victim<'a>> {
+        let subject = Victim {
             client,
             raft_id,
             program: programs.node.clone(),
             config: layout.node_config(raft_id),
             data: layout.node_data(raft_id),
-            whole: layout.root().join("whole"),
+            intact: layout.root().join("whole"),
             log: layout.node(raft_id).join("damaged.log"),
         };
-        copy(&subject.data, &subject.whole)?;
+        copy(&subject.data, &subject.intact)?;
         Ok(subject)
     }
 
     fn restore(&self) -> anyhow::Result<()> {
         fs::remove_dir_all(&self.data)?;
-        copy(&self.whole, &self.data)
+        copy(&self.intact, &self.data)
     }
 
     /// All files below the data folder that hold anything, with their sizes.
     fn files(&self) -> anyhow::Result<Vec<(PathBuf, u64)>> {
         let mut files = Vec::new();
-        let mut folders = vec![self.whole.clone()];
+        let mut folders = vec![self.intact.clone()];
         while let Some(folder) = folders.pop() {
             for entry in fs::read_dir(&folder)? {
                 let (path, meta) = entry.and_then(|e| Ok((e.path(), e.metadata()?)))?;
                 if meta.is_dir() {
                     folders.push(path);
                 } else if meta.len() > 0 {
-                    files.push((path.strip_prefix(&self.whole)?.to_owned(), meta.len()));
+                    files.push((path.strip_prefix(&self.intact)?.to_owned(), meta.len()));
                 }
             }
         }
@@ -207,7 +210,7 @@ impl Subject<'_> {
     }
 
     /// Starts the node, asks it everything, and ends it.
-    async fn trial(&self, truth: &Truth) -> anyhow::Result<(Outcome, Duration)> {
+    async fn trial(&self, expected: &Expected) -> anyhow::Result<(Outcome, Duration)> {
         let began = Instant::now();
         let log = File::create(&self.log)?;
         let child = Command::new(&self.program)
@@ -218,39 +221,39 @@ impl Subject<'_> {
             .stderr(log)
             .spawn()?;
         let mut child = Ended(child);
-        let outcome = self.outcome(&mut child.0, truth).await;
+        let outcome = self.outcome(&mut child.0, expected).await;
         drop(child);
-        let words = fs::read(&self.log)?;
-        let words = String::from_utf8_lossy(&words);
-        let outcome = outcome.with_context(|| words.clone().into_owned())?;
-        ensure!(!words.contains("panicked"), "a panic:\n{words}");
+        let log = fs::read(&self.log)?;
+        let log = String::from_utf8_lossy(&log);
+        let outcome = outcome.with_context(|| log.clone().into_owned())?;
+        ensure!(!log.contains("panicked"), "a panic:\n{log}");
         Ok((outcome, began.elapsed()))
     }
 
-    async fn outcome(&self, child: &mut Child, truth: &Truth) -> anyhow::Result<Outcome> {
+    async fn outcome(&self, child: &mut Child, expected: &Expected) -> anyhow::Result<Outcome> {
         let began = Instant::now();
         loop {
-            let words = fs::read(&self.log)?;
-            if String::from_utf8_lossy(&words).contains("serving grpc=") {
+            let log = fs::read(&self.log)?;
+            if String::from_utf8_lossy(&log).contains("serving grpc=") {
                 break;
             }
             if let Some(status) = child.try_wait()? {
                 ensure!(status.code() == Some(1), "it ended with {status}");
                 return Ok(Outcome::Rejected);
             }
-            ensure!(began.elapsed() < STARTS, "it hangs while starting");
-            sleep(LOOK).await;
+            ensure!(began.elapsed() < START_TIMEOUT, "it hangs while starting");
+            sleep(POLL_INTERVAL).await;
         }
         let mut ledger = self.client.connect(self.raft_id)?;
-        let examined = tokio::time::timeout(ANSWERS, examine(&mut ledger, truth)).await;
+        let examined = tokio::time::timeout(ANSWER_TIMEOUT, examine(&mut ledger, expected)).await;
         let ended = child.try_wait()?;
         if let Some(status) = ended {
             ensure!(status.code() == Some(1), "it ended with {status}");
             return Ok(Outcome::Stopped);
         }
         let outcome = examined.context("it hangs")??;
-        let words = fs::read(&self.log)?;
-        let stopped = String::from_utf8_lossy(&words).contains("stopped taking part");
+        let log = fs::read(&self.log)?;
+        let stopped = String::from_utf8_lossy(&log).contains("stopped taking part");
         Ok(if stopped { Outcome::Stopped } else { outcome })
     }
 }
@@ -281,58 +284,61 @@ pub fn copy(from: &Path, to: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-impl Wound {
-    fn inflict(self, path: &Path) -> anyhow::Result<()> {
+impl Corruption {
+    fn apply(self, path: &Path) -> anyhow::Result<()> {
         let open = || File::options().read(true).write(true).open(path);
         match self {
-            Wound::Flip(at, bit) => {
+            Corruption::Flip(at, bit) => {
                 let file = open()?;
                 let mut byte = [0];
                 file.read_exact_at(&mut byte, at)?;
                 file.write_all_at(&[byte[0] ^ (1 << bit)], at)?;
             }
-            Wound::Zeros(at) => {
+            Corruption::Zeros(at) => {
                 let file = open()?;
                 let end = file.metadata()?.len().min(at + BLOCK);
                 file.write_all_at(&vec![0; usize::try_from(end - at)?], at)?;
             }
-            Wound::Cut(length) => open()?.set_len(length)?,
-            Wound::Removed => fs::remove_file(path)?,
+            Corruption::Cut(length) => open()?.set_len(length)?,
+            Corruption::Removed => fs::remove_file(path)?,
         }
         Ok(())
     }
 }
 
 /// A file by chance, half of the time by its size, and what happens to it.
-fn some(files: &[(PathBuf, u64)], dice: &Dice) -> Option<(PathBuf, Wound)> {
+fn random_corruption(files: &[(PathBuf, u64)], rng: &Rng) -> Option<(PathBuf, Corruption)> {
     let total: u64 = files.iter().map(|(_, size)| size).sum();
-    let mut at = dice.below(total.max(1));
+    let mut at = rng.below(total.max(1));
     let by_size = files.iter().find(|(_, size)| {
         let here = at < *size;
         at = at.saturating_sub(*size);
         here
     });
-    let (path, size) = match dice.below(2) {
+    let (path, size) = match rng.below(2) {
         0 => by_size?,
-        _ => dice.pick(files)?,
+        _ => rng.pick(files)?,
     };
-    let at = dice.below(*size);
-    let wound = match dice.below(20) {
-        0 => Wound::Removed,
-        1 => Wound::Cut(at),
-        2 => Wound::Zeros(at - at % BLOCK),
-        _ => Wound::Flip(at, dice.below(8) as u8),
+    let at = rng.below(*size);
+    let corruption = match rng.below(20) {
+        0 => Corruption::Removed,
+        1 => Corruption::Cut(at),
+        2 => Corruption::Zeros(at - at % BLOCK),
+        _ => Corruption::Flip(at, rng.below(8) as u8),
     };
-    Some((path.clone(), wound))
+    Some((path.clone(), corruption))
 }
 
 /// One bit of every byte, and each file once cut and once gone.
-fn every(files: &[(PathBuf, u64)], dice: &Dice) -> Vec<(PathBuf, Wound)> {
+fn all_corruptions(files: &[(PathBuf, u64)], rng: &Rng) -> Vec<(PathBuf, Corruption)> {
     let mut all = Vec::new();
     for (path, size) in files {
-        all.extend([Wound::Removed, Wound::Cut(size / 2)].map(|wound| (path.clone(), wound)));
-        let flips = (0..*size).map(|at| Wound::Flip(at, dice.below(8) as u8));
-        all.extend(flips.map(|wound| (path.clone(), wound)));
+        all.extend(
+            [Corruption::Removed, Corruption::Cut(size / 2)]
+                .map(|corruption| (path.clone(), corruption)),
+        );
+        let flips = (0..*size).map(|at| Corruption::Flip(at, rng.below(8) as u8));
+        all.extend(flips.map(|corruption| (path.clone(), corruption)));
     }
     all
 }

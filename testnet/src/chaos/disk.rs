@@ -51,8 +51,8 @@ impl SmallDisk {
             },
             Err(no_loop) => {
                 let size = format!("size={mib}m");
-                let words = ["-t", "tmpfs", "-o", &size, "cairn-chaos", text(at)?];
-                if let Err(no_tmpfs) = run("mount", &words, "") {
+                let args = ["-t", "tmpfs", "-o", &size, "cairn-chaos", text(at)?];
+                if let Err(no_tmpfs) = run("mount", &args, "") {
                     bail!(
                         "cannot run here: no disk can be mounted: {no_loop:#}; {no_tmpfs:#}; \
                          a container needs CAP_SYS_ADMIN and /dev/loop*"
@@ -74,7 +74,7 @@ impl SmallDisk {
         self.at == folder
     }
 
-    /// What it is.
+    /// Its size and type, for people.
     pub fn kind(&self) -> String {
         let how = match self.image {
             Some(_) => "ext4 on a loop device",
@@ -145,10 +145,10 @@ fn unmount(at: &Path) -> anyhow::Result<()> {
 fn mounts() -> anyhow::Result<Vec<(String, PathBuf)>> {
     let text = fs::read_to_string("/proc/self/mounts")?;
     let line = |line: &str| {
-        let mut words = line.split(' ');
-        let device = words.next()?.to_owned();
+        let mut fields = line.split(' ');
+        let device = fields.next()?.to_owned();
         // The system writes a blank like this.
-        let at = words.next()?.replace("\\040", " ");
+        let at = fields.next()?.replace("\\040", " ");
         Some((device, PathBuf::from(at)))
     };
     Ok(text.lines().filter_map(line).collect())

@@ -13,19 +13,19 @@ use tokio::time::sleep;
 use tonic::{Code, Status};
 
 use crate::workload::client::Ledger;
-use crate::workload::oracle::{self, Told};
+use crate::workload::oracle::{self, Ack};
 
 /// A node whose newest block has its certificate serves at once.
-const VIEW: Duration = Duration::from_millis(400);
+const VIEW_TIMEOUT: Duration = Duration::from_millis(400);
 /// How often a node may move on while it is asked: nobody writes meanwhile.
-const MOVES: u32 = 5;
-const LOOK: Duration = Duration::from_millis(20);
+const MAX_RETRIES: u32 = 5;
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The correct answers.
 #[derive(Debug)]
-pub struct Truth {
+pub struct Expected {
     pub chain: Chain,
-    pub told: Vec<Told>,
+    pub acks: Vec<Ack>,
     pub headers: Vec<Hash>,
 }
 
@@ -45,7 +45,7 @@ pub enum Outcome {
     /// All answers were correct.
     Works,
     /// A false answer, a false absence, a panic or a hang.
-    Wrong,
+    Violation,
 }
 
 impl Outcome {
@@ -56,23 +56,23 @@ impl Outcome {
         (Outcome::Errors, "errors"),
         (Outcome::Earlier, "earlier"),
         (Outcome::Works, "works"),
-        (Outcome::Wrong, "WRONG"),
+        (Outcome::Violation, "WRONG"),
     ];
 }
 
 /// Asks a node everything. `Err`: an answer was wrong.
-pub async fn examine(ledger: &mut Ledger, truth: &Truth) -> anyhow::Result<Outcome> {
+pub async fn examine(ledger: &mut Ledger, expected: &Expected) -> anyhow::Result<Outcome> {
     let mut at = newest(ledger).await;
-    for _ in 0..MOVES {
-        let looked = look(ledger, truth).await;
+    for _ in 0..MAX_RETRIES {
+        let result = examine_once(ledger, expected).await;
         // Answers from before and after a new certificate do not fit together; that is no lie.
         let now = newest(ledger).await;
-        if looked.is_ok() || now == at {
-            return looked;
+        if result.is_ok() || now == at {
+            return result;
         }
         at = now;
     }
-    look(ledger, truth).await
+    examine_once(ledger, expected).await
 }
 
 /// The newest certified header, where the node shows one.
@@ -82,49 +82,49 @@ async fn newest(ledger: &mut Ledger) -> Option<Vec<u8>> {
     Some(answer.into_inner().checkpoint?.header.to_vec())
 }
 
-async fn look(ledger: &mut Ledger, truth: &Truth) -> anyhow::Result<Outcome> {
+async fn examine_once(ledger: &mut Ledger, expected: &Expected) -> anyhow::Result<Outcome> {
     let began = Instant::now();
     let newest = loop {
         let request = v1::GetCheckpointRequest::default();
         match ledger.get_checkpoint(request).await {
             Ok(answer) => break answer.into_inner().checkpoint.context("no checkpoint")?,
             Err(status) if status.code() == Code::Unavailable => {
-                if began.elapsed() > VIEW {
+                if began.elapsed() > VIEW_TIMEOUT {
                     return Ok(Outcome::NoView);
                 }
-                sleep(LOOK).await;
+                sleep(POLL_INTERVAL).await;
             }
-            Err(status) => return named(&status).map(|()| Outcome::Errors),
+            Err(status) => return check_error(&status).map(|()| Outcome::Errors),
         }
     };
-    let chain = &truth.chain;
+    let chain = &expected.chain;
     let newest = checkpoint::certify(&chain.id, &chain.members, &newest)?;
     let at = newest.header().height;
-    let expected = usize::try_from(at)
+    let header = usize::try_from(at)
         .ok()
-        .and_then(|at| truth.headers.get(at));
+        .and_then(|at| expected.headers.get(at));
     ensure!(
-        expected == Some(&newest.header_hash()),
+        header == Some(&newest.header_hash()),
         "another block {at} is certified"
     );
 
     let mut errors = false;
-    let covered = truth.told.iter().filter(|told| told.height <= at);
-    for told in covered {
-        errors |= !receipt(ledger, truth, told).await?;
-        errors |= !state(ledger, truth, told).await?;
-        errors |= !status(ledger, told).await?;
+    let covered = expected.acks.iter().filter(|ack| ack.height <= at);
+    for ack in covered {
+        errors |= !receipt(ledger, expected, ack).await?;
+        errors |= !state(ledger, expected, ack).await?;
+        errors |= !status(ledger, ack).await?;
     }
-    errors |= !absence(ledger, truth).await?;
+    errors |= !absence(ledger, expected).await?;
     match oracle::headers(ledger, chain).await {
         Ok(headers) => ensure!(
-            headers.len() > usize::try_from(at)? && truth.headers.starts_with(&headers),
+            headers.len() > usize::try_from(at)? && expected.headers.starts_with(&headers),
             "{} blocks are shown, not those that there are",
             headers.len()
         ),
         Err(error) => match error.downcast_ref::<Status>() {
             Some(status) => {
-                named(status).context("blocks")?;
+                check_error(status).context("blocks")?;
                 errors = true;
             }
             None => return Err(error),
@@ -138,13 +138,13 @@ async fn look(ledger: &mut Ledger, truth: &Truth) -> anyhow::Result<Outcome> {
         ),
         Err(error) => {
             let status = error.downcast_ref::<Status>();
-            named(status.context("listing")?).context("listing")?;
+            check_error(status.context("listing")?).context("listing")?;
             errors = true;
         }
     }
     Ok(if errors {
         Outcome::Errors
-    } else if usize::try_from(at)? + 1 < truth.headers.len() {
+    } else if usize::try_from(at)? + 1 < expected.headers.len() {
         Outcome::Earlier
     } else {
         Outcome::Works
@@ -152,75 +152,75 @@ async fn look(ledger: &mut Ledger, truth: &Truth) -> anyhow::Result<Outcome> {
 }
 
 /// An error that a damaged node may answer: anything but "there is no such thing".
-fn named(status: &Status) -> anyhow::Result<()> {
+fn check_error(status: &Status) -> anyhow::Result<()> {
     match status.code() {
-        Code::NotFound => bail!("what is there was said not to be: {}", status.message()),
+        Code::NotFound => bail!("an existing item was not found: {}", status.message()),
         Code::Internal | Code::Unavailable | Code::DataLoss => Ok(()),
         code => bail!("{code:?}: {}", status.message()),
     }
 }
 
-async fn receipt(ledger: &mut Ledger, truth: &Truth, told: &Told) -> anyhow::Result<bool> {
-    let key = v1::get_receipt_request::Key::EntryId(told.id.to_bytes());
+async fn receipt(ledger: &mut Ledger, expected: &Expected, ack: &Ack) -> anyhow::Result<bool> {
+    let key = v1::get_receipt_request::Key::EntryId(ack.id.to_bytes());
     let request = v1::GetReceiptRequest { key: Some(key) };
     let answer = match ledger.get_receipt(request).await {
         Ok(answer) => answer.into_inner().receipt.context("no receipt")?,
-        Err(status) => return named(&status).context("receipt").map(|()| false),
+        Err(status) => return check_error(&status).context("receipt").map(|()| false),
     };
-    let found = verify::receipt(&truth.chain, &answer, None).context("receipt")?;
+    let found = verify::receipt(&expected.chain, &answer, None).context("receipt")?;
     ensure!(
-        found.id == told.id && found.leaf_index == told.leaf_index,
-        "the receipt is of another entry than {told:?}"
+        found.id == ack.id && found.leaf_index == ack.leaf_index,
+        "the receipt is of another entry than {ack:?}"
     );
     Ok(true)
 }
 
-async fn state(ledger: &mut Ledger, truth: &Truth, told: &Told) -> anyhow::Result<bool> {
+async fn state(ledger: &mut Ledger, expected: &Expected, ack: &Ack) -> anyhow::Result<bool> {
     let request = v1::GetMapProofRequest {
         namespace: "evidence".to_owned(),
-        key: told.document.to_bytes(),
+        key: ack.document.to_bytes(),
     };
     let answer = match ledger.get_map_proof(request).await {
         Ok(answer) => answer.into_inner().receipt.context("no map receipt")?,
-        Err(status) => return named(&status).context("map proof").map(|()| false),
+        Err(status) => return check_error(&status).context("map proof").map(|()| false),
     };
-    let found = verify::map_receipt(&truth.chain, &answer).context("map proof")?;
+    let found = verify::map_receipt(&expected.chain, &answer).context("map proof")?;
     let value = found
         .value
-        .with_context(|| format!("proven absent: {told:?}"))?;
+        .with_context(|| format!("proven absent: {ack:?}"))?;
     let value: v1::EvidenceState = canonical::decode(&value)?;
     ensure!(
-        value.leaf_index == told.leaf_index,
-        "the map has another state of {told:?}"
+        value.leaf_index == ack.leaf_index,
+        "the map has another state of {ack:?}"
     );
     Ok(true)
 }
 
-async fn status(ledger: &mut Ledger, told: &Told) -> anyhow::Result<bool> {
-    let entry_id = told.id.to_bytes();
+async fn status(ledger: &mut Ledger, ack: &Ack) -> anyhow::Result<bool> {
+    let entry_id = ack.id.to_bytes();
     let request = v1::GetEntryStatusRequest { entry_id };
     let status = match ledger.get_entry_status(request).await {
         Ok(answer) => answer.into_inner().status.unwrap_or_default(),
-        Err(status) => return named(&status).context("status").map(|()| false),
+        Err(status) => return check_error(&status).context("status").map(|()| false),
     };
     ensure!(
         status.state() == v1::EntryState::Certified
-            && (status.height, status.leaf_index) == (told.height, told.leaf_index),
-        "{told:?} has the status {status:?}"
+            && (status.height, status.leaf_index) == (ack.height, ack.leaf_index),
+        "{ack:?} has the status {status:?}"
     );
     Ok(true)
 }
 
-async fn absence(ledger: &mut Ledger, truth: &Truth) -> anyhow::Result<bool> {
+async fn absence(ledger: &mut Ledger, expected: &Expected) -> anyhow::Result<bool> {
     let request = v1::GetMapProofRequest {
         namespace: "evidence".to_owned(),
         key: hash::plain(b"never recorded").to_bytes(),
     };
     let answer = match ledger.get_map_proof(request).await {
         Ok(answer) => answer.into_inner().receipt.context("no map receipt")?,
-        Err(status) => return named(&status).context("absence").map(|()| false),
+        Err(status) => return check_error(&status).context("absence").map(|()| false),
     };
-    let found = verify::map_receipt(&truth.chain, &answer).context("absence")?;
+    let found = verify::map_receipt(&expected.chain, &answer).context("absence")?;
     ensure!(found.value.is_none(), "what was never recorded has a state");
     Ok(true)
 }

@@ -9,33 +9,31 @@ use super::times::median_and_worst;
 use crate::harness::cluster::Cluster;
 use crate::workload::client::Client;
 use crate::workload::oracle::Oracle;
-use crate::workload::rng::Dice;
+use crate::workload::rng::Rng;
 
 /// Twice the longest election timeout that nodes have by default.
 const TWICE_ELECTION_MAX: Duration = Duration::from_millis(3_000);
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Takes so many samples and prints them.
 pub async fn measure(
     cluster: &mut Cluster,
     client: &Client,
     oracle: &Oracle,
-    dice: &Dice,
+    rng: &Rng,
     samples: u32,
 ) -> anyhow::Result<()> {
     let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
     let mut times = Vec::new();
     for _ in 0..samples {
-        client.certified(&all, dice, oracle, PATIENCE).await?;
-        tokio::time::sleep(Duration::from_millis(200) + dice.millis(300)).await;
+        client.certified(&all, rng, oracle, TIMEOUT).await?;
+        tokio::time::sleep(Duration::from_millis(200) + rng.millis(300)).await;
         let leader = cluster.leader().await?;
         let others: Vec<u64> = all.iter().copied().filter(|id| *id != leader).collect();
         cluster.kill(leader)?;
-        times.push(client.certified(&others, dice, oracle, PATIENCE).await?);
+        times.push(client.certified(&others, rng, oracle, TIMEOUT).await?);
         cluster.start(leader).await?;
-        let told = oracle.all();
-        let height = told.iter().map(|told| told.height).max().unwrap_or(0);
-        cluster.caught_up(height).await?;
+        cluster.caught_up(oracle.height()).await?;
     }
     let (median, worst) = median_and_worst(&times);
     println!(

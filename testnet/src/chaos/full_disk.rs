@@ -17,50 +17,50 @@ use tokio::time::sleep;
 
 use super::damage::copy;
 use super::disk::SmallDisk;
-use super::examine::{Outcome, Truth, examine};
+use super::examine::{Expected, Outcome, examine};
 use crate::harness::cluster::Cluster;
 use crate::harness::layout::{Layout, bytes_below};
 use crate::steps::thousands;
 use crate::workload::client::Client;
 use crate::workload::oracle::{self, Oracle};
-use crate::workload::rng::Dice;
+use crate::workload::rng::Rng;
 
 /// Until the disk must be full.
-const FILLS: Duration = Duration::from_secs(180);
+const FILL_TIMEOUT: Duration = Duration::from_secs(180);
 /// Until the others certify again, also when their leader is gone.
-const OTHERS: Duration = Duration::from_secs(30);
+const CERTIFY_TIMEOUT: Duration = Duration::from_secs(30);
 /// Until the node serves or ends after a start.
-const STARTS: Duration = Duration::from_secs(30);
-const ANSWERS: Duration = Duration::from_secs(60);
+const START_TIMEOUT: Duration = Duration::from_secs(30);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(60);
 /// So many leaders are stopped at most until the wanted node leads.
-const TRIES: u32 = 24;
+const MAX_LEADER_CHANGES: u32 = 24;
 /// Leadership that is handed over stays among the two lowest: of members whose logs reach equally
 /// far, the lowest gets it.
-const HEIRS: u64 = 2;
+const MAX_SUCCESSOR_ID: u64 = 2;
 /// Streams that fill, each in portions of so many entries, with texts of so many bytes.
 const STREAMS: usize = 3;
-const PORTION: usize = 200;
+const BATCH: usize = 200;
 const TEXT: usize = 200;
 /// So many of the promised entries are asked for one by one.
-const ASKED: usize = 200;
+const SAMPLED_ENTRIES: usize = 200;
 /// Longer than a certificate takes once nobody writes.
-const SETTLES: Duration = Duration::from_secs(1);
-const LOOK: Duration = Duration::from_millis(50);
-/// How a full disk is called, in a node's words or in the system's.
-const FULL: [&str; 2] = ["no space", "disk is full"];
+const SETTLE_TIME: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// How the system and a node report a full disk.
+const DISK_FULL_MESSAGES: [&str; 2] = ["no space", "disk is full"];
 
-/// How a node took it.
+/// What a node did when its disk was full.
 #[derive(Debug)]
-enum Taken {
+enum Reaction {
     Ended(ExitStatus),
     StoppedTakingPart,
 }
 
-impl fmt::Display for Taken {
+impl fmt::Display for Reaction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Taken::Ended(status) => write!(f, "it ended by itself, {status}"),
-            Taken::StoppedTakingPart => write!(f, "it stopped taking part, and serves reads"),
+            Reaction::Ended(status) => write!(f, "it ended by itself, {status}"),
+            Reaction::StoppedTakingPart => write!(f, "it stopped taking part, and serves reads"),
         }
     }
 }
@@ -70,19 +70,19 @@ pub async fn run(
     cluster: &mut Cluster,
     layout: &Layout,
     client: &Client,
-    (oracle, dice): (&Oracle, &Dice),
+    (oracle, rng): (&Oracle, &Rng),
     disks: &mut Vec<SmallDisk>,
     leads: bool,
 ) -> anyhow::Result<()> {
     let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
     let leader = cluster.leader().await?;
     // One that has its disk to itself as yet, and that comes to lead if it is to.
-    let fit = |id: &u64| {
+    let is_candidate = |id: &u64| {
         let free = !disks.iter().any(|disk| disk.is_at(&layout.node_data(*id)));
-        *id != leader && free && (*id <= HEIRS) == leads
+        *id != leader && free && (*id <= MAX_SUCCESSOR_ID) == leads
     };
-    let fit: Vec<u64> = all.iter().copied().filter(fit).collect();
-    let victim = *dice.pick(&fit).context("no followers")?;
+    let candidates: Vec<u64> = all.iter().copied().filter(is_candidate).collect();
+    let victim = *rng.pick(&candidates).context("no followers")?;
     let others: Vec<u64> = all.iter().copied().filter(|id| *id != victim).collect();
     let role = if leads { "leader" } else { "follower" };
 
@@ -92,56 +92,61 @@ pub async fn run(
     disks.push(disk);
     let disk = disks.last().context("no disk")?;
     cluster.start(victim).await?;
-    client.certified(&all, dice, oracle, OTHERS).await?;
-    cluster.caught_up(highest(oracle)).await?;
+    client.certified(&all, rng, oracle, CERTIFY_TIMEOUT).await?;
+    cluster.caught_up(oracle.height()).await?;
     if leads {
-        make_leader(cluster, client, (oracle, dice), victim).await?;
+        make_leader(cluster, client, (oracle, rng), victim).await?;
     }
 
     let began = Instant::now();
     let before = oracle.acknowledged();
     let mut fillers = JoinSet::new();
     for &at in others.iter().cycle().take(STREAMS) {
-        fillers.spawn(fill(client.clone(), at, oracle.clone(), dice.fork()));
+        fillers.spawn(fill(client.clone(), at, oracle.clone(), rng.fork()));
     }
-    let taken = loop {
-        if let Some(taken) = taken(cluster, victim)? {
-            break taken;
+    let reaction = loop {
+        if let Some(reaction) = reaction(cluster, victim)? {
+            break reaction;
         }
-        if began.elapsed() > FILLS {
+        if began.elapsed() > FILL_TIMEOUT {
             bail!(
-                "node {victim} said nothing in {FILLS:?}; {} bytes are free on its disk",
+                "node {victim} reported no fault in {FILL_TIMEOUT:?}; {} bytes are free on its disk",
                 thousands(disk.free()?)
             );
         }
         while let Some(ended) = fillers.try_join_next() {
             ended??;
         }
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     };
     let filled = began.elapsed();
-    let goes_on = client.certified(&others, dice, oracle, OTHERS).await;
-    let goes_on = goes_on.context("the others did not go on")?;
+    let recovered = client
+        .certified(&others, rng, oracle, CERTIFY_TIMEOUT)
+        .await;
+    let recovered = recovered.context("the others did not go on")?;
     fillers.shutdown().await;
     let entries = oracle.acknowledged() - before;
-    let words = cluster.words(victim)?;
-    let reason = reason(&words)
-        .with_context(|| format!("{taken}, and it does not say that its disk is full:\n{words}"))?;
+    let log = cluster.log_since_start(victim)?;
+    let reason = reason(&log).with_context(|| {
+        format!("{reaction}, and it does not say that its disk is full:\n{log}")
+    })?;
     println!(
-        "disk of node {victim}, the {role}, full after {} entries in {:.1} s: {taken}; the others \
+        "disk of node {victim}, the {role}, full after {} entries in {:.1} s: {reaction}; the others \
          certified after {:.2} s\n  {reason}",
         thousands(entries as u64),
         filled.as_secs_f64(),
-        goes_on.as_secs_f64(),
+        recovered.as_secs_f64(),
     );
 
     // Behind everything that was promised, so that the others have certified all of it.
-    client.certified(&others, dice, oracle, OTHERS).await?;
-    let whole = *others.first().context("no others")?;
-    let pair = Pair { whole, victim };
-    if let Taken::StoppedTakingPart = taken {
+    client
+        .certified(&others, rng, oracle, CERTIFY_TIMEOUT)
+        .await?;
+    let healthy = *others.first().context("no others")?;
+    let pair = Pair { healthy, victim };
+    if let Reaction::StoppedTakingPart = reaction {
         let asked = ask(cluster, client, oracle, pair).await?;
-        rejects(client, (oracle, dice), victim).await?;
+        rejects(client, (oracle, rng), victim).await?;
         let code = cluster.stop(victim).await?;
         println!("  while it was full: {asked:?}; writes rejected; SIGTERM: exit code {code:?}");
     }
@@ -151,17 +156,12 @@ pub async fn run(
     disk.grow()?;
     let began = Instant::now();
     cluster.start(victim).await?;
-    cluster.node_caught_up(victim, highest(oracle)).await?;
+    cluster.node_caught_up(victim, oracle.height()).await?;
     println!(
         "  with space again it had everything {:.1} s after its start",
         began.elapsed().as_secs_f64()
     );
     Ok(())
-}
-
-fn highest(oracle: &Oracle) -> u64 {
-    let all = oracle.all();
-    all.iter().map(|told| told.height).max().unwrap_or(0)
 }
 
 /// Moves a stopped node's folder to a disk of its own.
@@ -183,67 +183,77 @@ fn move_to_small_disk(layout: &Layout, victim: u64) -> anyhow::Result<SmallDisk>
 async fn make_leader(
     cluster: &mut Cluster,
     client: &Client,
-    (oracle, dice): (&Oracle, &Dice),
+    (oracle, rng): (&Oracle, &Rng),
     wanted: u64,
 ) -> anyhow::Result<()> {
-    for _ in 0..TRIES {
+    for _ in 0..MAX_LEADER_CHANGES {
         let leader = cluster.leader().await?;
         if leader == wanted {
             return Ok(());
         }
         cluster.stop(leader).await?;
-        client.certified(&[wanted], dice, oracle, OTHERS).await?;
+        client
+            .certified(&[wanted], rng, oracle, CERTIFY_TIMEOUT)
+            .await?;
         cluster.start(leader).await?;
-        client.certified(&[wanted], dice, oracle, OTHERS).await?;
-        cluster.caught_up(highest(oracle)).await?;
+        client
+            .certified(&[wanted], rng, oracle, CERTIFY_TIMEOUT)
+            .await?;
+        cluster.caught_up(oracle.height()).await?;
     }
-    bail!("node {wanted} did not lead after {TRIES} changes of leader")
+    bail!("node {wanted} did not lead after {MAX_LEADER_CHANGES} changes of leader")
 }
 
 /// Hands in large entries until it is dropped.
-async fn fill(client: Client, at: u64, oracle: Oracle, dice: Dice) -> anyhow::Result<()> {
+async fn fill(client: Client, at: u64, oracle: Oracle, rng: Rng) -> anyhow::Result<()> {
     let text = "x".repeat(TEXT);
     loop {
-        let portion = (0..PORTION).map(|_| client.entry_with(&dice, &text));
-        let portion: Vec<_> = portion.collect();
+        let batch = (0..BATCH).map(|_| client.entry_with(&rng, &text));
+        let batch: Vec<_> = batch.collect();
         let mut done = 0;
-        while done < portion.len() {
-            let (more, ended) = client.stream(at, &portion[done..], Some(&oracle)).await?;
+        while done < batch.len() {
+            let (more, ended) = client.stream(at, &batch[done..], Some(&oracle)).await?;
             done += more;
             if ended.is_some() {
-                sleep(LOOK).await;
+                sleep(POLL_INTERVAL).await;
             }
         }
     }
 }
 
 /// Whether the node has ended or stopped.
-fn taken(cluster: &mut Cluster, victim: u64) -> anyhow::Result<Option<Taken>> {
-    if let Some(status) = cluster.take_ended(victim)? {
-        return Ok(Some(Taken::Ended(status)));
+fn reaction(cluster: &mut Cluster, victim: u64) -> anyhow::Result<Option<Reaction>> {
+    if let Some(status) = cluster.take_exit_status(victim)? {
+        return Ok(Some(Reaction::Ended(status)));
     }
-    let stopped = cluster.words(victim)?.contains("stopped taking part");
-    Ok(stopped.then_some(Taken::StoppedTakingPart))
+    let stopped = cluster
+        .log_since_start(victim)?
+        .contains("stopped taking part");
+    Ok(stopped.then_some(Reaction::StoppedTakingPart))
 }
 
 /// The line in which a node names a full disk.
-fn reason(words: &str) -> Option<&str> {
-    let names = |line: &&str| FULL.iter().any(|full| line.to_lowercase().contains(full));
-    words.lines().find(names)
+fn reason(log: &str) -> Option<&str> {
+    let names = |line: &&str| {
+        DISK_FULL_MESSAGES
+            .iter()
+            .any(|full| line.to_lowercase().contains(full))
+    };
+    log.lines().find(names)
 }
 
 /// A node that has everything, and the one whose disk is full.
 #[derive(Debug, Clone, Copy)]
 struct Pair {
-    whole: u64,
+    healthy: u64,
     victim: u64,
 }
 
-/// What `whole` shows, once it shows as much as `victim` does: certificates reach one before another.
-async fn truth(client: &Client, oracle: &Oracle, pair: Pair) -> anyhow::Result<Truth> {
-    let Pair { whole, victim } = pair;
+/// What `healthy` shows, once it shows as much as `victim` does: certificates reach one before another.
+async fn expected(client: &Client, oracle: &Oracle, pair: Pair) -> anyhow::Result<Expected> {
+    let Pair { healthy, victim } = pair;
     // The last certificates are still on their way to both.
-    sleep(SETTLES).await;
+    sleep(SETTLE_TIME).await;
     let request = v1::GetCheckpointRequest::default();
     let shown = match client.connect(victim)?.get_checkpoint(request).await {
         Ok(answer) => answer.into_inner().checkpoint.context("no checkpoint")?,
@@ -252,22 +262,22 @@ async fn truth(client: &Client, oracle: &Oracle, pair: Pair) -> anyhow::Result<T
     let shown = canonical::decode::<v1::Header>(&shown.header)?.height;
     let began = Instant::now();
     let headers = loop {
-        let headers = oracle::headers(&mut client.ledger(whole)?, &client.chain).await?;
+        let headers = oracle::headers(&mut client.ledger(healthy)?, &client.chain).await?;
         if headers.len() as u64 > shown {
             break headers;
         }
         ensure!(
-            began.elapsed() < OTHERS,
-            "node {victim} shows block {shown}, which node {whole} does not have"
+            began.elapsed() < CERTIFY_TIMEOUT,
+            "node {victim} shows block {shown}, which node {healthy} does not have"
         );
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     };
-    let mut told = oracle.all();
-    told.sort_by_key(|told| told.leaf_index);
-    let every = told.len().div_ceil(ASKED).max(1);
-    Ok(Truth {
+    let mut acks = oracle.all();
+    acks.sort_by_key(|ack| ack.leaf_index);
+    let every = acks.len().div_ceil(SAMPLED_ENTRIES).max(1);
+    Ok(Expected {
         chain: client.chain.clone(),
-        told: told.into_iter().step_by(every).collect(),
+        acks: acks.into_iter().step_by(every).collect(),
         headers,
     })
 }
@@ -285,18 +295,18 @@ async fn ask(
     let mut ledger = client.connect(victim)?;
     let mut shown = 0;
     loop {
-        let truth = truth(client, oracle, pair).await?;
-        let asked = tokio::time::timeout(ANSWERS, examine(&mut ledger, &truth)).await;
-        if cluster.take_ended(victim)?.is_some() {
+        let expected = expected(client, oracle, pair).await?;
+        let asked = tokio::time::timeout(ANSWER_TIMEOUT, examine(&mut ledger, &expected)).await;
+        if cluster.take_exit_status(victim)?.is_some() {
             return Ok(Outcome::Stopped);
         }
         let asked = asked.with_context(|| format!("node {victim} hangs"))?;
-        if asked.is_err() && truth.headers.len() > shown {
-            shown = truth.headers.len();
+        if asked.is_err() && expected.headers.len() > shown {
+            shown = expected.headers.len();
             continue;
         }
         let asked = asked.with_context(|| format!("node {victim}, whose disk is full"))?;
-        ensure!(asked != Outcome::Wrong, "node {victim} answers falsely");
+        ensure!(asked != Outcome::Violation, "node {victim} answers falsely");
         return Ok(asked);
     }
 }
@@ -304,16 +314,16 @@ async fn ask(
 /// Nothing is promised at a node whose disk is full.
 async fn rejects(
     client: &Client,
-    (oracle, dice): (&Oracle, &Dice),
+    (oracle, rng): (&Oracle, &Rng),
     victim: u64,
 ) -> anyhow::Result<()> {
-    let (signed, told) = client.entry(dice);
+    let (signed, ack) = client.entry(rng);
     let wait_for = v1::WaitFor::Committed;
     match client
-        .hand_in(victim, &signed, told, wait_for, oracle)
+        .submit(victim, &signed, ack, wait_for, oracle)
         .await?
     {
-        Ok(told) => bail!("node {victim}, whose disk is full, promised {told:?}"),
+        Ok(ack) => bail!("node {victim}, whose disk is full, promised {ack:?}"),
         Err(_) => Ok(()),
     }
 }
@@ -329,20 +339,20 @@ async fn start_full(
     cluster.spawn(victim)?;
     let began = Instant::now();
     loop {
-        let words = cluster.words(victim)?;
-        if let Some(status) = cluster.take_ended(victim)? {
-            ensure!(status.code() == Some(1), "it ended with {status}:\n{words}");
-            let last = words.lines().last().unwrap_or_default();
+        let log = cluster.log_since_start(victim)?;
+        if let Some(status) = cluster.take_exit_status(victim)? {
+            ensure!(status.code() == Some(1), "it ended with {status}:\n{log}");
+            let last = log.lines().last().unwrap_or_default();
             return Ok(format!("it rejects: {last}"));
         }
-        if words.contains("serving grpc=") {
+        if log.contains("serving grpc=") {
             break;
         }
         ensure!(
-            began.elapsed() < STARTS,
-            "it hangs while starting:\n{words}"
+            began.elapsed() < START_TIMEOUT,
+            "it hangs while starting:\n{log}"
         );
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     }
     let asked = ask(cluster, client, oracle, pair).await?;
     let code = cluster.stop(victim).await?;

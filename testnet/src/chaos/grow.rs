@@ -19,22 +19,22 @@ use crate::harness::layout::{Layout, bytes_below};
 use crate::steps::thousands;
 use crate::workload::client::Client;
 use crate::workload::oracle::Oracle;
-use crate::workload::rng::Dice;
+use crate::workload::rng::Rng;
 
 /// Entries are handed in by so many streams, in portions of so many.
 const STREAMS: usize = 3;
-const PORTION: u64 = 2_000;
+const BATCH: u64 = 2_000;
 /// Sizes of the ledger at which restarts are measured: the end, and these parts of it.
 const PARTS: [u64; 4] = [100, 10, 3, 1];
 /// A restart is measured so many times at each size: after SIGTERM, and after SIGKILL.
 const RESTARTS: usize = 3;
 /// For a portion, and until what was written is certified.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 /// Fills and catches up at this rate at least, in entries a second, or hangs.
-const SLOWEST: u64 = 200;
+const MIN_RATE: u64 = 200;
 /// Between two lines that say how far it is.
-const SAID_EVERY: Duration = Duration::from_secs(10);
-const LOOK: Duration = Duration::from_millis(20);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 const KIB: u64 = 1_024;
 
 /// Grows the ledger to so many entries. `snapshots`: MiB of proposals between snapshots of the state.
@@ -42,7 +42,7 @@ pub async fn run(
     cluster: &mut Cluster,
     layout: &Layout,
     client: &Client,
-    (oracle, dice): (&Oracle, &Dice),
+    (oracle, rng): (&Oracle, &Rng),
     (entries, snapshots): (u64, Option<u64>),
 ) -> anyhow::Result<()> {
     let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
@@ -63,28 +63,28 @@ pub async fn run(
         cluster.start(id).await?;
     }
     cluster.form().await?;
-    client.certified(early, dice, oracle, PATIENCE).await?;
+    client.certified(early, rng, oracle, TIMEOUT).await?;
 
-    let mut there = 1;
+    let mut recorded = 1;
     println!("entries       filled/s  folder MiB   stop s   start s   start after kill s");
     for part in PARTS {
         let target = (entries / part).max(1);
         let began = Instant::now();
-        let added = target.saturating_sub(there);
-        fill(client, dice, early, added).await?;
-        there += added;
+        let added = target.saturating_sub(recorded);
+        fill(client, rng, early, added).await?;
+        recorded += added;
         let rate = added as f64 / began.elapsed().as_secs_f64();
-        let height = certified(cluster, client, (oracle, dice), early).await?;
-        restarts(cluster, layout, early, (there, rate, height)).await?;
+        let height = certified(cluster, client, (oracle, rng), early).await?;
+        restarts(cluster, layout, early, (recorded, rate, height)).await?;
     }
 
     let source = *early.first().context("no nodes")?;
     let peak = cluster.pid(source).and_then(peak_memory).unwrap_or(0);
-    let height = certified(cluster, client, (oracle, dice), early).await?;
+    let height = certified(cluster, client, (oracle, rng), early).await?;
     let began = Instant::now();
     cluster.start(late).await?;
-    let bound = PATIENCE + Duration::from_secs(entries / SLOWEST);
-    let mut said = Instant::now();
+    let bound = TIMEOUT + Duration::from_secs(entries / MIN_RATE);
+    let mut reported = Instant::now();
     loop {
         let status = cluster.admin(late)?.status().await;
         let at = status.map(|status| status.certified_height).unwrap_or(0);
@@ -94,15 +94,15 @@ pub async fn run(
         if began.elapsed() > bound {
             bail!("node {late} is at block {at} of {height} after {bound:?}");
         }
-        if said.elapsed() > SAID_EVERY {
-            said = Instant::now();
+        if reported.elapsed() > PROGRESS_INTERVAL {
+            reported = Instant::now();
             eprintln!("  node {late} is at block {at} of {height}");
         }
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     }
     let caught_up = began.elapsed();
     let by = match cluster
-        .words(late)?
+        .log_since_start(late)?
         .contains("a snapshot of the state was installed")
     {
         true => "a snapshot of the state and the log behind it",
@@ -116,7 +116,7 @@ pub async fn run(
         "catch-up of an empty node at {} entries, by {by}: {:.1} s; copying the {:.0} MiB that it \
          then has, with fsync: {:.1} s; ratio {:.1}; most memory of the node that caught up \
          {:.0} MiB, of node {source} {:.0} MiB",
-        thousands(there),
+        thousands(recorded),
         caught_up.as_secs_f64(),
         mib(bytes),
         copied.as_secs_f64(),
@@ -131,12 +131,11 @@ pub async fn run(
 async fn certified(
     cluster: &mut Cluster,
     client: &Client,
-    (oracle, dice): (&Oracle, &Dice),
+    (oracle, rng): (&Oracle, &Rng),
     early: &[u64],
 ) -> anyhow::Result<u64> {
-    client.certified(early, dice, oracle, PATIENCE).await?;
-    let height = oracle.all().iter().map(|told| told.height).max();
-    let height = height.context("nothing was certified")?;
+    client.certified(early, rng, oracle, TIMEOUT).await?;
+    let height = oracle.height();
     for &id in early {
         cluster.node_caught_up(id, height).await?;
     }
@@ -180,29 +179,29 @@ async fn restarts(
 }
 
 /// Hands in so many small entries; every one was promised when this returns.
-async fn fill(client: &Client, dice: &Dice, nodes: &[u64], entries: u64) -> anyhow::Result<()> {
+async fn fill(client: &Client, rng: &Rng, nodes: &[u64], entries: u64) -> anyhow::Result<()> {
     let began = Instant::now();
-    let there = Arc::new(AtomicU64::new(0));
+    let recorded = Arc::new(AtomicU64::new(0));
     let mut tasks = JoinSet::new();
     for (number, &at) in nodes.iter().cycle().take(STREAMS).enumerate() {
         let share = (entries + number as u64) / STREAMS as u64;
-        tasks.spawn(hand_in(
+        tasks.spawn(submit(
             client.clone(),
             at,
-            dice.fork(),
+            rng.fork(),
             share,
-            there.clone(),
+            recorded.clone(),
         ));
     }
-    let bound = PATIENCE + Duration::from_secs(entries / SLOWEST);
+    let bound = TIMEOUT + Duration::from_secs(entries / MIN_RATE);
     let all = async {
         loop {
-            match tokio::time::timeout(SAID_EVERY, tasks.join_next()).await {
+            match tokio::time::timeout(PROGRESS_INTERVAL, tasks.join_next()).await {
                 Ok(Some(done)) => done??,
                 Ok(None) => return Ok(()),
                 Err(_) => eprintln!(
                     "  {} of {} more entries",
-                    thousands(there.load(Ordering::Relaxed)),
+                    thousands(recorded.load(Ordering::Relaxed)),
                     thousands(entries)
                 ),
             }
@@ -213,29 +212,29 @@ async fn fill(client: &Client, dice: &Dice, nodes: &[u64], entries: u64) -> anyh
     done.with_context(|| format!("{} entries in {took:?}", thousands(entries)))?
 }
 
-async fn hand_in(
+async fn submit(
     client: Client,
     at: u64,
-    dice: Dice,
+    rng: Rng,
     entries: u64,
-    there: Arc<AtomicU64>,
+    recorded: Arc<AtomicU64>,
 ) -> anyhow::Result<()> {
     let mut left = entries;
     while left > 0 {
-        let size = left.min(PORTION);
-        let (signer, own) = (client.clone(), dice.fork());
-        let portion = tokio::task::spawn_blocking(move || {
-            let portion = (0..size).map(|_| signer.entry_with(&own, ""));
-            portion.collect::<Vec<_>>()
+        let size = left.min(BATCH);
+        let (signer, own) = (client.clone(), rng.fork());
+        let batch = tokio::task::spawn_blocking(move || {
+            let batch = (0..size).map(|_| signer.entry_with(&own, ""));
+            batch.collect::<Vec<_>>()
         });
-        let portion = portion.await?;
+        let batch = batch.await?;
         let mut done = 0;
-        while done < portion.len() {
-            let (more, ended) = client.stream(at, &portion[done..], None).await?;
+        while done < batch.len() {
+            let (more, ended) = client.stream(at, &batch[done..], None).await?;
             done += more;
-            there.fetch_add(more as u64, Ordering::Relaxed);
+            recorded.fetch_add(more as u64, Ordering::Relaxed);
             if ended.is_some() {
-                sleep(LOOK).await;
+                sleep(POLL_INTERVAL).await;
             }
         }
         left -= size;

@@ -10,15 +10,15 @@ use tokio::time::sleep;
 use crate::harness::cluster::Cluster;
 use crate::steps::thousands;
 use crate::workload::oracle::Oracle;
-use crate::workload::rng::Dice;
+use crate::workload::rng::Rng;
 
 /// With all nodes up, something must be certified within this time.
-const PROGRESS: Duration = Duration::from_secs(45);
+const PROGRESS_TIMEOUT: Duration = Duration::from_secs(45);
 /// A run that takes longer than this for each kill hangs.
-const PER_KILL: Duration = Duration::from_secs(10);
-const LOOK: Duration = Duration::from_millis(20);
+const TIMEOUT_PER_KILL: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// How often the storm pauses until something was certified again.
-const BREATHE: u32 = 8;
+const PROGRESS_EVERY: u32 = 8;
 
 /// What was done.
 #[derive(Debug, Default)]
@@ -32,27 +32,27 @@ pub struct Faults {
 pub async fn storm(
     cluster: &mut Cluster,
     oracle: &Oracle,
-    dice: &Dice,
+    rng: &Rng,
     kills: u32,
 ) -> anyhow::Result<Faults> {
     let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
     let began = Instant::now();
     let mut done = Faults::default();
-    let mut said = 0;
+    let mut reported = 0;
     for round in 1.. {
         if done.kills >= kills {
             break;
         }
-        if began.elapsed() > PROGRESS + PER_KILL * kills {
+        if began.elapsed() > PROGRESS_TIMEOUT + TIMEOUT_PER_KILL * kills {
             bail!("{} of {kills} kills in {:?}", done.kills, began.elapsed());
         }
-        fault(cluster, &all, dice, &mut done).await?;
+        fault(cluster, &all, rng, &mut done).await?;
         oracle.consistent()?;
-        if round % BREATHE == 0 {
+        if round % PROGRESS_EVERY == 0 {
             progress(cluster, oracle).await?;
         }
-        if done.kills / 25 > said {
-            said = done.kills / 25;
+        if done.kills / 25 > reported {
+            reported = done.kills / 25;
             let entries = thousands(oracle.acknowledged() as u64);
             eprintln!(
                 "  {} of {kills} kills, {entries} entries acknowledged",
@@ -67,50 +67,50 @@ pub async fn storm(
 async fn fault(
     cluster: &mut Cluster,
     all: &[u64],
-    dice: &Dice,
+    rng: &Rng,
     done: &mut Faults,
 ) -> anyhow::Result<()> {
-    let one = dice.pick(all).copied().unwrap_or(1);
-    let victims: BTreeSet<u64> = match dice.below(10) {
+    let one = rng.pick(all).copied().unwrap_or(1);
+    let victims: BTreeSet<u64> = match rng.below(10) {
         // A process that stands still, also the leader, and goes on as if nothing had been.
         0 | 1 => {
-            let one = match dice.below(2) {
+            let one = match rng.below(2) {
                 0 => cluster.leader().await?,
                 _ => one,
             };
             signal(cluster, one, Signal::STOP)?;
             done.pauses += 1;
-            sleep(dice.millis(4_000)).await;
+            sleep(rng.millis(4_000)).await;
             signal(cluster, one, Signal::CONT)?;
             return Ok(());
         }
         2 => all.iter().copied().collect(),
-        3 => all.iter().copied().filter(|_| dice.below(2) == 0).collect(),
+        3 => all.iter().copied().filter(|_| rng.below(2) == 0).collect(),
         4 => [cluster.leader().await?].into(),
         _ => [one].into(),
     };
     if victims.len() == all.len() {
         done.all_at_once += 1;
     }
-    if let Some(words) = cluster.ended() {
-        bail!("a node ended by itself:{words}");
+    if let Some(exits) = cluster.describe_exits() {
+        bail!("a node ended by itself:{exits}");
     }
     for &id in &victims {
         cluster.kill(id)?;
         done.kills += 1;
     }
-    sleep(dice.millis(1_200)).await;
+    sleep(rng.millis(1_200)).await;
     for &id in &victims {
         cluster.spawn(id)?;
         // Sometimes again, while it opens its databases or replays.
-        if dice.below(4) == 0 {
-            sleep(dice.millis(400)).await;
+        if rng.below(4) == 0 {
+            sleep(rng.millis(400)).await;
             cluster.kill(id)?;
             done.kills += 1;
             cluster.spawn(id)?;
         }
     }
-    sleep(dice.millis(1_500)).await;
+    sleep(rng.millis(1_500)).await;
     Ok(())
 }
 
@@ -118,13 +118,13 @@ async fn fault(
 async fn progress(cluster: &mut Cluster, oracle: &Oracle) -> anyhow::Result<()> {
     let (began, before) = (Instant::now(), oracle.last_certified());
     while oracle.last_certified() == before {
-        if let Some(words) = cluster.ended() {
-            bail!("a node ended by itself:{words}");
+        if let Some(exits) = cluster.describe_exits() {
+            bail!("a node ended by itself:{exits}");
         }
-        if began.elapsed() > PROGRESS {
-            bail!("all nodes run, and nothing was certified in {PROGRESS:?}");
+        if began.elapsed() > PROGRESS_TIMEOUT {
+            bail!("all nodes run, and nothing was certified in {PROGRESS_TIMEOUT:?}");
         }
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     }
     Ok(())
 }

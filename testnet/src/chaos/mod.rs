@@ -39,16 +39,16 @@ use crate::harness::signals::interrupted;
 use crate::steps::{count, thousands};
 use crate::workload::client::Client;
 use crate::workload::oracle::{self, Oracle};
-use crate::workload::rng::Dice;
+use crate::workload::rng::Rng;
 
 use disk::SmallDisk;
 use net::Net;
-use slow_sync::Syncs;
+use slow_sync::SlowSync;
 
 /// Until everything that was healed must be certified again.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 /// Milliseconds that a writer rests at most: some hundred entries a second of all writers.
-const WRITERS_REST: u64 = 60;
+const MAX_WRITER_PAUSE_MS: u64 = 60;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -66,7 +66,7 @@ Examples:
   testnet/chaos --grow 1000000        restarts and an empty node's catch-up, with figures";
 
 /// What a run does instead of killing: one of them.
-const INSTEAD: [&str; 8] = [
+const MODES: [&str; 8] = [
     "damage",
     "cuts",
     "unfit_leader",
@@ -79,7 +79,7 @@ const INSTEAD: [&str; 8] = [
 
 /// What chaos takes.
 #[derive(Debug, Clone, Args)]
-#[command(after_help = AFTER_HELP, group = ArgGroup::new("instead").args(INSTEAD))]
+#[command(after_help = AFTER_HELP, group = ArgGroup::new("instead").args(MODES))]
 pub struct Options {
     /// How many processes are killed with SIGKILL
     #[arg(long, default_value_t = 200, value_name = "N")]
@@ -132,9 +132,9 @@ pub struct Options {
 }
 
 /// What a run makes outside of its folder; it goes with this.
-struct Made {
+struct Resources {
     net: Option<Net>,
-    syncs: Option<Syncs>,
+    syncs: Option<SlowSync>,
     disks: Vec<SmallDisk>,
 }
 
@@ -167,37 +167,40 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         &cairn,
         &institutions,
         ports,
-        plan::Fixed::default(),
+        plan::Overrides::default(),
     )
     .await?;
     let mut cluster = Cluster::new(&layout, &programs, plan)?;
     let syncs = options
         .unfit_leader
-        .map(|_| Syncs::make(layout.root(), &ids));
-    let (syncs, mut loading) = syncs.transpose()?.unzip();
+        .map(|_| SlowSync::make(layout.root(), &ids));
+    let (syncs, mut preloads) = syncs.transpose()?.unzip();
     for &id in &ids {
-        let mut words = net.iter().flat_map(|_| Net::within(id)).collect::<Vec<_>>();
-        let loading = loading.as_mut().and_then(|loading| loading.remove(&id));
-        words.extend(loading.unwrap_or_default());
-        cluster.run_within(id, words)?;
-        cluster.run_version(id, options.node_program.as_deref())?;
+        let mut wrapper = net
+            .iter()
+            .flat_map(|_| Net::wrapper(id))
+            .collect::<Vec<_>>();
+        let preloads = preloads.as_mut().and_then(|preloads| preloads.remove(&id));
+        wrapper.extend(preloads.unwrap_or_default());
+        cluster.set_wrapper(id, wrapper)?;
+        cluster.set_program(id, options.node_program.as_deref())?;
     }
     if options.clocks.is_some() {
         let library = clocks::library(&layout)?;
         for &id in &ids {
-            cluster.run_within(id, clocks::within(&library, &layout, id)?)?;
+            cluster.set_wrapper(id, clocks::wrapper(&library, &layout, id)?)?;
         }
     }
     let disks = Vec::new();
-    let mut made = Made { net, syncs, disks };
+    let mut resources = Resources { net, syncs, disks };
     let done = tokio::select! {
-        done = under_way(&mut cluster, &layout, &programs, &options, seed, &mut made) => done,
+        done = run_faults(&mut cluster, &layout, &programs, &options, seed, &mut resources) => done,
         () = interrupted() => Err(anyhow!("interrupted")),
     };
-    let nodes = cluster.ended().unwrap_or_default();
+    let nodes = cluster.describe_exits().unwrap_or_default();
     kills::resume_all(&cluster);
     let stopped = cluster.stop_all().await;
-    drop(made);
+    drop(resources);
     if let Err(error) = done {
         let root = layout.root().display();
         bail!("{error:#}{nodes}\nchaos failed with seed {seed}; databases and logs are in {root}");
@@ -206,69 +209,71 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     layout.delete()
 }
 
-async fn under_way(
+async fn run_faults(
     cluster: &mut Cluster,
     layout: &Layout,
     programs: &Programs,
     options: &Options,
     seed: u64,
-    made: &mut Made,
+    resources: &mut Resources,
 ) -> anyhow::Result<()> {
-    let dice = Dice::new(seed);
+    let rng = Rng::new(seed);
     let oracle = Oracle::new();
     let nodes = cluster.plan.nodes.iter();
     let nodes: Vec<_> = nodes.map(|node| (node.raft_id, node.ports.grpc)).collect();
     let client = Client::new(&layout.genesis(), &layout.key("organiser"), &nodes)?;
     if let Some(entries) = options.grow {
-        let (knows, sizes) = ((&oracle, &dice), (entries, options.copies));
-        return grow::run(cluster, layout, &client, knows, sizes).await;
+        let (shared, sizes) = ((&oracle, &rng), (entries, options.copies));
+        return grow::run(cluster, layout, &client, shared, sizes).await;
     }
     cluster.start_all().await?;
     cluster.form().await?;
     if options.damage {
-        return damage::run(cluster, layout, programs, &client, &dice, options.flips).await;
+        return damage::run(cluster, layout, programs, &client, &rng, options.flips).await;
     }
-    if let (Some(net), Some(syncs), Some(rounds)) = (&made.net, &made.syncs, options.unfit_leader) {
-        let means = unfit_leader::Means {
+    if let (Some(net), Some(syncs), Some(rounds)) =
+        (&resources.net, &resources.syncs, options.unfit_leader)
+    {
+        let context = unfit_leader::Context {
             net,
             syncs,
             oracle: &oracle,
-            dice: &dice,
+            rng: &rng,
         };
-        unfit_leader::run(cluster, &client, layout, &means, rounds).await?;
-    } else if let (Some(net), Some(rounds)) = (&made.net, options.cuts) {
+        unfit_leader::run(cluster, &client, layout, &context, rounds).await?;
+    } else if let (Some(net), Some(rounds)) = (&resources.net, options.cuts) {
         cut(
             cluster,
             &client,
             layout,
-            (net, &oracle, &dice),
+            (net, &oracle, &rng),
             (rounds, options.writers),
         )
         .await?;
     } else if let Some(rounds) = options.clocks {
-        let storm = clocks::storm(cluster, &client, layout, (&oracle, &dice), rounds);
-        under_load(&client, &oracle, &dice, options.writers, storm)
+        let storm = clocks::storm(cluster, &client, layout, (&oracle, &rng), rounds);
+        under_load(&client, &oracle, &rng, options.writers, storm)
             .await?
             .print("corrected clocks to next certified write");
     } else if options.full_disk {
         for leads in [false, true] {
-            let (knows, disks) = ((&oracle, &dice), &mut made.disks);
-            full_disk::run(cluster, layout, &client, knows, disks, leads).await?;
+            let (shared, disks) = ((&oracle, &rng), &mut resources.disks);
+            full_disk::run(cluster, layout, &client, shared, disks, leads).await?;
         }
     } else if let Some(rounds) = options.torn {
-        let cuts = torn::run(cluster, layout, &client, (&oracle, &dice), rounds);
-        under_load(&client, &oracle, &dice, options.writers, cuts).await?;
+        let cuts = torn::run(cluster, layout, &client, (&oracle, &rng), rounds);
+        under_load(&client, &oracle, &rng, options.writers, cuts).await?;
     } else if let Some(rounds) = options.rolling {
         let bounds = (rounds, options.writers);
-        rolling::run(cluster, &client, (&oracle, &dice), bounds).await?;
+        rolling::run(cluster, &client, (&oracle, &rng), bounds).await?;
     } else {
-        kill(cluster, &client, &oracle, &dice, options).await?;
-        settle(cluster, &client, &oracle, &dice).await?;
+        kill(cluster, &client, &oracle, &rng, options).await?;
+        settle(cluster, &client, &oracle, &rng).await?;
         if options.failovers > 0 {
-            failover::measure(cluster, &client, &oracle, &dice, options.failovers).await?;
+            failover::measure(cluster, &client, &oracle, &rng, options.failovers).await?;
         }
     }
-    settle(cluster, &client, &oracle, &dice).await
+    settle(cluster, &client, &oracle, &rng).await
 }
 
 /// Cuts lines, and then slows them down, under load.
@@ -276,16 +281,14 @@ async fn cut(
     cluster: &mut Cluster,
     client: &Client,
     layout: &Layout,
-    (net, oracle, dice): (&Net, &Oracle, &Dice),
+    (net, oracle, rng): (&Net, &Oracle, &Rng),
     (rounds, writers): (u32, u32),
 ) -> anyhow::Result<()> {
     let began = Instant::now();
     let slow = cuts::slow_rounds(rounds);
-    let knows = (net, oracle, dice);
-    let cut = cuts::storm(cluster, client, knows, rounds);
-    under_load(client, oracle, dice, writers, cut)
-        .await?
-        .print();
+    let shared = (net, oracle, rng);
+    let cut = cuts::storm(cluster, client, shared, rounds);
+    under_load(client, oracle, rng, writers, cut).await?.print();
     println!(
         "{} healed; {} acknowledged in {:.0} s; longest time without a certified write {:.1} s",
         count(rounds.into(), "cut", "cuts"),
@@ -293,9 +296,9 @@ async fn cut(
         began.elapsed().as_secs_f64(),
         oracle.longest_gap().as_secs_f64(),
     );
-    settle(cluster, client, oracle, dice).await?;
-    let slowed = cuts::slow(cluster, client, layout, knows, slow);
-    let (by, measured) = under_load(client, oracle, dice, writers, slowed).await?;
+    settle(cluster, client, oracle, rng).await?;
+    let slowed = cuts::slow(cluster, client, layout, shared, slow);
+    let (by, measured) = under_load(client, oracle, rng, writers, slowed).await?;
     measured.print();
     println!(
         "{} by {by}",
@@ -308,14 +311,14 @@ async fn cut(
 async fn under_load<T>(
     client: &Client,
     oracle: &Oracle,
-    dice: &Dice,
+    rng: &Rng,
     writers: u32,
     what: impl Future<Output = anyhow::Result<T>>,
 ) -> anyhow::Result<T> {
     let mut tasks = tokio::task::JoinSet::new();
     for _ in 0..writers {
         let client = client.clone();
-        tasks.spawn(client.write(dice.fork(), oracle.clone(), WRITERS_REST));
+        tasks.spawn(client.write(rng.fork(), oracle.clone(), MAX_WRITER_PAUSE_MS));
     }
     let done = tokio::select! {
         done = what => done?,
@@ -333,12 +336,12 @@ async fn kill(
     cluster: &mut Cluster,
     client: &Client,
     oracle: &Oracle,
-    dice: &Dice,
+    rng: &Rng,
     options: &Options,
 ) -> anyhow::Result<()> {
     let began = Instant::now();
-    let storm = kills::storm(cluster, oracle, dice, options.kills);
-    let faults = under_load(client, oracle, dice, options.writers, storm).await?;
+    let storm = kills::storm(cluster, oracle, rng, options.kills);
+    let faults = under_load(client, oracle, rng, options.writers, storm).await?;
     println!(
         "{} survived, {} of all nodes at once; {}; {} acknowledged in {:.0} s; \
          longest time without a certified write {:.1} s",
@@ -357,26 +360,25 @@ async fn settle(
     cluster: &mut Cluster,
     client: &Client,
     oracle: &Oracle,
-    dice: &Dice,
+    rng: &Rng,
 ) -> anyhow::Result<()> {
     cluster.start_all().await?;
     let ids: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
-    client.certified(&ids, dice, oracle, PATIENCE).await?;
-    let told = oracle.all();
-    let height = told.iter().map(|told| told.height).max().unwrap_or(0);
-    cluster.caught_up(height).await?;
+    client.certified(&ids, rng, oracle, TIMEOUT).await?;
+    let acks = oracle.all();
+    cluster.caught_up(oracle.height()).await?;
     oracle.consistent()?;
     let mut headers = Vec::new();
     for id in ids {
         let mut ledger = client.ledger(id)?;
-        let checked = oracle::check(&mut ledger, &client.chain, &told).await;
+        let checked = oracle::check(&mut ledger, &client.chain, &acks).await;
         headers.push((id, checked.with_context(|| format!("node {id}"))?));
     }
     let blocks = oracle::same_headers(&headers)?;
     println!(
         "checked: {} in their places with proofs on {} nodes, {} blocks with equal headers",
         count(
-            told.len() as u64,
+            acks.len() as u64,
             "acknowledged entry",
             "acknowledged entries"
         ),

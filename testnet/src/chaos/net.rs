@@ -21,7 +21,7 @@ use crate::harness::ports::Ports;
 /// What every namespace of this command is called by; its process's number follows.
 const PREFIX: &str = "cairn-chaos-";
 /// Where `ip netns` keeps them.
-const NAMES: &str = "/run/netns";
+const NETNS_FOLDER: &str = "/run/netns";
 /// Addresses for tests of networks (RFC 2544): node `n` has `198.18.0.n`.
 const NETWORK: [u8; 3] = [198, 18, 0];
 /// This program's own place among them.
@@ -108,7 +108,8 @@ impl Net {
             ip(&["-n", &hub, "link", "set", &port, "master", "bridge0", "up"])?;
         }
         net.lose(&[])?;
-        let hub = File::open(Path::new(NAMES).join(&hub)).context("the bridge's namespace")?;
+        let hub =
+            File::open(Path::new(NETNS_FOLDER).join(&hub)).context("the bridge's namespace")?;
         move_into_link_name_space(hub.as_fd(), Some(LinkNameSpaceType::Network))
             .context("cannot enter the bridge's namespace")?;
         Ok(net)
@@ -135,7 +136,7 @@ impl Net {
     }
 
     /// The words that run a program in a node's namespace.
-    pub fn within(id: u64) -> Vec<String> {
+    pub fn wrapper(id: u64) -> Vec<String> {
         ["ip", "netns", "exec", &name(id)].map(str::to_owned).into()
     }
 
@@ -154,9 +155,9 @@ impl Net {
         let (millis, jitter) = (format!("{millis}ms"), format!("{jitter}ms"));
         for &id in &self.ids {
             let own = name(id);
-            let words = ["-n", &own, "qdisc", "replace", "dev", "eth0", "root"];
+            let args = ["-n", &own, "qdisc", "replace", "dev", "eth0", "root"];
             let delay = ["netem", "delay", &millis, &jitter];
-            match run("tc", &[words.as_slice(), &delay].concat(), "") {
+            match run("tc", &[args.as_slice(), &delay].concat(), "") {
                 Err(error) if format!("{error:#}").contains("qdisc kind is unknown") => {
                     return Ok(false);
                 }
@@ -170,7 +171,7 @@ impl Net {
 impl Drop for Net {
     fn drop(&mut self) {
         for name in self.ids.iter().map(|&id| name(id)).chain([hub()]) {
-            if Path::new(NAMES).join(&name).exists()
+            if Path::new(NETNS_FOLDER).join(&name).exists()
                 && let Err(error) = remove(&name)
             {
                 eprintln!("{error:#}");
@@ -230,7 +231,7 @@ fn owner(name: &str) -> Option<u32> {
 
 /// Removes what runs left behind that were killed.
 pub fn sweep() -> anyhow::Result<()> {
-    let Ok(names) = fs::read_dir(NAMES) else {
+    let Ok(names) = fs::read_dir(NETNS_FOLDER) else {
         return Ok(());
     };
     for entry in names {
@@ -261,8 +262,8 @@ fn remove(name: &str) -> anyhow::Result<()> {
     ip(&["netns", "delete", name])
 }
 
-fn ip(words: &[&str]) -> anyhow::Result<()> {
-    run("ip", words, "")
+fn ip(args: &[&str]) -> anyhow::Result<()> {
+    run("ip", args, "")
 }
 
 fn nft(id: u64, rules: &str) -> anyhow::Result<()> {
@@ -271,10 +272,10 @@ fn nft(id: u64, rules: &str) -> anyhow::Result<()> {
 }
 
 /// Runs a program of the system; its error says what it said.
-pub fn run(program: &str, words: &[&str], input: &str) -> anyhow::Result<()> {
-    let shown = || format!("{program} {}", words.join(" "));
+pub fn run(program: &str, args: &[&str], input: &str) -> anyhow::Result<()> {
+    let shown = || format!("{program} {}", args.join(" "));
     let mut child = Command::new(program)
-        .args(words)
+        .args(args)
         .stdin(Stdio::piped())
         .stdout(Stdio::null())
         .stderr(Stdio::piped())
@@ -284,12 +285,12 @@ pub fn run(program: &str, words: &[&str], input: &str) -> anyhow::Result<()> {
         stdin.write_all(input.as_bytes()).with_context(shown)?;
     }
     let output = child.wait_with_output()?;
-    let said = String::from_utf8_lossy(&output.stderr);
+    let stderr = String::from_utf8_lossy(&output.stderr);
     ensure!(
         output.status.success(),
         "{}: {}",
         shown(),
-        said.trim().replace('\n', " ")
+        stderr.trim().replace('\n', " ")
     );
     Ok(())
 }

@@ -14,11 +14,11 @@ use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
 
-use crate::workload::rng::Dice;
+use crate::workload::rng::Rng;
 
-/// Bytes that are read at once, and how many such portions may be under way on a line.
-const PORTION: usize = 16 << 10;
-const UNDER_WAY: usize = 256;
+/// Bytes that are read at once, and how many such chunks may be under way on a line.
+const CHUNK: usize = 16 << 10;
+const MAX_IN_FLIGHT: usize = 256;
 
 /// All lines; they end with this.
 #[derive(Debug, Default)]
@@ -30,7 +30,7 @@ pub struct Proxies {
 
 impl Proxies {
     /// Listens at `at` for connections that belong to `to`.
-    pub async fn line(&mut self, at: SocketAddr, to: SocketAddr, dice: Dice) -> anyhow::Result<()> {
+    pub async fn line(&mut self, at: SocketAddr, to: SocketAddr, rng: Rng) -> anyhow::Result<()> {
         let listener = TcpListener::bind(at).await;
         let listener = listener.with_context(|| format!("the proxy at {at}"))?;
         let (millis, jitter) = (self.millis.clone(), self.jitter.clone());
@@ -38,8 +38,8 @@ impl Proxies {
             let mut connections = JoinSet::new();
             while let Ok((near, _)) = listener.accept().await {
                 while connections.try_join_next().is_some() {}
-                let there = Pump::new(&millis, &jitter, &dice);
-                let back = Pump::new(&millis, &jitter, &dice);
+                let there = Pump::new(&millis, &jitter, &rng);
+                let back = Pump::new(&millis, &jitter, &rng);
                 connections.spawn(async move {
                     let Ok(far) = TcpStream::connect(to).await else {
                         return;
@@ -58,7 +58,7 @@ impl Proxies {
         Ok(())
     }
 
-    /// How long every portion is under way from now on.
+    /// How long every chunk is under way from now on.
     pub fn delay(&self, millis: u64, jitter: u64) {
         self.millis.store(millis, Ordering::Relaxed);
         self.jitter.store(jitter, Ordering::Relaxed);
@@ -69,41 +69,41 @@ impl Proxies {
 struct Pump {
     millis: Arc<AtomicU64>,
     jitter: Arc<AtomicU64>,
-    dice: Dice,
+    rng: Rng,
 }
 
 impl Pump {
-    fn new(millis: &Arc<AtomicU64>, jitter: &Arc<AtomicU64>, dice: &Dice) -> Pump {
+    fn new(millis: &Arc<AtomicU64>, jitter: &Arc<AtomicU64>, rng: &Rng) -> Pump {
         Pump {
             millis: millis.clone(),
             jitter: jitter.clone(),
-            dice: dice.fork(),
+            rng: rng.fork(),
         }
     }
 
     async fn run(self, mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin) {
-        let (sender, mut portions) = mpsc::channel::<(Instant, Vec<u8>)>(UNDER_WAY);
+        let (sender, mut chunks) = mpsc::channel::<(Instant, Vec<u8>)>(MAX_IN_FLIGHT);
         let read = async move {
             let mut arrives = Instant::now();
             loop {
-                let mut portion = vec![0; PORTION];
-                let Ok(length @ 1..) = from.read(&mut portion).await else {
+                let mut chunk = vec![0; CHUNK];
+                let Ok(length @ 1..) = from.read(&mut chunk).await else {
                     return;
                 };
-                portion.truncate(length);
-                let jitter = self.dice.below(self.jitter.load(Ordering::Relaxed) + 1);
+                chunk.truncate(length);
+                let jitter = self.rng.below(self.jitter.load(Ordering::Relaxed) + 1);
                 let wait = self.millis.load(Ordering::Relaxed) + jitter;
                 // Nothing overtakes.
                 arrives = arrives.max(Instant::now() + Duration::from_millis(wait));
-                if sender.send((arrives, portion)).await.is_err() {
+                if sender.send((arrives, chunk)).await.is_err() {
                     return;
                 }
             }
         };
         let write = async {
-            while let Some((arrives, portion)) = portions.recv().await {
+            while let Some((arrives, chunk)) = chunks.recv().await {
                 sleep_until(arrives).await;
-                if to.write_all(&portion).await.is_err() {
+                if to.write_all(&chunk).await.is_err() {
                     return;
                 }
             }
@@ -125,7 +125,7 @@ mod tests {
         drop(free);
         let mut proxies = Proxies::default();
         let to = far.local_addr().unwrap();
-        proxies.line(at, to, Dice::new(1)).await.unwrap();
+        proxies.line(at, to, Rng::new(1)).await.unwrap();
         proxies.delay(60, 20);
         let mut near = TcpStream::connect(at).await.unwrap();
         let began = Instant::now();

@@ -16,11 +16,11 @@ use crate::harness::cluster::Cluster;
 use crate::steps::{count, thousands};
 use crate::workload::client::Client;
 use crate::workload::oracle::Oracle;
-use crate::workload::rng::Dice;
+use crate::workload::rng::Rng;
 
 /// What one client saw.
 #[derive(Debug, Default)]
-struct Seen {
+struct Stats {
     times: Vec<Duration>,
     retried: u64,
     lost: Vec<String>,
@@ -30,7 +30,7 @@ struct Seen {
 pub async fn run(
     cluster: &mut Cluster,
     client: &Client,
-    (oracle, dice): (&Oracle, &Dice),
+    (oracle, rng): (&Oracle, &Rng),
     (rounds, writers): (u32, u32),
 ) -> anyhow::Result<()> {
     ensure!(
@@ -43,13 +43,7 @@ pub async fn run(
     let mut clients = JoinSet::new();
     for _ in 0..writers {
         let (oracle, stop) = (oracle.clone(), stop.clone());
-        clients.spawn(write(
-            client.clone(),
-            all.clone(),
-            oracle,
-            dice.fork(),
-            stop,
-        ));
+        clients.spawn(write(client.clone(), all.clone(), oracle, rng.fork(), stop));
     }
     let (mut restarts, mut leaders, mut stops) = (0, 0, Vec::new());
     for round in 0..rounds {
@@ -63,34 +57,33 @@ pub async fn run(
             );
             stops.push(began.elapsed());
             cluster.start(id).await?;
-            let height = oracle.all().iter().map(|told| told.height).max();
-            cluster.node_caught_up(id, height.unwrap_or(0)).await?;
+            cluster.node_caught_up(id, oracle.height()).await?;
             restarts += 1;
         }
         oracle.consistent()?;
         eprintln!("  {} of {rounds} rounds", round + 1);
     }
     stop.store(true, Ordering::Relaxed);
-    let mut seen = Seen::default();
+    let mut stats = Stats::default();
     while let Some(one) = clients.join_next().await {
         let one = one??;
-        seen.times.extend(one.times);
-        seen.retried += one.retried;
-        seen.lost.extend(one.lost);
+        stats.times.extend(one.times);
+        stats.retried += one.retried;
+        stats.lost.extend(one.lost);
     }
-    let (median, worst) = median_and_worst(&seen.times);
+    let (median, worst) = median_and_worst(&stats.times);
     println!(
         "{}, {leaders} of leaders: {} certified writes, {} retried once, {} failed twice; \
          median {:.3} s, slowest {:.2} s; slowest stop {:.2} s",
         count(restarts, "restart", "restarts"),
-        thousands(seen.times.len() as u64),
-        thousands(seen.retried),
-        seen.lost.len(),
+        thousands(stats.times.len() as u64),
+        thousands(stats.retried),
+        stats.lost.len(),
         median.as_secs_f64(),
         worst.as_secs_f64(),
         median_and_worst(&stops).1.as_secs_f64(),
     );
-    match seen.lost.first() {
+    match stats.lost.first() {
         Some(first) => bail!("a write needed more than one retry: {first}"),
         None => Ok(()),
     }
@@ -100,30 +93,29 @@ async fn write(
     client: Client,
     nodes: Vec<u64>,
     oracle: Oracle,
-    dice: Dice,
+    rng: Rng,
     stop: Arc<AtomicBool>,
-) -> anyhow::Result<Seen> {
-    let mut seen = Seen::default();
-    let first = usize::try_from(dice.below(nodes.len() as u64))?;
+) -> anyhow::Result<Stats> {
+    let mut stats = Stats::default();
+    let first = usize::try_from(rng.below(nodes.len() as u64))?;
     for turn in first.. {
         if stop.load(Ordering::Relaxed) {
             break;
         }
         let (at, next) = (nodes[turn % nodes.len()], nodes[(turn + 1) % nodes.len()]);
-        let (signed, told) = client.entry(&dice);
+        let (signed, ack) = client.entry(&rng);
         let wait_for = v1::WaitFor::Certified;
         let began = Instant::now();
-        if let Err(why) = client.hand_in(at, &signed, told, wait_for, &oracle).await? {
-            seen.retried += 1;
-            let again = client
-                .hand_in(next, &signed, told, wait_for, &oracle)
-                .await?;
-            if let Err(second) = again {
-                seen.lost
-                    .push(format!("node {at}: {why}; node {next}: {second}"));
+        if let Err(first_error) = client.submit(at, &signed, ack, wait_for, &oracle).await? {
+            stats.retried += 1;
+            let again = client.submit(next, &signed, ack, wait_for, &oracle).await?;
+            if let Err(second_error) = again {
+                stats.lost.push(format!(
+                    "node {at}: {first_error}; node {next}: {second_error}"
+                ));
             }
         }
-        seen.times.push(began.elapsed());
+        stats.times.push(began.elapsed());
     }
-    Ok(seen)
+    Ok(stats)
 }

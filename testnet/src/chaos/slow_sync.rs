@@ -18,27 +18,30 @@ pub const HANGS: u32 = u32::MAX;
 
 /// How long the syncs of each node take in addition.
 #[derive(Debug)]
-pub struct Syncs(BTreeMap<u64, File>);
+pub struct SlowSync(BTreeMap<u64, File>);
 
-impl Syncs {
-    /// Compiles the library in `folder`; with the words that load it into each node.
-    pub fn make(folder: &Path, ids: &[u64]) -> anyhow::Result<(Syncs, BTreeMap<u64, Vec<String>>)> {
+impl SlowSync {
+    /// Compiles the library in `folder`; with the command that loads it into each node.
+    pub fn make(
+        folder: &Path,
+        ids: &[u64],
+    ) -> anyhow::Result<(SlowSync, BTreeMap<u64, Vec<String>>)> {
         let folder = fs::canonicalize(folder)?;
         let library = folder.join("slow_sync.so");
         let at = library.to_str().context("the run's folder is no text")?;
-        let words = ["-x", "c", "-", "-shared", "-fPIC", "-O1", "-o", at, "-ldl"];
-        run("cc", &words, LIBRARY).context("a C compiler is needed, such as gcc")?;
+        let args = ["-x", "c", "-", "-shared", "-fPIC", "-O1", "-o", at, "-ldl"];
+        run("cc", &args, LIBRARY).context("a C compiler is needed, such as gcc")?;
         let mut files = BTreeMap::new();
-        let mut loading = BTreeMap::new();
+        let mut preloads = BTreeMap::new();
         for &id in ids {
             let path = folder.join(format!("sync-delay-{id}"));
             fs::write(&path, 0_u32.to_ne_bytes())?;
             files.insert(id, File::options().write(true).open(&path)?);
             let delay = format!("CAIRN_CHAOS_SYNC={}", path.display());
-            let words = ["env".to_owned(), format!("LD_PRELOAD={at}"), delay];
-            loading.insert(id, words.into());
+            let args = ["env".to_owned(), format!("LD_PRELOAD={at}"), delay];
+            preloads.insert(id, args.into());
         }
-        Ok((Syncs(files), loading))
+        Ok((SlowSync(files), preloads))
     }
 
     /// From now on each sync of the node takes so many milliseconds more.

@@ -20,12 +20,12 @@ use crate::harness::layout::Layout;
 use crate::steps::count;
 use crate::workload::client::Client;
 use crate::workload::oracle::Oracle;
-use crate::workload::rng::Dice;
+use crate::workload::rng::Rng;
 
 /// Until something is certified again.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 /// Power cuts beyond those asked for, until a log was torn.
-const MORE: u32 = 50;
+const MAX_EXTRA_ROUNDS: u32 = 50;
 /// A disk loses whole sectors.
 const SECTOR: usize = 512;
 /// The marker's two slots, each: length (4), count (8), checksum (8), number of the last synced write (8), …
@@ -39,7 +39,7 @@ const NUMBER: &[u8] = b"\x01\x02mw\x10";
 const CHECKSUM: usize = 8;
 /// What a write may carry behind that: a tag, a length of one byte, and so many bytes.
 const CARRIED: u8 = 3;
-const MOST_CARRIED: usize = 2 + 127;
+const MAX_CARRIED: usize = 2 + 127;
 /// RocksDB's log is in blocks of this size.
 const BLOCK: usize = 32 << 10;
 
@@ -48,14 +48,14 @@ pub async fn run(
     cluster: &mut Cluster,
     layout: &Layout,
     client: &Client,
-    (oracle, dice): (&Oracle, &Dice),
+    (oracle, rng): (&Oracle, &Rng),
     rounds: u32,
 ) -> anyhow::Result<()> {
     let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
     let (mut times, mut torn, mut starts, mut rejected) = (Vec::new(), 0, 0, 0);
     for round in 1.. {
-        client.certified(&all, dice, oracle, PATIENCE).await?;
-        sleep(dice.millis(700)).await;
+        client.certified(&all, rng, oracle, TIMEOUT).await?;
+        sleep(rng.millis(700)).await;
         let victims = match round % 2 {
             0 => vec![cluster.leader().await?],
             _ => all.clone(),
@@ -66,8 +66,8 @@ pub async fn run(
         let mut tore = Vec::new();
         for &id in &victims {
             let raft = layout.node_data(id).join("raft");
-            replace(&whole(layout, id), &raft)?;
-            if tear(&raft, dice).with_context(|| format!("node {id}"))? {
+            replace(&saved_copy(layout, id), &raft)?;
+            if tear(&raft, rng).with_context(|| format!("node {id}"))? {
                 tore.push(id);
             }
         }
@@ -79,10 +79,10 @@ pub async fn run(
         for &id in &failed {
             // As it was before the power cut, so that the run can go on.
             let raft = layout.node_data(id).join("raft");
-            replace(&raft, &whole(layout, id))?;
+            replace(&raft, &saved_copy(layout, id))?;
             cluster.start(id).await?;
         }
-        client.certified(&all, dice, oracle, PATIENCE).await?;
+        client.certified(&all, rng, oracle, TIMEOUT).await?;
         let took = began.elapsed();
         println!(
             "power cut {round}: nodes {victims:?}, logs torn {tore:?}, {}; next certified write after {:.2} s",
@@ -101,7 +101,7 @@ pub async fn run(
             break;
         }
         ensure!(
-            round < rounds + MORE,
+            round < rounds + MAX_EXTRA_ROUNDS,
             "every node was killed between two syncs, so no log could be torn: run it with more --writers"
         );
     }
@@ -125,7 +125,7 @@ fn replace(folder: &Path, by: &Path) -> anyhow::Result<()> {
     copy(by, folder)
 }
 
-fn whole(layout: &Layout, id: u64) -> PathBuf {
+fn saved_copy(layout: &Layout, id: u64) -> PathBuf {
     layout.node(id).join("raft-before-the-power-cut")
 }
 
@@ -134,14 +134,14 @@ async fn failed(cluster: &mut Cluster, ids: &[u64]) -> anyhow::Result<Vec<u64>> 
     let mut failed = Vec::new();
     for &id in ids {
         let began = Instant::now();
-        while !cluster.words(id)?.contains("serving grpc=") {
-            if cluster.take_ended(id)?.is_some() {
-                let words = cluster.words(id)?;
-                eprintln!("  node {id}: {}", words.lines().last().unwrap_or_default());
+        while !cluster.log_since_start(id)?.contains("serving grpc=") {
+            if cluster.take_exit_status(id)?.is_some() {
+                let log = cluster.log_since_start(id)?;
+                eprintln!("  node {id}: {}", log.lines().last().unwrap_or_default());
                 failed.push(id);
                 break;
             }
-            ensure!(began.elapsed() < PATIENCE, "node {id} hangs while starting");
+            ensure!(began.elapsed() < TIMEOUT, "node {id} hangs while starting");
             sleep(Duration::from_millis(5)).await;
         }
     }
@@ -150,7 +150,7 @@ async fn failed(cluster: &mut Cluster, ids: &[u64]) -> anyhow::Result<Vec<u64>> 
 
 /// Zeroes sectors behind the last synced write, and takes the marker back to the one before. Whether there was
 /// anything to tear.
-fn tear(raft: &Path, dice: &Dice) -> anyhow::Result<bool> {
+fn tear(raft: &Path, rng: &Rng) -> anyhow::Result<bool> {
     let path = raft.join("TAIL-MARKER");
     let marker = fs::read(&path)?;
     let slot = |at: usize| marker.get(at..at + SLOT_END).map(|slot| (at, slot));
@@ -170,7 +170,7 @@ fn tear(raft: &Path, dice: &Dice) -> anyhow::Result<bool> {
         0..32 => return Ok(false),
         _ => SECTOR.min(unsynced / 2),
     };
-    let at = from + usize::try_from(dice.below((unsynced - hole) as u64))?;
+    let at = from + usize::try_from(rng.below((unsynced - hole) as u64))?;
     file.write_all_at(&vec![0; hole], at as u64)?;
     let other = SLOTS.iter().find(|at| **at != newest).copied();
     let other_is_there = other.is_some_and(|at| marker[at..at + SLOT_END].iter().any(|b| *b != 0));
@@ -204,7 +204,7 @@ fn behind(raft: &Path, number: &[u8]) -> anyhow::Result<Option<(PathBuf, usize)>
         return Ok(None);
     };
     let end = at + value + 8;
-    if end / BLOCK != (end + MOST_CARRIED) / BLOCK {
+    if end / BLOCK != (end + MAX_CARRIED) / BLOCK {
         // The write may go on in the next block, behind a header: another time.
         return Ok(None);
     }
@@ -238,7 +238,7 @@ mod tests {
             for seed in 0..50 {
                 fs::write(folder.path().join("TAIL-MARKER"), &marker).unwrap();
                 fs::write(folder.path().join("000007.log"), &log).unwrap();
-                assert!(tear(folder.path(), &Dice::new(seed)).unwrap());
+                assert!(tear(folder.path(), &Rng::new(seed)).unwrap());
                 let torn = fs::read(folder.path().join("000007.log")).unwrap();
                 assert_eq!(torn[..synced.len()], synced[..]);
                 assert_ne!(torn, log);
@@ -246,7 +246,7 @@ mod tests {
             }
             fs::write(folder.path().join("000007.log"), &synced).unwrap();
             fs::write(folder.path().join("TAIL-MARKER"), &marker).unwrap();
-            assert!(!tear(folder.path(), &Dice::new(1)).unwrap());
+            assert!(!tear(folder.path(), &Rng::new(1)).unwrap());
         }
     }
 }

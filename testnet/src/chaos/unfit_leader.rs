@@ -12,18 +12,18 @@ use tokio::time::sleep;
 use super::cuts::{self, Pairs};
 use super::net::Net;
 use super::proxy::Proxies;
-use super::slow_sync::{HANGS, Syncs};
+use super::slow_sync::{HANGS, SlowSync};
 use super::times::Times;
 use crate::harness::cluster::Cluster;
 use crate::harness::layout::Layout;
 use crate::workload::client::Client;
 use crate::workload::oracle::Oracle;
-use crate::workload::rng::Dice;
+use crate::workload::rng::Rng;
 
 /// What is not certified by then counts as not certified at all.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 /// Between two faults.
-const CALM: Duration = Duration::from_secs(1);
+const FAULT_INTERVAL: Duration = Duration::from_secs(1);
 /// Nobody writes for so long over slow links.
 const PAUSE: Duration = Duration::from_secs(6);
 /// Half of the longest round trip that default settings allow.
@@ -31,7 +31,7 @@ const ONE_WAY_MS: u64 = 250;
 /// What a sync takes in addition on a slow disk.
 const SLOW_SYNC_MS: u32 = 300;
 
-/// What happens.
+/// The injected faults.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Fault {
     /// The leader and all followers but one lose what they send each other.
@@ -63,12 +63,12 @@ impl Fault {
     ];
 }
 
-/// What the run has.
-pub struct Means<'a> {
+/// What injects faults and checks the answers.
+pub struct Context<'a> {
     pub net: &'a Net,
-    pub syncs: &'a Syncs,
+    pub syncs: &'a SlowSync,
     pub oracle: &'a Oracle,
-    pub dice: &'a Dice,
+    pub rng: &'a Rng,
 }
 
 /// Each fault so many times.
@@ -76,7 +76,7 @@ pub async fn run(
     cluster: &mut Cluster,
     client: &Client,
     layout: &Layout,
-    means: &Means<'_>,
+    context: &Context<'_>,
     rounds: u32,
 ) -> anyhow::Result<()> {
     let faults = match cluster.needs_all()? {
@@ -87,24 +87,24 @@ pub async fn run(
     let mut never = 0;
     for round in 1..=rounds {
         for (fault, name) in faults {
-            let took = suffer(cluster, client, means, *fault).await;
+            let took = inject(cluster, client, context, *fault).await;
             let took = took.with_context(|| format!("round {round}, {name}"))?;
-            note(&mut measured, &mut never, name, took);
+            record(&mut measured, &mut never, name, took);
         }
     }
-    for took in slow_links(cluster, client, layout, means, rounds).await? {
+    for took in slow_links(cluster, client, layout, context, rounds).await? {
         let name = "slow links, after a pause";
-        note(&mut measured, &mut never, name, took);
+        record(&mut measured, &mut never, name, took);
     }
     measured.print("next certified write at all that reach enough");
     ensure!(
         never == 0,
-        "{never} times nothing was certified in {PATIENCE:?}, though enough nodes were well"
+        "{never} times nothing was certified in {TIMEOUT:?}, though enough nodes were well"
     );
     Ok(())
 }
 
-fn note(
+fn record(
     measured: &mut Times<&'static str>,
     never: &mut u32,
     name: &'static str,
@@ -116,32 +116,32 @@ fn note(
             measured.add(name, took);
         }
         None => {
-            eprintln!("  {name:<34} none in {PATIENCE:?}");
+            eprintln!("  {name:<34} none in {TIMEOUT:?}");
             *never += 1;
-            measured.add(name, PATIENCE);
+            measured.add(name, TIMEOUT);
         }
     }
 }
 
 /// One fault; how soon something was certified, if anything was. Afterwards all is well again.
-async fn suffer(
+async fn inject(
     cluster: &mut Cluster,
     client: &Client,
-    means: &Means<'_>,
+    context: &Context<'_>,
     fault: Fault,
 ) -> anyhow::Result<Option<Duration>> {
-    let Means { net, syncs, .. } = means;
+    let Context { net, syncs, .. } = context;
     let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
-    everywhere(client, means, &all)
+    everywhere(client, context, &all)
         .await?
         .context("before it")?;
-    sleep(CALM + means.dice.millis(500)).await;
+    sleep(FAULT_INTERVAL + context.rng.millis(500)).await;
     let leader = cluster.leader().await?;
     let others: Vec<u64> = all.iter().copied().filter(|id| *id != leader).collect();
-    let kept = *means.dice.pick(&others).context("no followers")?;
+    let kept = *context.rng.pick(&others).context("no followers")?;
     let left = others.iter().copied().filter(|id| *id != kept);
     let (from, to): (Pairs, Pairs) = left.map(|id| ((leader, id), (id, leader))).unzip();
-    let lose = |lost: &Pairs| net.lose(&cuts::losses(&all, lost, 0, means.dice));
+    let lose = |lost: &Pairs| net.lose(&cuts::losses(&all, lost, 0, context.rng));
     match fault {
         Fault::OneFollower => lose(&from.union(&to).copied().collect())?,
         Fault::HeardByOne => lose(&from)?,
@@ -156,28 +156,27 @@ async fn suffer(
         Fault::OneLink | Fault::SlowDisks => &all,
         _ => &others,
     };
-    let took = everywhere(client, means, asked).await?;
+    let took = everywhere(client, context, asked).await?;
     net.lose(&[])?;
     syncs.end()?;
-    let healed = everywhere(client, means, &all).await?;
+    let healed = everywhere(client, context, &all).await?;
     healed.context("nothing is certified after it")?;
-    let height = means.oracle.all().iter().map(|told| told.height).max();
-    cluster.caught_up(height.unwrap_or(0)).await?;
-    means.oracle.consistent()?;
+    cluster.caught_up(context.oracle.height()).await?;
+    context.oracle.consistent()?;
     Ok(took)
 }
 
 /// How soon a new entry is certified at each of these nodes, asked at once. `None`: not in time.
 async fn everywhere(
     client: &Client,
-    means: &Means<'_>,
+    context: &Context<'_>,
     ids: &[u64],
 ) -> anyhow::Result<Option<Duration>> {
     let began = Instant::now();
     let local = LocalSet::new();
     let asked = ids.iter().map(|&id| {
-        let (client, oracle, dice) = (client.clone(), means.oracle.clone(), means.dice.fork());
-        local.spawn_local(async move { client.certified(&[id], &dice, &oracle, PATIENCE).await })
+        let (client, oracle, rng) = (client.clone(), context.oracle.clone(), context.rng.fork());
+        local.spawn_local(async move { client.certified(&[id], &rng, &oracle, TIMEOUT).await })
     });
     let asked: Vec<_> = asked.collect();
     let all = local.run_until(async move {
@@ -196,23 +195,25 @@ async fn slow_links(
     cluster: &mut Cluster,
     client: &Client,
     layout: &Layout,
-    means: &Means<'_>,
+    context: &Context<'_>,
     rounds: u32,
 ) -> anyhow::Result<Vec<Option<Duration>>> {
     let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
     let mut proxies = Proxies::default();
-    cuts::through_proxies(cluster, layout, &mut proxies, means.dice).await?;
-    everywhere(client, means, &all)
+    cuts::through_proxies(cluster, layout, &mut proxies, context.rng).await?;
+    everywhere(client, context, &all)
         .await?
         .context("before it")?;
     proxies.delay(ONE_WAY_MS, 0);
     let mut measured = Vec::new();
     for _ in 0..rounds {
         sleep(PAUSE).await;
-        measured.push(everywhere(client, means, &all).await?);
+        measured.push(everywhere(client, context, &all).await?);
     }
     proxies.delay(0, 0);
     cuts::without_proxies(cluster, layout).await?;
-    everywhere(client, means, &all).await?.context("after it")?;
+    everywhere(client, context, &all)
+        .await?
+        .context("after it")?;
     Ok(measured)
 }

@@ -9,7 +9,7 @@ use cairn_proto::v1::{GetNodeStatusRequest, GetNodeStatusResponse};
 use tonic::transport::{Channel, Endpoint};
 
 /// A node on this machine answers within milliseconds, or is busy or gone.
-const PATIENCE: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The operator's connection to one node.
 #[derive(Debug, Clone)]
@@ -19,8 +19,8 @@ impl Admin {
     /// Connects when first asked.
     pub fn new(socket: &Path) -> anyhow::Result<Admin> {
         let endpoint = Endpoint::from_shared(format!("unix:{}", socket.display()))?
-            .connect_timeout(PATIENCE)
-            .timeout(PATIENCE);
+            .connect_timeout(TIMEOUT)
+            .timeout(TIMEOUT);
         Ok(Admin(AdminServiceClient::new(endpoint.connect_lazy())))
     }
 

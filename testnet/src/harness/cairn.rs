@@ -58,7 +58,7 @@ impl Cairn {
         }
     }
 
-    /// The same, asking `nodes` about the chain `chain_id`.
+    /// Calls that ask `nodes` about the chain `chain_id`.
     pub fn online(&self, nodes: &[String], chain_id: &str) -> Cairn {
         Cairn {
             shared: args!["--node", nodes.join(","), "--chain-id", chain_id],
@@ -66,7 +66,7 @@ impl Cairn {
         }
     }
 
-    /// The same, started in `folder`.
+    /// Calls that start in `folder`.
     pub fn in_folder(&self, folder: &Path) -> Cairn {
         Cairn {
             folder: folder.to_owned(),
@@ -84,7 +84,7 @@ impl Cairn {
         self.rows_of(args, 0).await
     }
 
-    /// The same for one that must end with `code`.
+    /// Like [`Self::rows`], for a command that must end with `code`.
     pub async fn rows_of(&self, args: Vec<OsString>, code: i32) -> anyhow::Result<Vec<Value>> {
         let values = self.call(args, code).await?.values;
         Ok(match &values[..] {
@@ -121,12 +121,12 @@ impl Cairn {
         let took = began.elapsed();
         let stdout = String::from_utf8_lossy(&output.stdout);
         let stderr = String::from_utf8_lossy(&output.stderr);
-        self.note(&format!(
+        self.append_to_log(&format!(
             "$ {line}\n  {} after {:.3} s\n{}{}",
             output.status,
             took.as_secs_f64(),
-            cut(&stdout),
-            cut(&stderr),
+            truncated(&stdout),
+            truncated(&stderr),
         ))?;
         if output.status.code() != Some(expected) {
             let stderr = stderr.trim();
@@ -147,16 +147,16 @@ impl Cairn {
 
     /// The command as a person would type it.
     fn line(&self, args: &[OsString]) -> String {
-        let words = args.iter().chain(&self.shared);
-        let words = words.map(|word| word.to_string_lossy());
-        let words = words.map(|word| match word.contains(' ') {
-            true => format!("'{word}'"),
-            false => word.into_owned(),
+        let parts = args.iter().chain(&self.shared);
+        let parts = parts.map(|part| part.to_string_lossy());
+        let parts = parts.map(|part| match part.contains(' ') {
+            true => format!("'{part}'"),
+            false => part.into_owned(),
         });
-        format!("cairn {}", words.collect::<Vec<_>>().join(" "))
+        format!("cairn {}", parts.collect::<Vec<_>>().join(" "))
     }
 
-    fn note(&self, text: &str) -> anyhow::Result<()> {
+    fn append_to_log(&self, text: &str) -> anyhow::Result<()> {
         let mut options = File::options();
         let file = options
             .create(true)
@@ -168,7 +168,7 @@ impl Cairn {
     }
 }
 
-fn cut(text: &str) -> String {
+fn truncated(text: &str) -> String {
     let lines = text.lines().map(|line| {
         let short: String = line.chars().take(MAX_LOGGED).collect();
         let more = if short.len() < line.len() { " …" } else { "" };
@@ -226,7 +226,7 @@ impl Field<'_> {
     }
 
     /// Fails unless it is `true`.
-    pub fn holds(self) -> anyhow::Result<()> {
+    pub fn is_true(self) -> anyhow::Result<()> {
         match self.find() {
             Value::Bool(true) => Ok(()),
             _ => bail!("{self} is not true"),
@@ -249,7 +249,12 @@ impl Field<'_> {
 
 impl fmt::Display for Field<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "\"{}\" in {}", self.1, cut(&self.0.to_string()).trim())
+        write!(
+            f,
+            "\"{}\" in {}",
+            self.1,
+            truncated(&self.0.to_string()).trim()
+        )
     }
 }
 
@@ -297,7 +302,7 @@ mod tests {
         assert_eq!(Field(&value, "rows").number().unwrap(), 3);
         let error = Field(&value, "seed").text().unwrap_err().to_string();
         assert!(error.contains("seed") && error.contains("rows"), "{error}");
-        assert!(Field(&value, "ok").holds().is_err());
+        assert!(Field(&value, "ok").is_true().is_err());
         assert!(Field(&value, "rows").is(3).is_ok());
     }
 }

@@ -25,11 +25,11 @@ use crate::harness::process::{read_from, runs_with, signal};
 use crate::harness::programs::Programs;
 
 /// How long a node may take to serve, to be certified, or to catch up.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 /// A node lets calls under way end for ten seconds, then closes its databases.
-const STOP_PATIENCE: Duration = Duration::from_secs(30);
+const STOP_TIMEOUT: Duration = Duration::from_secs(30);
 /// Between two looks.
-const LOOK: Duration = Duration::from_millis(15);
+const POLL_INTERVAL: Duration = Duration::from_millis(15);
 /// What a node says once it serves.
 const SERVING: &str = "serving grpc=";
 /// Lines of a node's log that an error quotes.
@@ -50,7 +50,7 @@ struct Process {
     /// Where this program started it.
     child: Option<Child>,
     /// Words that stand before the program: where it runs.
-    within: Vec<String>,
+    wrapper: Vec<String>,
     /// Another version of the node's program.
     version: Option<PathBuf>,
     /// Where the log ended before its start.
@@ -73,7 +73,7 @@ pub fn clear(layout: &Layout, programs: &Programs) -> anyhow::Result<()> {
 }
 
 /// How a node ended: its raft id, and its exit code where it is known.
-pub type Ending = (u64, Option<i32>);
+pub type Exit = (u64, Option<i32>);
 
 impl Cluster {
     pub fn new(layout: &Layout, programs: &Programs, plan: ClusterPlan) -> anyhow::Result<Cluster> {
@@ -81,7 +81,7 @@ impl Cluster {
             Ok(Process {
                 raft_id: node.raft_id,
                 child: None,
-                within: Vec::new(),
+                wrapper: Vec::new(),
                 version: None,
                 log_began: 0,
                 admin: Admin::new(&layout.node_socket(node.raft_id))?,
@@ -101,14 +101,14 @@ impl Cluster {
     }
 
     /// Runs a node by another program, whose words end where the node's begin.
-    pub fn run_within(&mut self, raft_id: u64, words: Vec<String>) -> anyhow::Result<()> {
+    pub fn set_wrapper(&mut self, raft_id: u64, words: Vec<String>) -> anyhow::Result<()> {
         let index = self.index(raft_id)?;
-        self.nodes[index].within = words;
+        self.nodes[index].wrapper = words;
         Ok(())
     }
 
     /// Runs a node, from its next start on, by another version of its program; `None`: by that of this build.
-    pub fn run_version(&mut self, raft_id: u64, program: Option<&Path>) -> anyhow::Result<()> {
+    pub fn set_program(&mut self, raft_id: u64, program: Option<&Path>) -> anyhow::Result<()> {
         let index = self.index(raft_id)?;
         self.nodes[index].version = program.map(Path::to_owned);
         Ok(())
@@ -159,10 +159,10 @@ impl Cluster {
         let log = File::options().create(true).append(true).open(&path);
         let log = log.with_context(|| format!("cannot write {}", path.display()))?;
         self.nodes[index].log_began = log.metadata()?.len();
-        let within = self.nodes[index].within.split_first();
+        let wrapper = self.nodes[index].wrapper.split_first();
         let version = self.nodes[index].version.as_ref();
         let program = version.unwrap_or(&self.programs.node);
-        let mut command = match within {
+        let mut command = match wrapper {
             Some((first, rest)) => {
                 let mut command = Command::new(first);
                 command.args(rest).arg(program);
@@ -199,16 +199,16 @@ impl Cluster {
             if let Some(ended) = ended {
                 bail!(
                     "node {raft_id} ended while starting ({ended}){}",
-                    self.last_words(raft_id)
+                    self.log_tail(raft_id)
                 );
             }
-            if began.elapsed() > PATIENCE {
+            if began.elapsed() > TIMEOUT {
                 bail!(
-                    "node {raft_id} does not serve after {PATIENCE:?}{}",
-                    self.last_words(raft_id)
+                    "node {raft_id} does not serve after {TIMEOUT:?}{}",
+                    self.log_tail(raft_id)
                 );
             }
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -225,8 +225,8 @@ impl Cluster {
                 .stderr(Stdio::piped());
             let output = cairn::output(init).await?;
             if !output.status.success() {
-                let said = String::from_utf8_lossy(&output.stderr).trim().to_owned();
-                bail!("cairn-node init: {said}{}", self.last_words(first));
+                let stderr = String::from_utf8_lossy(&output.stderr).trim().to_owned();
+                bail!("cairn-node init: {stderr}{}", self.log_tail(first));
             }
             self.plan.formed = true;
             self.plan.save(&self.layout)?;
@@ -260,14 +260,14 @@ impl Cluster {
             if ready {
                 return Ok(());
             }
-            if began.elapsed() > PATIENCE {
+            if began.elapsed() > TIMEOUT {
                 bail!(
                     "node {raft_id} has no certified checkpoint at height {height} after \
-                     {PATIENCE:?}: {status:?}{}",
-                    self.last_words(raft_id)
+                     {TIMEOUT:?}: {status:?}{}",
+                    self.log_tail(raft_id)
                 );
             }
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -281,10 +281,10 @@ impl Cluster {
                     _ => {}
                 }
             }
-            if began.elapsed() > PATIENCE {
-                bail!("no node knows a leader after {PATIENCE:?}");
+            if began.elapsed() > TIMEOUT {
+                bail!("no node knows a leader after {TIMEOUT:?}");
             }
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -309,14 +309,14 @@ impl Cluster {
         match self.pid(raft_id) {
             Some(pid) => {
                 signal(pid, Signal::TERM)?;
-                self.ending(raft_id, pid).await
+                self.wait_for_exit(raft_id, pid).await
             }
             None => Ok(None),
         }
     }
 
     /// The exit status of a node that ended by itself, once.
-    pub fn take_ended(&mut self, raft_id: u64) -> anyhow::Result<Option<ExitStatus>> {
+    pub fn take_exit_status(&mut self, raft_id: u64) -> anyhow::Result<Option<ExitStatus>> {
         let index = self.index(raft_id)?;
         let child = self.nodes[index].child.as_mut();
         let ended = child.map(Child::try_wait).transpose()?.flatten();
@@ -327,7 +327,7 @@ impl Cluster {
     }
 
     /// What a node said since it was last started.
-    pub fn words(&self, raft_id: u64) -> anyhow::Result<String> {
+    pub fn log_since_start(&self, raft_id: u64) -> anyhow::Result<String> {
         let index = self.index(raft_id)?;
         read_from(&self.layout.node_log(raft_id), self.nodes[index].log_began)
     }
@@ -350,23 +350,20 @@ impl Cluster {
     }
 
     /// Nodes that ended by themselves, with the end of their logs.
-    pub fn ended(&mut self) -> Option<String> {
+    pub fn describe_exits(&mut self) -> Option<String> {
         let mut words = String::new();
         for index in 0..self.nodes.len() {
             let id = self.nodes[index].raft_id;
             let child = self.nodes[index].child.as_mut();
             if let Some(Ok(Some(status))) = child.map(Child::try_wait) {
-                words.push_str(&format!(
-                    "\nnode {id} ended: {status}{}",
-                    self.last_words(id)
-                ));
+                words.push_str(&format!("\nnode {id} ended: {status}{}", self.log_tail(id)));
             }
         }
         (!words.is_empty()).then_some(words)
     }
 
     /// Leaves the nodes running when this program ends.
-    pub fn leave(&mut self) {
+    pub fn detach(&mut self) {
         for node in &mut self.nodes {
             // A child that is dropped goes on; it is found again by its pid file.
             node.child = None;
@@ -374,7 +371,7 @@ impl Cluster {
     }
 
     /// Stops all nodes: SIGTERM, and SIGKILL for those that do not end in time.
-    pub async fn stop_all(&mut self) -> anyhow::Result<Vec<Ending>> {
+    pub async fn stop_all(&mut self) -> anyhow::Result<Vec<Exit>> {
         let ids: Vec<u64> = self.nodes.iter().map(|node| node.raft_id).collect();
         let mut running = Vec::new();
         for &id in &ids {
@@ -383,17 +380,17 @@ impl Cluster {
                 running.push((id, pid));
             }
         }
-        let mut endings = Vec::new();
+        let mut exits = Vec::new();
         for (id, pid) in running {
-            endings.push((id, self.ending(id, pid).await?));
+            exits.push((id, self.wait_for_exit(id, pid).await?));
         }
         for id in ids {
             let _ = fs::remove_file(self.layout.node_pid(id));
         }
-        Ok(endings)
+        Ok(exits)
     }
 
-    async fn ending(&mut self, raft_id: u64, pid: u32) -> anyhow::Result<Option<i32>> {
+    async fn wait_for_exit(&mut self, raft_id: u64, pid: u32) -> anyhow::Result<Option<i32>> {
         let index = self.index(raft_id)?;
         let config = self.layout.node_config(raft_id);
         let began = Instant::now();
@@ -409,15 +406,15 @@ impl Cluster {
                 None if !runs_with(pid, &config) => return Ok((!killed).then_some(0)),
                 None => {}
             }
-            if began.elapsed() > STOP_PATIENCE && !killed {
+            if began.elapsed() > STOP_TIMEOUT && !killed {
                 signal(pid, Signal::KILL)?;
                 killed = true;
             }
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
-    fn last_words(&self, raft_id: u64) -> String {
+    fn log_tail(&self, raft_id: u64) -> String {
         let path = self.layout.node_log(raft_id);
         let text = fs::read_to_string(&path).unwrap_or_default();
         let lines: Vec<_> = text.lines().collect();

@@ -108,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn labels_tell_the_nodes_keys_apart() {
+    fn labels_differ_between_nodes() {
         let one = label_of(Path::new("/data/demo/nodes/1/cosign.key"));
         assert_eq!(one, "1/cosign.key");
         assert_ne!(one, label_of(Path::new("/data/demo/nodes/2/cosign.key")));

@@ -114,7 +114,7 @@ impl Layout {
         std::env::temp_dir().join(format!("cairn-{:x}.sock", hasher.finish()))
     }
 
-    /// The same, as `cairn --node` takes it.
+    /// The operator's socket, as `cairn --node` takes it.
     pub fn operators_url(&self, raft_id: u64) -> String {
         format!("unix:{}", self.node_socket(raft_id).display())
     }
@@ -155,9 +155,9 @@ impl Layout {
     /// Makes the cluster's folder, for its owner only: keys, receipts and commands lie in it.
     pub fn create_root(&self) -> anyhow::Result<()> {
         if let Some(data) = self.root.parent() {
-            std::fs::create_dir_all(data).with_context(|| unmade(data))?;
+            std::fs::create_dir_all(data).with_context(|| cannot_create(data))?;
         }
-        private(&self.root)
+        create_private(&self.root)
     }
 
     /// Makes the folders.
@@ -166,7 +166,7 @@ impl Layout {
         let named = ["keys", "lottery", "codes", "proofs", "outsider"];
         let folders = named.into_iter().map(|name| self.root.join(name));
         for folder in folders.chain(raft_ids.iter().map(|&id| self.node(id))) {
-            private(&folder)?;
+            create_private(&folder)?;
         }
         Ok(())
     }
@@ -189,13 +189,13 @@ impl Layout {
 }
 
 /// A folder that only its owner enters, whatever it was before.
-fn private(folder: &Path) -> anyhow::Result<()> {
+fn create_private(folder: &Path) -> anyhow::Result<()> {
     let made = DirBuilder::new().recursive(true).mode(0o700).create(folder);
     made.and_then(|()| std::fs::set_permissions(folder, Permissions::from_mode(0o700)))
-        .with_context(|| unmade(folder))
+        .with_context(|| cannot_create(folder))
 }
 
-fn unmade(folder: &Path) -> String {
+fn cannot_create(folder: &Path) -> String {
     format!("cannot make the folder {}", folder.display())
 }
 

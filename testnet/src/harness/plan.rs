@@ -170,7 +170,7 @@ struct MandatePolicyPlan {
 
 /// What is not as in every new cluster.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Fixed<'a> {
+pub struct Overrides<'a> {
     /// All keys and times follow from it.
     pub seed: Option<&'a Seed>,
     /// The rules that the ledger begins with, instead of the newest.
@@ -185,9 +185,9 @@ pub async fn prepare(
     cairn: &Cairn,
     institutions: &[Institution],
     ports: Vec<Ports>,
-    fixed: Fixed<'_>,
+    overrides: Overrides<'_>,
 ) -> anyhow::Result<ClusterPlan> {
-    let seed = fixed.seed;
+    let seed = overrides.seed;
     let ids: Vec<u64> = institutions.iter().map(|i| i.raft_id).collect();
     layout.create(&ids)?;
     let (members, mut authors) = members(layout, cairn, institutions, seed).await?;
@@ -225,7 +225,7 @@ pub async fn prepare(
     let plan = GenesisPlan {
         name: "A Cairn testnet on one machine",
         created_at_ms: seed.map(|_| REHEARSAL_CREATED_MS),
-        rules_version: fixed.rules_version,
+        rules_version: overrides.rules_version,
         limits: seed.map(|_| LimitsPlan {
             max_entry_lifetime_ms: REHEARSAL_LIFETIME_MS,
         }),
@@ -246,7 +246,7 @@ pub async fn prepare(
             .collect::<anyhow::Result<_>>()?,
         mandate_policy: MandatePolicyPlan {
             granters,
-            required: fixed.granters.unwrap_or(2),
+            required: overrides.granters.unwrap_or(2),
         },
         private_beacon: [BeaconPlan {
             id: BEACON,

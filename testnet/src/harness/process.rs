@@ -25,9 +25,9 @@ pub fn runs_with(pid: u32, config: &Path) -> bool {
     let Ok(line) = fs::read(format!("/proc/{pid}/cmdline")) else {
         return false;
     };
-    let mut words = line.split(|&byte| byte == 0);
+    let mut args = line.split(|&byte| byte == 0);
     let config = config.as_os_str().as_encoded_bytes();
-    words.any(|word| word == config)
+    args.any(|arg| arg == config)
 }
 
 /// A file's text from `offset` on.

@@ -20,14 +20,14 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     let open = scene.open(&rules).await?;
     scene.invent(APPLICANTS, &[])?;
     scene
-        .enrol(&open, APPLICANTS, scene.desks.register(&open))
+        .enrol(&open, APPLICANTS, scene.commands.register(&open))
         .await?;
     scene
         .contribute(&open, |node| node.raft_id != institute.raft_id)
         .await?;
     scene.beacon(&open).await?;
     // Too late, and rejected: the seed is what it is.
-    let late = scene.desks.contribute(&open, institute.raft_id);
+    let late = scene.commands.contribute(&open, institute.raft_id);
     scene.cairn.rejected(late, REJECTED).await?;
     scene.publish(&open).await?;
     scene.certify(&open).await?;
@@ -37,9 +37,9 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     let rules = scene.rules("Without a beacon", APPLICANTS, WINNERS).await?;
     let closed = scene.open(&rules.without_beacon()).await?;
     // Receipts belong to one lottery.
-    std::fs::remove_file(scene.desks.receipts())?;
+    std::fs::remove_file(scene.commands.receipts())?;
     scene
-        .enrol(&closed, APPLICANTS, scene.desks.register(&closed))
+        .enrol(&closed, APPLICANTS, scene.commands.register(&closed))
         .await?;
     scene
         .contribute(&closed, |node| node.raft_id != institute.raft_id)
@@ -66,7 +66,7 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
 async fn waits(scene: &Scene, id: &str) -> anyhow::Result<()> {
     scene
         .cairn
-        .rejected(scene.desks.publish(id), REJECTED)
+        .rejected(scene.commands.publish(id), REJECTED)
         .await?;
     let shown = scene.cairn.run(args!["lottery", "show", id]).await?;
     let stage = shown["stage"].as_str().context("no stage")?;

@@ -41,7 +41,7 @@ pub async fn second(
         &offline,
         &institutions::of(NODES),
         ports,
-        plan::Fixed::default(),
+        plan::Overrides::default(),
     )
     .await?;
     Cluster::new(&layout, programs, plan)

@@ -44,8 +44,8 @@ pub async fn run(scene: &mut Scene, codes: u64) -> anyhow::Result<()> {
     let mut rehearsed = scene.order(&Order::of("yellow", file.clone()));
     rehearsed.extend(args!["--dry-run"]);
     let began = Instant::now();
-    let told = scene.cairn.run(rehearsed).await?;
-    Field(&told, "would_be_accepted").holds()?;
+    let answer = scene.cairn.run(rehearsed).await?;
+    Field(&answer, "would_be_accepted").is_true()?;
     let what = "nothing is handed in; a cohort with an unknown code and a double is named by lines";
     scene.steps.done_since("rehearsed", what, began);
 

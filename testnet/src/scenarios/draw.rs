@@ -26,9 +26,9 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     scene.invent(APPLICANTS, &[])?;
     let receipts = register_and_be_killed(scene, &id).await?;
     scene
-        .enrol(&id, APPLICANTS, scene.desks.register(&id))
+        .enrol(&id, APPLICANTS, scene.commands.register(&id))
         .await?;
-    if fs::read(scene.desks.receipts())? != receipts {
+    if fs::read(scene.commands.receipts())? != receipts {
         bail!("registering went on with other receipts");
     }
     scene.contribute(&id, |_| true).await?;
@@ -59,7 +59,7 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
         (scene.find(&id, "waiting", 0).await?, "waiting"),
         (scene.find(&id, "not won", 0).await?, "not won"),
     ] {
-        scene.stands(&id, serial, verdict).await?;
+        scene.expect_verdict(&id, serial, verdict).await?;
     }
     let detail = format!(
         "won, waiting and not won, each with proofs; over entry time chi-square {chi_square:.1} (9 \
@@ -85,7 +85,7 @@ async fn register_and_be_killed(scene: &mut Scene, id: &str) -> anyhow::Result<V
         }
     };
     let detail = tokio::select! {
-        registered = scene.cairn.run(scene.desks.register(id)) => {
+        registered = scene.cairn.run(scene.commands.register(id)) => {
             Field(&registered?, "rows").is(APPLICANTS)?;
             "it was done before a row was seen; the next run finds nothing to do".to_owned()
         }
@@ -94,7 +94,7 @@ async fn register_and_be_killed(scene: &mut Scene, id: &str) -> anyhow::Result<V
         }
     };
     scene.steps.done_since("killed", detail, began);
-    Ok(fs::read(scene.desks.receipts())?)
+    Ok(fs::read(scene.commands.receipts())?)
 }
 
 /// How far the winners are from a tenth in each tenth of those who registered. A lottery that drew

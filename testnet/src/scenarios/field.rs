@@ -49,7 +49,7 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     ];
     field.run(begin).await?;
     let registered = register(scene, &field, &journal, REGISTERED).await?;
-    let what = format!("{REGISTERED} people, each on the disk before it is said");
+    let what = format!("{REGISTERED} people, each on the disk before it is confirmed");
     scene.steps.done_since("registered", what, began);
 
     let began = Instant::now();
@@ -100,7 +100,7 @@ async fn afternoon(
     Field(&synced, "recorded").is(TESTED as u64)?;
     let conflicts = synced["conflicts"].as_array().map_or(0, Vec::len);
     if conflicts != 2 {
-        bail!("{conflicts} conflicts are told, and two codes have newer statuses");
+        bail!("{conflicts} conflicts are reported, and two codes have newer statuses");
     }
     for (index, code) in registered.iter().enumerate() {
         let expected = match index {
@@ -111,7 +111,7 @@ async fn afternoon(
         scene.shows(code, expected).await?;
     }
     let what = format!(
-        "{} released by their tests; two that were turned red meanwhile stay so, and are told",
+        "{} released by their tests; two that were turned red meanwhile stay so, and are reported",
         TESTED - 2
     );
     scene.steps.done_since("the afternoon's tests", what, began);

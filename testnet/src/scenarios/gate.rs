@@ -10,7 +10,7 @@ use crate::harness::cairn::{Field, args};
 use crate::harness::cluster::Cluster;
 use crate::harness::plan::REGION;
 use crate::scene::code_files;
-use crate::scene::health_codes::{NOT_THROUGH, Order};
+use crate::scene::health_codes::{Order, PASS_REJECTED};
 use crate::scene::rules::now_s;
 use crate::scene::{REJECTED, Scene, edit_middle};
 
@@ -172,7 +172,7 @@ async fn queue(
     fs::write(&scanned, passes.join("\n"))?;
     let gate = scene.offline.in_folder(&scene.layout.outsider());
     let all = args!["pass", "verify", "--from", scanned, "--trust", trust];
-    let judged = gate.rows_of(all, NOT_THROUGH).await?;
+    let judged = gate.rows_of(all, PASS_REJECTED).await?;
     let through = judged.iter().filter(|one| one["verdict"] == "accepted");
     let (through, expected) = (through.count(), passes.len() - 2);
     if (through, judged.len()) != (expected, passes.len()) {

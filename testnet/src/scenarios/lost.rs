@@ -45,8 +45,8 @@ pub async fn run(
     scene.steps.done_since("lost", what, began);
 
     let decided = Instant::now();
-    let (layout, plan) = others(scene, programs).await?;
-    let restart = agree(scene, &layout, &plan, survivor).await?;
+    let (layout, plan) = prepare_new_nodes(scene, programs).await?;
+    let restart = sign_restart(scene, &layout, &plan, survivor).await?;
     let began = Instant::now();
     cluster.stop(survivor).await?;
     let place = layout.root().join("backup");
@@ -65,7 +65,7 @@ pub async fn run(
     scene.steps.done_since("backup", what, began);
 
     *cluster = Cluster::new(&layout, programs, plan)?;
-    goes_on(scene, cluster, (&before, &proof), decided).await
+    check_new_cluster(scene, cluster, (&before, &proof), decided).await
 }
 
 /// Records a document; the entry's id.
@@ -77,7 +77,10 @@ async fn record(scene: &Scene, name: &str) -> anyhow::Result<String> {
 }
 
 /// New nodes for all institutions, with keys and numbers of their own.
-async fn others(scene: &mut Scene, programs: &Programs) -> anyhow::Result<(Layout, ClusterPlan)> {
+async fn prepare_new_nodes(
+    scene: &mut Scene,
+    programs: &Programs,
+) -> anyhow::Result<(Layout, ClusterPlan)> {
     let began = Instant::now();
     let data = scene.layout.root().parent().context("no folder for data")?;
     let layout = Layout::new(data, &format!("{}-new", scene.layout.name()))?;
@@ -145,7 +148,7 @@ fn card_of(layout: &Layout, node: &NodePlan) -> std::path::PathBuf {
 }
 
 /// The restart that all offices sign.
-async fn agree(
+async fn sign_restart(
     scene: &mut Scene,
     layout: &Layout,
     plan: &ClusterPlan,
@@ -191,13 +194,13 @@ async fn node(
         .stdout(Stdio::piped())
         .stderr(Stdio::piped());
     let output = cairn::output(run).await?;
-    let said = String::from_utf8_lossy(&output.stderr).trim().to_owned();
-    ensure!(output.status.success(), "cairn-node {command}: {said}");
+    let stderr = String::from_utf8_lossy(&output.stderr).trim().to_owned();
+    ensure!(output.status.success(), "cairn-node {command}: {stderr}");
     Ok(())
 }
 
 /// The new nodes certify, prove what was recorded before, and the proof from before holds.
-async fn goes_on(
+async fn check_new_cluster(
     scene: &mut Scene,
     new: &mut Cluster,
     (before, proof): (&str, &Path),

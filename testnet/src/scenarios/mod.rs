@@ -97,7 +97,7 @@ pub struct Options {
     keep: bool,
 }
 
-/// Tells one scenario in `layout`, whose folder it replaces.
+/// Runs one scenario in `layout`, whose folder it replaces.
 pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     let programs = Programs::find()?;
     cluster::clear(&layout, &programs)?;
@@ -113,7 +113,7 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         &offline,
         &institutions::of(options.nodes),
         ports,
-        plan::Fixed {
+        plan::Overrides {
             rules_version: (options.scenario == Scenario::Upgrade).then_some(upgrade::OLD_RULES),
             ..Default::default()
         },
@@ -125,8 +125,8 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         _ => None,
     };
     let scene = Scene::new(&layout, offline, &cluster.plan, steps)?;
-    let told = tokio::select! {
-        told = tell(scene, &mut cluster, other.as_mut(), &programs, &options) => told,
+    let result = tokio::select! {
+        result = run_steps(scene, &mut cluster, other.as_mut(), &programs, &options) => result,
         () = interrupted() => Err(anyhow!("interrupted; the cluster was stopped")),
     };
     if let Some(other) = &mut other {
@@ -135,7 +135,7 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
             .await
             .context("stopping the other cluster")?;
     }
-    if let Err(error) = told {
+    if let Err(error) = result {
         return Err(failed("scenario", &mut cluster, error).await);
     }
     println!(
@@ -143,12 +143,12 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         began.elapsed().as_secs_f64()
     );
     if options.keep {
-        cluster.leave();
-        manage::print_use(cluster.layout(), &programs, &cluster.plan, None);
+        cluster.detach();
+        manage::print_usage(cluster.layout(), &programs, &cluster.plan, None);
         return Ok(());
     }
-    let endings = cluster.stop_all().await?;
-    match endings.iter().find(|(_, code)| *code != Some(0)) {
+    let exits = cluster.stop_all().await?;
+    match exits.iter().find(|(_, code)| *code != Some(0)) {
         Some((id, code)) => bail!("node {id} did not end with exit code 0 but with {code:?}"),
         None => Ok(()),
     }
@@ -156,7 +156,7 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
 
 /// Stops the cluster of a scenario that failed. The error with what is known of the nodes, and where the logs are.
 async fn failed(what: &str, cluster: &mut Cluster, error: anyhow::Error) -> anyhow::Error {
-    let nodes = cluster.ended().unwrap_or_default();
+    let nodes = cluster.describe_exits().unwrap_or_default();
     if let Err(error) = cluster.stop_all().await {
         return error.context("stopping the cluster");
     }
@@ -184,7 +184,7 @@ impl Scenario {
     }
 }
 
-async fn tell(
+async fn run_steps(
     mut scene: Scene,
     cluster: &mut Cluster,
     other: Option<&mut Cluster>,
@@ -199,7 +199,7 @@ async fn tell(
     cluster.form().await?;
     let detail = format!("{} processes, peers over libp2p", options.nodes);
     scene.steps.done_since("cluster", detail, began);
-    let told = match (options.scenario, other) {
+    let result = match (options.scenario, other) {
         (Scenario::Housing, _) => housing::run(&mut scene).await,
         (Scenario::Vouchers, _) => vouchers::run(&mut scene).await,
         (Scenario::Draw, _) => draw::run(&mut scene).await,
@@ -216,5 +216,5 @@ async fn tell(
         (Scenario::Cities, None) => Err(anyhow!("there is one city")),
     };
     scene.steps.clear_spinner();
-    told
+    result
 }

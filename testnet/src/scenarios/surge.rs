@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::bail;
 
-use crate::bench::load::{HandIn, Load, Measured, Reach};
+use crate::bench::load::{ConnectionMode, Load, Measured, SubmitCall};
 use crate::harness::cluster::Cluster;
 use crate::scene::Scene;
 use crate::steps::thousands;
@@ -24,11 +24,11 @@ const TIMES: f64 = 10.0;
 const MORNING: f64 = 0.2;
 const WRITES: f64 = 50.0;
 /// Of gates', offices' and the operator's calls, what must be answered in a surge.
-const SERVED: f64 = 0.9;
+const MIN_SERVED: f64 = 0.9;
 /// Of its peak, what the node must still do for citizens.
-const GOES_ON: f64 = 0.5;
+const MIN_SHARE_OF_PEAK: f64 = 0.5;
 /// Until all is as before.
-const RECOVERY: Duration = Duration::from_secs(10);
+const MAX_RECOVERY: Duration = Duration::from_secs(10);
 
 /// Who calls beside the citizens.
 const OTHERS: [&str; 3] = ["gates", "offices", "the operator"];
@@ -37,7 +37,10 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
     let load = Load::prepare(scene, cluster).await?;
     let mut admin = cluster.admin(load.node.raft_id)?;
     let began = Instant::now();
-    let most = vec![load.most(false), load.offices(WRITES, HandIn::One)];
+    let most = vec![
+        load.saturating(false),
+        load.offices(WRITES, SubmitCall::One),
+    ];
     let peak = load.together(most, SHORT).await?.rate();
     let detail = format!(
         "{} codes looked up a second, while offices write",
@@ -48,40 +51,40 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
         .done_since("what the node can do", detail, began);
 
     let size = admin.status().await?.tree_size;
-    let calm = everybody(&load, peak * MORNING, SHORT).await?;
-    tell(scene, "8:30", &calm);
+    let baseline = everybody(&load, peak * MORNING, SHORT).await?;
+    report(scene, "8:30", &baseline);
     scene.steps.start("8:31, everybody opens the app");
     let surge = everybody(&load, peak * TIMES, SURGE).await?;
-    tell(scene, "8:31", &surge);
-    let recovered = load.calm(surge.ended).await;
+    report(scene, "8:31", &surge);
+    let recovered = load.recovery_time(surge.ended).await;
     let detail = "new connections are answered as before";
     scene.steps.done("and then", detail, recovered);
 
     let mut broken = Vec::new();
     for (who, tally) in OTHERS.iter().zip(&surge.tallies[1..]) {
-        if tally.served() < SERVED {
+        if tally.served() < MIN_SERVED {
             let percent = 100.0 * tally.served();
             broken.push(format!(
                 "{who} got an answer to {percent:.0} % of their calls"
             ));
         }
     }
-    if surge.rate() < GOES_ON * peak {
+    if surge.rate() < MIN_SHARE_OF_PEAK * peak {
         let rate = thousands(surge.rate() as u64);
         broken.push(format!("citizens got {rate} answers a second"));
     }
-    if recovered > RECOVERY {
+    if recovered > MAX_RECOVERY {
         broken.push(format!(
             "it took {:.0} s to recover",
             recovered.as_secs_f64()
         ));
     }
-    // Whatever else happens: what an office was told is recorded.
-    let told = calm.tallies[2].answered() + surge.tallies[2].answered();
+    // Whatever else happens: what was acknowledged is recorded.
+    let acknowledged = baseline.tallies[2].answered() + surge.tallies[2].answered();
     let recorded = admin.status().await?.tree_size - size;
-    if recorded < told {
+    if recorded < acknowledged {
         broken.push(format!(
-            "offices were told of {told} documents, and {recorded} are recorded"
+            "{acknowledged} documents were acknowledged, and {recorded} are recorded"
         ));
     }
     match &broken[..] {
@@ -91,26 +94,26 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
 }
 
 async fn everybody(load: &Load, rate: f64, time: Duration) -> anyhow::Result<Measured> {
-    let reach = Reach {
+    let mode = ConnectionMode {
         connections: 1_000,
         fresh: false,
         oldest_first: false,
     };
     let generators = vec![
-        load.citizens(rate, reach),
+        load.citizens(rate, mode),
         load.gates(),
-        load.offices(WRITES, HandIn::One),
+        load.offices(WRITES, SubmitCall::One),
         load.operator(),
     ];
     load.together(generators, time).await
 }
 
 /// What each group saw.
-fn tell(scene: &mut Scene, when: &str, measured: &Measured) {
+fn report(scene: &mut Scene, when: &str, measured: &Measured) {
     for (who, tally) in ["citizens"].iter().chain(&OTHERS).zip(&measured.tallies) {
-        let calls = thousands(tally.due + tally.came_back);
+        let calls = thousands(tally.due + tally.retries);
         let mut seen = format!("{calls} calls, {:.1} % answered", 100.0 * tally.served());
-        if let Some(time) = tally.time_of(0.99) {
+        if let Some(time) = tally.percentile(0.99) {
             seen.push_str(&format!(", 99 of 100 within {} ms", time.as_millis()));
         }
         let title = format!("{when} {who}");

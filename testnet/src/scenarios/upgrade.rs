@@ -15,24 +15,24 @@ pub const OLD_RULES: u32 = 1;
 /// Blocks between what is agreed on now and when it begins: enough for the offices to sign.
 const AHEAD: u64 = 20;
 /// A title that turns what follows it around. The old rules record it.
-const TURNED: &str = "minutes \u{202e}fdp.lanif";
+const BIDI_TITLE: &str = "minutes \u{202e}fdp.lanif";
 
 /// All nodes begin with an older program.
 pub fn begin_with(cluster: &mut Cluster, older: &Path) -> anyhow::Result<()> {
     let ids: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
     ids.iter()
-        .try_for_each(|id| cluster.run_version(*id, Some(older)))
+        .try_for_each(|id| cluster.set_program(*id, Some(older)))
 }
 
 pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()> {
     let began = Instant::now();
     let ids: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
     let mut document = 0;
-    record(scene, &mut document, TURNED, 0).await?;
+    record(scene, &mut document, BIDI_TITLE, 0).await?;
     for &id in &ids {
         let code = cluster.stop(id).await?;
         ensure!(code == Some(0), "node {id} ended with {code:?}");
-        cluster.run_version(id, None)?;
+        cluster.set_program(id, None)?;
         cluster.start(id).await?;
         cluster.node_caught_up(id, 0).await?;
         // With every mixture of the two.
@@ -49,9 +49,9 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
     scene.steps.done_since("rules agreed on", what, began);
 
     let began = Instant::now();
-    record(scene, &mut document, TURNED, 0).await?;
+    record(scene, &mut document, BIDI_TITLE, 0).await?;
     reach(scene, &mut document, OLD_RULES + 1).await?;
-    record(scene, &mut document, TURNED, REJECTED).await?;
+    record(scene, &mut document, BIDI_TITLE, REJECTED).await?;
     let what = "a title that hides what it says was recorded before, and is rejected now";
     scene.steps.done_since("rules changed", what, began);
 

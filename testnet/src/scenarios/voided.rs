@@ -17,7 +17,7 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     let id = scene.open(&rules).await?;
     scene.invent(APPLICANTS, &[])?;
     scene
-        .enrol(&id, APPLICANTS, scene.desks.register(&id))
+        .enrol(&id, APPLICANTS, scene.commands.register(&id))
         .await?;
     scene.contribute(&id, |_| true).await?;
     scene.beacon(&id).await?;
@@ -33,7 +33,7 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     let what = "by the members, for nobody filmed the throw";
     scene.steps.done_since("attempt 1 voided", what, began);
     // Nobody is certified as a winner of a draw that was voided.
-    let certify = scene.desks.certify(&id)?;
+    let certify = scene.commands.certify(&id)?;
     scene.cairn.rejected(certify, REJECTED).await?;
 
     scene.roll(&id).await?;

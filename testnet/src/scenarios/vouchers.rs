@@ -39,7 +39,7 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     rules.redemption_window_ms = REDEMPTIONS.as_millis() as u64;
     let id = scene.open(&rules).await?;
     scene.invent(FAMILIES, &TIERS)?;
-    let mut register = scene.desks.register(&id);
+    let mut register = scene.commands.register(&id);
     register.extend(columns());
     register.extend(args!["--with-holder-keys"]);
     scene.enrol(&id, FAMILIES, register).await?;
@@ -59,12 +59,12 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     rule(scene, &id, &unfounded, "dismissed").await?;
     let early = draft(scene, &id, &against, "upheld")?;
     scene.cairn.rejected(early, REJECTED).await?;
-    scene.stands(&id, struck, "won").await?;
+    scene.expect_verdict(&id, struck, "won").await?;
     tokio::time::sleep(OBJECTIONS.saturating_sub(objected.elapsed()) + OBJECTIONS / 6).await;
     rule(scene, &id, &against, "upheld").await?;
     scene.certify(&id).await?;
-    scene.stands(&id, struck, "struck").await?;
-    scene.stands(&id, disputed, "won").await?;
+    scene.expect_verdict(&id, struck, "struck").await?;
+    scene.expect_verdict(&id, disputed, "won").await?;
     promote(scene, &id, struck).await?;
     redeem_voucher(scene, &id, disputed, struck).await?;
     scene.recompute(&id).await?;
@@ -90,10 +90,10 @@ fn tier(name: &str, quota: u32) -> TierRules {
 /// The notary holds every row against the registrations, off the ledger.
 async fn audit_roster(scene: &mut Scene, id: &str) -> anyhow::Result<()> {
     let began = Instant::now();
-    let mut audit = scene.desks.audit_roster(id);
+    let mut audit = scene.commands.audit_roster(id);
     audit.extend(columns());
     let audited = scene.cairn.run(audit).await?;
-    Field(&audited, "ok").holds()?;
+    Field(&audited, "ok").is_true()?;
     let what = "every row is of a registration, and every registration has its row";
     scene.steps.done_since("roster audited", what, began);
     Ok(())
@@ -108,7 +108,7 @@ async fn object(scene: &mut Scene, id: &str, serial: u64) -> anyhow::Result<Stri
         "object",
         id,
         "--notary-key",
-        scene.desks.notary,
+        scene.commands.notary,
         "--document",
         letter,
         "--serials",
@@ -127,7 +127,7 @@ async fn rule(scene: &mut Scene, id: &str, objection: &str, decision: &str) -> a
         .cairn
         .run(draft(scene, id, objection, decision)?)
         .await?;
-    let (ruling, key) = (scene.layout.lottery(RULING), &scene.desks.registrar);
+    let (ruling, key) = (scene.layout.lottery(RULING), &scene.commands.registrar);
     let countersign = args![
         "lottery",
         "countersign",
@@ -165,7 +165,7 @@ fn draft(
         "--decision",
         decision,
         "--notary-key",
-        scene.desks.notary,
+        scene.commands.notary,
         "--document",
         reasons,
         "--out",
@@ -181,7 +181,7 @@ async fn promote(scene: &mut Scene, id: &str, struck: u64) -> anyhow::Result<()>
         "promote",
         id,
         "--author-key",
-        scene.desks.notary,
+        scene.commands.notary,
         "--vacate",
         struck.to_string(),
         "--tier",
@@ -189,7 +189,7 @@ async fn promote(scene: &mut Scene, id: &str, struck: u64) -> anyhow::Result<()>
     ];
     let promoted = scene.cairn.run(promote).await?;
     let next = promoted["promoted"][0].as_u64().context("nobody came up")?;
-    scene.stands(id, next, "promoted").await?;
+    scene.expect_verdict(id, next, "promoted").await?;
     let what = format!("serial {next} came up for serial {struck}");
     scene.steps.done_since("waiting list", what, began);
     Ok(())
@@ -205,7 +205,7 @@ async fn redeem_voucher(
     let began = Instant::now();
     let shop_key = scene.layout.key("shop");
     let shop = keys::show(&scene.offline, &shop_key).await?.public_key;
-    let other = keys::show(&scene.offline, &scene.desks.registrar).await?;
+    let other = keys::show(&scene.offline, &scene.commands.registrar).await?;
     let redeem = |code: String| {
         let take = ["lottery", "redeem", id, "--code", code.as_str()];
         let mut command: Vec<OsString> = take.map(OsString::from).to_vec();

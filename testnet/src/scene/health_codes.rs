@@ -15,7 +15,7 @@ use crate::scene::{REJECTED, Scene};
 use crate::steps::thousands;
 
 /// What a gate's command ends with when it does not let through.
-pub const NOT_THROUGH: i32 = 4;
+pub const PASS_REJECTED: i32 = 4;
 
 /// An order as an authority gives it.
 #[derive(Debug, Clone)]
@@ -195,7 +195,7 @@ impl Scene {
         verify.extend(more);
         let (judged, field) = match expected {
             "accepted" => (gate.run(verify).await?, "verdict"),
-            _ => (gate.rejected(verify, NOT_THROUGH).await?, "reason"),
+            _ => (gate.rejected(verify, PASS_REJECTED).await?, "reason"),
         };
         Field(&judged, field).is(expected)?;
         Ok(judged)

@@ -2,14 +2,14 @@
 //! demo and the benchmarks share.
 //!
 //! - here: [`Scene`], and the steps of a lottery with their checks
-//! - `offices`: the commands of these steps, with the right keys
+//! - `commands`: the arguments for these steps, with the right keys
 //! - `rules`, `applicants`: a lottery's input files
 //! - `health_codes`, `code_files`: steps of authorities, stations and gates, and their input files
 
 pub mod applicants;
 pub mod code_files;
+pub mod commands;
 pub mod health_codes;
-pub mod offices;
 pub mod rules;
 
 use std::collections::BTreeMap;
@@ -25,13 +25,13 @@ use tokio::task::JoinSet;
 use crate::harness::cairn::{Answer, Cairn, Field, args};
 use crate::harness::layout::Layout;
 use crate::harness::plan::{ClusterPlan, NodePlan};
-use crate::scene::offices::Desks;
+use crate::scene::commands::Commands;
 use crate::scene::rules::{LotteryRules, Offices};
 use crate::steps::{Steps, thousands};
 
 /// Rows that are asked for until one stands where it is wanted. Where one in a hundred does, 400 were too few
 /// once in fifty draws.
-const MOST_ASKED: u64 = 4_000;
+const MAX_ROWS_ASKED: u64 = 4_000;
 
 /// What a command says of something that the rules or it itself reject.
 pub const REJECTED: i32 = 1;
@@ -57,7 +57,7 @@ pub struct Scene {
     pub offline: Cairn,
     /// Asks all nodes, in their order.
     pub cairn: Cairn,
-    pub desks: Desks,
+    pub commands: Commands,
     pub steps: Steps,
 }
 
@@ -69,7 +69,7 @@ impl Scene {
         steps: Steps,
     ) -> anyhow::Result<Scene> {
         Ok(Scene {
-            desks: Desks::of(layout, plan)?,
+            commands: Commands::of(layout, plan)?,
             cairn: offline.online(&plan.urls(), &plan.chain_id),
             layout: layout.clone(),
             plan: plan.clone(),
@@ -95,7 +95,7 @@ impl Scene {
         rules.write(&path)?;
         let draft = self.layout.lottery("open.draft");
         let _ = fs::remove_file(&draft);
-        let drafted = self.cairn.run(self.desks.draft_opening(&path, &draft));
+        let drafted = self.cairn.run(self.commands.draft_opening(&path, &draft));
         let id = Field(&drafted.await?, "lottery_id").text()?;
         Ok((id, draft))
     }
@@ -104,7 +104,10 @@ impl Scene {
     pub async fn open(&mut self, rules: &LotteryRules) -> anyhow::Result<String> {
         let began = Instant::now();
         let (id, draft) = self.draft_opening(rules).await?;
-        let opened = self.cairn.run(self.desks.approve_opening(&draft)).await?;
+        let opened = self
+            .cairn
+            .run(self.commands.approve_opening(&draft))
+            .await?;
         if Field(&opened, "lottery_id").text()? != id {
             bail!("the notary opened another lottery than {id}, which the draft names");
         }
@@ -142,7 +145,7 @@ impl Scene {
         let detail = format!("{} rows", thousands(count.into()));
         self.steps.done("registered", detail, registered.took);
         let began = Instant::now();
-        self.cairn.run(self.desks.freeze(id)).await?;
+        self.cairn.run(self.commands.freeze(id)).await?;
         self.roll(id).await?;
         self.steps
             .done_since("frozen", "and dice rolled, none thrown", began);
@@ -151,7 +154,7 @@ impl Scene {
 
     /// Rolls the dice of an attempt.
     pub async fn roll(&self, id: &str) -> anyhow::Result<Value> {
-        self.cairn.run(self.desks.dice(id, DICE)?).await
+        self.cairn.run(self.commands.dice(id, DICE)?).await
     }
 
     /// Those whom `comes` names contribute at once, each with its own keys; the answers by institution.
@@ -163,7 +166,7 @@ impl Scene {
         let mut commands = JoinSet::new();
         for node in self.plan.nodes.iter().filter(|node| comes(node)) {
             let (cairn, node) = (self.cairn.clone(), node.clone());
-            let command = self.desks.contribute(id, node.raft_id);
+            let command = self.commands.contribute(id, node.raft_id);
             commands.spawn(async move { (node, cairn.run(command).await) });
         }
         let mut came = BTreeMap::new();
@@ -200,7 +203,7 @@ impl Scene {
     pub async fn beacon(&mut self, id: &str) -> anyhow::Result<()> {
         let began = Instant::now();
         self.steps.start("waiting for the beacon");
-        let drawn = self.cairn.run(self.desks.beacon(id)).await?;
+        let drawn = self.cairn.run(self.commands.beacon(id)).await?;
         let detail = format!(
             "round {}; every node draws",
             Field(&drawn, "round").number()?
@@ -211,8 +214,8 @@ impl Scene {
 
     /// All batches.
     pub async fn publish(&mut self, id: &str) -> anyhow::Result<()> {
-        let published = self.cairn.timed(self.desks.publish(id)).await?;
-        Field(&published.value, "complete").holds()?;
+        let published = self.cairn.timed(self.commands.publish(id)).await?;
+        Field(&published.value, "complete").is_true()?;
         let detail = format!("{} batches", published.value["batches"]);
         self.steps.done("published", detail, published.took);
         Ok(())
@@ -221,7 +224,7 @@ impl Scene {
     /// The notary's certificate.
     pub async fn certify(&mut self, id: &str) -> anyhow::Result<()> {
         let began = Instant::now();
-        self.cairn.run(self.desks.certify(id)?).await?;
+        self.cairn.run(self.commands.certify(id)?).await?;
         self.steps
             .done_since("certified", "with the hash of the deed", began);
         Ok(())
@@ -235,7 +238,7 @@ impl Scene {
         document: &Path,
         absent: &[&str],
     ) -> anyhow::Result<()> {
-        self.cairn.run(self.desks.evidence(document)).await?;
+        self.cairn.run(self.commands.evidence(document)).await?;
         let (first, others) = self.plan.nodes.split_first().context("no members")?;
         let draft = self.layout.lottery("void.draft");
         let _ = fs::remove_file(&draft);
@@ -305,7 +308,7 @@ impl Scene {
             "receipt",
             id,
             "--receipts",
-            self.desks.receipts(),
+            self.commands.receipts(),
             "--serial",
             serial.to_string(),
             "--out",
@@ -322,7 +325,7 @@ impl Scene {
     /// Where a row stands, proven to its applicant.
     pub async fn verdict(&self, id: &str, serial: u64) -> anyhow::Result<String> {
         let serial = serial.to_string();
-        let receipts = self.desks.receipts();
+        let receipts = self.commands.receipts();
         let check = args![
             "lottery",
             "check",
@@ -336,22 +339,27 @@ impl Scene {
     }
 
     /// Fails unless the row stands there.
-    pub async fn stands(&self, id: &str, serial: u64, expected: &str) -> anyhow::Result<()> {
+    pub async fn expect_verdict(
+        &self,
+        id: &str,
+        serial: u64,
+        expected: &str,
+    ) -> anyhow::Result<()> {
         let verdict = self.verdict(id, serial).await?;
         if verdict != expected {
-            bail!("serial {serial} is said to be \"{verdict}\", expected \"{expected}\"");
+            bail!("serial {serial} is \"{verdict}\", expected \"{expected}\"");
         }
         Ok(())
     }
 
     /// The first row from `from` on that stands where `wanted` says.
     pub async fn find(&self, id: &str, wanted: &str, from: u64) -> anyhow::Result<u64> {
-        for serial in from..from + MOST_ASKED {
+        for serial in from..from + MAX_ROWS_ASKED {
             if self.verdict(id, serial).await? == wanted {
                 return Ok(serial);
             }
         }
-        bail!("{MOST_ASKED} rows from serial {from} on, and none is \"{wanted}\"")
+        bail!("{MAX_ROWS_ASKED} rows from serial {from} on, and none is \"{wanted}\"")
     }
 
     /// Exports the record, and draws again from the file, without a node.
@@ -370,7 +378,7 @@ impl Scene {
             self.layout.genesis()
         ];
         let again = outsider.run(again).await?;
-        Field(&again, "ok").holds()?;
+        Field(&again, "ok").is_true()?;
         let detail = "from an exported file, by a process that asks no node";
         self.steps.done_since("drawn again", detail, began);
         Ok(again)
@@ -380,7 +388,7 @@ impl Scene {
     pub async fn report(&mut self, id: &str, parts: &[&str]) -> anyhow::Result<()> {
         let began = Instant::now();
         let path = self.layout.lottery("report.html");
-        self.cairn.run(self.desks.report(id, &path)).await?;
+        self.cairn.run(self.commands.report(id, &path)).await?;
         self.reported(&path, parts, began)
     }
 

@@ -19,23 +19,23 @@ use tonic::Status;
 use tonic::codegen::tokio_stream;
 use tonic::transport::{Channel, Endpoint};
 
-use crate::workload::oracle::{Oracle, Told};
-use crate::workload::rng::Dice;
+use crate::workload::oracle::{Ack, Oracle};
+use crate::workload::rng::Rng;
 
-/// One node's public face.
+/// A connection to one node's public listener.
 pub type Ledger = LedgerServiceClient<Channel>;
 
-const CONNECT: Duration = Duration::from_secs(1);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// A node that is stopped does not answer; another one may.
-const CALL: Duration = Duration::from_secs(4);
+const CALL_TIMEOUT: Duration = Duration::from_secs(4);
 /// Between two answers on a stream.
-const STREAM: Duration = Duration::from_secs(20);
-/// So long an entry may be handed in again.
+const STREAM_TIMEOUT: Duration = Duration::from_secs(20);
+/// So long an entry may be submitted again.
 const LIFETIME: Duration = Duration::from_secs(3_600);
 /// Until a node is tried again that did not take an entry.
-const PAUSE: Duration = Duration::from_millis(10);
+const RETRY_DELAY: Duration = Duration::from_millis(10);
 
-/// Who hands in, and to whom.
+/// An author with connections to all nodes.
 #[derive(Debug, Clone)]
 pub struct Client {
     pub chain: Chain,
@@ -45,7 +45,7 @@ pub struct Client {
 
 fn connect(at: SocketAddr) -> anyhow::Result<Ledger> {
     let endpoint = Endpoint::from_shared(format!("http://{at}"))?;
-    let channel = endpoint.connect_timeout(CONNECT).connect_lazy();
+    let channel = endpoint.connect_timeout(CONNECT_TIMEOUT).connect_lazy();
     Ok(LedgerServiceClient::new(channel))
 }
 
@@ -75,15 +75,15 @@ impl Client {
     }
 
     /// A new entry, and what will be promised of it: the place is not known yet.
-    pub fn entry(&self, dice: &Dice) -> (v1::SignedEntry, Told) {
-        self.entry_with(dice, "chaos")
+    pub fn entry(&self, rng: &Rng) -> (v1::SignedEntry, Ack) {
+        self.entry_with(rng, "chaos")
     }
 
-    /// The same, with this text in all its fields that take one.
-    pub fn entry_with(&self, dice: &Dice, text: &str) -> (v1::SignedEntry, Told) {
+    /// A new entry with this text in all its fields that take one.
+    pub fn entry_with(&self, rng: &Rng, text: &str) -> (v1::SignedEntry, Ack) {
         let mut nonce = [0; 16];
-        nonce[..8].copy_from_slice(&dice.next().to_be_bytes());
-        nonce[8..].copy_from_slice(&dice.next().to_be_bytes());
+        nonce[..8].copy_from_slice(&rng.next().to_be_bytes());
+        nonce[8..].copy_from_slice(&rng.next().to_be_bytes());
         let document = hash::plain(&nonce);
         let body = v1::Evidence {
             hash: document.to_bytes(),
@@ -100,51 +100,51 @@ impl Client {
             body: canonical::encode(&body),
         };
         let signed = entry::compose(&self.chain.id, draft, &self.author, &[]);
-        let told = Told {
+        let ack = Ack {
             id: hash::plain(&signed.envelope),
             signed_hash: entry::signed_hash(&signed.envelope, &signed.signatures),
             document,
             leaf_index: 0,
             height: 0,
         };
-        (signed, told)
+        (signed, ack)
     }
 
-    /// Hands one entry in at `raft_id`. `Err`: no promise was made, and why.
-    pub async fn hand_in(
+    /// Submits one entry at `raft_id`. `Err`: no promise was made, and why.
+    pub async fn submit(
         &self,
         raft_id: u64,
         signed: &v1::SignedEntry,
-        told: Told,
+        ack: Ack,
         wait_for: v1::WaitFor,
         oracle: &Oracle,
-    ) -> anyhow::Result<Result<Told, String>> {
+    ) -> anyhow::Result<Result<Ack, String>> {
         let mut request = tonic::Request::new(v1::SubmitEntryRequest {
             entry: canonical::encode(signed),
             wait_for: wait_for.into(),
         });
-        request.set_timeout(CALL);
+        request.set_timeout(CALL_TIMEOUT);
         let mut ledger = self.ledger(raft_id)?;
-        let status = match tokio::time::timeout(CALL, ledger.submit_entry(request)).await {
+        let status = match tokio::time::timeout(CALL_TIMEOUT, ledger.submit_entry(request)).await {
             Ok(Ok(answer)) => answer.into_inner().status.unwrap_or_default(),
-            Ok(Err(rejected)) => return Ok(Err(said(&rejected))),
-            Err(_) => return Ok(Err(format!("no answer in {CALL:?}"))),
+            Ok(Err(rejected)) => return Ok(Err(describe(&rejected))),
+            Err(_) => return Ok(Err(format!("no answer in {CALL_TIMEOUT:?}"))),
         };
-        let told = promised(raft_id, &status, told, oracle);
+        let ack = record_ack(raft_id, &status, ack, oracle);
         let enough =
             wait_for != v1::WaitFor::Certified || status.state() == v1::EntryState::Certified;
-        Ok(match told {
-            Some(told) if enough => Ok(told),
+        Ok(match ack {
+            Some(ack) if enough => Ok(ack),
             _ => Err(format!("it is {:?}", status.state())),
         })
     }
 
-    /// Hands many entries in over one stream; how many were promised, from the first on, and why
+    /// Submits many entries over one stream; how many were promised, from the first on, and why
     /// it ended before all were.
     pub async fn stream(
         &self,
         raft_id: u64,
-        entries: &[(v1::SignedEntry, Told)],
+        entries: &[(v1::SignedEntry, Ack)],
         oracle: Option<&Oracle>,
     ) -> anyhow::Result<(usize, Option<String>)> {
         let requests: Vec<_> = entries
@@ -157,22 +157,22 @@ impl Client {
         let mut ledger = self.ledger(raft_id)?;
         let mut done = 0;
         let call = ledger.submit_entries(tokio_stream::iter(requests));
-        let mut answers = match tokio::time::timeout(STREAM, call).await {
+        let mut answers = match tokio::time::timeout(STREAM_TIMEOUT, call).await {
             Ok(Ok(answers)) => answers.into_inner(),
-            Ok(Err(rejected)) => return Ok((done, Some(said(&rejected)))),
-            Err(_) => return Ok((done, Some(format!("no answer in {STREAM:?}")))),
+            Ok(Err(rejected)) => return Ok((done, Some(describe(&rejected)))),
+            Err(_) => return Ok((done, Some(format!("no answer in {STREAM_TIMEOUT:?}")))),
         };
         while done < entries.len() {
-            let status = match tokio::time::timeout(STREAM, answers.message()).await {
+            let status = match tokio::time::timeout(STREAM_TIMEOUT, answers.message()).await {
                 Ok(Ok(Some(answer))) => answer.status.unwrap_or_default(),
                 Ok(Ok(None)) => return Ok((done, Some("the stream ended".to_owned()))),
-                Ok(Err(rejected)) => return Ok((done, Some(said(&rejected)))),
-                Err(_) => return Ok((done, Some(format!("no answer in {STREAM:?}")))),
+                Ok(Err(rejected)) => return Ok((done, Some(describe(&rejected)))),
+                Err(_) => return Ok((done, Some(format!("no answer in {STREAM_TIMEOUT:?}")))),
             };
-            let told = entries[done].1;
+            let ack = entries[done].1;
             let kept = match oracle {
-                Some(oracle) => promised(raft_id, &status, told, oracle).is_some(),
-                None => promise(&status),
+                Some(oracle) => record_ack(raft_id, &status, ack, oracle).is_some(),
+                None => is_acknowledged(&status),
             };
             if !kept {
                 return Ok((done, Some(format!("it is {:?}", status.state()))));
@@ -182,54 +182,54 @@ impl Client {
         Ok((done, None))
     }
 
-    /// Hands entries in, one after another, each at one node after another until it is promised.
+    /// Submits entries, one after another, each at one node after another until it is promised.
     /// Ends when dropped.
-    pub async fn write(self, dice: Dice, oracle: Oracle, pause: u64) -> anyhow::Result<()> {
+    pub async fn write(self, rng: Rng, oracle: Oracle, pause: u64) -> anyhow::Result<()> {
         let ids: Vec<u64> = self.nodes.iter().map(|(id, _, _)| *id).collect();
-        let mut last: Option<Told> = None;
+        let mut last: Option<Ack> = None;
         loop {
-            let (signed, told) = self.entry(&dice);
-            let wait_for = match dice.below(3) {
+            let (signed, ack) = self.entry(&rng);
+            let wait_for = match rng.below(3) {
                 0 => v1::WaitFor::Certified,
                 _ => v1::WaitFor::Committed,
             };
-            let told = loop {
-                let id = *dice.pick(&ids).context("no nodes")?;
-                match self.hand_in(id, &signed, told, wait_for, &oracle).await? {
+            let ack = loop {
+                let id = *rng.pick(&ids).context("no nodes")?;
+                match self.submit(id, &signed, ack, wait_for, &oracle).await? {
                     // One in eight is asked again elsewhere: one place, one answer.
-                    Ok(told) if dice.below(8) > 0 => break told,
+                    Ok(ack) if rng.below(8) > 0 => break ack,
                     Ok(_) => {}
-                    Err(_) => sleep(PAUSE).await,
+                    Err(_) => sleep(RETRY_DELAY).await,
                 }
             };
-            if let Some(before) = last.replace(told)
-                && before.leaf_index >= told.leaf_index
+            if let Some(before) = last.replace(ack)
+                && before.leaf_index >= ack.leaf_index
             {
-                oracle.contradict(format!("{before:?} was promised before {told:?}"));
+                oracle.record_violation(format!("{before:?} was promised before {ack:?}"));
             }
-            sleep(dice.millis(pause)).await;
+            sleep(rng.millis(pause)).await;
         }
     }
 
-    /// Hands in one new entry at `ids` in turn until it is certified; how long that took.
+    /// Submits one new entry at `ids` in turn until it is certified; how long that took.
     pub async fn certified(
         &self,
         ids: &[u64],
-        dice: &Dice,
+        rng: &Rng,
         oracle: &Oracle,
-        patience: Duration,
+        timeout: Duration,
     ) -> anyhow::Result<Duration> {
         let began = Instant::now();
-        let (signed, told) = self.entry(dice);
+        let (signed, ack) = self.entry(rng);
         for id in ids.iter().cycle() {
             let wait_for = v1::WaitFor::Certified;
-            match self.hand_in(*id, &signed, told, wait_for, oracle).await? {
+            match self.submit(*id, &signed, ack, wait_for, oracle).await? {
                 Ok(_) => return Ok(began.elapsed()),
-                Err(reason) if began.elapsed() > patience => bail!(
-                    "nothing was certified at the nodes {ids:?} in {patience:?}; \
+                Err(reason) if began.elapsed() > timeout => bail!(
+                    "nothing was certified at the nodes {ids:?} in {timeout:?}; \
                      last, node {id}: {reason}"
                 ),
-                Err(_) => sleep(PAUSE).await,
+                Err(_) => sleep(RETRY_DELAY).await,
             }
         }
         bail!("no node to write at")
@@ -237,28 +237,28 @@ impl Client {
 }
 
 /// What a client may build on from now on, if the answer says so.
-fn promised(raft_id: u64, status: &v1::EntryStatus, told: Told, oracle: &Oracle) -> Option<Told> {
-    let told = Told {
+fn record_ack(raft_id: u64, status: &v1::EntryStatus, ack: Ack, oracle: &Oracle) -> Option<Ack> {
+    let ack = Ack {
         leaf_index: status.leaf_index,
         height: status.height,
-        ..told
+        ..ack
     };
     if status.state() == v1::EntryState::Rejected {
         let reason = status.reason();
-        oracle.contradict(format!("node {raft_id} rejected a valid entry: {reason:?}"));
+        oracle.record_violation(format!("node {raft_id} rejected a valid entry: {reason:?}"));
     }
-    promise(status).then(|| {
-        oracle.tell(told, status.state() == v1::EntryState::Certified);
-        told
+    is_acknowledged(status).then(|| {
+        oracle.record(ack, status.state() == v1::EntryState::Certified);
+        ack
     })
 }
 
-fn promise(status: &v1::EntryStatus) -> bool {
+fn is_acknowledged(status: &v1::EntryStatus) -> bool {
     let state = status.state();
     matches!(state, v1::EntryState::Committed | v1::EntryState::Certified)
 }
 
-fn said(rejected: &Status) -> String {
+fn describe(rejected: &Status) -> String {
     format!("{:?}: {}", rejected.code(), rejected.message())
 }
 

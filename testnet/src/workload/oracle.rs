@@ -1,4 +1,4 @@
-//! Records what clients were told, and checks it at the end.
+//! Records what was acknowledged to clients, and checks it at the end.
 //!
 //! The answers "committed" and "certified" are promises. At the end, every node must show the entry
 //! at the promised position, with a proof against its certified checkpoint. The listed entries must
@@ -21,9 +21,9 @@ use crate::workload::client::Ledger;
 /// Most that one call lists or proves.
 const PAGE: u32 = 1_000;
 
-/// A promise.
+/// An entry that a node acknowledged, and its position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Told {
+pub struct Ack {
     pub id: Hash,
     pub signed_hash: Hash,
     /// The document that the entry is evidence of.
@@ -34,70 +34,81 @@ pub struct Told {
 
 /// All promises so far. Clones share them.
 #[derive(Debug, Clone)]
-pub struct Oracle(Arc<Mutex<Heard>>);
+pub struct Oracle(Arc<Mutex<History>>);
 
 #[derive(Debug)]
-struct Heard {
-    told: HashMap<Hash, Told>,
-    contradictions: Vec<String>,
+struct History {
+    acks: HashMap<Hash, Ack>,
+    violations: Vec<String>,
     certified: Instant,
     longest_gap: Duration,
 }
 
 impl Oracle {
     pub fn new() -> Oracle {
-        Oracle(Arc::new(Mutex::new(Heard {
-            told: HashMap::new(),
-            contradictions: Vec::new(),
+        Oracle(Arc::new(Mutex::new(History {
+            acks: HashMap::new(),
+            violations: Vec::new(),
             certified: Instant::now(),
             longest_gap: Duration::ZERO,
         })))
     }
 
-    fn heard(&self) -> MutexGuard<'_, Heard> {
+    fn history(&self) -> MutexGuard<'_, History> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A client was told so.
-    pub fn tell(&self, told: Told, certified: bool) {
-        let heard = &mut *self.heard();
-        let before = *heard.told.entry(told.id).or_insert(told);
-        if before != told {
-            let what = format!("one entry, two answers: {before:?}, later {told:?}");
-            heard.contradictions.push(what);
+    /// Records an acknowledgement.
+    pub fn record(&self, ack: Ack, certified: bool) {
+        let history = &mut *self.history();
+        let before = *history.acks.entry(ack.id).or_insert(ack);
+        if before != ack {
+            let what = format!("one entry, two answers: {before:?}, later {ack:?}");
+            history.violations.push(what);
         }
         if certified {
-            heard.longest_gap = heard.longest_gap.max(heard.certified.elapsed());
-            heard.certified = Instant::now();
+            history.longest_gap = history.longest_gap.max(history.certified.elapsed());
+            history.certified = Instant::now();
         }
     }
 
-    /// A client was told what must never be said.
-    pub fn contradict(&self, what: String) {
-        self.heard().contradictions.push(what);
+    /// Records an answer that a node must never give.
+    pub fn record_violation(&self, what: String) {
+        self.history().violations.push(what);
     }
 
     pub fn acknowledged(&self) -> usize {
-        self.heard().told.len()
+        self.history().acks.len()
     }
 
-    pub fn all(&self) -> Vec<Told> {
-        self.heard().told.values().copied().collect()
+    /// The highest block with an acknowledged entry.
+    pub fn height(&self) -> u64 {
+        let history = self.history();
+        history
+            .acks
+            .values()
+            .map(|ack| ack.height)
+            .max()
+            .unwrap_or(0)
+    }
+
+    pub fn all(&self) -> Vec<Ack> {
+        self.history().acks.values().copied().collect()
     }
 
     /// When something was last certified.
     pub fn last_certified(&self) -> Instant {
-        self.heard().certified
+        self.history().certified
     }
 
     /// The longest time without a certified write.
     pub fn longest_gap(&self) -> Duration {
-        self.heard().longest_gap
+        self.history().longest_gap
     }
 
     /// Fails if answers contradicted each other.
     pub fn consistent(&self) -> anyhow::Result<()> {
-        match self.heard().contradictions.first() {
+        match self.history().violations.first() {
             None => Ok(()),
             Some(first) => bail!("{first}"),
         }
@@ -105,7 +116,7 @@ impl Oracle {
 }
 
 /// Checks everything that one node shows against the promises. The hashes of its headers.
-pub async fn check(ledger: &mut Ledger, chain: &Chain, told: &[Told]) -> anyhow::Result<Vec<Hash>> {
+pub async fn check(ledger: &mut Ledger, chain: &Chain, acks: &[Ack]) -> anyhow::Result<Vec<Hash>> {
     let request = v1::GetCheckpointRequest::default();
     let answer = ledger.get_checkpoint(request).await?.into_inner();
     let newest = certified(chain, answer.checkpoint.as_ref())?;
@@ -120,19 +131,17 @@ pub async fn check(ledger: &mut Ledger, chain: &Chain, told: &[Told]) -> anyhow:
         TreeId::LEDGER.hash().root_of(&leaves) == *newest.log_root(),
         "the listed entries are not the leaves under the log's root"
     );
-    for promise in told {
-        let at = usize::try_from(promise.leaf_index)?;
-        let entry = listed
-            .get(at)
-            .with_context(|| format!("lost: {promise:?}"))?;
+    for ack in acks {
+        let at = usize::try_from(ack.leaf_index)?;
+        let entry = listed.get(at).with_context(|| format!("lost: {ack:?}"))?;
         let signed = entry.entry.clone().unwrap_or_default();
         let found = entry::signed_hash(&signed.envelope, &signed.signatures);
         ensure!(
-            found == promise.signed_hash && entry.height == promise.height,
-            "another entry stands in the place of {promise:?}"
+            found == ack.signed_hash && entry.height == ack.height,
+            "another entry stands in the place of {ack:?}"
         );
     }
-    for some in told.chunks(PAGE as usize) {
+    for some in acks.chunks(PAGE as usize) {
         prove(ledger, chain, some, &leaves).await?;
     }
     headers(ledger, chain).await
@@ -184,22 +193,22 @@ fn leaves(listed: &[v1::Entry]) -> Vec<Hash> {
 async fn prove(
     ledger: &mut Ledger,
     chain: &Chain,
-    told: &[Told],
+    acks: &[Ack],
     leaves: &[Hash],
 ) -> anyhow::Result<()> {
-    let leaf_indexes = told.iter().map(|promise| promise.leaf_index).collect();
+    let leaf_indexes = acks.iter().map(|ack| ack.leaf_index).collect();
     let request = v1::BatchGetInclusionProofsRequest { leaf_indexes };
     let answer = ledger.batch_get_inclusion_proofs(request).await?;
     let answer = answer.into_inner();
     let newest = certified(chain, answer.checkpoint.as_ref())?;
-    ensure!(answer.proofs.len() == told.len(), "proofs are missing");
-    for (promise, proof) in told.iter().zip(&answer.proofs) {
-        let (at, size) = (promise.leaf_index, newest.header().tree_size);
+    ensure!(answer.proofs.len() == acks.len(), "proofs are missing");
+    for (ack, proof) in acks.iter().zip(&answer.proofs) {
+        let (at, size) = (ack.leaf_index, newest.header().tree_size);
         let path = log::read_path(&proof.path)?;
         let leaf = leaves.get(usize::try_from(at)?).context("no such leaf")?;
         let with = TreeId::LEDGER.hash();
         with.verify_inclusion(leaf, at, size, &path, newest.log_root())
-            .with_context(|| format!("no proof of {promise:?}"))?;
+            .with_context(|| format!("no proof of {ack:?}"))?;
     }
     Ok(())
 }

@@ -6,11 +6,11 @@ use std::time::Duration;
 
 /// SplitMix64.
 #[derive(Debug)]
-pub struct Dice(Cell<u64>);
+pub struct Rng(Cell<u64>);
 
-impl Dice {
-    pub fn new(seed: u64) -> Dice {
-        Dice(Cell::new(seed))
+impl Rng {
+    pub fn new(seed: u64) -> Rng {
+        Rng(Cell::new(seed))
     }
 
     pub fn next(&self) -> u64 {
@@ -35,8 +35,8 @@ impl Dice {
         Duration::from_millis(self.below(below))
     }
 
-    /// Dice of its own.
-    pub fn fork(&self) -> Dice {
-        Dice::new(self.next())
+    /// An independent generator, seeded from this one.
+    pub fn fork(&self) -> Rng {
+        Rng::new(self.next())
     }
 }

@@ -11,7 +11,7 @@ use futures::StreamExt;
 use tonic_health::pb::health_client::HealthClient;
 use tonic_health::pb::{HealthCheckRequest, health_check_response::ServingStatus};
 
-use super::{Cluster, PATIENCE};
+use super::{Cluster, TIMEOUT};
 
 /// The services that a listener names, by one version of reflection. The versions' types differ by name only.
 macro_rules! reflected {
@@ -93,7 +93,7 @@ impl Cluster {
                     return;
                 }
             }
-            assert!(began.elapsed() < PATIENCE, "{answer:?}\n{}", self.log(id));
+            assert!(began.elapsed() < TIMEOUT, "{answer:?}\n{}", self.log(id));
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }

@@ -14,7 +14,7 @@ use futures::StreamExt;
 use tonic::Status;
 use tonic::transport::{Channel, Endpoint};
 
-use super::{Cluster, PATIENCE, REGION, author, index};
+use super::{Cluster, REGION, TIMEOUT, author, index};
 
 pub fn now_ms() -> u64 {
     let since = std::time::SystemTime::now()
@@ -41,7 +41,7 @@ pub fn order_to_yellow(codes: &[[u8; 32]]) -> v1::StatusOrder {
     }
 }
 
-async fn hand_in(
+async fn submit_entry(
     ledger: &mut LedgerServiceClient<Channel>,
     entry: &v1::SignedEntry,
     wait_for: v1::WaitFor,
@@ -92,7 +92,7 @@ impl Cluster {
     pub async fn leader(&self) -> u8 {
         let began = Instant::now();
         loop {
-            assert!(began.elapsed() < PATIENCE, "no leader");
+            assert!(began.elapsed() < TIMEOUT, "no leader");
             let running = (1..).zip(&self.nodes);
             for (id, _) in running.filter(|(_, node)| node.process.is_some()) {
                 let leader = self.status(id).await.leader;
@@ -142,7 +142,7 @@ impl Cluster {
     }
 
     pub async fn submit(&self, id: u8, entry: v1::SignedEntry) -> Result<v1::EntryStatus, Status> {
-        hand_in(&mut self.ledger(id).await, &entry, v1::WaitFor::Certified).await
+        submit_entry(&mut self.ledger(id).await, &entry, v1::WaitFor::Certified).await
     }
 
     /// Submits until the entry is committed; no certificate is waited for.
@@ -150,9 +150,9 @@ impl Cluster {
         let began = Instant::now();
         loop {
             let mut ledger = self.ledger(id).await;
-            match hand_in(&mut ledger, &entry, v1::WaitFor::Committed).await {
+            match submit_entry(&mut ledger, &entry, v1::WaitFor::Committed).await {
                 Ok(status) if status.height > 0 => return status,
-                answer => assert!(began.elapsed() < PATIENCE, "{answer:?}"),
+                answer => assert!(began.elapsed() < TIMEOUT, "{answer:?}"),
             }
         }
     }
@@ -166,7 +166,7 @@ impl Cluster {
                 Ok(status) if status.state() == v1::EntryState::Certified => {
                     return answer.unwrap();
                 }
-                _ => assert!(began.elapsed() < PATIENCE, "{answer:?}"),
+                _ => assert!(began.elapsed() < TIMEOUT, "{answer:?}"),
             }
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
@@ -254,7 +254,7 @@ impl Client {
         let mut ledger = LedgerServiceClient::connect(address)
             .await
             .map_err(|error| Status::unavailable(error.to_string()))?;
-        let status = hand_in(&mut ledger, &entry, v1::WaitFor::Certified).await?;
+        let status = submit_entry(&mut ledger, &entry, v1::WaitFor::Certified).await?;
         match status.state() {
             v1::EntryState::Certified => Ok(status),
             state => Err(Status::deadline_exceeded(format!("{state:?}"))),

@@ -8,7 +8,7 @@ use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 
 use super::keys::{member, office};
-use super::{Cluster, Node, PATIENCE, free_address, now_ms};
+use super::{Cluster, Node, TIMEOUT, free_address, now_ms};
 
 /// Stands in the configuration of a node that is no member yet.
 const JOINING: &str = "joining = true\n";
@@ -89,7 +89,7 @@ impl Cluster {
             let answer = self.ledger(id).await.get_epoch_changes(request).await;
             let changes = answer.unwrap().into_inner().epoch_changes;
             self.epochs.lock().unwrap().extend_all(&changes).unwrap();
-            assert!(began.elapsed() < PATIENCE, "epoch {epoch} never came");
+            assert!(began.elapsed() < TIMEOUT, "epoch {epoch} never came");
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }
@@ -105,7 +105,7 @@ impl Cluster {
             if certified.header().epoch == epoch {
                 return certified.signers().map(|member| member.raft_id).collect();
             }
-            assert!(began.elapsed() < PATIENCE, "no checkpoint of epoch {epoch}");
+            assert!(began.elapsed() < TIMEOUT, "no checkpoint of epoch {epoch}");
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }

@@ -25,7 +25,7 @@ pub use nodes::{INSTALLED, PURGED, free_address, run_to_end};
 
 use keys::{genesis, secret, write_key};
 
-const PATIENCE: Duration = Duration::from_secs(40);
+const TIMEOUT: Duration = Duration::from_secs(40);
 
 struct Node {
     config: PathBuf,
@@ -159,7 +159,7 @@ impl Cluster {
     }
 
     /// Where a node listens for the others.
-    pub fn listens(&self, id: u8) -> SocketAddr {
+    pub fn peer_address(&self, id: u8) -> SocketAddr {
         self.nodes[index(id)].listen
     }
 

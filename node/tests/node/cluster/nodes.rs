@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-use super::{Cluster, PATIENCE, index};
+use super::{Cluster, TIMEOUT, index};
 
 /// What a node logs when it took a state from another one,
 pub const INSTALLED: &str = "a snapshot of the state was installed";
@@ -75,7 +75,7 @@ impl Cluster {
             }
             let process = self.nodes[index(id)].process.as_mut().unwrap();
             let ended = process.try_wait().unwrap();
-            assert!(ended.is_none() && began.elapsed() < PATIENCE, "{text}");
+            assert!(ended.is_none() && began.elapsed() < TIMEOUT, "{text}");
             std::thread::sleep(Duration::from_millis(20));
         }
     }
@@ -84,11 +84,11 @@ impl Cluster {
         fs::read_to_string(&self.nodes[index(id)].log).unwrap()
     }
 
-    /// Waits until the node has said `words`.
-    pub async fn says(&self, id: u8, words: &str) {
+    /// Waits until the node has said `text`.
+    pub async fn wait_for_log(&self, id: u8, text: &str) {
         let began = Instant::now();
-        while !self.log(id).contains(words) {
-            assert!(began.elapsed() < PATIENCE, "{}", self.log(id));
+        while !self.log(id).contains(text) {
+            assert!(began.elapsed() < TIMEOUT, "{}", self.log(id));
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
@@ -124,7 +124,7 @@ impl Cluster {
         rustix::process::kill_process(pid, rustix::process::Signal::TERM).unwrap();
         let began = Instant::now();
         while process.try_wait().unwrap().is_none() {
-            if began.elapsed() > PATIENCE {
+            if began.elapsed() > TIMEOUT {
                 process.kill().unwrap();
             }
             std::thread::sleep(Duration::from_millis(20));

@@ -19,9 +19,9 @@ use crate::harness::cairn::{Answer, Cairn, Field, args};
 use crate::harness::cluster::Cluster;
 
 /// Between two looks at the leader's log.
-const LOOK: Duration = Duration::from_millis(2);
+const POLL_INTERVAL: Duration = Duration::from_millis(2);
 /// A publication that shows nothing within this time does not run.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// What happened to the leader.
 #[derive(Debug, Serialize)]
@@ -82,10 +82,10 @@ async fn kill(cluster: &mut Cluster, done: &Cell<bool>) -> anyhow::Result<Crash>
     let needed = cluster.needs_all()?;
     let mut size = before;
     while size == before && !done.get() {
-        if began.elapsed() > PATIENCE {
-            bail!("no results were recorded in {PATIENCE:?}");
+        if began.elapsed() > TIMEOUT {
+            bail!("no results were recorded in {TIMEOUT:?}");
         }
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
         size = watched.status().await?.tree_size;
     }
     cluster.kill(leader)?;
@@ -101,10 +101,10 @@ async fn kill(cluster: &mut Cluster, done: &Cell<bool>) -> anyhow::Result<Crash>
         if certified && status.term > then.term && status.leader != 0 {
             break status.leader;
         }
-        if began.elapsed() > PATIENCE {
-            bail!("nothing was certified in {PATIENCE:?} after the leader was killed: {status:?}");
+        if began.elapsed() > TIMEOUT {
+            bail!("nothing was certified in {TIMEOUT:?} after the leader was killed: {status:?}");
         }
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     };
     Ok(Crash {
         killed: leader,

@@ -44,7 +44,7 @@ pub async fn run(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Drawn
     let detail = "the organiser and the notary signed its rules";
     demo.scene.steps.done_since("lottery opened", detail, began);
 
-    let mut register = demo.scene.desks.register(&id);
+    let mut register = demo.scene.commands.register(&id);
     if let Some(seed) = &demo.seed {
         let path = demo.scene.layout.lottery("salts.seed");
         std::fs::write(&path, hex::encode(seed.derive("salts"))).context("salts.seed")?;
@@ -68,7 +68,11 @@ pub async fn run(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Drawn
     demo.scene
         .steps
         .start("freezing the roster, rolling the dice");
-    let frozen = demo.scene.cairn.run(demo.scene.desks.freeze(&id)).await?;
+    let frozen = demo
+        .scene
+        .cairn
+        .run(demo.scene.commands.freeze(&id))
+        .await?;
     Field(&frozen, "roster_root").is(roster_root.as_str())?;
     demo.remember("the freeze", &frozen)?;
     let digits = dice(demo, &id).await?;
@@ -109,7 +113,7 @@ pub async fn run(demo: &mut Demo, cluster: &mut Cluster) -> anyhow::Result<Drawn
 
     let began = Instant::now();
     demo.scene.steps.start("the notary certifies");
-    let certify = demo.scene.desks.certify(&id)?;
+    let certify = demo.scene.commands.certify(&id)?;
     let certified = demo.scene.cairn.run(certify).await?;
     demo.remember("the notary's certificate", &certified)?;
     demo.scene.steps.done_since(
@@ -139,7 +143,7 @@ async fn open(demo: &mut Demo) -> anyhow::Result<String> {
     };
     let path = demo.scene.layout.lottery("rules.toml");
     rules.write(&path)?;
-    let mut open = demo.scene.desks.open(&path);
+    let mut open = demo.scene.commands.open(&path);
     if let Some(seed) = &demo.seed {
         let nonce = hex::encode(&seed.derive("the opening's nonce")[..16]);
         open.extend(args![
@@ -163,14 +167,14 @@ async fn dice(demo: &mut Demo, id: &str) -> anyhow::Result<String> {
         .take(DICE)
         .collect();
     let digits = digits.join(",");
-    let roll = demo.scene.desks.dice(id, &digits)?;
+    let roll = demo.scene.commands.dice(id, &digits)?;
     let rolled = demo.scene.cairn.run(roll).await?;
     demo.remember("the dice", &rolled)?;
     Ok(digits)
 }
 
 async fn beacon(demo: &Demo, id: &str) -> anyhow::Result<(Value, Duration)> {
-    let mut command = demo.scene.desks.beacon(id);
+    let mut command = demo.scene.commands.beacon(id);
     if demo.seed.is_some() {
         command.extend(args!["--early"]);
     }
@@ -183,7 +187,7 @@ async fn publish(
     cluster: &mut Cluster,
     id: &str,
 ) -> anyhow::Result<Option<Crash>> {
-    let command = demo.scene.desks.publish(id);
+    let command = demo.scene.commands.publish(id);
     let kill = demo.options.kill_leader;
     let what = match kill {
         false => "publishing the winners",
@@ -196,7 +200,7 @@ async fn publish(
     } else {
         (demo.scene.cairn.timed(command).await?, None)
     };
-    Field(&published.value, "complete").holds()?;
+    Field(&published.value, "complete").is_true()?;
     let winners = demo.options.winners.min(demo.options.applicants);
     Field(&published.value, "winners_published").is(winners)?;
     let detail = format!(

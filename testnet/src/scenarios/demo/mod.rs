@@ -20,7 +20,7 @@ use anyhow::{Context as _, anyhow, bail};
 use clap::Args;
 
 use crate::harness::cairn::Cairn;
-use crate::harness::cluster::{self, Cluster, Ending};
+use crate::harness::cluster::{self, Cluster, Exit};
 use crate::harness::institutions;
 use crate::harness::keys::Seed;
 use crate::harness::layout::{Layout, bytes_below};
@@ -138,11 +138,11 @@ async fn prepare(
     let began = Instant::now();
     steps.start("keys and genesis");
     let ports = ports::choose(institutions.len())?;
-    let fixed = plan::Fixed {
+    let overrides = plan::Overrides {
         seed: seed.as_ref(),
         ..Default::default()
     };
-    let plan = plan::prepare(layout, &cairn, &institutions, ports, fixed).await?;
+    let plan = plan::prepare(layout, &cairn, &institutions, ports, overrides).await?;
     let detail = format!("for {} institutions and their offices", institutions.len());
     steps.done_since("keys and genesis", detail, began);
 
@@ -187,15 +187,15 @@ async fn end(
     mut report: Report,
 ) -> anyhow::Result<()> {
     let layout = demo.scene.layout.clone();
-    let mut endings: Vec<Ending> = Vec::new();
+    let mut exits: Vec<Exit> = Vec::new();
     if demo.options.keep {
-        cluster.leave();
+        cluster.detach();
     } else {
         let began = Instant::now();
         demo.scene.steps.start("stopping the nodes");
-        endings = cluster.stop_all().await?;
-        let clean = endings.iter().filter(|(_, code)| *code == Some(0)).count();
-        let detail = format!("{clean} of {} nodes shut down cleanly", endings.len());
+        exits = cluster.stop_all().await?;
+        let clean = exits.iter().filter(|(_, code)| *code == Some(0)).count();
+        let detail = format!("{clean} of {} nodes shut down cleanly", exits.len());
         demo.scene.steps.done_since("stopped", detail, began);
     }
     let first = cluster.plan.nodes.first().map_or(1, |node| node.raft_id);
@@ -205,10 +205,7 @@ async fn end(
     report.steps = demo.scene.steps.all().to_vec();
     let json = serde_json::to_vec_pretty(&report)?;
     std::fs::write(layout.report(), json).context("demo.json")?;
-    let unclean: Vec<_> = endings
-        .iter()
-        .filter(|(_, code)| *code != Some(0))
-        .collect();
+    let unclean: Vec<_> = exits.iter().filter(|(_, code)| *code != Some(0)).collect();
     if !unclean.is_empty() {
         let nodes = layout.root().join("nodes");
         bail!(
@@ -222,7 +219,7 @@ async fn end(
     summary::print(&report, &layout);
     if demo.options.keep {
         println!("\nThe nodes keep running.\n");
-        manage::print_use(&layout, programs, &cluster.plan, Some(&report.a_code));
+        manage::print_usage(&layout, programs, &cluster.plan, Some(&report.a_code));
     } else {
         summary::print_next_commands(&report, &layout, programs);
     }

@@ -70,7 +70,7 @@ pub async fn run(demo: &mut Demo, cluster: &Cluster, drawn: &Drawn) -> anyhow::R
     let urls = [demo.scene.layout.operators_url(auditor.raft_id)];
     let replay = outsider.online(&urls, &demo.scene.plan.chain_id);
     let replayed = replay.timed(args!["audit", "replay"]).await?;
-    Field(&replayed.value, "ok").holds()?;
+    Field(&replayed.value, "ok").is_true()?;
     let detail = format!(
         "an auditor gets the same {} blocks",
         replayed.value["blocks"]
@@ -129,11 +129,11 @@ async fn gather(demo: &Demo, outsider: &Cairn, drawn: &Drawn) -> anyhow::Result<
         ("a green code", kept("code-green.proof")),
         ("the absence of a code", kept("code-unknown.proof")),
     ];
-    let standings = standings(demo, &drawn.id).await?;
-    files.extend(standings.iter().map(|s| (s.what, s.proof.clone())));
+    let applicants = applicant_proofs(demo, &drawn.id).await?;
+    files.extend(applicants.iter().map(|s| (s.what, s.proof.clone())));
     let asking = began.elapsed();
     let began = Instant::now();
-    let proofs = offline(demo, outsider, &files, &standings).await?;
+    let proofs = offline(demo, outsider, &files, &applicants).await?;
     Ok(Gathered {
         proofs,
         asking,
@@ -145,7 +145,7 @@ async fn recompute(demo: &Demo, outsider: &Cairn, drawn: &Drawn) -> anyhow::Resu
     let outsider = outsider.online(&demo.scene.plan.urls(), &demo.scene.plan.chain_id);
     let command = args!["lottery", "recompute", drawn.id];
     let recomputed = outsider.timed(command).await?;
-    Field(&recomputed.value, "ok").holds()?;
+    Field(&recomputed.value, "ok").is_true()?;
     Field(&recomputed.value, "rows").is(demo.options.applicants)?;
     Field(&recomputed.value, "seed").is(drawn.seed.as_str())?;
     Ok(recomputed)
@@ -166,7 +166,7 @@ async fn fetch_lottery(demo: &Demo, id: &str) -> anyhow::Result<PathBuf> {
 }
 
 /// One applicant's proof, and the slip that only they have.
-struct Standing {
+struct ApplicantProof {
     what: &'static str,
     lottery_id: String,
     serial: u64,
@@ -175,7 +175,7 @@ struct Standing {
     slip: PathBuf,
 }
 
-impl Standing {
+impl ApplicantProof {
     /// Fails unless the answer of `cairn proof verify` states this row and its result.
     fn check_answer(&self, answer: &Value) -> anyhow::Result<()> {
         // Numbers begin with 1, serials with 0.
@@ -200,8 +200,8 @@ impl Standing {
 }
 
 /// The first applicants who won and who did not.
-async fn standings(demo: &Demo, id: &str) -> anyhow::Result<Vec<Standing>> {
-    let mut found: Vec<Standing> = Vec::new();
+async fn applicant_proofs(demo: &Demo, id: &str) -> anyhow::Result<Vec<ApplicantProof>> {
+    let mut found: Vec<ApplicantProof> = Vec::new();
     let receipts = demo.scene.layout.lottery("receipts.csv");
     let file = fs::File::open(&receipts).context("receipts.csv")?;
     let mut lines = BufReader::new(file).lines();
@@ -224,7 +224,7 @@ async fn standings(demo: &Demo, id: &str) -> anyhow::Result<Vec<Standing>> {
             true => ("an applicant who won", "winner"),
             false => ("an applicant who did not win", "not-won"),
         };
-        if found.iter().any(|standing| standing.won == won) {
+        if found.iter().any(|applicant| applicant.won == won) {
             continue;
         }
         let kept = demo.scene.layout.proof(&format!("{name}-slip.csv"));
@@ -240,7 +240,7 @@ async fn standings(demo: &Demo, id: &str) -> anyhow::Result<Vec<Standing>> {
             proof
         ];
         demo.scene.cairn.run(get).await?;
-        found.push(Standing {
+        found.push(ApplicantProof {
             what,
             lottery_id: id.to_owned(),
             serial,
@@ -273,15 +273,15 @@ async fn offline(
     demo: &Demo,
     outsider: &Cairn,
     files: &[(&str, PathBuf)],
-    standings: &[Standing],
+    applicants: &[ApplicantProof],
 ) -> anyhow::Result<Vec<Proof>> {
     let chain_id = &demo.scene.plan.chain_id;
     let mut proofs = Vec::new();
     for (what, file) in files {
         let mut verify = args!["proof", "verify", file, "--chain-id", chain_id];
-        if let Some(standing) = standings.iter().find(|standing| standing.proof == *file) {
-            verify.extend(args!["--receipts", standing.slip]);
-            standing.check_answer(&outsider.run(verify).await?)?;
+        if let Some(applicant) = applicants.iter().find(|applicant| applicant.proof == *file) {
+            verify.extend(args!["--receipts", applicant.slip]);
+            applicant.check_answer(&outsider.run(verify).await?)?;
         } else {
             outsider.run(verify).await?;
         }
@@ -310,7 +310,7 @@ mod tests {
 
     #[test]
     fn a_proof_must_state_the_row_and_its_result() {
-        let standing = |serial, won| Standing {
+        let applicant = |serial, won| ApplicantProof {
             what: "an applicant",
             lottery_id: "9de3".to_owned(),
             serial,
@@ -322,12 +322,12 @@ mod tests {
             "number 15 is in the frozen roster of lottery 9de3",
             "it won: rank 66 of the draw, batch 22, published",
         ]});
-        assert!(standing(14, true).check_answer(&answer).is_ok());
-        assert!(standing(14, false).check_answer(&answer).is_err());
-        assert!(standing(14, true).check_answer(&json!({})).is_err());
+        assert!(applicant(14, true).check_answer(&answer).is_ok());
+        assert!(applicant(14, false).check_answer(&answer).is_err());
+        assert!(applicant(14, true).check_answer(&json!({})).is_err());
         // Digits that are somewhere in the answer name no row.
         for serial in [0, 4, 15, 65, 66] {
-            let checked = standing(serial, true).check_answer(&answer);
+            let checked = applicant(serial, true).check_answer(&answer);
             assert!(checked.is_err(), "serial {serial}");
         }
     }

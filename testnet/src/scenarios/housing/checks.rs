@@ -91,7 +91,7 @@ pub async fn flats(scene: &mut Scene, id: &str) -> anyhow::Result<BTreeMap<u64, 
     );
     // A family that was registered again has two numbers. This command counts people.
     let out = scene.layout.lottery("winners.csv");
-    let winners = scene.cairn.run(scene.desks.winners(id, &out)).await?;
+    let winners = scene.cairn.run(scene.commands.winners(id, &out)).await?;
     Field(&winners, "winners").is(FLATS)?;
     let what = format!("{FLATS}, for {FLATS} different families");
     scene.steps.done_since("flats", what, began);
@@ -140,22 +140,22 @@ pub async fn results(
     ] {
         for number in numbers {
             let receipt = receipts.of_number(number);
-            let told = scene.cairn.run(args!["lottery", "check", receipt]).await?;
-            Field(&told, "verdict").is(verdict)?;
-            Field(&told, "number").is(number)?;
+            let answer = scene.cairn.run(args!["lottery", "check", receipt]).await?;
+            Field(&answer, "verdict").is(verdict)?;
+            Field(&answer, "number").is(number)?;
             // Whoever is drawn in the first round is in no other.
             let rank = |ranking: &[u64]| ranking.iter().position(|other| *other == number);
             let in_first = rank(&first[..FIRST_ROUND]).map(|rank| (0u32, rank));
-            let standing = in_first.or_else(|| Some((1, rank(&second)?)));
-            if let Some((tier, rank)) = standing {
-                Field(&told, "tier").is(tier)?;
-                Field(&told, "rank").is(rank)?;
+            let place = in_first.or_else(|| Some((1, rank(&second)?)));
+            if let Some((tier, rank)) = place {
+                Field(&answer, "tier").is(tier)?;
+                Field(&answer, "rank").is(rank)?;
                 if let Some(category) = lists.first_category(number) {
-                    Field(&told["rounds"][0], "name").is(category)?;
+                    Field(&answer["rounds"][0], "name").is(category)?;
                 }
             }
             if let Some(flat) = flats.get(&number) {
-                Field(&told["choice"], "unit").is(flat.as_str())?;
+                Field(&answer["choice"], "unit").is(flat.as_str())?;
             }
             asked += 1;
         }

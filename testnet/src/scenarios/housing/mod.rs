@@ -116,11 +116,11 @@ async fn test_draw(scene: &mut Scene, rules: &LotteryRules) -> anyhow::Result<()
     let began = Instant::now();
     let id = scene.open(rules).await?;
     scene.invent(TESTING, &families::categories())?;
-    let mut register = scene.desks.register(&id);
+    let mut register = scene.commands.register(&id);
     register.extend(columns());
     scene.register(TESTING, register).await?;
-    scene.cairn.run(scene.desks.freeze(&id)).await?;
-    let digits = scene.desks.called(&id, DIGITS, CALLERS)?;
+    scene.cairn.run(scene.commands.freeze(&id)).await?;
+    let digits = scene.commands.called(&id, DIGITS, CALLERS)?;
     // Nobody begins the seed while the list can be corrected.
     scene.cairn.rejected(digits.clone(), REJECTED).await?;
     tokio::time::sleep(NOTICE).await;
@@ -128,10 +128,10 @@ async fn test_draw(scene: &mut Scene, rules: &LotteryRules) -> anyhow::Result<()
     scene.contribute(&id, |_| true).await?;
     scene.beacon(&id).await?;
     scene.publish(&id).await?;
-    let certify = scene.desks.certify(&id)?;
+    let certify = scene.commands.certify(&id)?;
     scene.cairn.rejected(certify, REJECTED).await?;
     // Receipts belong to one lottery.
-    fs::remove_file(scene.desks.receipts())?;
+    fs::remove_file(scene.commands.receipts())?;
     let what = format!("of {TESTING} families by the same rules; a certificate is rejected");
     scene.steps.done_since("test draw", what, began);
     Ok(())
@@ -152,7 +152,7 @@ async fn open(
     let (id, draft) = scene.draft_opening(rules).await?;
     let read = notary.run(args!["lottery", "open", "--draft", draft]);
     Field(&read.await?, "test_draw").is(false)?;
-    let opened = notary.run(scene.desks.approve_opening(&draft)).await?;
+    let opened = notary.run(scene.commands.approve_opening(&draft)).await?;
     Field(&opened, "lottery_id").is(id.as_str())?;
     let what = format!("\"{}\", by the organiser and the notary", rules.title);
     scene.steps.done_since("opened", what, began);
@@ -171,37 +171,37 @@ async fn freeze(
     let began = Instant::now();
     let [inner, for_audit, draft] =
         ["inner.tags", "open-receipts.csv", "freeze.draft"].map(|name| scene.layout.lottery(name));
-    scene.cairn.run(scene.desks.blind(id, &inner)).await?;
+    scene.cairn.run(scene.commands.blind(id, &inner)).await?;
     let tags = notary.file("outer.tags");
     notary
-        .run(scene.desks.blind_again(id, &inner, &tags))
+        .run(scene.commands.blind_again(id, &inner, &tags))
         .await?;
-    let mut register = scene.desks.register_with_tags(id, &tags);
+    let mut register = scene.commands.register_with_tags(id, &tags);
     register.extend(columns());
     scene.register(rows, register).await?;
-    let copy = scene.desks.receipts_for_audit(id, &for_audit);
+    let copy = scene.commands.receipts_for_audit(id, &for_audit);
     scene.cairn.run(copy).await?;
-    let mut audit = scene.desks.audit_with_inner(id, &inner, &for_audit);
+    let mut audit = scene.commands.audit_with_inner(id, &inner, &for_audit);
     audit.extend(columns());
-    Field(&notary.run(audit).await?, "ok").holds()?;
+    Field(&notary.run(audit).await?, "ok").is_true()?;
 
     // The one before was handed in.
     let _ = fs::remove_file(&draft);
     scene
         .cairn
-        .run(scene.desks.draft_freeze(id, &draft))
+        .run(scene.commands.draft_freeze(id, &draft))
         .await?;
-    let key = &scene.desks.notary;
+    let key = &scene.commands.notary;
     notary
         .run(args!["entry", "sign", draft, "--key", key, "--yes"])
         .await?;
     scene.cairn.run(args!["entry", "submit", draft]).await?;
     scene
         .cairn
-        .run(scene.desks.all_receipts(id, receipts))
+        .run(scene.commands.all_receipts(id, receipts))
         .await?;
     let list = scene.layout.lottery("list.csv");
-    let mut publish = scene.desks.public_list(id, &list);
+    let mut publish = scene.commands.public_list(id, &list);
     publish.extend(columns());
     let list = scene.cairn.run(publish).await?;
     Field(&list, "left_out").is(0)?;
@@ -229,7 +229,7 @@ async fn correct(
         "correct",
         id,
         "--notary-key",
-        scene.desks.notary,
+        scene.commands.notary,
         "--document",
         reasons,
         "--remove",
@@ -256,14 +256,14 @@ async fn draw(scene: &mut Scene, notary: &mut Notary, id: &str) -> anyhow::Resul
     let began = Instant::now();
     scene.steps.start("the list is public");
     tokio::time::sleep(NOTICE).await;
-    let digits = scene.desks.called(id, DIGITS, CALLERS)?;
+    let digits = scene.commands.called(id, DIGITS, CALLERS)?;
     notary.run(digits).await?;
     let what = format!("after the notice period; {DIGITS}, by numbers {CALLERS}");
     scene.steps.done_since("digits called", what, began);
 
     let began = Instant::now();
     let own = scene.plan.first(Role::Notary)?.raft_id;
-    let contribute = scene.desks.contribute(id, own);
+    let contribute = scene.commands.contribute(id, own);
     let (_, others) = tokio::try_join!(
         notary.run(contribute),
         scene.contributions(id, |node| node.raft_id != own)
@@ -275,7 +275,7 @@ async fn draw(scene: &mut Scene, notary: &mut Notary, id: &str) -> anyhow::Resul
 
     let began = Instant::now();
     scene.steps.start("the period for objections");
-    let mut certify = scene.desks.certify(id)?;
+    let mut certify = scene.commands.certify(id)?;
     certify.extend(args!["--wait"]);
     notary.run(certify).await?;
     let what = "after the period for objections, with the hash of the deed";
@@ -313,13 +313,13 @@ async fn choose(scene: &mut Scene, notary: &mut Notary, id: &str) -> anyhow::Res
     let began = Instant::now();
     record(scene, notary, id, &list, FLATS).await?;
     let [late, renounced] = [LATE, RENOUNCES].map(|turn| order[turn]);
-    scene.stands(id, renounced - 1, "renounced").await?;
+    scene.expect_verdict(id, renounced - 1, "renounced").await?;
     let what = format!("in the drawn order; number {late} did not come, {renounced} renounced");
     scene.steps.done_since("flats chosen", what, began);
 
     let began = Instant::now();
     // Any author may do this, because it involves no choice. The registrar knows how to reach the family.
-    let registrar = &scene.desks.registrar;
+    let registrar = &scene.commands.registrar;
     let promote = args![
         "lottery",
         "promote",
@@ -366,7 +366,7 @@ fn choosing(scene: &Scene, notary: &Notary, id: &str, list: &str) -> anyhow::Res
         "choose",
         id,
         "--notary-key",
-        scene.desks.notary,
+        scene.commands.notary,
         "--document",
         minutes,
         "--csv",
@@ -386,7 +386,7 @@ fn flat(turn: usize) -> String {
 async fn report(scene: &mut Scene, notary: &mut Notary, id: &str) -> anyhow::Result<()> {
     let began = Instant::now();
     let path = notary.file("report.html");
-    notary.run(scene.desks.report(id, &path)).await?;
+    notary.run(scene.commands.report(id, &path)).await?;
     let late = flat(LATE);
     let parts = ["Correction 1", "1: 1 removed, 2 added", late.as_str()];
     scene.reported(&path, &parts, began)

@@ -11,7 +11,7 @@ use crate::harness::cairn::{Cairn, args};
 use crate::scene::Scene;
 
 /// More than this is too much to learn for a notary who holds a few draws a year.
-const MOST_COMMANDS: usize = 15;
+const MAX_COMMANDS: usize = 15;
 
 /// The notary's computer. Its folder has what commands read and write. Keys are not in it, because offices
 /// keep copies of them offline, as `docs/setup.md` says, nor are papers.
@@ -79,8 +79,8 @@ impl Notary {
     /// The number of the commands, and their names. Fails if there were too many.
     pub fn needed(&self) -> anyhow::Result<String> {
         let (number, names) = (self.commands.len(), self.commands.join(", "));
-        if number > MOST_COMMANDS {
-            bail!("the notary needs {number} commands, more than {MOST_COMMANDS}: {names}");
+        if number > MAX_COMMANDS {
+            bail!("the notary needs {number} commands, more than {MAX_COMMANDS}: {names}");
         }
         Ok(format!("{number}: {names}"))
     }

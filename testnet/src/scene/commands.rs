@@ -11,9 +11,9 @@ use crate::harness::layout::Layout;
 use crate::harness::plan::ClusterPlan;
 use crate::scene::applicants::IDENTITY_COLUMN;
 
-/// The institutions' key files.
+/// Builds the commands of a lottery, with the institutions' key files.
 #[derive(Debug, Clone)]
-pub struct Desks {
+pub struct Commands {
     layout: Layout,
     pub notary: PathBuf,
     pub registrar: PathBuf,
@@ -21,10 +21,10 @@ pub struct Desks {
     pub organiser: PathBuf,
 }
 
-impl Desks {
-    pub fn of(layout: &Layout, plan: &ClusterPlan) -> anyhow::Result<Desks> {
+impl Commands {
+    pub fn of(layout: &Layout, plan: &ClusterPlan) -> anyhow::Result<Commands> {
         let author = |role| anyhow::Ok(layout.author_key(plan.first(role)?.raft_id));
-        Ok(Desks {
+        Ok(Commands {
             notary: author(Role::Notary)?,
             registrar: layout.key("registrar"),
             institute: author(Role::Institute)?,
