@@ -1,26 +1,23 @@
 //! Commands that were interrupted after they had submitted an entry, and are run again.
 
 use std::path::Path;
-use std::sync::Arc;
 
-use cairn_ledger::apply::Bodies;
 use cairn_proto::v1::EntryKind::{
     CheckIn, CodeIssue, Evidence, LotteryOpen, Objection, RegionRule, RosterChunk, RosterFreeze,
     StatusChunk, StatusOrder,
 };
-use cairn_proto::v1::Role;
 
-use crate::fake::Node;
-use crate::fake::ledger::Recorded;
-use crate::ledger::{cairn, key};
-use crate::scene::live::{Live, REGION};
+use crate::command::cairn;
+use crate::fake::Ledger;
+use crate::fake::genesis::{FREE_REGION as REGION, REGISTRAR, public};
+use crate::scene::live::Live;
 use crate::scene::lottery::Lottery;
 
 #[test]
 fn a_step_of_a_lottery_that_is_run_again_is_recorded_once() {
     let live = Live::start();
     let [organiser, notary, registrar] =
-        ["organiser", "author", "registrar"].map(|name| live.path(&format!("{name}.key")));
+        ["organiser", "notary", "registrar"].map(|name| live.key(name));
     let twice = |args: &[&str], id: &str| {
         let [first, again] = [live.run(args), live.run(args)].map(|facts| facts[id].clone());
         assert!(first.is_string(), "{args:?}");
@@ -41,7 +38,7 @@ fn a_step_of_a_lottery_that_is_run_again_is_recorded_once() {
     let id = id.as_str().unwrap().to_owned();
 
     let list = live.write("list.csv", "number\n17\n18\n19\n");
-    let [registrar_tag, notary_tag] = ["registrar-tag.key", "notary-tag.key"].map(|n| live.path(n));
+    let [registrar_tag, notary_tag] = ["registrar-tag", "notary-tag"].map(|name| live.key(name));
     let receipts = live.path("receipts.csv");
     let register = ["lottery", "register", &id, "--csv", &list];
     let with = [
@@ -82,19 +79,18 @@ fn a_step_of_a_lottery_that_is_run_again_is_recorded_once() {
 #[test]
 fn an_order_and_a_check_in_that_are_run_again_are_recorded_once() {
     let live = Live::start();
-    let [organiser, authority, station] =
-        ["organiser", "authority", "registrar"].map(|name| live.path(&format!("{name}.key")));
-    let mut authors = live.chain.genesis.authors.iter();
-    let seen_by = authors.find(|author| author.role() == Role::Registrar);
-    let seen_by = hex::encode(&seen_by.unwrap().public_key);
+    let [notary, government, authority, station] =
+        ["notary", "government", "authority", "registrar"].map(|name| live.key(name));
+    let seen_by = hex::encode(public(REGISTRAR));
     let rule = format!(
         "entry = \"region-rule\"\nregion = \"{REGION}\"\ncheck_ins = 2\nconsecutive = true\n\
          day_offset_minutes = 480\nrelease_from = [\"yellow\"]\nrelease_to = \"green\"\n\
          stations = [\"{seen_by}\"]\ncheck_in_delay_ms = \"24 hours\"\n"
     );
     let (form, draft) = (live.write("rule.toml", &rule), live.path("rule.draft"));
-    let signed = ["--key", &organiser, "--out", &draft, "--yes"];
+    let signed = ["--key", &notary, "--out", &draft, "--yes"];
     live.run(&[&["entry", "draft", &form][..], &signed].concat());
+    live.run(&["entry", "sign", &draft, "--key", &government, "--yes"]);
     live.run(&["entry", "submit", &draft]);
     let codes = live.path("codes.csv");
     let issue = ["code", "issue", "--key", &authority, "--region", REGION];
@@ -142,19 +138,16 @@ fn an_order_and_a_check_in_that_are_run_again_are_recorded_once() {
 
 #[test]
 fn a_promotion_that_is_repeated_shows_its_result_again() {
-    let folder = tempfile::tempdir().unwrap();
-    let lottery = Lottery::whole(Recorded::new());
+    let lottery = Lottery::whole(Ledger::new());
     let (id, ranking) = (lottery.id.to_string(), lottery.ranking());
-    let genesis = folder.path().join("genesis.bin");
-    std::fs::write(&genesis, &lottery.ledger.chain.bytes).unwrap();
-    key(folder.path(), "author", "anybody");
-    let author = folder.path().join("anybody.key");
-    let node = Node::of(&Arc::new(lottery.ledger), Bodies::Public);
+    let live = Live::of(lottery.ledger);
+    // Anybody may ask for the result: this author has no part in the lottery.
+    let author = live.key("health");
     let promote = |vacate: String| {
-        let mut command = cairn(&["lottery", "promote", &id, "--vacate", &vacate, "-o", "json"]);
-        command.args(["--node", &node.url, "--author-key"]);
-        command.arg(&author).arg("--genesis").arg(&genesis);
-        command.assert()
+        let mut command = cairn(&live.args(&["lottery", "promote", &id, "--vacate", &vacate]));
+        command
+            .args(["--author-key", &author, "-o", "json"])
+            .assert()
     };
     let [winner, other, promoted] = [0, 1, 3].map(|rank| ranking[rank]);
     let done = promote(winner.to_string()).success();

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use cairn_ledger::chain::NEWEST_RULES;
 
-use crate::fake::ledger::Recorded;
+use crate::fake::Ledger;
 use crate::scene::lottery::Lottery;
 use crate::scene::lottery::housing::{FIRST, ORDER, REMOVED, SECOND};
 use crate::scene::lottery::office::Office;
@@ -44,7 +44,7 @@ fn an_applicant_reads_the_whole_way_by_number() {
 
 #[test]
 fn an_applicant_reads_tier_and_tickets_before_the_draw() {
-    let office = Office::of(&Lottery::corrected(Recorded::in_edition(NEWEST_RULES)));
+    let office = Office::of(&Lottery::corrected(Ledger::in_edition(NEWEST_RULES)));
     let receipts = office.path("receipts.csv");
     let check = ["--receipts", &receipts, "--number", "2"];
     let [table, _] = office.text("check", &check);

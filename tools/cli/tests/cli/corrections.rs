@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use crate::ledger::fails;
+use crate::command::fails;
 use crate::scene::live::Live;
 
 const DAY_MS: u64 = 86_400_000;
@@ -20,8 +20,8 @@ impl Lottery {
         let live = Live::start();
         let rules = fs::read_to_string(live.lottery_rules("Homes")).unwrap();
         let rules = rules.replace("max_rows = 100", "max_rows = 4");
-        let rules = live.write("rules.toml", &format!("notice_ms = {notice_ms}\n{rules}"));
-        let [organiser, notary] = ["organiser.key", "author.key"].map(|name| live.path(name));
+        let rules = live.write("rules.toml", format!("notice_ms = {notice_ms}\n{rules}"));
+        let [organiser, notary] = ["organiser", "notary"].map(|name| live.key(name));
         let open = ["lottery", "open", "--rules", &rules];
         let keys = ["--organiser-key", &organiser, "--notary-key", &notary];
         let id = live.run(&[open, keys].concat())["lottery_id"].clone();
@@ -31,7 +31,6 @@ impl Lottery {
 
     /// The arguments of a command that compares this list with the lottery's receipts.
     fn with_list(&self, command: &str, list: &str) -> Vec<String> {
-        let path = |name: &str| self.live.path(name);
         let list = self.live.write("list.csv", list);
         [
             "lottery",
@@ -42,11 +41,11 @@ impl Lottery {
             "--identity-column",
             "number",
             "--receipts",
-            &path("receipts.csv"),
+            &self.live.path("receipts.csv"),
             "--registrar-tag-key",
-            &path("registrar-tag.key"),
+            &self.live.key("registrar-tag"),
             "--notary-tag-key",
-            &path("notary-tag.key"),
+            &self.live.key("notary-tag"),
         ]
         .map(str::to_owned)
         .into()
@@ -54,15 +53,12 @@ impl Lottery {
 
     fn registration(&self, list: &str) -> Vec<String> {
         let mut args = self.with_list("register", list);
-        args.extend([
-            "--registrar-key".to_owned(),
-            self.live.path("registrar.key"),
-        ]);
+        args.extend(["--registrar-key".to_owned(), self.live.key("registrar")]);
         args
     }
 
     fn contribution(&self) -> Vec<String> {
-        let [seed, author] = ["seed-2.key", "organiser.key"].map(|name| self.live.path(name));
+        let [seed, author] = ["government-seed", "organiser"].map(|name| self.live.key(name));
         let keys = ["--seed-key", &seed, "--author-key", &author];
         let contribute = ["lottery", "contribute", &self.id];
         contribute
@@ -79,14 +75,12 @@ impl Lottery {
 
     /// Why a command fails.
     fn fails(&self, args: &[String]) -> String {
-        let genesis = self.live.path("genesis.bin");
-        let online = ["--node", &self.live.url, "--genesis", &genesis];
-        let args = args.iter().map(String::as_str).chain(online);
-        fails(&args.collect::<Vec<_>>(), 1)
+        let args: Vec<&str> = args.iter().map(String::as_str).collect();
+        fails(&self.live.args(&args), 1)
     }
 
     fn freeze(&self) -> Value {
-        let [registrar, notary] = ["registrar.key", "author.key"].map(|name| self.live.path(name));
+        let [registrar, notary] = ["registrar", "notary"].map(|name| self.live.key(name));
         let keys = ["--registrar-key", &registrar, "--notary-key", &notary];
         let frozen = [&["lottery", "freeze", &self.id][..], &keys].concat();
         self.live.run(&frozen)
@@ -96,7 +90,7 @@ impl Lottery {
     fn correct(&self, numbers: &str) -> Value {
         let minutes = self.live.write("minutes.txt", "Two lines were wrong.");
         let draft = self.live.path(&format!("without-{numbers}.draft"));
-        let [registrar, notary] = ["registrar.key", "author.key"].map(|name| self.live.path(name));
+        let [registrar, notary] = ["registrar", "notary"].map(|name| self.live.key(name));
         let correct = ["lottery", "correct", &self.id, "--remove", numbers];
         let by = ["--notary-key", &notary, "--document", &minutes];
         let drafted = [&correct[..], &by, &["--out", &draft]].concat();

@@ -2,26 +2,28 @@
 
 use std::fs;
 
-use cairn_proto::v1::{EntryState, RejectReason};
+use cairn_proto::v1::{self, EntryState};
 use serde_json::Value;
 
-use crate::ledger::{Ledger, cairn, fails, json, key};
-use crate::node::{Answers, Node};
+use crate::command::{cairn, fails, json, stderr_of};
+use crate::fake::genesis::{OFFICES, public};
+use crate::fake::{Ledger, Node};
+use crate::scene::Scene;
 use crate::scene::live::Live;
+
+/// A node that claims to accept any entry, whatever the rules say.
+fn accepting_node(scene: &Scene) -> Node {
+    let node = scene.node();
+    node.hook(|_, _: v1::CheckEntryRequest| Ok(v1::CheckEntryResponse::default()));
+    node.claim_states(&[EntryState::Certified]);
+    node
+}
 
 #[test]
 fn a_form_becomes_a_draft_that_two_sign_and_one_hands_in() {
-    let ledger = Ledger::new();
-    let answers = |rejects, state| Answers {
-        genesis: ledger.chain.bytes.to_vec(),
-        states: vec![state],
-        rejects,
-        ..Answers::default()
-    };
-    let node = Node::start(answers(RejectReason::Unspecified, EntryState::Certified));
-    let id = ledger.chain.id.to_string();
-    let online = ["--chain-id", &id, "--node", &node.url];
-    let (form, draft) = (ledger.path("void.toml"), ledger.path("void.draft"));
+    let scene = Scene::of(Ledger::current());
+    let node = accepting_node(&scene);
+    let (form, draft) = (scene.path("void.toml"), scene.path("void.draft"));
 
     cairn(&["entry", "new", "lottery-void", "--out", &form])
         .assert()
@@ -37,33 +39,30 @@ fn a_form_becomes_a_draft_that_two_sign_and_one_hands_in() {
     let text = text.replace("lottery_id = \"\"", &format!("lottery_id = \"{lottery}\""));
     let text = text.replace("attempt = 0", "attempt = 2");
     fs::write(&form, text).unwrap();
-    let author = ledger.path("author.key");
+    let author = scene.key("notary");
     let make = ["entry", "draft", &form, "--key", &author, "--out", &draft];
-    let unasked = fails(&[&make[..], &online].concat(), 2);
+    let unasked = fails(&node.args(&make), 2);
     assert!(unasked.contains("--yes"), "{unasked}");
     let make = [&make[..], &["--yes"]].concat();
-    let made = json(&[&make[..], &online].concat());
+    let made = json(&node.args(&make));
     assert_eq!(made["signed_by"].as_array().unwrap().len(), 1);
 
     // The co-signer has its key, the draft and the chain id, but no node.
-    let folder = tempfile::tempdir().unwrap();
-    let second = key(folder.path(), "author", "second");
-    let second_key = folder.path().join("second.key");
-    let sign = [
+    let (second, id) = (scene.key("government"), scene.id());
+    json(&[
         "entry",
         "sign",
         &draft,
         "--key",
-        second_key.to_str().unwrap(),
+        &second,
         "--chain-id",
         &id,
         "--yes",
-    ];
-    json(&sign);
+    ]);
     let shown = json(&["entry", "show", &draft]);
     let signed = shown["signed_by"].to_string();
     assert!(
-        signed.contains(second["public_key"].as_str().unwrap()),
+        signed.contains(&hex::encode(public(OFFICES[1]))),
         "{signed}"
     );
     assert!(signed.contains("(approves)"), "{signed}");
@@ -74,50 +73,38 @@ fn a_form_becomes_a_draft_that_two_sign_and_one_hands_in() {
     );
 
     let check = ["entry", "check", &draft];
-    let checked = json(&[&check[..], &online].concat());
+    let checked = json(&node.args(&check));
     assert_eq!(checked["awaits"].as_array().unwrap().len(), 0);
-    let other = Node::start(answers(RejectReason::LotteryUnknown, EntryState::Rejected));
-    let rejecting = ["--chain-id", &id, "--node", &other.url];
-    let said = fails(&[&check[..], &rejecting].concat(), 1);
+    let said = fails(&scene.node().args(&check), 1);
     assert!(
         said.contains("LOTTERY_UNKNOWN: No lottery has this id"),
         "{said}"
     );
 
-    let early = fails(&[&["entry", "submit", &form][..], &online].concat(), 1);
+    let early = fails(&node.args(&["entry", "submit", &form]), 1);
     assert!(early.contains("cairn entry draft"), "{early}");
-    let lost = fails(&[&make[..], &online].concat(), 1);
+    let lost = fails(&node.args(&make), 1);
     assert!(lost.contains("others have signed"), "{lost}");
-    json(&[&["entry", "submit", &draft][..], &online].concat());
-    assert_eq!(node.submitted(), 1);
+    json(&node.args(&["entry", "submit", &draft]));
+    assert_eq!(node.submitted().len(), 1);
 }
 
 #[test]
 fn a_new_draft_of_an_entry_that_was_submitted_is_not_written_in_silence() {
-    let ledger = Ledger::new();
-    let node = Node::start(Answers {
-        genesis: ledger.chain.bytes.to_vec(),
-        states: vec![EntryState::Certified],
-        ..Answers::default()
-    });
-    let form = ledger.write("void.toml", b"entry = \"lottery-void\"\nattempt = 1\n");
-    let (id, key, out) = (
-        ledger.chain.id.to_string(),
-        ledger.path("author.key"),
-        ledger.path("void.draft"),
-    );
-    let online = ["--chain-id", &id, "--node", &node.url];
-    let form = form.to_str().unwrap();
+    let scene = Scene::of(Ledger::current());
+    let node = accepting_node(&scene);
+    let form = scene.write("void.toml", "entry = \"lottery-void\"\nattempt = 1\n");
+    let (key, out) = (scene.key("notary"), scene.path("void.draft"));
     let make = [
-        "entry", "draft", form, "--key", &key, "--out", &out, "--yes",
+        "entry", "draft", &form, "--key", &key, "--out", &out, "--yes",
     ];
     let said = || {
-        let output = cairn(&[&make[..], &online].concat()).assert().success();
-        String::from_utf8_lossy(&output.get_output().stderr).into_owned()
+        let output = cairn(&node.args(&make)).assert().success();
+        stderr_of(&output)
     };
     assert_eq!(said(), "");
     assert_eq!(said(), "", "it was not submitted");
-    json(&[&["entry", "submit", &out][..], &online].concat());
+    json(&node.args(&["entry", "submit", &out]));
     let again = said();
     assert!(again.contains("a second entry"), "{again}");
 }
@@ -126,15 +113,14 @@ fn a_new_draft_of_an_entry_that_was_submitted_is_not_written_in_silence() {
 fn a_notary_is_shown_the_rules_of_a_lottery_before_they_are_signed() {
     let live = Live::start();
     let rules = live.lottery_rules("Homes in the north");
-    let [organiser, notary, draft, genesis] =
-        ["organiser.key", "author.key", "open.draft", "genesis.bin"].map(|name| live.path(name));
+    let [organiser, notary] = ["organiser", "notary"].map(|name| live.key(name));
+    let draft = live.path("open.draft");
     let open = ["lottery", "open"];
     let by_organiser = ["--rules", &rules, "--organiser-key", &organiser];
     live.run(&[&open[..], &by_organiser, &["--out", &draft]].concat());
 
     let by_notary = ["--draft", &draft, "--notary-key", &notary, "-o", "json"];
-    let online = ["--node", &live.url, "--genesis", &genesis];
-    let done = cairn(&[&open[..], &by_notary, &online].concat())
+    let done = cairn(&live.args(&[&open[..], &by_notary].concat()))
         .assert()
         .success();
     let output = done.get_output();

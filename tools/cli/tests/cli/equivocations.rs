@@ -4,47 +4,34 @@ use cairn_ledger::epochs::Epochs;
 use cairn_ledger::equivocation;
 use cairn_proto::v1;
 
-use crate::ledger::{Ledger, cairn, fails, json};
-use crate::node::{Answers, Node};
+use crate::command::{cairn, fails, json, stdout_of};
+use crate::fake::Node;
+use crate::scene::Scene;
 
 /// The proofs from a fork in which all four members cosigned both blocks.
-fn proofs(ledger: &Ledger) -> Vec<v1::Equivocation> {
-    let epochs = Epochs::of_genesis(&ledger.chain);
-    let [a, b] = [ledger.checkpoint(4), ledger.other_block()];
+fn proofs(scene: &Scene) -> Vec<v1::Equivocation> {
+    let epochs = Epochs::of_genesis(&scene.ledger.chain);
+    let [a, b] = [scene.ledger.checkpoint(), scene.fork().checkpoint()];
     let (a, b) = (epochs.certify(&a).unwrap(), epochs.certify(&b).unwrap());
     equivocation::between(&a, &b)
 }
 
-fn node(ledger: &Ledger, checkpoint: v1::Checkpoint, kept: Vec<v1::Equivocation>) -> Node {
-    Node::start(Answers {
-        genesis: ledger.chain.bytes.to_vec(),
-        checkpoint,
-        equivocations: kept,
-        ..Answers::default()
-    })
+fn node_with(scene: &Scene, equivocations: Vec<v1::Equivocation>) -> Node {
+    let mut ledger = scene.ledger.clone();
+    ledger.equivocations = equivocations;
+    Node::start(&ledger)
 }
 
 #[test]
 fn what_a_node_keeps_is_exported_and_verified_offline() {
-    let ledger = Ledger::new();
-    let id = ledger.chain.id.to_string();
-    let kept = proofs(&ledger);
+    let scene = Scene::with_document();
+    let id = scene.id();
+    let kept = proofs(&scene);
     assert_eq!(kept.len(), 4);
-    let running = node(&ledger, ledger.checkpoint(4), kept.clone());
-    let file = ledger.write("case.evidence", b"");
-    let file = file.to_str().unwrap();
-    let url = &running.url;
-    let export = [
-        "audit",
-        "evidence",
-        "--out",
-        file,
-        "--chain-id",
-        &id,
-        "--node",
-        url,
-    ];
-    let shown = json(&export);
+    let running = node_with(&scene, kept.clone());
+    let file = scene.write("case.evidence", b"");
+    let file = file.as_str();
+    let shown = json(&running.args(&["audit", "evidence", "--out", file]));
     assert_eq!(shown["equivocations"].as_array().unwrap().len(), 4);
     drop(running);
 
@@ -61,7 +48,7 @@ fn what_a_node_keeps_is_exported_and_verified_offline() {
     let words = first["differs_in"].as_array().unwrap();
     assert!(words.iter().any(|w| w == "the recorded entries"), "{first}");
     let told = cairn(&verify).assert().success();
-    let told = String::from_utf8_lossy(&told.get_output().stdout).into_owned();
+    let told = stdout_of(&told);
     assert!(told.contains("cosigned two blocks 1"), "{told}");
 
     // Another ledger, an honest member, and an invalid file give exit code 10.
@@ -76,12 +63,12 @@ fn what_a_node_keeps_is_exported_and_verified_offline() {
         ..kept[0].clone()
     };
     let bytes = equivocation::write_file(&v1::EquivocationFile {
-        genesis: ledger.chain.bytes.clone(),
+        genesis: scene.ledger.chain.bytes.clone(),
         equivocations: vec![honest.clone()],
         epoch_changes: Vec::new(),
     });
-    let innocent = ledger.write("innocent", &bytes);
-    let innocent = innocent.to_str().unwrap();
+    let innocent = scene.write("innocent", &bytes);
+    let innocent = innocent.as_str();
     let said = fails(
         &["audit", "evidence", "verify", innocent, "--chain-id", &id],
         10,
@@ -104,25 +91,25 @@ fn what_a_node_keeps_is_exported_and_verified_offline() {
     let mut padded = kept[0].clone();
     padded.header_b = [&padded.header_b[..], &[0; 240 << 10]].concat().into();
     let records = vec![honest, padded, kept[1].clone()];
-    let mixed = node(&ledger, ledger.checkpoint(4), records);
+    let mixed = node_with(&scene, records);
     let shown = json(&["audit", "evidence", "--chain-id", &id, "--node", &mixed.url]);
     assert_eq!(shown["equivocations"].as_array().unwrap().len(), 1);
     let why = shown["passed_over"].as_array().unwrap();
     assert!(why[0].as_str().unwrap().contains("one and the same header"));
     assert!(why[1].as_str().unwrap().contains("not canonical"));
-    let quiet = node(&ledger, ledger.checkpoint(4), Vec::new());
+    let quiet = scene.node();
     let shown = json(&["audit", "evidence", "--chain-id", &id, "--node", &quiet.url]);
     assert_eq!(shown["equivocations"].as_array().unwrap().len(), 0);
 }
 
 #[test]
 fn comparing_two_forked_nodes_writes_the_evidence() {
-    let ledger = Ledger::new();
-    let id = ledger.chain.id.to_string();
-    let a = node(&ledger, ledger.checkpoint(4), Vec::new());
-    let b = node(&ledger, ledger.other_block(), Vec::new());
-    let file = ledger.write("fork.evidence", b"");
-    let file = file.to_str().unwrap();
+    let scene = Scene::with_document();
+    let id = scene.id();
+    let a = scene.node();
+    let b = Node::start(&scene.fork());
+    let file = scene.write("fork.evidence", b"");
+    let file = file.as_str();
     let nodes = format!("{},{}", a.url, b.url);
     let compare = ["checkpoint", "compare", "--chain-id", &id, "--node", &nodes];
     let said = fails(&compare, 12);

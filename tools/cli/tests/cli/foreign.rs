@@ -4,9 +4,11 @@
 use std::fs;
 
 use cairn_ledger::visible;
+use cairn_proto::v1;
+use tonic::Status;
 
-use crate::ledger::{Ledger, cairn, json, plan};
-use crate::node::{Answers, Node};
+use crate::command::{cairn, json, plan};
+use crate::fake::{Ledger, Node};
 
 /// Clears the screen, writes a false result at its top, and reverses the direction of the following
 /// text.
@@ -30,14 +32,9 @@ fn harmless(printed: &[u8]) -> String {
 
 #[test]
 fn a_lying_nodes_words_are_shown_and_not_obeyed() {
-    let ledger = Ledger::new();
-    let node = Node::start(Answers {
-        genesis: ledger.chain.bytes.to_vec(),
-        rejection: Some(EVIL.to_owned()),
-        ..Answers::default()
-    });
-    let id = ledger.chain.id.to_string();
-    let args = ["checkpoint", "show", "--chain-id", &id, "--node", &node.url];
+    let node = Node::start(&Ledger::new());
+    node.hook(|_, _: v1::GetCheckpointRequest| Err(Status::failed_precondition(EVIL)));
+    let args = node.args(&["checkpoint", "show"]);
     for format in ["table", "json"] {
         let output = cairn(&args).args(["-o", format]).assert().code(1);
         let said = harmless(&output.get_output().stderr);

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::ledger::{cairn, fails, json, plan};
+use crate::command::{cairn, fails, json, plan, stderr_of};
 
 /// Creates a genesis from a plan.
 fn genesis(folder: &Path, plan: &str, name: &str) -> assert_cmd::assert::Assert {
@@ -42,7 +42,7 @@ fn a_genesis_is_made_shown_checked_and_pinned() {
     );
 
     let again = genesis(folder.path(), &plan, "genesis.bin").code(1);
-    let said = String::from_utf8_lossy(&again.get_output().stderr).into_owned();
+    let said = stderr_of(&again);
     assert!(said.contains("exists already"), "{said}");
     fs::write(file, b"damaged").unwrap();
     assert!(fails(&["genesis", "check", file], 1).contains("is not a valid genesis"));
@@ -127,7 +127,7 @@ fn a_policy_that_one_institution_can_break_is_rejected_with_the_two_sets() {
     let folder = tempfile::tempdir().unwrap();
     let weak = plan(folder.path(), "threshold = 2");
     let assert = genesis(folder.path(), &weak, "weak.bin").code(1);
-    let said = String::from_utf8_lossy(&assert.get_output().stderr).into_owned();
+    let said = stderr_of(&assert);
     assert!(
         said.contains("alone could get two conflicting checkpoints"),
         "{said}"
@@ -146,7 +146,7 @@ fn a_plan_with_an_unknown_key_is_rejected_by_name() {
     let folder = tempfile::tempdir().unwrap();
     let plan = plan(folder.path(), "treshold = 3");
     let assert = genesis(folder.path(), &plan, "genesis.bin").code(1);
-    let said = String::from_utf8_lossy(&assert.get_output().stderr).into_owned();
+    let said = stderr_of(&assert);
     assert!(said.contains("treshold"), "{said}");
     assert!(said.contains("plan.toml"), "{said}");
 }

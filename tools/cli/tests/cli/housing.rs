@@ -1,7 +1,6 @@
 //! A housing draw for its notary: digits that applicants call, the order of choice, and what winners chose.
 
 use std::fs;
-use std::time::{SystemTime, UNIX_EPOCH};
 
 use cairn_client::drafts;
 use cairn_ledger::chain::NEWEST_RULES;
@@ -9,8 +8,8 @@ use cairn_proto::v1::ChoiceResult::{self, Absent, Chosen, Renounced};
 use cairn_proto::v1::{self, EntryKind};
 use serde_json::{Value, json};
 
-use crate::fake::ledger::Recorded;
-use crate::ledger::cairn;
+use crate::command::{cairn, stdout_of};
+use crate::fake::Ledger;
 use crate::scene::lottery::housing::{MINUTES, ORDER, REMOVED, SECOND};
 use crate::scene::lottery::office::Office;
 use crate::scene::lottery::{Lottery, identity};
@@ -66,7 +65,7 @@ fn a_list_of_choices_becomes_a_draft_and_a_mistake_is_found_before_anybody_signs
     let [first, second, third] = [0, 1, 2].map(|rank| order[rank] + 1);
     lottery.choose(&[(order[0], Chosen, "3-1201")]);
     let office = Office::of(&lottery);
-    let (key, minutes) = (office.path("notary.key"), office.write("minutes", MINUTES));
+    let (key, minutes) = (office.key("notary"), office.write("minutes", MINUTES));
     let (csv, out) = (office.path("choices.csv"), office.path("choices.draft"));
     let signed = ["--notary-key", &key, "--document", &minutes];
     let choose = [&signed[..], &["--csv", &csv, "--out", &out]].concat();
@@ -106,7 +105,7 @@ fn a_list_of_choices_becomes_a_draft_and_a_mistake_is_found_before_anybody_signs
     assert_eq!(choices_in(&out), expected);
     // Whoever signs it has no node, and knows the numbers on the list.
     let shown = cairn(&["entry", "show", &out]).assert().success();
-    let shown = String::from_utf8_lossy(&shown.get_output().stdout).into_owned();
+    let shown = stdout_of(&shown);
     let expected = format!("serial {} is number {second}", order[1]);
     assert!(shown.contains(&expected), "{shown}");
 
@@ -135,7 +134,7 @@ fn every_winner_is_listed_once_with_the_position_to_choose() {
     lottery.choose(&[(order[1], Renounced, "")]);
     let office = Office::of(&lottery);
     let people: Vec<String> = (0..10).map(identity).collect();
-    let list = office.write("list.csv", &format!("id\n{}\n", people.join("\n")));
+    let list = office.write("list.csv", format!("id\n{}\n", people.join("\n")));
     let (receipts, out) = (office.path("receipts.csv"), office.path("winners.csv"));
     let read = ["--csv", &list, "--identity-column", "id"];
     let files = ["--receipts", &receipts, "--out", &out];
@@ -160,7 +159,7 @@ fn every_winner_is_listed_once_with_the_position_to_choose() {
 
 #[test]
 fn the_registrar_publishes_the_corrected_list_by_number() {
-    let office = Office::of(&Lottery::corrected(Recorded::in_edition(NEWEST_RULES)));
+    let office = Office::of(&Lottery::corrected(Ledger::in_edition(NEWEST_RULES)));
     // The sixth person was removed, and the third one was registered again, in the other tier.
     let tiers = [0, 1, 1, 1, 0, 1, 0, 1, 0, 1].map(|tier| ["no home yet", "everybody"][tier]);
     let people: Vec<String> = (0..10)
@@ -169,7 +168,7 @@ fn the_registrar_publishes_the_corrected_list_by_number() {
         .collect();
     let write = |people: &[String]| {
         let lines = people.join("\n");
-        office.write("list.csv", &format!("id,name,tier\n{lines}\n"))
+        office.write("list.csv", format!("id,name,tier\n{lines}\n"))
     };
     let list = write(&people);
     let (receipts, out) = (office.path("receipts.csv"), office.path("public.csv"));
@@ -216,7 +215,7 @@ fn the_registrar_publishes_the_corrected_list_by_number() {
 fn who_passes_on_all_free_prizes_again_reads_who_moved_up() {
     let housed = Lottery::housed();
     let office = Office::of(&housed);
-    let key = office.path("notary.key");
+    let key = office.key("notary");
     let all_free = ["--author-key", &key, "--all-free"];
     let again = office.run("promote", &all_free);
     assert_eq!(again["promoted"], json!(housed.ranks(SECOND)[3..5]));
@@ -249,21 +248,15 @@ fn who_looks_at_a_lottery_reads_its_correction_and_who_called_the_digits() {
 
 #[test]
 fn a_notary_reads_until_when_the_list_is_public_and_which_digits_are_needed() {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap();
-    let mut ledger = Recorded::in_edition(NEWEST_RULES);
-    ledger.now = since.as_millis().try_into().unwrap();
-    let office = Office::of(&Lottery::corrected(ledger));
-    let (key, recording) = (
-        office.path("notary.key"),
-        office.write("recording", "a film"),
-    );
+    let office = Office::of(&Lottery::corrected(Ledger::current()));
+    let (key, recording) = (office.key("notary"), office.write("recording", "a film"));
     let dice = ["--notary-key", &key, "--evidence", &recording, "--digits"];
     let with = |more: &[&'static str]| [&dice[..], more].concat();
     let told = office.fails("dice", &with(&["4,0", "--callers", "1,2"]), 1);
     assert!(told.contains("the notice period of lottery"), "{told}");
 
     // Here the period has ended years ago.
-    let office = Office::of(&Lottery::corrected(Recorded::in_edition(NEWEST_RULES)));
+    let office = Office::of(&Lottery::corrected(Ledger::in_edition(NEWEST_RULES)));
     let told = office.fails("dice", &with(&["4,1"]), 1);
     assert!(told.contains("needs 2 digits from 0 to 9"), "{told}");
     let removed = format!("1,{}", REMOVED[0] + 1);
@@ -282,7 +275,7 @@ fn a_test_draw_says_so_first_and_is_not_certified() {
     assert!(!table.contains("not before"), "{table}");
     let [_, note] = office.text("choices", &[]);
     assert!(note.contains("this is only a test"), "{note}");
-    let (key, deed) = (office.path("notary.key"), office.write("deed", "a deed"));
+    let (key, deed) = (office.key("notary"), office.write("deed", "a deed"));
     let certify = ["--notary-key", &key, "--document", &deed];
     let told = office.fails("certify", &certify, 1);
     assert!(told.contains("is a test draw"), "{told}");

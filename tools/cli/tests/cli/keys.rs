@@ -3,7 +3,7 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 
-use crate::ledger::{fails, json, key};
+use crate::command::{fails, json, key};
 
 #[test]
 fn keys_are_private_and_shown_without_their_secret() {

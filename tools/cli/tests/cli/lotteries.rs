@@ -7,8 +7,9 @@ use cairn_ledger::lottery::NAMESPACE;
 use cairn_ledger::{canonical, hash, verify};
 use cairn_proto::v1;
 
-use crate::fake::ledger::{MEMBERS, Recorded};
-use crate::ledger::{cairn, fails, json};
+use crate::command::{cairn, fails, json, stdout_of};
+use crate::fake::Ledger;
+use crate::fake::genesis::MEMBERS;
 use crate::scene::lottery::Lottery;
 
 /// Writes a record, and gives the arguments that name it and its ledger.
@@ -34,7 +35,7 @@ fn with<'a>(command: &[&'a str], more: &'a [String]) -> Vec<&'a str> {
 #[test]
 fn a_record_is_computed_again_offline_with_its_voided_attempt() {
     let folder = tempfile::tempdir().unwrap();
-    let lottery = Lottery::whole(Recorded::new());
+    let lottery = Lottery::whole(Ledger::new());
     let args = written(folder.path(), &lottery, &lottery.record());
     let value = json(&with(&["lottery", "recompute"], &args));
     assert_eq!(value["ok"], true);
@@ -51,14 +52,14 @@ fn a_record_is_computed_again_offline_with_its_voided_attempt() {
     let text = cairn(&with(&["lottery", "recompute"], &args))
         .assert()
         .success();
-    let text = String::from_utf8(text.get_output().stdout.clone()).unwrap();
+    let text = stdout_of(&text);
     assert!(text.contains("1 voided; 2 drawn"), "{text}");
 }
 
 #[test]
 fn a_record_that_lacks_any_entry_or_attempt_is_exit_10() {
     let folder = tempfile::tempdir().unwrap();
-    let lottery = Lottery::whole(Recorded::new());
+    let lottery = Lottery::whole(Ledger::new());
     let whole = lottery.record();
     for missing in 0..whole.pages[0].entries.len() {
         let mut record = whole.clone();
@@ -116,7 +117,7 @@ fn a_housing_draw_is_computed_again_with_its_corrections_and_choices() {
 #[test]
 fn a_record_that_was_edited_or_is_of_another_ledger_is_exit_10() {
     let folder = tempfile::tempdir().unwrap();
-    let lottery = Lottery::whole(Recorded::new());
+    let lottery = Lottery::whole(Ledger::new());
     let mut record = lottery.record();
     record.pages[0].entries.swap(1, 2);
     let args = written(folder.path(), &lottery, &record);
@@ -151,11 +152,11 @@ fn a_record_that_was_edited_or_is_of_another_ledger_is_exit_10() {
 #[test]
 fn who_reads_of_a_lottery_reads_that_its_beacon_is_private() {
     let folder = tempfile::tempdir().unwrap();
-    let lottery = Lottery::drawn_with_beacon(Recorded::new());
+    let lottery = Lottery::drawn_with_beacon(Ledger::new());
     let args = written(folder.path(), &lottery, &lottery.record());
     let printed = |command: &[&str]| {
         let done = cairn(command).assert().success();
-        String::from_utf8(done.get_output().stdout.clone()).unwrap()
+        stdout_of(&done)
     };
     let page = folder.path().join("report.html");
     let page = page.to_str().unwrap();
@@ -167,7 +168,7 @@ fn who_reads_of_a_lottery_reads_that_its_beacon_is_private() {
     let proof = folder.path().join("lottery.proof");
     let file = v1::ProofFile {
         genesis: lottery.ledger.chain.bytes.clone(),
-        map_receipt: Some(lottery.ledger.receipt(NAMESPACE, lottery.id.as_bytes())),
+        map_receipt: Some(lottery.ledger.map_receipt(NAMESPACE, lottery.id.as_bytes())),
         ..Default::default()
     };
     std::fs::write(&proof, verify::write_file(&file)).unwrap();
@@ -186,7 +187,7 @@ fn who_reads_of_a_lottery_reads_that_its_beacon_is_private() {
 #[test]
 fn a_report_holds_both_languages_and_no_markup_of_the_ledgers() {
     let folder = tempfile::tempdir().unwrap();
-    let lottery = Lottery::whole(Recorded::new());
+    let lottery = Lottery::whole(Ledger::new());
     let args = written(folder.path(), &lottery, &lottery.record());
     let out = folder.path().join("report.html");
     let node = "https://notary.example";
@@ -232,7 +233,7 @@ fn a_report_says_who_contributed_and_gives_no_close_where_there_was_none() {
         json(&with(&command, &args));
         std::fs::read_to_string(&out).unwrap()
     };
-    let mut lottery = Lottery::with_beacon(Recorded::new());
+    let mut lottery = Lottery::with_beacon(Ledger::new());
     lottery.fill();
     lottery.freeze();
     lottery.contribute(&MEMBERS[1..3]);
@@ -248,7 +249,7 @@ fn a_report_says_who_contributed_and_gives_no_close_where_there_was_none() {
     assert!(cover.contains("Contributions closed"), "{cover}");
     assert_eq!(appendix.matches("did not contribute").count(), 2);
 
-    let page = report(&Lottery::open(Recorded::new()).contributed());
+    let page = report(&Lottery::open(Ledger::new()).contributed());
     assert!(page.contains("The last contribution decided"));
     assert!(!page.contains("Contributions close"), "{page}");
 }

@@ -1,12 +1,14 @@
 //! Tests of the `cairn` program as a process: output, exit codes and rejected input.
 //!
-//! Real nodes are tested in `node/tests` and by the demo.
+//! `command` runs the program, `fake` is a ledger in memory with a node that serves it, and `scene`
+//! fills such ledgers. All other modules are tests. Real nodes are tested in `node/tests` and by the demo.
 
 #![allow(clippy::unwrap_used)]
 
 mod again;
 mod applicants;
 mod codes;
+mod command;
 mod corrections;
 mod drafts;
 mod equivocations;
@@ -15,9 +17,7 @@ mod foreign;
 mod genesis;
 mod housing;
 mod keys;
-mod ledger;
 mod lotteries;
-mod node;
 mod office;
 mod online;
 mod outputs;

@@ -7,28 +7,29 @@ use cairn_proto::v1::EntryKind::{LotteryOpen, RosterChunk};
 
 use crate::scene::live::Live;
 
-/// The example, on a folder like that of testnet/up.
+// Included as a module: cargo gives a test no path to another crate's example, and the example's own
+// crate has no node to run it against.
 #[path = "../../../office/examples/lottery.rs"]
 mod example;
 
 #[test]
 fn a_program_opens_a_lottery_and_registers_a_list_without_the_command() {
     let live = Live::start();
-    let _ = live.lottery_rules("the tag keys are made with it");
+    // A folder like that of testnet/up.
     let folder = PathBuf::from(live.path("net"));
     fs::create_dir_all(folder.join("keys")).unwrap();
     fs::copy(live.path("genesis.bin"), folder.join("genesis.bin")).unwrap();
     let others = ["organiser", "registrar", "registrar-tag", "notary-tag"].map(|name| (name, name));
-    for (from, to) in others.into_iter().chain([("author", "author-1")]) {
+    for (from, to) in others.into_iter().chain([("notary", "author-1")]) {
         let to = folder.join(format!("keys/{to}.key"));
-        fs::copy(live.path(&format!("{from}.key")), to).unwrap();
+        fs::copy(live.key(from), to).unwrap();
     }
     let list = live.write("list.csv", "id,name\n17,A\n18,B\n");
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let list = Path::new(&list);
     for entries in [1, 0] {
         let registered = runtime
-            .block_on(example::run(&live.url, &folder, list))
+            .block_on(example::run(&live.node.url, &folder, list))
             .unwrap();
         assert_eq!(
             (registered.lottery.state.rows, registered.entries),

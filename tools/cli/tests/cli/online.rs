@@ -1,71 +1,81 @@
 //! How the command uses nodes: it verifies answers, switches to another node if one is down, waits
 //! for entries, and ends with the right exit code.
 
-use cairn_ledger::canonical;
+use std::time::Duration;
+
+use cairn_ledger::apply::{self, Bodies};
+use cairn_ledger::{canonical, hash};
 use cairn_proto::v1::{self, EntryState};
+use futures::StreamExt as _;
 use tonic::transport::Identity;
+use tonic::{Code, Status};
 
-use crate::ledger::{Ledger, cairn, fails, json};
-use crate::node::{Answers, Node};
-
-fn honest(ledger: &Ledger) -> Answers {
-    Answers {
-        genesis: ledger.chain.bytes.to_vec(),
-        checkpoint: ledger.checkpoint(4),
-        ..Answers::default()
-    }
-}
+use crate::command::{cairn, fails, json, stderr_of, stdout_of};
+use crate::fake::genesis::MEMBERS;
+use crate::fake::{Ledger, Node, dead_url, error, stream};
+use crate::scene::Scene;
 
 #[test]
 fn a_certified_checkpoint_is_shown_and_a_node_that_is_down_is_passed_over() {
-    let ledger = Ledger::new();
-    let node = Node::start(honest(&ledger));
-    let id = ledger.chain.id.to_string();
-    // Nothing listens on port 1.
-    let nodes = format!("http://127.0.0.1:1,{}", node.url);
+    let scene = Scene::with_document();
+    let node = scene.node();
+    let id = scene.id();
+    let nodes = format!("{},{}", dead_url(), node.url);
     let shown = json(&["checkpoint", "show", "--chain-id", &id, "--node", &nodes]);
     assert_eq!(shown["height"], 1);
     assert_eq!(shown["tree_size"], 1);
     assert_eq!(shown["cosigners"].as_array().unwrap().len(), 4);
 }
 
+/// The chain as a node streams it, with each entry of block 1 in a part of its own.
+fn in_parts(ledger: &Ledger) -> Vec<v1::StreamBlocksResponse> {
+    let read = |height| apply::read_block(&ledger.state, height, Bodies::Public).unwrap();
+    let [genesis, mut first] = [0, 1].map(|height| read(height).unwrap());
+    let mut second = first.clone();
+    second.outcomes = first.outcomes.split_off(1);
+    second.proposal.as_mut().unwrap().entries =
+        first.proposal.as_mut().unwrap().entries.split_off(1);
+    let part = |(block, more)| v1::StreamBlocksResponse {
+        block: Some(block),
+        checkpoint: None,
+        more,
+    };
+    [(genesis, false), (first, true), (second, false)]
+        .map(part)
+        .into()
+}
+
 /// Answers have a maximum size, but blocks may be larger.
 #[test]
 fn a_replay_puts_blocks_together_that_come_in_parts() {
-    let ledger = Ledger::new();
-    let id = ledger.chain.id.to_string();
-    let node = |blocks| {
-        Node::start(Answers {
-            blocks,
-            ..honest(&ledger)
-        })
-    };
-    let whole = node(ledger.streamed());
-    let replay = |url| ["audit", "replay", "--chain-id", &id, "--node", url];
-    let shown = json(&replay(&whole.url));
+    let scene = Scene::with_document();
+    let node = scene.node();
+    let replay = node.args(&["audit", "replay"]);
+    node.hook(|backend, _: v1::StreamBlocksRequest| Ok(stream(in_parts(&backend.ledger))));
+    let shown = json(&replay);
     assert_eq!(shown["blocks"], 2);
     assert_eq!(shown["entries"], 2);
 
-    let mut mixed = ledger.streamed();
-    let second = mixed.last_mut().unwrap().block.as_mut().unwrap();
-    second.header = ledger.chain.bytes.clone();
-    let said = fails(&replay(&node(mixed).url), 10);
+    node.hook(|backend, _: v1::StreamBlocksRequest| {
+        let mut mixed = in_parts(&backend.ledger);
+        let second = mixed.last_mut().unwrap().block.as_mut().unwrap();
+        second.header = backend.ledger.chain.bytes.clone();
+        Ok(stream(mixed))
+    });
+    let said = fails(&replay, 10);
     assert!(said.contains("does not continue"), "{said}");
 }
 
 #[test]
 fn a_node_over_tls_is_believed_by_its_certificate_and_never_asked_in_the_clear() {
-    let ledger = Ledger::new();
+    let scene = Scene::with_document();
     let made = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
-    let folder = tempfile::tempdir().unwrap();
-    let authority = folder.path().join("ca.pem");
-    std::fs::write(&authority, made.cert.pem()).unwrap();
-    let authority = authority.to_str().unwrap();
+    let authority = scene.write("ca.pem", made.cert.pem());
     let identity = Identity::from_pem(made.cert.pem(), made.key_pair.serialize_pem());
-    let node = Node::over_tls(honest(&ledger), identity);
-    let id = ledger.chain.id.to_string();
-    let show = ["checkpoint", "show", "--chain-id", &id, "--timeout", "3"];
-    let trusting = [&show[..], &["--ca", authority]].concat();
+    let node = Node::over_tls(&scene.ledger, identity);
+    let id = scene.id();
+    let show = ["checkpoint", "show", "--chain-id", &id];
+    let trusting = [&show[..], &["--ca", &authority]].concat();
     let shown = json(&[&trusting[..], &["--node", &node.url]].concat());
     assert_eq!(shown["height"], 1);
     // The system's CAs did not issue this certificate.
@@ -77,12 +87,12 @@ fn a_node_over_tls_is_believed_by_its_certificate_and_never_asked_in_the_clear()
 
 #[test]
 fn faults_that_remain_are_reported_at_once_with_what_to_do() {
-    let ledger = Ledger::new();
+    let scene = Scene::with_document();
     let made = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
     let identity = Identity::from_pem(made.cert.pem(), made.key_pair.serialize_pem());
-    let over_tls = Node::over_tls(honest(&ledger), identity);
-    let plain = Node::start(honest(&ledger));
-    let id = ledger.chain.id.to_string();
+    let over_tls = Node::over_tls(&scene.ledger, identity);
+    let plain = scene.node();
+    let id = scene.id();
     let show = ["checkpoint", "show", "--chain-id", &id, "--timeout", "60"];
     let said = |args: &[&str]| {
         let said = fails(&[&show[..], args].concat(), 1);
@@ -102,8 +112,8 @@ fn faults_that_remain_are_reported_at_once_with_what_to_do() {
     let with = plain.url.replace("http", "https");
     let no_tls = said(&["--node", &with]);
     assert!(no_tls.contains(&format!("write {}", plain.url)), "{no_tls}");
-    let empty = ledger.write("no-ca.pem", b"0\x82\x01\x0a");
-    let empty = ["--node", &over_tls.url, "--ca", empty.to_str().unwrap()];
+    let empty = scene.write("no-ca.pem", b"0\x82\x01\x0a");
+    let empty = ["--node", &over_tls.url, "--ca", &empty];
     let no_authority = said(&empty);
     assert!(
         no_authority.contains("no certificate in PEM format"),
@@ -111,9 +121,9 @@ fn faults_that_remain_are_reported_at_once_with_what_to_do() {
     );
 
     // The beginning of a PKCS #12 file.
-    let pfx = ledger.write("client.pfx", b"0\x82\x04\x4f\x02\x01\x030");
-    let pem = ledger.write("client.pem", made.cert.pem().as_bytes());
-    let [pfx, pem] = [&pfx, &pem].map(|path| path.to_str().unwrap());
+    let pfx = scene.write("client.pfx", b"0\x82\x04\x4f\x02\x01\x030");
+    let pem = scene.write("client.pem", made.cert.pem());
+    let [pfx, pem] = [pfx.as_str(), pem.as_str()];
     for (certificate, key, expected) in [
         (pfx, pfx, "openssl pkcs12 -in FILE -nokeys"),
         (pem, pfx, "openssl pkcs12 -in FILE -nocerts"),
@@ -126,37 +136,28 @@ fn faults_that_remain_are_reported_at_once_with_what_to_do() {
 
 #[test]
 fn the_reason_that_nodes_gave_is_reported_at_the_timeout() {
-    let ledger = Ledger::new();
-    let node = Node::start(Answers {
-        leaderless: true,
-        ..honest(&ledger)
+    let scene = Scene::with_document();
+    let node = scene.node();
+    node.hook(|_, _: v1::GetCheckpointRequest| {
+        Err(error(Code::Unavailable, "NO_LEADER", "no leader is known"))
     });
-    let id = ledger.chain.id.to_string();
+    let id = scene.id();
     let show = ["checkpoint", "show", "--chain-id", &id, "--timeout", "1"];
-    // Nothing listens on port 1.
-    let nodes = format!("{},http://127.0.0.1:1", node.url);
+    let nodes = format!("{},{}", node.url, dead_url());
     let said = fails(&[&show[..], &["--node", &nodes]].concat(), 1);
     let reason = format!("{}: no leader is known (NO_LEADER)", node.url);
     assert!(said.contains(&reason), "{said}");
-    assert!(said.contains("http://127.0.0.1:1: "), "{said}");
+    assert!(said.contains(&format!("{}: ", dead_url())), "{said}");
 }
 
 #[test]
 fn absence_is_proven_by_the_node_with_the_newest_certificate() {
-    let ledger = Ledger::new();
+    let scene = Scene::with_document();
     let absent = [9; 32];
-    let [behind, newest] = [-3_600_000, 180_000].map(|after_ms| {
-        let checkpoint = ledger.checkpoint_at(after_ms);
-        Node::start(Answers {
-            map_receipt: v1::MapReceipt {
-                checkpoint: Some(checkpoint.clone()),
-                ..ledger.map_receipt("evidence", &absent)
-            },
-            checkpoint,
-            ..honest(&ledger)
-        })
-    });
-    let (id, hash) = (ledger.chain.id.to_string(), hex::encode(absent));
+    let an_hour_ago = scene.ledger.now - 3_600_000;
+    let behind = Node::start(&scene.ledger.cosigned(&MEMBERS, an_hour_ago));
+    let newest = scene.node();
+    let (id, hash) = (scene.id(), hex::encode(absent));
     let show = |nodes: &str| {
         let args = [
             "evidence",
@@ -168,7 +169,7 @@ fn absence_is_proven_by_the_node_with_the_newest_certificate() {
             nodes,
         ];
         let output = cairn(&args).assert().code(3);
-        String::from_utf8_lossy(&output.get_output().stdout).into_owned()
+        stdout_of(&output)
     };
     let old = "what happened since is unknown";
     let alone = show(&behind.url);
@@ -179,23 +180,15 @@ fn absence_is_proven_by_the_node_with_the_newest_certificate() {
 
 #[test]
 fn nothing_is_signed_with_a_clock_that_is_years_behind() {
-    let ledger = Ledger::new();
-    let node = Node::start(Answers {
-        checkpoint: ledger.checkpoint_at(5 * 365 * 86_400_000),
-        ..honest(&ledger)
-    });
-    let form = ledger.write("void.toml", b"entry = \"lottery-void\"\nattempt = 1\n");
-    let (id, key, out) = (
-        ledger.chain.id.to_string(),
-        ledger.path("author.key"),
-        ledger.path("void.draft"),
-    );
-    let form = form.to_str().unwrap();
+    let scene = Scene::with_document();
+    let in_five_years = scene.ledger.now + 5 * 365 * 86_400_000;
+    let node = Node::start(&scene.ledger.cosigned(&MEMBERS, in_five_years));
+    let form = scene.write("void.toml", "entry = \"lottery-void\"\nattempt = 1\n");
+    let (key, out) = (scene.key("notary"), scene.path("void.draft"));
     let draft = [
-        "entry", "draft", form, "--key", &key, "--out", &out, "--yes",
+        "entry", "draft", &form, "--key", &key, "--out", &out, "--yes",
     ];
-    let asked = ["--chain-id", &id, "--node", &node.url];
-    let said = fails(&[&draft[..], &asked].concat(), 1);
+    let said = fails(&node.args(&draft), 1);
     assert!(said.contains("behind the ledger's"), "{said}");
     assert!(!std::path::Path::new(&out).exists());
 }
@@ -203,183 +196,133 @@ fn nothing_is_signed_with_a_clock_that_is_years_behind() {
 /// An idle ledger has no new checkpoints, but its nodes may still be restarted.
 #[test]
 fn whoever_watches_goes_on_where_a_stream_ends_after_a_silence() {
-    let ledger = Ledger::new();
-    let node = Node::start(honest(&ledger));
-    let id = ledger.chain.id.to_string();
-    let args = [
-        "checkpoint",
-        "watch",
-        "--chain-id",
-        &id,
-        "--node",
-        &node.url,
-    ];
-    let watch = [&args[..], &["--timeout", "1"]].concat();
+    let node = Scene::with_document().node();
+    let mut is_first = true;
+    node.hook(move |backend, _: v1::WatchCheckpointsRequest| {
+        if !std::mem::take(&mut is_first) {
+            return Err(Status::failed_precondition("asked again"));
+        }
+        let checkpoint = Some(backend.ledger.checkpoint());
+        let newest = stream(vec![v1::WatchCheckpointsResponse { checkpoint }]);
+        // Longer than the command's timeout.
+        let silence = tokio::time::sleep(Duration::from_millis(1_500));
+        let messages = newest.chain(futures::stream::pending());
+        Ok(messages.take_until(silence).boxed())
+    });
+    let watch = node.args(&["checkpoint", "watch", "--timeout", "1"]);
     let ended = cairn(&watch).assert().code(1);
-    let said = String::from_utf8_lossy(&ended.get_output().stderr).into_owned();
+    let said = stderr_of(&ended);
     assert!(said.contains("asked again"), "{said}");
 }
 
 #[test]
 fn a_checkpoint_without_quorum_is_exit_11_and_another_ledger_exit_10() {
-    let ledger = Ledger::new();
-    let node = Node::start(Answers {
-        checkpoint: ledger.checkpoint(2),
-        ..honest(&ledger)
-    });
+    let scene = Scene::with_document();
+    let node = Node::start(&scene.cosigned_by(2));
     let show = |id: &str, code| {
         fails(
             &["checkpoint", "show", "--chain-id", id, "--node", &node.url],
             code,
         )
     };
-    let said = show(&ledger.chain.id.to_string(), 11);
+    let said = show(&scene.id(), 11);
     assert!(said.contains("2 of 4 members cosigned"), "{said}");
     let other = "5c".repeat(32);
     let said = show(&other, 10);
     assert!(said.contains(&other), "{said}");
-    assert!(said.contains(&ledger.chain.id.to_string()), "{said}");
+    assert!(said.contains(&scene.id()), "{said}");
 }
 
 #[test]
 fn two_certified_headers_at_one_height_are_exit_12() {
-    let ledger = Ledger::new();
-    let other = ledger.other_block();
-    let id = ledger.chain.id.to_string();
-    let [a, b] = [ledger.checkpoint(4), other].map(|checkpoint| {
-        Node::start(Answers {
-            checkpoint,
-            ..honest(&ledger)
-        })
-    });
+    let scene = Scene::with_document();
+    let id = scene.id();
+    let (a, b) = (scene.node(), Node::start(&scene.fork()));
     let compare = |a: &Node, b: &Node| {
         let nodes = format!("{},{}", a.url, b.url);
         cairn(&["checkpoint", "compare", "--chain-id", &id, "--node", &nodes]).assert()
     };
     compare(&a, &a).success();
     let output = compare(&a, &b).code(12);
-    let said = String::from_utf8_lossy(&output.get_output().stderr).into_owned();
+    let said = stderr_of(&output);
     assert!(said.contains("contradict each other"), "{said}");
 
-    let held = ledger.write("held.bin", &canonical::encode(&ledger.checkpoint(3)));
-    let held = held.to_str().unwrap();
-    let show = |node: &Node| {
-        cairn(&[
-            "checkpoint",
-            "show",
-            "--held",
-            held,
-            "--chain-id",
-            &id,
-            "--node",
-            &node.url,
-        ])
-        .assert()
-    };
+    let held = canonical::encode(&scene.cosigned_by(3).checkpoint());
+    let held = scene.write("held.bin", held);
+    let show = |node: &Node| cairn(&node.args(&["checkpoint", "show", "--held", &held])).assert();
     show(&a).success();
     show(&b).code(12);
 }
 
 #[test]
 fn proven_absence_is_exit_3_and_a_proof_of_something_else_exit_10() {
-    let ledger = Ledger::new();
+    let scene = Scene::with_document();
     let absent = [9; 32];
-    let node = Node::start(Answers {
-        map_receipt: ledger.map_receipt("evidence", &absent),
-        ..honest(&ledger)
+    let node = scene.node();
+    node.hook(move |backend, mut request: v1::GetMapProofRequest| {
+        request.key = absent.to_vec().into();
+        backend.get_map_proof(request)
     });
-    let id = ledger.chain.id.to_string();
-    let show = |hash: &str| {
-        cairn(&[
-            "evidence",
-            "show",
-            hash,
-            "--chain-id",
-            &id,
-            "--node",
-            &node.url,
-        ])
-        .assert()
-    };
+    let show = |hash: &str| cairn(&node.args(&["evidence", "show", hash])).assert();
     let output = show(&hex::encode(absent)).code(3);
-    let shown = String::from_utf8_lossy(&output.get_output().stdout).into_owned();
+    let shown = stdout_of(&output);
     assert!(shown.contains("its absence is proven"), "{shown}");
     show(&hex::encode([8; 32])).code(10);
 }
 
-/// Submits the ledger's entry to a node that answers with these states.
-fn submit(states: &[EntryState]) -> assert_cmd::assert::Assert {
-    let ledger = Ledger::new();
-    let node = Node::start(Answers {
-        states: states.to_vec(),
-        ..honest(&ledger)
-    });
-    let id = ledger.chain.id.to_string();
-    let file = ledger.write("entry.bin", &canonical::encode(&ledger.entry));
-    let file = file.to_str().unwrap();
-    let args = [
-        "entry",
-        "submit",
-        file,
-        "--chain-id",
-        &id,
-        "--node",
-        &node.url,
-    ];
-    cairn(&args).args(["--timeout", "1", "-o", "json"]).assert()
+/// Writes a second entry for the recorded document, and returns its path.
+fn duplicate_entry(scene: &mut Scene) -> String {
+    let entry = scene.document_entry();
+    scene.write("entry.bin", canonical::encode(&entry))
 }
 
 #[test]
 fn a_submit_waits_until_the_entry_is_certified() {
     use EntryState::{Certified, Committed, Pending};
-    let output = submit(&[Pending, Committed, Committed, Certified]).success();
-    let printed = String::from_utf8_lossy(&output.get_output().stdout).into_owned();
-    assert!(printed.contains(r#""state":"certified""#), "{printed}");
+    let mut scene = Scene::with_document();
+    let (node, file) = (scene.node(), duplicate_entry(&mut scene));
+    node.claim_states(&[Pending, Committed, Committed, Certified]);
+    let status = json(&node.args(&["entry", "submit", &file]));
+    assert_eq!(status["state"], "certified");
 }
 
 #[test]
 fn a_rejected_entry_is_exit_1_and_one_that_stays_uncommitted_exit_3() {
-    let said = |output: assert_cmd::assert::Assert| {
-        String::from_utf8_lossy(&output.get_output().stderr).into_owned()
-    };
-    let rejected = said(submit(&[EntryState::Rejected]).code(1));
+    let mut scene = Scene::with_document();
+    let (node, file) = (scene.node(), duplicate_entry(&mut scene));
+    let submit = node.args(&["entry", "submit", &file, "-o", "json"]);
+    let rejected = fails(&submit, 1);
     assert!(rejected.contains("EVIDENCE_EXISTS"), "{rejected}");
-    let pending = said(submit(&[EntryState::Pending]).code(3));
+    node.claim_states(&[EntryState::Pending]);
+    let pending = fails(&[&submit[..], &["--timeout", "1"]].concat(), 3);
     assert!(pending.contains("cairn entry status"), "{pending}");
 }
 
 #[test]
 fn a_stream_that_breaks_goes_on_at_the_next_node_from_the_first_entry_without_an_answer() {
-    let ledger = Ledger::new();
-    let [first, second] = [Some(2), None].map(|breaks_after| {
-        Node::start(Answers {
-            breaks_after,
-            ..honest(&ledger)
-        })
+    let mut scene = Scene::of(Ledger::current());
+    let [first, second] = [scene.node(), scene.node()];
+    first.hook(|backend, request: v1::SubmitEntriesRequest| {
+        if backend.ledger.header().tree_size == 2 {
+            return Err(Status::unavailable("this node goes down"));
+        }
+        backend.submit_entries(request)
     });
-    let entries: Vec<_> = (0..5).map(|nonce| ledger.evidence(nonce)).collect();
-    let files = entries.iter().enumerate().map(|(at, entry)| {
-        let file = ledger.write(&format!("{at}.bin"), &canonical::encode(entry));
-        file.to_str().unwrap().to_owned()
-    });
-    let files: Vec<_> = files.collect();
-    let (id, nodes) = (
-        ledger.chain.id.to_string(),
-        format!("{},{}", first.url, second.url),
-    );
+    let texts = ["a", "b", "c", "d", "e"];
+    let entries = texts.map(|text| scene.evidence(text));
+    let files = texts.iter().zip(&entries);
+    let files = files.map(|(name, entry)| scene.write(name, canonical::encode(entry)));
+    let files: Vec<String> = files.collect();
+    let (id, nodes) = (scene.id(), format!("{},{}", first.url, second.url));
     let mut args = vec!["entry", "submit", "--chain-id", &id, "--node", &nodes];
     args.extend(files.iter().map(String::as_str));
-    let said = json(&args);
-    let ids = entries
-        .iter()
-        .map(|entry| blake3::hash(&entry.envelope).as_bytes().to_vec());
-    let ids: Vec<_> = ids.collect();
-    let answered = said
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|said| &said["entry_id"]);
-    assert!(answered.eq(ids.iter().map(hex::encode).collect::<Vec<_>>().iter()));
-    assert_eq!(*first.streamed.lock().unwrap(), ids[..2]);
-    assert_eq!(*second.streamed.lock().unwrap(), ids[2..]);
+    let statuses = json(&args);
+    let envelopes = entries.map(|entry| entry.envelope);
+    let ids = envelopes.each_ref().map(|envelope| hash::plain(envelope));
+    let answered = statuses.as_array().unwrap().iter();
+    let answered = answered.map(|status| status["entry_id"].as_str().unwrap());
+    assert!(answered.eq(ids.map(|id| id.to_string())));
+    assert_eq!(first.ledger().envelopes(), envelopes[..2]);
+    assert_eq!(second.submitted(), ids[2..]);
+    assert_eq!(second.requests::<v1::SubmitEntriesRequest>().len(), 3);
 }

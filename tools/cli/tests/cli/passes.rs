@@ -5,14 +5,16 @@ use std::fs;
 use cairn_ledger::pass::Pass;
 use serde_json::Value;
 
-use crate::ledger::{cairn, fails, json};
-use crate::scene::city::{City, DAY, HOUR, ID_CARD, SALT, code_of};
+use crate::command::{cairn, fails, json, stdout_of};
+use crate::scene::Scene;
+use crate::scene::city::{NEVER_ISSUED, trust_file};
+use crate::scene::codes::{DAY, HOUR, ID_CARD, SALT, code};
 
 /// The default tolerance for clocks in a gate's policy.
 const TOLERANCE: u64 = 120_000;
 
 /// Verifies a pass at a given time, and returns exit code and output.
-fn verdict(city: &City, at_ms: u64, args: &[&str]) -> (i32, Value) {
+fn verdict(city: &Scene, at_ms: u64, args: &[&str]) -> (i32, Value) {
     let (trust, now) = (city.trust(), at_ms.to_string());
     let gate = ["pass", "verify", "--trust", &trust, "--now-ms", &now];
     let output = cairn(&gate).args(args).args(["-o", "json"]).output();
@@ -22,8 +24,8 @@ fn verdict(city: &City, at_ms: u64, args: &[&str]) -> (i32, Value) {
 }
 
 /// Verifies passes from standard input.
-fn lines(city: &City, args: &[&str], input: impl Into<Vec<u8>>) -> (i32, Vec<Value>, String) {
-    let (trust, now) = (city.trust(), (city.start + HOUR).to_string());
+fn lines(city: &Scene, args: &[&str], input: impl Into<Vec<u8>>) -> (i32, Vec<Value>, String) {
+    let (trust, now) = (city.trust(), (city.start() + HOUR).to_string());
     let gate = ["pass", "verify", "--trust", &trust, "--now-ms", &now];
     let output = cairn(&gate)
         .args(args)
@@ -41,22 +43,23 @@ fn lines(city: &City, args: &[&str], input: impl Into<Vec<u8>>) -> (i32, Vec<Val
 
 #[test]
 fn a_pass_goes_from_a_node_through_a_gate_with_no_network() {
-    let city = City::new();
-    let (id, code) = (city.id(), code_of(7));
-    let node = city.node(&code);
+    let city = Scene::city();
+    let (id, node) = (city.id(), city.node());
     let [trust, png, svg, paper] =
-        ["new.trust", "p.png", "p.svg", "p.html"].map(|name| city.ledger.path(name));
-    let asked = ["--chain-id", &id, "--node", &node.url];
+        ["new.trust", "p.png", "p.svg", "p.html"].map(|name| city.path(name));
     let args = ["trust", "export", "--out", &trust];
-    let exported = json(&[&args[..], &asked].concat());
+    let exported = json(&node.args(&args));
     assert_eq!(exported["ledgers"][0]["chain_id"], id);
-    assert_eq!(exported["ledgers"][0]["height"], 2);
+    assert_eq!(
+        exported["ledgers"][0]["height"],
+        city.ledger.header().height
+    );
 
-    let hex = code.to_string();
+    let hex = code(7).to_string();
     let args = [
         "pass", "show", &hex, "--png", &png, "--svg", &svg, "--paper", &paper,
     ];
-    let shown = json(&[&args[..], &asked].concat());
+    let shown = json(&node.args(&args));
     assert_eq!(shown["status"], "green");
     let text = shown["pass"].as_str().unwrap();
     let pass = Pass::from_text(text).unwrap();
@@ -75,27 +78,21 @@ fn a_pass_goes_from_a_node_through_a_gate_with_no_network() {
     let output = cairn(&["pass", "verify", text, "--trust", &trust])
         .assert()
         .success();
-    let table = String::from_utf8_lossy(&output.get_output().stdout).into_owned();
+    let table = stdout_of(&output);
     assert!(table.contains("how old"), "{table}");
 }
 
 #[test]
 fn a_code_that_was_never_issued_has_no_pass() {
-    let city = City::new();
-    let code = code_of(4_000);
-    let node = city.node(&code);
-    let (id, hex) = (city.id(), code.to_string());
-    let said = fails(
-        &["pass", "show", &hex, "--chain-id", &id, "--node", &node.url],
-        3,
-    );
+    let (node, hex) = (Scene::city().node(), code(NEVER_ISSUED).to_string());
+    let said = fails(&node.args(&["pass", "show", &hex]), 3);
     assert!(said.contains("never issued"), "{said}");
 }
 
 #[test]
 fn who_is_rejected_is_exit_4_with_the_reason_and_what_was_proven() {
-    let city = City::new();
-    let fresh = city.start + HOUR;
+    let city = Scene::city();
+    let fresh = city.start() + HOUR;
     let (green, red) = (city.pass(0).to_text(), city.pass(1).to_text());
     assert_eq!(verdict(&city, fresh, &[&green]).0, 0);
     let (code, printed) = verdict(&city, fresh, &[&red]);
@@ -106,7 +103,7 @@ fn who_is_rejected_is_exit_4_with_the_reason_and_what_was_proven() {
     assert_eq!(printed["age_ms"], HOUR + TOLERANCE + 1);
     let (code, printed) = verdict(&city, fresh - DAY, &[&green]);
     assert_eq!((code, &printed["reason"]), (4, &"CLOCK_BEHIND".into()));
-    let (code, printed) = verdict(&city, city.start + 30 * DAY + TOLERANCE, &[&green]);
+    let (code, printed) = verdict(&city, city.start() + 30 * DAY + TOLERANCE, &[&green]);
     assert_eq!((code, &printed["reason"]), (4, &"TRUST_EXPIRED".into()));
     let mut edited = green.clone();
     let other = if &green[500..501] == "A" { "B" } else { "A" };
@@ -117,14 +114,14 @@ fn who_is_rejected_is_exit_4_with_the_reason_and_what_was_proven() {
         assert_eq!(code, 4, "{printed}");
         assert_eq!(printed["verdict"], "rejected");
     }
-    let foreign = City::new().pass(0).to_text();
+    let foreign = Scene::city().pass(0).to_text();
     let (code, printed) = verdict(&city, fresh, &[&foreign]);
     assert_eq!((code, &printed["reason"]), (4, &"OTHER_LEDGER".into()));
 }
 
 #[test]
 fn passes_come_one_a_line_and_each_gets_its_verdict() {
-    let city = City::new();
+    let city = Scene::city();
     let greens: Vec<String> = (2..50).map(|n| city.pass(n).to_text()).collect();
     let (code, printed, said) = lines(&city, &[], greens.join("\n"));
     assert_eq!((code, printed.len()), (0, greens.len()), "{said}");
@@ -138,21 +135,21 @@ fn passes_come_one_a_line_and_each_gets_its_verdict() {
     assert_eq!(code, 4);
     assert!(said.contains("2 of 3 passes were rejected"), "{said}");
 
-    let file = city.ledger.write("scanned.txt", &mixed);
-    let (code, printed, _) = lines(&city, &["--from", file.to_str().unwrap()], "");
+    let file = city.write("scanned.txt", &mixed);
+    let (code, printed, _) = lines(&city, &["--from", &file], "");
     assert_eq!((code, printed.len()), (4, 3));
 }
 
 #[test]
 fn an_id_card_is_matched_where_it_is_shown() {
-    let city = City::new();
-    let fresh = city.start + HOUR;
+    let city = Scene::city();
+    let fresh = city.start() + HOUR;
     let pass = city.pass(3).with_salt(SALT).to_text();
     assert_eq!(verdict(&city, fresh, &[&pass, "--id-card", ID_CARD]).0, 0);
     let (code, printed) = verdict(&city, fresh, &[&pass, "--id-card", "110105194912310021"]);
     assert_eq!((code, &printed["reason"]), (4, &"ID_CARD".into()));
-    let policy = city.ledger.write("gate.toml", b"id_card = true\n");
-    let asks = ["--policy", policy.to_str().unwrap()];
+    let policy = city.write("gate.toml", b"id_card = true\n");
+    let asks = ["--policy", &policy];
     let (code, printed) = verdict(&city, fresh, &[&[pass.as_str()][..], &asks].concat());
     assert_eq!((code, &printed["reason"]), (4, &"ID_CARD_NEEDED".into()));
     let both = format!("{pass}\t{ID_CARD}\n{pass}\n");
@@ -176,14 +173,14 @@ fn an_id_card_is_matched_where_it_is_shown() {
 
 #[test]
 fn paper_has_its_own_time_under_the_gates_policy() {
-    let city = City::new();
+    let city = Scene::city();
     let paper = city.pass(3).on_paper().to_text();
-    let policy = city.ledger.write(
+    let policy = city.write(
         "gate.toml",
         b"[paper]\nmax_age_s = 604800\nid_card = false\n",
     );
-    let week_old = city.start + HOUR + 7 * DAY;
-    let args = [paper.as_str(), "--policy", policy.to_str().unwrap()];
+    let week_old = city.start() + HOUR + 7 * DAY;
+    let args = [paper.as_str(), "--policy", &policy];
     let (code, printed) = verdict(&city, week_old, &args);
     assert_eq!((code, &printed["paper"]), (0, &true.into()), "{printed}");
     let (code, printed) = verdict(&city, week_old + TOLERANCE + 1, &args);
@@ -192,36 +189,26 @@ fn paper_has_its_own_time_under_the_gates_policy() {
 
 #[test]
 fn a_gate_that_cannot_judge_says_why_and_never_exits_4() {
-    let city = City::new();
+    let city = Scene::city();
     let (pass, trust) = (city.pass(0).to_text(), city.trust());
     fails(&["pass", "verify", &pass], 2);
     let said = fails(&["pass", "verify", &pass, "--trust", "/no/such/file"], 1);
     assert!(said.contains("/no/such/file"), "{said}");
-    let policy = city.ledger.write("gate.toml", b"max_age = 5\n");
-    let policy = policy.to_str().unwrap();
+    let policy = city.write("gate.toml", b"max_age = 5\n");
     let said = fails(
         &[
-            "pass", "verify", &pass, "--trust", &trust, "--policy", policy,
+            "pass", "verify", &pass, "--trust", &trust, "--policy", &policy,
         ],
         2,
     );
     assert!(said.contains("unknown field `max_age`"), "{said}");
     assert!(said.contains("cairn pass verify --help"), "{said}");
-    let mut damaged = city.trust_of(1, city.start);
+    let mut damaged = trust_file(&city.ledger);
     let middle = damaged.len() / 2;
     // Flipping a bit of a line end would give other white space, which is ignored.
     damaged[middle] = if damaged[middle] == b'A' { b'B' } else { b'A' };
-    let damaged = city.ledger.write("damaged.trust", &damaged);
-    fails(
-        &[
-            "pass",
-            "verify",
-            &pass,
-            "--trust",
-            damaged.to_str().unwrap(),
-        ],
-        10,
-    );
+    let damaged = city.write("damaged.trust", &damaged);
+    fails(&["pass", "verify", &pass, "--trust", &damaged], 10);
     let other = "5c".repeat(32);
     let said = fails(
         &[

@@ -1,15 +1,14 @@
 //! Proof files, verified by a process that knows only the chain id.
 
-use std::path::Path;
-
 use cairn_ledger::evidence::NAMESPACE;
 use serde_json::Value;
 
-use crate::ledger::{Ledger, cairn};
+use crate::command::{cairn, stdout_of};
+use crate::scene::Scene;
+use crate::scene::document::document;
 
 /// Verifies a file, and returns exit code and output.
-fn verify(file: &Path, chain_id: &str) -> (i32, Value) {
-    let file = file.to_str().unwrap();
+fn verify(file: &str, chain_id: &str) -> (i32, Value) {
     let args = [
         "proof",
         "verify",
@@ -31,11 +30,11 @@ fn verify(file: &Path, chain_id: &str) -> (i32, Value) {
 
 #[test]
 fn an_entry_is_proven_offline_and_the_limits_of_that_are_said() {
-    let ledger = Ledger::new();
-    let file = ledger.write("entry.proof", &ledger.entry_proof(3));
-    let (code, printed) = verify(&file, &ledger.chain.id.to_string());
+    let scene = Scene::with_document();
+    let file = scene.write("entry.proof", scene.entry_proof(3));
+    let (code, printed) = verify(&file, &scene.id());
     assert_eq!((code, &printed["ok"]), (0, &Value::Bool(true)), "{printed}");
-    assert_eq!(printed["entry"]["subject"], ledger.document.to_string());
+    assert_eq!(printed["entry"]["subject"], document().to_string());
     assert_eq!(printed["entry"]["signers"][0]["purpose"], "author");
     assert_eq!(
         printed["certificate"]["cosigners"]
@@ -50,12 +49,9 @@ fn an_entry_is_proven_offline_and_the_limits_of_that_are_said() {
         "{not_proven}"
     );
 
-    let args = ["proof", "verify", file.to_str().unwrap(), "--chain-id"];
-    let output = cairn(&args)
-        .arg(ledger.chain.id.to_string())
-        .assert()
-        .success();
-    let table = String::from_utf8(output.get_output().stdout.clone()).unwrap();
+    let args = ["proof", "verify", &file, "--chain-id"];
+    let output = cairn(&args).arg(scene.id()).assert().success();
+    let table = stdout_of(&output);
     assert!(table.contains("Institution 1 (notary)"), "{table}");
     assert!(table.contains("it does not prove"), "{table}");
 }
@@ -63,11 +59,11 @@ fn an_entry_is_proven_offline_and_the_limits_of_that_are_said() {
 /// The leader's clock was half an hour behind, which no proof can detect.
 #[test]
 fn a_proof_says_by_when_cosigners_saw_the_entry_and_never_its_leaders_time_as_a_fact() {
-    let ledger = Ledger::new();
-    let id = ledger.chain.id.to_string();
-    let document = ledger.map_proof(NAMESPACE, ledger.document.as_bytes());
-    for whole in [ledger.entry_proof(3), document] {
-        let file = ledger.write("a.proof", &whole);
+    let scene = Scene::with_document();
+    let id = scene.id();
+    let value = scene.map_proof(NAMESPACE, document().as_bytes());
+    for whole in [scene.entry_proof(3), value] {
+        let file = scene.write("a.proof", &whole);
         let (_, printed) = verify(&file, &id);
         let certificate = &printed["certificate"];
         let [by, claimed] =
@@ -78,7 +74,7 @@ fn a_proof_says_by_when_cosigners_saw_the_entry_and_never_its_leaders_time_as_a_
             "{proven}"
         );
 
-        let args = ["proof", "verify", file.to_str().unwrap(), "--chain-id", &id];
+        let args = ["proof", "verify", &file, "--chain-id", &id];
         let output = cairn(&args).output().unwrap().stdout;
         for line in String::from_utf8(output).unwrap().lines() {
             let named = line.matches("ledger time").count();
@@ -89,30 +85,24 @@ fn a_proof_says_by_when_cosigners_saw_the_entry_and_never_its_leaders_time_as_a_
 
 #[test]
 fn a_document_is_compared_with_the_proof_that_it_was_recorded() {
-    let ledger = Ledger::new();
-    let id = ledger.chain.id.to_string();
-    let folder = tempfile::tempdir().unwrap();
-    let [same, other] = ["a document", "another"].map(|text| {
-        let path = folder.path().join(text);
-        std::fs::write(&path, text).unwrap();
-        path.to_str().unwrap().to_owned()
-    });
-    let value = ledger.map_proof(NAMESPACE, ledger.document.as_bytes());
-    for proof in [ledger.entry_proof(3), value] {
-        let file = ledger.write("evidence.proof", &proof);
-        let file = file.to_str().unwrap();
+    let scene = Scene::with_document();
+    let id = scene.id();
+    let [same, other] = ["a document", "another"].map(|text| scene.write(text, text));
+    let value = scene.map_proof(NAMESPACE, document().as_bytes());
+    for proof in [scene.entry_proof(3), value] {
+        let file = scene.write("evidence.proof", &proof);
         let verify = |document| {
-            let args = ["proof", "verify", file, "--file", document];
+            let args = ["proof", "verify", &file, "--file", document];
             cairn(&[&args[..], &["--chain-id", &id]].concat()).assert()
         };
         let printed = verify(&same).success();
-        let printed = String::from_utf8(printed.get_output().stdout.clone()).unwrap();
+        let printed = stdout_of(&printed);
         assert!(printed.contains("is the document that was recorded"));
         verify(&other).code(10);
     }
-    let code = ledger.map_proof("code", &[9; 32]);
-    let file = ledger.write("code.proof", &code);
-    let args = ["proof", "verify", file.to_str().unwrap(), "--file", &same];
+    let code = scene.map_proof("code", &[9; 32]);
+    let file = scene.write("code.proof", &code);
+    let args = ["proof", "verify", &file, "--file", &same];
     cairn(&[&args[..], &["--chain-id", &id]].concat())
         .assert()
         .code(2);
@@ -120,10 +110,10 @@ fn a_document_is_compared_with_the_proof_that_it_was_recorded() {
 
 #[test]
 fn presence_and_absence_are_proven_offline() {
-    let ledger = Ledger::new();
-    let id = ledger.chain.id.to_string();
-    let there = ledger.map_proof(NAMESPACE, ledger.document.as_bytes());
-    let (code, printed) = verify(&ledger.write("there.proof", &there), &id);
+    let scene = Scene::with_document();
+    let id = scene.id();
+    let there = scene.map_proof(NAMESPACE, document().as_bytes());
+    let (code, printed) = verify(&scene.write("there.proof", &there), &id);
     assert_eq!(code, 0);
     assert!(
         printed["proven"][0]
@@ -131,8 +121,8 @@ fn presence_and_absence_are_proven_offline() {
             .unwrap()
             .contains("recorded a document")
     );
-    let absent = ledger.map_proof("code", &[9; 32]);
-    let (code, printed) = verify(&ledger.write("absent.proof", &absent), &id);
+    let absent = scene.map_proof("code", &[9; 32]);
+    let (code, printed) = verify(&scene.write("absent.proof", &absent), &id);
     assert_eq!(code, 0);
     assert!(
         printed["proven"][0]
@@ -144,23 +134,23 @@ fn presence_and_absence_are_proven_offline() {
 
 #[test]
 fn another_ledger_and_a_missing_quorum_have_their_exit_codes() {
-    let ledger = Ledger::new();
-    let id = ledger.chain.id.to_string();
-    let file = ledger.write("entry.proof", &ledger.entry_proof(4));
+    let scene = Scene::with_document();
+    let id = scene.id();
+    let file = scene.write("entry.proof", scene.entry_proof(4));
     assert_eq!(verify(&file, &"5c".repeat(32)).0, 10);
-    let file = ledger.write("two.proof", &ledger.entry_proof(2));
+    let file = scene.write("two.proof", scene.entry_proof(2));
     let (code, printed) = verify(&file, &id);
     assert_eq!(
         (code, &printed["error"]["reason"]),
         (11, &"QUORUM_NOT_MET".into())
     );
-    assert_eq!(verify(Path::new("/no/such/file"), &id).0, 1);
+    assert_eq!(verify("/no/such/file", &id).0, 1);
 
     // Only an applicant's row can be opened.
     let args = [
         "proof",
         "verify",
-        file.to_str().unwrap(),
+        &file,
         "--receipts",
         "x",
         "--chain-id",
@@ -171,12 +161,12 @@ fn another_ledger_and_a_missing_quorum_have_their_exit_codes() {
 
 #[test]
 fn a_truncated_proof_file_is_exit_10() {
-    let ledger = Ledger::new();
-    let id = ledger.chain.id.to_string();
-    let whole = ledger.entry_proof(3);
+    let scene = Scene::with_document();
+    let id = scene.id();
+    let whole = scene.entry_proof(3);
     for parts in 0..16 {
         let cut = &whole[..whole.len() * parts / 16];
-        let (code, printed) = verify(&ledger.write("cut.proof", cut), &id);
+        let (code, printed) = verify(&scene.write("cut.proof", cut), &id);
         assert_eq!(
             code,
             10,
@@ -190,17 +180,17 @@ fn a_truncated_proof_file_is_exit_10() {
 /// Changes one bit in each part of the file. The library's tests try every bit.
 #[test]
 fn an_edited_proof_file_is_exit_10_or_proves_the_same() {
-    let ledger = Ledger::new();
-    let id = ledger.chain.id.to_string();
+    let scene = Scene::with_document();
+    let id = scene.id();
     for whole in [
-        ledger.entry_proof(3),
-        ledger.map_proof("evidence", &ledger.document.0),
+        scene.entry_proof(3),
+        scene.map_proof("evidence", &document().0),
     ] {
-        let good = verify(&ledger.write("good.proof", &whole), &id);
+        let good = verify(&scene.write("good.proof", &whole), &id);
         for at in (0..whole.len()).step_by(29) {
             let mut edited = whole.clone();
             edited[at] ^= 1 << (at % 8);
-            let (code, printed) = verify(&ledger.write("edited.proof", &edited), &id);
+            let (code, printed) = verify(&scene.write("edited.proof", &edited), &id);
             // Changing a line ending may have no effect.
             assert!(
                 code == 10 || (code, &printed) == (0, &good.1),

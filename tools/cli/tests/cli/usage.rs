@@ -2,7 +2,8 @@
 
 use serde_json::Value;
 
-use crate::ledger::{cairn, fails};
+use crate::command::{cairn, fails, stdout_of};
+use crate::fake::dead_url;
 
 const NOUNS: [&str; 11] = [
     "key",
@@ -21,7 +22,7 @@ const NOUNS: [&str; 11] = [
 #[test]
 fn help_lists_the_exit_codes_and_every_noun_shows_an_example() {
     let output = cairn(&["--help"]).assert().success();
-    let help = String::from_utf8(output.get_output().stdout.clone()).unwrap();
+    let help = stdout_of(&output);
     for code in [
         "0  success",
         "1  failed",
@@ -37,7 +38,7 @@ fn help_lists_the_exit_codes_and_every_noun_shows_an_example() {
     for noun in NOUNS {
         assert!(help.contains(noun), "{noun}");
         let output = cairn(&[noun, "--help"]).assert().success();
-        let help = String::from_utf8(output.get_output().stdout.clone()).unwrap();
+        let help = stdout_of(&output);
         assert!(help.contains("Example:\n  cairn "), "{noun}");
     }
 }
@@ -77,27 +78,26 @@ fn whoever_asks_a_node_must_pin_the_ledger_and_is_told_how() {
 
 #[test]
 fn a_node_that_does_not_answer_is_named_in_time() {
-    // Nothing listens on port 1.
-    let (id, node) = ("5c".repeat(32), "http://127.0.0.1:1");
+    let (id, node) = ("5c".repeat(32), dead_url());
     let args = [
         "checkpoint",
         "show",
         "--chain-id",
         &id,
         "--node",
-        node,
+        &node,
         "--timeout",
         "1",
     ];
     let said = fails(&args, 1);
-    assert!(said.contains(node), "{said}");
+    assert!(said.contains(&node), "{said}");
     assert!(said.contains("within 1 s"), "{said}");
 }
 
 #[test]
 fn without_an_answer_the_state_of_the_ledger_is_unknown() {
-    let (id, node) = ("5c".repeat(32), "http://127.0.0.1:1");
-    let mut cairn = cairn(&["member", "status", "--chain-id", &id, "--node", node]);
+    let (id, node) = ("5c".repeat(32), dead_url());
+    let mut cairn = cairn(&["member", "status", "--chain-id", &id, "--node", &node]);
     let assert = cairn
         .args(["--timeout", "1", "-o", "json"])
         .assert()

@@ -2,40 +2,33 @@
 
 use std::fs;
 
-use cairn_ledger::canonical;
-use cairn_ledger::code::{self, holder_commitment};
 use cairn_proto::v1;
+use serde_json::Value;
 
-use super::{Office, run};
-use crate::scene::city::code_of;
+use super::{city, run};
+use crate::fake::Node;
+use crate::fake::genesis::REGION;
+use crate::scene::Scene;
+use crate::scene::codes::{ID_CARD, SALT, code as code_of};
+
+/// Issues codes into the file `codes.csv`.
+fn issue(city: &Scene, node: &Node, more: &[&str]) -> (i32, Value, String) {
+    let (key, out) = (city.key("authority"), city.path("codes.csv"));
+    let issue = ["code", "issue", "--key", &key, "--region", REGION];
+    let validity = ["--valid-days", "30", "--out", &out];
+    run(&node.args(&[&issue[..], &validity, more].concat()))
+}
 
 #[test]
 fn codes_are_bound_to_holders_whose_numbers_are_written_nowhere() {
-    let office = Office::new();
-    let node = office.node(&[]);
-    let (id, out) = (office.city.id(), office.city.ledger.path("codes.csv"));
-    let people = office.file("people.csv", "id_card,name\n11010519491231002X,a\n11X,b\n");
-    let issue = |people: &str, more: &[&str]| {
-        let issue = [
-            ["--key", &office.authority],
-            ["--region", "suzhou"],
-            ["--holders", people],
-            ["--valid-days", "30"],
-            ["--out", &out],
-            ["--chain-id", &id],
-            ["--node", &node.url],
-            ["--timeout", "1"],
-        ];
-        let issue = ["code", "issue"]
-            .into_iter()
-            .chain(issue.into_iter().flatten());
-        let issue = issue.chain(more.iter().copied());
-        run(&issue.map(str::to_owned).collect::<Vec<_>>())
-    };
-    let (code, _, said) = issue(&people, &["--count", "3"]);
+    let city = city();
+    let node = city.node();
+    let out = city.path("codes.csv");
+    let people = city.write("people.csv", "id_card,name\n11010519491231002X,a\n11X,b\n");
+    let (code, _, said) = issue(&city, &node, &["--holders", &people, "--count", "3"]);
     assert_eq!(code, 2, "{said}");
-    let bad = office.file("bad.csv", "id_card,desk\n11X,1\n11x,2\n,3\n");
-    let (code, _, said) = issue(&bad, &[]);
+    let bad = city.write("bad.csv", "id_card,desk\n11X,1\n11x,2\n,3\n");
+    let (code, _, said) = issue(&city, &node, &["--holders", &bad]);
     assert_eq!(code, 1, "{said}");
     assert!(
         said.contains("line 3: the same id_card as in line 2"),
@@ -44,7 +37,12 @@ fn codes_are_bound_to_holders_whose_numbers_are_written_nowhere() {
     assert!(said.contains("line 4: the id_card is not"), "{said}");
 
     // The node returns no proofs of the new codes, but the file with the codes is already complete.
-    let (code, _, said) = issue(&people, &[]);
+    node.hook(|backend, request: v1::BatchGetStatusRequest| {
+        let mut answer = backend.batch_get_status(request)?;
+        answer.proofs.fill(v1::MapProof::default());
+        Ok(answer)
+    });
+    let (code, _, said) = issue(&city, &node, &["--holders", &people]);
     assert_eq!(code, 10, "{said}");
     let text = fs::read_to_string(&out).unwrap();
     let lines: Vec<Vec<&str>> = text.lines().map(|line| line.split(',').collect()).collect();
@@ -55,78 +53,30 @@ fn codes_are_bound_to_holders_whose_numbers_are_written_nowhere() {
             .all(|line| line.iter().all(|field| field.len() == 64))
     );
     assert!(!text.contains("11010519491231002X"));
-    let (code, _, said) = run(&[
-        [
-            "code",
-            "issue",
-            "--key",
-            &office.authority,
-            "--region",
-            "suzhou",
-            "--count",
-            "2",
-        ],
-        [
-            "--valid-days",
-            "30",
-            "--out",
-            &out,
-            "--chain-id",
-            &id,
-            "--node",
-            &node.url,
-        ],
-    ]
-    .concat()
-    .into_iter()
-    .map(str::to_owned)
-    .collect::<Vec<_>>());
+    let (code, _, said) = issue(&city, &node, &["--count", "2"]);
     assert_eq!(code, 1, "{said}");
     assert!(said.contains("was written with holders"), "{said}");
 }
 
 #[test]
 fn a_holder_with_another_commitment_is_noticed_when_an_issue_goes_on() {
-    let mut office = Office::new();
-    let (id, out) = (office.city.id(), office.file("codes.csv", ""));
-    let salt = [4; 32];
-    let line = format!("code,salt\n{},{}\n", code_of(500), hex::encode(salt));
-    fs::write(&out, line).unwrap();
-    let issued = v1::CodeState {
-        sequence: 1,
-        region: "suzhou".to_owned(),
-        holder: holder_commitment(&salt, "11X").to_bytes(),
-        ..Default::default()
+    let city = city();
+    let node = city.node();
+    city.write(
+        "codes.csv",
+        format!("code,salt\n{},{}\n", code_of(5), hex::encode(SALT)),
+    );
+    let issue_for = |number: &str| {
+        let people = city.write("people.csv", format!("id_card\n{number}\n"));
+        issue(&city, &node, &["--holders", &people, "-o", "json"])
     };
-    office
-        .city
-        .put(code::NAMESPACE, &code_of(500).0, canonical::encode(&issued));
-    office.keys.push((code::NAMESPACE, code_of(500).0.to_vec()));
-    let node = office.node(&[]);
-    let issue = |number: &str| {
-        let people = office.file("people.csv", &format!("id_card\n{number}\n"));
-        let issue = [
-            ["--key", &office.authority],
-            ["--region", "suzhou"],
-            ["--holders", &people],
-            ["--valid-days", "30"],
-            ["--out", &out],
-            ["--chain-id", &id],
-            ["--node", &node.url],
-            ["-o", "json"],
-        ];
-        let issue = ["code", "issue"]
-            .into_iter()
-            .chain(issue.into_iter().flatten());
-        run(&issue.map(str::to_owned).collect::<Vec<_>>())
-    };
-    let (code, printed, said) = issue("11X");
+    let (code, printed, said) = issue_for(ID_CARD);
     assert_eq!(
         (code, &printed["holders"], &printed["entries"]),
         (0, &1.into(), &0.into()),
         "{said}"
     );
-    let (code, _, said) = issue("12X");
+    let (code, _, said) = issue_for("12X");
     assert_eq!(code, 1, "{said}");
     assert!(
         said.contains("for another holder than this list names"),

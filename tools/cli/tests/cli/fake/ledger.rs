@@ -1,162 +1,33 @@
-//! A ledger with fixed keys and times, recorded in memory one block after the other.
+//! A ledger in memory, recorded one block after the other.
 //!
-//! The same steps always produce the same bytes.
+//! With a fixed genesis, the same steps always produce the same bytes.
+
+use std::sync::atomic::{AtomicU32, Ordering};
 
 use bytes::Bytes;
+use cairn_client::system::now_ms;
 use cairn_ledger::apply::{self, Applied, Place};
-use cairn_ledger::bls::{self, SeedSecret};
-use cairn_ledger::canonical;
-use cairn_ledger::chain::Chain;
+use cairn_ledger::chain::{Chain, NEWEST_RULES};
 use cairn_ledger::checkpoint::cosign;
 use cairn_ledger::entry::{Draft, compose};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::state::MemoryState;
-use cairn_ledger::{map, members};
-use cairn_proto::v1::{self, CodeStatus, EntryKind, Role};
+use cairn_ledger::{admission, canonical, map, members};
+use cairn_proto::v1::{self, EntryKind, EntryState};
 use ed25519_dalek::SigningKey;
 use prost::Message;
 
-pub const CREATED_MS: u64 = 1_700_000_000_000;
-/// How long an entry may wait.
-const PATIENCE_MS: u64 = 60_000;
+use super::genesis::{CREATED_MS, MEMBERS, chain, key};
 
-// Whose key it is, by the byte that it is made of.
-/// Members' cosigning keys and office keys.
-pub const MEMBERS: [u8; 4] = [1, 2, 3, 4];
-pub const OFFICES: [u8; 4] = [11, 12, 13, 14];
-pub const ORGANISER: u8 = 20;
-pub const REGISTRAR: u8 = 21;
-pub const AUTHORITY: u8 = 22;
-pub const HEALTH: u8 = 23;
-pub const SHOP: u8 = 24;
-/// The seed key of the ledger's own beacon.
-pub const BEACON: u8 = 50;
-
-/// The authority orders here with the approval of a health office.
-pub const REGION: &str = "suzhou";
-/// Here alone.
-pub const FREE_REGION: &str = "nanjing";
-
-pub fn key(n: u8) -> SigningKey {
-    SigningKey::from_bytes(&[n; 32])
-}
-
-pub fn public(n: u8) -> Bytes {
-    Bytes::copy_from_slice(key(n).verifying_key().as_bytes())
-}
-
-pub fn seed_key(n: u8) -> SeedSecret {
-    SeedSecret::from_key_material(&[n; 32]).unwrap()
-}
-
-pub fn private_beacon() -> v1::BeaconChain {
-    v1::BeaconChain {
-        public_key: seed_key(BEACON).public_key().to_vec().into(),
-        genesis_time_s: CREATED_MS / 1_000,
-        period_s: 3,
-        id: "ours".to_owned(),
-        private: true,
-        ..Default::default()
-    }
-}
-
-fn author(n: u8, name: &str, role: Role) -> v1::Author {
-    v1::Author {
-        public_key: public(n),
-        name: name.to_owned(),
-        role: role.into(),
-        ..Default::default()
-    }
-}
-
-fn mandate(region: &str, approver: Role) -> v1::Mandate {
-    let statuses = [CodeStatus::Green, CodeStatus::Yellow, CodeStatus::Red];
-    v1::Mandate {
-        authority: public(AUTHORITY),
-        region: region.to_owned(),
-        reasons: vec!["exposure".to_owned()],
-        statuses: statuses.map(i32::from).into(),
-        max_duration_ms: 0,
-        approver_role: approver.into(),
-    }
-}
-
-fn member(n: u8, role: Role) -> v1::Member {
-    v1::Member {
-        raft_id: n.into(),
-        institution: format!("Institution {n}"),
-        role: role.into(),
-        cosign_key: public(n),
-        peer_id: vec![n; 38].into(),
-        seed_key: seed_key(n).public_key().to_vec().into(),
-        seed_key_proof: bls::prove_possession(&seed_key(n)).to_vec().into(),
-        office_key: public(OFFICES[usize::from(n - 1)]),
-        address: String::new(),
-    }
-}
-
-fn chain(rules_version: u32) -> Chain {
-    let roles = [
-        Role::Notary,
-        Role::Government,
-        Role::Government,
-        Role::Institute,
-    ];
-    let members = MEMBERS.into_iter().zip(roles);
-    let members: Vec<v1::Member> = members.map(|(n, role)| member(n, role)).collect();
-    let offices = members.iter().zip(OFFICES);
-    let offices = offices.map(|(member, n)| author(n, &member.institution, member.role()));
-    let mut authors: Vec<v1::Author> = offices.collect();
-    authors.extend([
-        author(ORGANISER, "Organiser", Role::Organiser),
-        author(REGISTRAR, "Registrar", Role::Registrar),
-        author(AUTHORITY, "Authority", Role::Authority),
-        author(HEALTH, "Health office", Role::Health),
-        author(SHOP, "Shop", Role::PointOfSale),
-    ]);
-    authors.sort_by(|a, b| a.public_key.cmp(&b.public_key));
-    let mut granters: Vec<Bytes> = OFFICES.map(public).into();
-    granters.sort();
-    let genesis = v1::Genesis {
-        name: "a test".to_owned(),
-        created_at_ms: CREATED_MS,
-        rules_version,
-        members: Some(v1::MemberSet {
-            epoch: 0,
-            members,
-            policy: Some(v1::QuorumPolicy {
-                threshold: 3,
-                min_roles: 2,
-                detect_only: false,
-            }),
-        }),
-        limits: Some(v1::Limits {
-            max_entry_bytes: 1 << 20,
-            max_block_entries: 100,
-            max_block_bytes: 1 << 22,
-            max_entry_lifetime_ms: 86_400_000,
-            checkpoint_every_blocks: 100,
-            checkpoint_every_ms: 10_000,
-        }),
-        authors,
-        mandates: vec![
-            mandate(FREE_REGION, Role::Unspecified),
-            mandate(REGION, Role::Health),
-        ],
-        mandate_policy: Some(v1::MandatePolicy {
-            granters,
-            required: 2,
-        }),
-        beacons: vec![private_beacon()],
-    };
-    Chain::from_bytes(&canonical::encode(&genesis)).unwrap()
-}
+/// How long an entry may wait for its block.
+const LIFETIME_MS: u64 = 60_000;
 
 /// The ledger; each of its blocks is a checkpoint, cosigned by all members of the genesis.
 #[derive(Clone)]
-pub struct Recorded {
+pub struct Ledger {
     pub chain: Chain,
     pub state: MemoryState,
+    /// The leader's clock, which moves only with blocks, or when a test sets it.
     pub now: u64,
     /// By height.
     pub checkpoints: Vec<v1::Checkpoint>,
@@ -166,27 +37,40 @@ pub struct Recorded {
     last: Applied,
 }
 
-impl Recorded {
-    pub fn new() -> Recorded {
-        Recorded::in_edition(1)
+impl Ledger {
+    /// With a fixed genesis from 2023, in the first edition of the rules.
+    pub fn new() -> Ledger {
+        Ledger::in_edition(1)
     }
 
     /// With this edition of the rules from the start.
-    pub fn in_edition(rules_version: u32) -> Recorded {
-        let chain = chain(rules_version);
+    pub fn in_edition(rules_version: u32) -> Ledger {
+        Ledger::of(chain("a test", rules_version, CREATED_MS))
+    }
+
+    /// Created now, with the newest rules, for commands that go by this machine's clock. Each one
+    /// has another chain id.
+    pub fn current() -> Ledger {
+        static CREATED: AtomicU32 = AtomicU32::new(0);
+        let name = format!("test {}", CREATED.fetch_add(1, Ordering::Relaxed));
+        Ledger::of(chain(&name, NEWEST_RULES, now_ms()))
+    }
+
+    /// With only the genesis block of this chain.
+    pub fn of(chain: Chain) -> Ledger {
         let last = apply::genesis_block(&chain).unwrap();
         let mut state = MemoryState::default();
         state.commit(last.writes.clone());
-        let mut ledger = Recorded {
+        let mut ledger = Ledger {
+            now: chain.genesis.created_at_ms,
             chain,
             state,
-            now: CREATED_MS,
             checkpoints: Vec::new(),
             equivocations: Vec::new(),
             nonce: 0,
             last,
         };
-        ledger.checkpoints.push(ledger.certify());
+        ledger.certify();
         ledger
     }
 
@@ -200,7 +84,7 @@ impl Recorded {
             visibility: v1::Visibility::Public,
             subject: Bytes::copy_from_slice(subject),
             nonce,
-            not_after_ms: self.now + PATIENCE_MS,
+            not_after_ms: self.now + LIFETIME_MS,
             body: canonical::encode(body),
         }
     }
@@ -212,9 +96,19 @@ impl Recorded {
         compose(&self.chain.id, draft, &keys[0], &approvers)
     }
 
-    /// The next block.
+    /// Adds a block, 10 ms after the one before. Entries that it leaves out have no outcome.
     pub fn block(&mut self, entries: Vec<v1::SignedEntry>) -> Vec<v1::Outcome> {
-        self.now += 10;
+        self.block_at(self.now + 10, entries)
+    }
+
+    /// Adds an empty block that is certified at this time.
+    pub fn advance_to(&mut self, certified_ms: u64) {
+        self.block_at(certified_ms - 1, Vec::new());
+    }
+
+    /// Adds a block at this time, unless the leader's clock is already past it.
+    pub fn block_at(&mut self, at_ms: u64, entries: Vec<v1::SignedEntry>) -> Vec<v1::Outcome> {
+        self.now = self.now.max(at_ms);
         let proposal = v1::Proposal {
             timestamp_ms: self.now,
             checkpoint: true,
@@ -224,11 +118,11 @@ impl Recorded {
         };
         self.last = apply::replay(&self.chain, &self.state, &proposal, Place::default()).unwrap();
         self.state.commit(self.last.writes.clone());
-        self.checkpoints.push(self.certify());
+        self.certify();
         self.last.outcomes.clone()
     }
 
-    /// Records an entry in a block of its own; its place in the log.
+    /// Records an entry in a block of its own, and returns its leaf index.
     pub fn record(&mut self, entry: v1::SignedEntry) -> u64 {
         let [outcome] = &self.block(vec![entry])[..] else {
             panic!("the block left the entry out");
@@ -238,7 +132,7 @@ impl Recorded {
         outcome.leaf_index
     }
 
-    /// The same for an entry that says this, in public; with the entry.
+    /// Signs and records a public entry, and returns it with its leaf index.
     pub fn submit(
         &mut self,
         kind: EntryKind,
@@ -251,10 +145,26 @@ impl Recorded {
         (self.record(entry.clone()), entry)
     }
 
-    fn certify(&self) -> v1::Checkpoint {
-        let at = self.last.header.timestamp_ms + 1;
-        let sign = |n: u8| cosign(&key(n), &self.chain.id, &self.last.header_hash, at);
-        let mut cosignatures: Vec<_> = MEMBERS.map(sign).into();
+    fn certify(&mut self) {
+        let checkpoint = self.certificate(&MEMBERS, self.certified_ms());
+        self.checkpoints.push(checkpoint);
+    }
+
+    /// When the members cosign the newest block.
+    pub fn certified_ms(&self) -> u64 {
+        self.header().timestamp_ms + 1
+    }
+
+    /// A copy whose newest block is cosigned by these members at this time instead.
+    pub fn cosigned(&self, members: &[u8], at_ms: u64) -> Ledger {
+        let mut copy = self.clone();
+        *copy.checkpoints.last_mut().unwrap() = self.certificate(members, at_ms);
+        copy
+    }
+
+    fn certificate(&self, members: &[u8], at_ms: u64) -> v1::Checkpoint {
+        let sign = |n: &u8| cosign(&key(*n), &self.chain.id, &self.last.header_hash, at_ms);
+        let mut cosignatures: Vec<_> = members.iter().map(sign).collect();
         cosignatures.sort_by(|a, b| a.public_key.cmp(&b.public_key));
         v1::Checkpoint {
             header: self.last.header_bytes.clone(),
@@ -267,18 +177,18 @@ impl Recorded {
         &self.last.header
     }
 
-    /// Its certificate.
+    /// The newest certificate.
     pub fn checkpoint(&self) -> v1::Checkpoint {
         self.checkpoints.last().cloned().unwrap()
     }
 
-    /// How those came in who made it.
+    /// The changes of members that lead to the newest certificate.
     pub fn epoch_changes(&self) -> Vec<v1::EpochChange> {
         members::changes_up_to(&self.state, self.header().epoch).unwrap()
     }
 
     /// What the map holds under a key, certified.
-    pub fn receipt(&self, namespace: &str, key: &[u8]) -> v1::MapReceipt {
+    pub fn map_receipt(&self, namespace: &str, key: &[u8]) -> v1::MapReceipt {
         let root = Hash::from_slice(&self.header().map_root).unwrap();
         let proof = map::prove(&self.state, &root, &map::map_key(namespace, key)).unwrap();
         v1::MapReceipt {
@@ -288,5 +198,51 @@ impl Recorded {
             checkpoint: Some(self.checkpoint()),
             epoch_changes: self.epoch_changes(),
         }
+    }
+
+    /// The receipt of a leaf, under the certificate of its block.
+    pub fn receipt(&self, leaf: u64) -> v1::Receipt {
+        let (entry, height) = apply::read_signed(&self.state, leaf).unwrap().unwrap();
+        let checkpoint = self.checkpoints[usize::try_from(height).unwrap()].clone();
+        let header: v1::Header = canonical::decode(&checkpoint.header).unwrap();
+        v1::Receipt {
+            envelope: entry.envelope,
+            signatures: entry.signatures,
+            inclusion: Some(apply::prove_entry(&self.state, leaf, header.tree_size).unwrap()),
+            checkpoint: Some(checkpoint),
+            epoch_changes: members::changes_up_to(&self.state, header.epoch).unwrap(),
+        }
+    }
+
+    /// The envelopes of all accepted entries, in order.
+    pub fn envelopes(&self) -> Vec<Bytes> {
+        let leaves = 0..self.header().tree_size;
+        leaves.map(|leaf| self.receipt(leaf).envelope).collect()
+    }
+
+    pub fn status(&self, id: &Hash) -> v1::EntryStatus {
+        let mut status = v1::EntryStatus {
+            entry_id: id.to_bytes(),
+            state: EntryState::Unknown.into(),
+            ..Default::default()
+        };
+        if let Some(outcome) = apply::entry_outcome(&self.state, id).unwrap() {
+            status.set_state(match outcome.rejected {
+                0 => EntryState::Certified,
+                _ => EntryState::Rejected,
+            });
+            status.height = outcome.height;
+            status.reason = outcome.rejected;
+            status.leaf_index = outcome.leaf_index;
+        }
+        status
+    }
+
+    /// What the rules would decide about an entry at this time.
+    pub fn dry_run(&self, entry: v1::SignedEntry, at_ms: u64) -> v1::CheckEntryResponse {
+        let entry = admission::admit(&self.chain, entry).unwrap();
+        apply::dry_run(&self.chain, &self.state, &entry, at_ms)
+            .unwrap()
+            .into()
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::commands::RUNS;
-use crate::ledger::cairn;
+use crate::command::cairn;
 
 /// They make keys, drafts or entries, most of them with random numbers.
 const WRITING: &[&str] = &[

@@ -6,22 +6,21 @@ use std::path::Path;
 
 use cairn_keys::{Purpose, Secret};
 use cairn_ledger::canonical;
-use cairn_ledger::code;
 use cairn_ledger::intake::{Journal, Said};
-use cairn_ledger::pass::Pass;
 use cairn_proto::v1::{self, EntryKind, RejectReason};
 
-use super::codes::code;
 use super::ledger::{DOCUMENT, ERASED, drafts, evidence};
 use super::names::Names;
-use crate::fake::ledger::{AUTHORITY, HEALTH, OFFICES, REGION, Recorded, key};
-use crate::scene::city::{ID_CARD, SALT};
+use crate::fake::Ledger;
+use crate::fake::genesis::{AUTHORITY, HEALTH, OFFICES, REGION, key};
+use crate::scene::city::pass;
+use crate::scene::codes::{ID_CARD, SALT, code};
 use crate::scene::lottery::office::receipts;
 use crate::scene::lottery::{ROWS, TAG_KEYS, identity};
 
 const POLICY: &str = "accept = [\"green\", \"yellow\"]\nregions = [\"suzhou\"]\nid_card = true\n";
 
-pub fn write(folder: &Path, ledger: &mut Recorded, names: &Names) {
+pub fn write(folder: &Path, ledger: &mut Ledger, names: &Names) {
     let put = |name: &str, bytes: &[u8]| fs::write(folder.join(name), bytes).unwrap();
     put("genesis.bin", &ledger.chain.bytes);
     put("minutes.txt", DOCUMENT.as_bytes());
@@ -73,14 +72,8 @@ pub fn write(folder: &Path, ledger: &mut Recorded, names: &Names) {
     }
 }
 
-/// The pass of a code.
-pub fn pass(ledger: &Recorded, n: u8) -> Pass {
-    let receipt = ledger.receipt(code::NAMESPACE, &code(n).0);
-    Pass::of_receipt(&ledger.chain, &receipt).unwrap()
-}
-
 /// A green one, a red one on paper, one whose ID card is shown with it, and none.
-fn passes(ledger: &Recorded) -> String {
+fn passes(ledger: &Ledger) -> String {
     let [green, red, held] = [
         pass(ledger, 6),
         pass(ledger, 5).on_paper(),
@@ -91,7 +84,7 @@ fn passes(ledger: &Recorded) -> String {
 }
 
 /// Three tests: one is on the ledger, one was rejected, one waits.
-fn journal(ledger: &mut Recorded) -> Vec<u8> {
+fn journal(ledger: &mut Ledger) -> Vec<u8> {
     let (station, now) = (key(HEALTH), ledger.now);
     let (mut journal, mut bytes) =
         Journal::open(&station, &ledger.chain.id, REGION.to_owned(), now);

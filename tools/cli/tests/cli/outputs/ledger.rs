@@ -6,7 +6,9 @@ use cairn_proto::v1::{self, EntryKind, RejectReason, Role};
 
 use super::names::Names;
 use super::{codes, lotteries};
-use crate::fake::ledger::{HEALTH, OFFICES, Recorded, public};
+use crate::fake::Ledger;
+use crate::fake::genesis::{HEALTH, OFFICES, public};
+use crate::scene::codes::code;
 
 /// Offices that change members and rules together.
 const ENOUGH: [u8; 4] = OFFICES;
@@ -14,8 +16,8 @@ pub const DOCUMENT: &str = "minutes of a meeting";
 /// Its entry has no body any more.
 pub const ERASED: &str = "a letter";
 
-pub fn record(names: &mut Names) -> Recorded {
-    let mut ledger = Recorded::new();
+pub fn record(names: &mut Names) -> Ledger {
+    let mut ledger = Ledger::new();
     documents(&mut ledger, names);
     codes::record(&mut ledger, names);
     let join = joining(&mut ledger, 5);
@@ -44,7 +46,7 @@ pub fn evidence(text: &str) -> v1::Evidence {
 }
 
 /// One that everybody reads, one that only auditors do, one that was erased, and one that comes a second time.
-fn documents(ledger: &mut Recorded, names: &mut Names) {
+fn documents(ledger: &mut Ledger, names: &mut Names) {
     let kind = EntryKind::Evidence;
     let minutes = evidence(DOCUMENT);
     let (_, entry) = ledger.submit(kind, &OFFICES[..1], &minutes.hash, &minutes);
@@ -73,7 +75,7 @@ fn documents(ledger: &mut Recorded, names: &mut Names) {
 }
 
 /// The members in force and one more.
-pub fn joining(ledger: &mut Recorded, n: u8) -> v1::MembershipChange {
+pub fn joining(ledger: &mut Ledger, n: u8) -> v1::MembershipChange {
     let mut set = members::newest(&ledger.state).unwrap().unwrap();
     set.epoch += 1;
     set.members.push(v1::Member {
@@ -93,7 +95,7 @@ pub fn joining(ledger: &mut Recorded, n: u8) -> v1::MembershipChange {
 }
 
 /// The same ledger with two newest blocks of one height: its members signed both.
-pub fn forked(mut ledger: Recorded) -> [Recorded; 2] {
+pub fn forked(mut ledger: Ledger) -> [Ledger; 2] {
     let mut other = ledger.clone();
     ledger.block(Vec::new());
     other.now += 5;
@@ -106,7 +108,7 @@ pub fn forked(mut ledger: Recorded) -> [Recorded; 2] {
 
 /// Drafts: a change of members and the end of an attempt, which wait for offices; a document that is recorded
 /// already; and codes, which nodes are not asked about.
-pub fn drafts(ledger: &mut Recorded, names: &Names) -> [(&'static str, Vec<u8>); 4] {
+pub fn drafts(ledger: &mut Ledger, names: &Names) -> [(&'static str, Vec<u8>); 4] {
     let join = joining(ledger, 6);
     let join = ledger.draft(EntryKind::MembershipChange, &[], &join);
     let lottery = hex::decode(names.get("published")).unwrap();
@@ -122,7 +124,7 @@ pub fn drafts(ledger: &mut Recorded, names: &Names) -> [(&'static str, Vec<u8>);
     let again = ledger.draft(EntryKind::Evidence, &minutes.hash, &minutes);
     let issue = v1::CodeIssue {
         region: "elsewhere".to_owned(),
-        codes: codes::code(50).to_bytes(),
+        codes: code(50).to_bytes(),
         valid_until_ms: ledger.now + 1_000_000,
         ..Default::default()
     };

@@ -3,10 +3,11 @@
 use cairn_proto::v1::SeedProfile;
 
 use super::names::Names;
-use crate::fake::ledger::{MEMBERS, Recorded};
+use crate::fake::Ledger;
+use crate::fake::genesis::MEMBERS;
 use crate::scene::lottery::Lottery;
 
-pub fn record(ledger: Recorded, names: &mut Names) -> Recorded {
+pub fn record(ledger: Ledger, names: &mut Names) -> Ledger {
     let mut certified = Lottery::whole(ledger);
     let ranking = certified.ranking();
     for (name, rank) in [
@@ -64,7 +65,7 @@ pub fn record(ledger: Recorded, names: &mut Names) -> Recorded {
 }
 
 /// Gives the lottery its name, and its ledger to the next one.
-fn named(lottery: Lottery, name: &'static str, names: &mut Names) -> Recorded {
+fn named(lottery: Lottery, name: &'static str, names: &mut Names) -> Ledger {
     names.put(name, lottery.id);
     lottery.ledger
 }

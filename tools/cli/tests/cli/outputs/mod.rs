@@ -15,15 +15,16 @@ mod stored;
 use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
-use std::sync::Arc;
 use std::thread;
 
-use cairn_ledger::apply::Bodies;
+use cairn_ledger::canonical;
+use cairn_proto::v1;
 use serde_json::Value;
 
+use crate::command::cairn;
 use crate::fake::Node;
-use crate::fake::ledger::{SHOP, public};
-use crate::ledger::cairn;
+use crate::fake::genesis::{SHOP, public};
+use crate::scene::city::pass;
 use commands::{RUNS, Run, WRITTEN};
 use names::Names;
 use stored::Stored;
@@ -33,21 +34,27 @@ fn reading_commands_print_what_is_stored() {
     let mut names = Names::default();
     let [ledger, fork] = ledger::forked(ledger::record(&mut names));
     names.put("shop", hex::encode(public(SHOP)));
-    names.put("pass", files::pass(&ledger, 6).to_text());
+    names.put("pass", pass(&ledger, 6).to_text());
     // The commands write files: those that print JSON have a folder of their own.
     let folders = [(); 2].map(|()| tempfile::tempdir().unwrap());
     for folder in &folders {
         files::write(folder.path(), &mut ledger.clone(), &names);
     }
 
-    let ledger = Arc::new(ledger);
     let nodes = [
-        ("node", Node::of(&ledger, Bodies::Public)),
-        ("auditors", Node::of(&ledger, Bodies::All)),
-        ("fork", Node::of(&Arc::new(fork), Bodies::Public)),
+        ("node", Node::start(&ledger)),
+        ("auditors", Node::for_auditors(&ledger)),
+        ("fork", Node::start(&fork)),
     ];
     for (name, node) in &nodes {
         names.put(name, &node.url);
+        // The drafts are years old, and commands sign by this machine's clock: check each entry
+        // while it is valid.
+        node.hook(|backend, request: v1::CheckEntryRequest| {
+            let entry: v1::SignedEntry = canonical::decode(&request.entry).unwrap();
+            let envelope: v1::Envelope = canonical::decode(&entry.envelope).unwrap();
+            Ok(backend.ledger.dry_run(entry, envelope.not_after_ms - 1))
+        });
     }
     let mask = |text: &str| {
         nodes.iter().fold(text.to_owned(), |text, (name, node)| {

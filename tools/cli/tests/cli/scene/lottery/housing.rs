@@ -5,7 +5,8 @@ use cairn_ledger::chain::NEWEST_RULES;
 use cairn_proto::v1::{self, ChoiceResult, EntryKind};
 
 use super::Lottery;
-use crate::fake::ledger::{MEMBERS, OFFICES, REGISTRAR, Recorded};
+use crate::fake::Ledger;
+use crate::fake::genesis::{MEMBERS, OFFICES, REGISTRAR};
 
 const NOTICE_MS: u64 = 3 * 86_400_000;
 /// The rankings: of whoever has no home yet, of everybody else with those who were not drawn, and the order
@@ -20,7 +21,7 @@ pub const MINUTES: &str = "minutes";
 
 impl Lottery {
     /// With the newest rules, until the corrected list is public.
-    pub fn corrected(ledger: Recorded) -> Lottery {
+    pub fn corrected(ledger: Ledger) -> Lottery {
         let mut lottery = Lottery::opened(ledger, |rules| {
             let tier = |name: &str, quota, waiting_list, then| v1::Tier {
                 name: name.to_owned(),
@@ -86,7 +87,7 @@ impl Lottery {
 
     /// A test draw with all results.
     pub fn test_draw() -> Lottery {
-        let lottery = Lottery::opened(Recorded::in_edition(NEWEST_RULES), |rules| {
+        let lottery = Lottery::opened(Ledger::in_edition(NEWEST_RULES), |rules| {
             rules.seed_profile = v1::SeedProfile::Closed.into();
             rules.test_draw = true;
             rules.order_of_choice = true;
@@ -97,7 +98,7 @@ impl Lottery {
     }
 
     fn published() -> Lottery {
-        let mut lottery = Lottery::corrected(Recorded::in_edition(NEWEST_RULES));
+        let mut lottery = Lottery::corrected(Ledger::in_edition(NEWEST_RULES));
         lottery.ledger.now += NOTICE_MS;
         lottery.roll(&[7, 0], &[0, 9]);
         lottery.contribute(&MEMBERS);

@@ -12,8 +12,9 @@ use cairn_ledger::{apply, evidence, map};
 use cairn_proto::v1::{self, EntryKind};
 use prost::Message;
 
-use crate::fake::ledger::{
-    BEACON, MEMBERS, OFFICES, ORGANISER, REGISTRAR, Recorded, private_beacon, public, seed_key,
+use crate::fake::Ledger;
+use crate::fake::genesis::{
+    BEACON, MEMBERS, OFFICES, ORGANISER, REGISTRAR, private_beacon, public, seed_key,
 };
 
 const TITLE: &str = "苏州口罩 <b>Masks</b>";
@@ -38,7 +39,7 @@ pub fn holder(row: u8) -> u8 {
 
 /// A lottery on its way.
 pub struct Lottery {
-    pub ledger: Recorded,
+    pub ledger: Ledger,
     pub id: Hash,
     /// Its entries with their places in the log.
     pub entries: Vec<(u64, v1::SignedEntry)>,
@@ -48,14 +49,14 @@ pub struct Lottery {
 
 impl Lottery {
     /// All contribute, and there is no beacon.
-    pub fn open(ledger: Recorded) -> Lottery {
+    pub fn open(ledger: Ledger) -> Lottery {
         Lottery::opened(ledger, |rules| {
             rules.seed_profile = v1::SeedProfile::Closed.into();
         })
     }
 
     /// The round of the ledger's own beacon completes the seed.
-    pub fn with_beacon(ledger: Recorded) -> Lottery {
+    pub fn with_beacon(ledger: Ledger) -> Lottery {
         Lottery::opened(ledger, |rules| {
             rules.beacon = beacon::chain_hash(&private_beacon()).to_vec().into();
             rules.beacon_margin_ms = 20_000;
@@ -63,7 +64,7 @@ impl Lottery {
     }
 
     /// The same behind dice, with two tiers.
-    pub fn with_dice(ledger: Recorded) -> Lottery {
+    pub fn with_dice(ledger: Ledger) -> Lottery {
         Lottery::opened(ledger, |rules| {
             rules.beacon = beacon::chain_hash(&private_beacon()).to_vec().into();
             rules.beacon_margin_ms = 20_000;
@@ -77,7 +78,7 @@ impl Lottery {
         })
     }
 
-    pub fn opened(mut ledger: Recorded, decide: fn(&mut v1::LotteryOpen)) -> Lottery {
+    pub fn opened(mut ledger: Ledger, decide: fn(&mut v1::LotteryOpen)) -> Lottery {
         let members = &ledger.chain.members.members;
         let contributor = |member: &v1::Member| v1::Contributor {
             institution: member.institution.clone(),
@@ -247,7 +248,7 @@ impl Lottery {
     }
 
     /// Voided once, then with an objection and a promotion.
-    pub fn whole(ledger: Recorded) -> Lottery {
+    pub fn whole(ledger: Ledger) -> Lottery {
         let mut lottery = Lottery::opened(ledger, |rules| {
             rules.seed_profile = v1::SeedProfile::Closed.into();
             rules.redemption_window_ms = 86_400_000;
@@ -265,7 +266,7 @@ impl Lottery {
     }
 
     /// Drawn with the round of the ledger's own beacon.
-    pub fn drawn_with_beacon(ledger: Recorded) -> Lottery {
+    pub fn drawn_with_beacon(ledger: Ledger) -> Lottery {
         let mut lottery = Lottery::with_beacon(ledger).contributed();
         lottery.close();
         lottery.beacon_round();
@@ -284,12 +285,12 @@ impl Lottery {
             }
         };
         let voided = |void: &v1::AttemptVoid| {
-            ledger.receipt(ATTEMPT_NAMESPACE, &attempt_key(&self.id, void.attempt))
+            ledger.map_receipt(ATTEMPT_NAMESPACE, &attempt_key(&self.id, void.attempt))
         };
         v1::LotteryFile {
             authors: Vec::new(),
             genesis: ledger.chain.bytes.clone(),
-            lottery: Some(ledger.receipt(NAMESPACE, self.id.as_bytes())),
+            lottery: Some(ledger.map_receipt(NAMESPACE, self.id.as_bytes())),
             attempts: self.state().voids.iter().map(voided).collect(),
             pages: vec![v1::LotteryPage {
                 checkpoint: Some(ledger.checkpoint()),

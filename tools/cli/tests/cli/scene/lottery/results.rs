@@ -7,7 +7,7 @@ use cairn_ledger::lottery::{index, prove};
 use cairn_proto::v1::{self, EntryKind};
 
 use super::{Lottery, holder, identity, salt};
-use crate::fake::ledger::{OFFICES, REGISTRAR, SHOP, key, public};
+use crate::fake::genesis::{OFFICES, REGISTRAR, SHOP, key, public};
 
 impl Lottery {
     /// The serials of the first tier by rank.
