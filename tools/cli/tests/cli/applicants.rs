@@ -38,8 +38,8 @@ fn an_applicant_reads_the_whole_way_by_number() {
     assert_eq!(value["notices"].as_array().unwrap().len(), 2);
 
     let absent = ["--receipts", &receipts, "--number", "12"];
-    let told = office.fails("check", &absent, 3);
-    assert!(told.contains("with the numbers 1 to 11"), "{told}");
+    let stderr = office.fails("check", &absent, 3);
+    assert!(stderr.contains("with the numbers 1 to 11"), "{stderr}");
 }
 
 #[test]

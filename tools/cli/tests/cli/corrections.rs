@@ -119,7 +119,7 @@ fn a_corrected_list_changes_no_other_number_and_is_public_for_the_whole_period_a
 
     let drafted = lottery.correct("2");
     assert_eq!(drafted["removed"], json!([1]));
-    for (list, told) in [
+    for (list, expected) in [
         (
             "number\n17\n18\n19\n20\n",
             "line 3: this person was removed from the roster as number 2",
@@ -130,7 +130,7 @@ fn a_corrected_list_changes_no_other_number_and_is_public_for_the_whole_period_a
         ),
     ] {
         let error = lottery.fails(&lottery.registration(list));
-        assert!(error.contains(told), "{error}");
+        assert!(error.contains(expected), "{error}");
     }
     let corrected = "number\n20\n17\n19\n";
     // Run again, it has nothing to do.
@@ -165,8 +165,8 @@ fn people_who_were_removed_leave_room_for_others() {
     // Four people take part, as the rules allow.
     let registered = lottery.run(&lottery.registration("number\n17\n19\n20\n21\n"));
     assert_eq!(registered["rows"], 5);
-    let told = lottery.fails(&lottery.registration("number\n17\n19\n20\n21\n22\n"));
-    assert!(told.contains("the rules allow only 4"), "{told}");
+    let stderr = lottery.fails(&lottery.registration("number\n17\n19\n20\n21\n22\n"));
+    assert!(stderr.contains("the rules allow only 4"), "{stderr}");
 }
 
 #[test]
@@ -178,8 +178,8 @@ fn contributions_count_from_the_end_of_the_notice_period() {
         lottery
     };
     let public = frozen(DAY_MS);
-    let told = public.fails(&public.contribution());
-    assert!(told.contains("the notice period of lottery"), "{told}");
+    let stderr = public.fails(&public.contribution());
+    assert!(stderr.contains("the notice period of lottery"), "{stderr}");
 
     // The only contributor completes the seed, too.
     let over = frozen(1);

@@ -20,7 +20,7 @@ fn accepting_node(scene: &Scene) -> Node {
 }
 
 #[test]
-fn a_form_becomes_a_draft_that_two_sign_and_one_hands_in() {
+fn a_form_becomes_a_draft_that_two_sign_and_one_submits() {
     let scene = Scene::of(Ledger::current());
     let node = accepting_node(&scene);
     let (form, draft) = (scene.path("void.toml"), scene.path("void.draft"));
@@ -66,19 +66,19 @@ fn a_form_becomes_a_draft_that_two_sign_and_one_hands_in() {
         "{signed}"
     );
     assert!(signed.contains("(approves)"), "{signed}");
-    let says = shown["form"].as_str().unwrap();
+    let content = shown["form"].as_str().unwrap();
     assert!(
-        says.contains("attempt = 2") && says.contains(&lottery),
-        "{says}"
+        content.contains("attempt = 2") && content.contains(&lottery),
+        "{content}"
     );
 
     let check = ["entry", "check", &draft];
     let checked = json(&node.args(&check));
     assert_eq!(checked["awaits"].as_array().unwrap().len(), 0);
-    let said = fails(&scene.node().args(&check), 1);
+    let stderr = fails(&scene.node().args(&check), 1);
     assert!(
-        said.contains("LOTTERY_UNKNOWN: No lottery has this id"),
-        "{said}"
+        stderr.contains("LOTTERY_UNKNOWN: No lottery has this id"),
+        "{stderr}"
     );
 
     let early = fails(&node.args(&["entry", "submit", &form]), 1);
@@ -90,7 +90,7 @@ fn a_form_becomes_a_draft_that_two_sign_and_one_hands_in() {
 }
 
 #[test]
-fn a_new_draft_of_an_entry_that_was_submitted_is_not_written_in_silence() {
+fn a_new_draft_of_a_submitted_entry_comes_with_a_warning() {
     let scene = Scene::of(Ledger::current());
     let node = accepting_node(&scene);
     let form = scene.write("void.toml", "entry = \"lottery-void\"\nattempt = 1\n");
@@ -98,14 +98,14 @@ fn a_new_draft_of_an_entry_that_was_submitted_is_not_written_in_silence() {
     let make = [
         "entry", "draft", &form, "--key", &key, "--out", &out, "--yes",
     ];
-    let said = || {
+    let notes = || {
         let output = cairn(&node.args(&make)).assert().success();
         stderr_of(&output)
     };
-    assert_eq!(said(), "");
-    assert_eq!(said(), "", "it was not submitted");
+    assert_eq!(notes(), "");
+    assert_eq!(notes(), "", "it was not submitted");
     json(&node.args(&["entry", "submit", &out]));
-    let again = said();
+    let again = notes();
     assert!(again.contains("a second entry"), "{again}");
 }
 

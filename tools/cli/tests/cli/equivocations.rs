@@ -26,9 +26,9 @@ fn node_with(scene: &Scene, equivocations: Vec<v1::Equivocation>) -> Node {
 fn what_a_node_keeps_is_exported_and_verified_offline() {
     let scene = Scene::with_document();
     let id = scene.id();
-    let kept = proofs(&scene);
-    assert_eq!(kept.len(), 4);
-    let running = node_with(&scene, kept.clone());
+    let stored = proofs(&scene);
+    assert_eq!(stored.len(), 4);
+    let running = node_with(&scene, stored.clone());
     let file = scene.write("case.evidence", b"");
     let file = file.as_str();
     let shown = json(&running.args(&["audit", "evidence", "--out", file]));
@@ -45,11 +45,13 @@ fn what_a_node_keeps_is_exported_and_verified_offline() {
     );
     let hashes = first["header_hashes"].as_array().unwrap();
     assert_ne!(hashes[0], hashes[1]);
-    let words = first["differs_in"].as_array().unwrap();
-    assert!(words.iter().any(|w| w == "the recorded entries"), "{first}");
-    let told = cairn(&verify).assert().success();
-    let told = stdout_of(&told);
-    assert!(told.contains("cosigned two blocks 1"), "{told}");
+    let differences = first["differs_in"].as_array().unwrap();
+    assert!(
+        differences.iter().any(|w| w == "the recorded entries"),
+        "{first}"
+    );
+    let stdout = stdout_of(&cairn(&verify).assert().success());
+    assert!(stdout.contains("cosigned two blocks 1"), "{stdout}");
 
     // Another ledger, an honest member, and an invalid file give exit code 10.
     let other = "5c".repeat(32);
@@ -58,9 +60,9 @@ fn what_a_node_keeps_is_exported_and_verified_offline() {
         10,
     );
     let honest = v1::Equivocation {
-        header_b: kept[0].header_a.clone(),
-        cosignature_b: kept[0].cosignature_a.clone(),
-        ..kept[0].clone()
+        header_b: stored[0].header_a.clone(),
+        cosignature_b: stored[0].cosignature_a.clone(),
+        ..stored[0].clone()
     };
     let bytes = equivocation::write_file(&v1::EquivocationFile {
         genesis: scene.ledger.chain.bytes.clone(),
@@ -69,11 +71,11 @@ fn what_a_node_keeps_is_exported_and_verified_offline() {
     });
     let innocent = scene.write("innocent", &bytes);
     let innocent = innocent.as_str();
-    let said = fails(
+    let stderr = fails(
         &["audit", "evidence", "verify", innocent, "--chain-id", &id],
         10,
     );
-    assert!(said.contains("one and the same header"), "{said}");
+    assert!(stderr.contains("one and the same header"), "{stderr}");
     fails(
         &[
             "audit",
@@ -88,15 +90,20 @@ fn what_a_node_keeps_is_exported_and_verified_offline() {
     );
 
     // Records that prove nothing are skipped, and do not hide valid proofs.
-    let mut padded = kept[0].clone();
+    let mut padded = stored[0].clone();
     padded.header_b = [&padded.header_b[..], &[0; 240 << 10]].concat().into();
-    let records = vec![honest, padded, kept[1].clone()];
+    let records = vec![honest, padded, stored[1].clone()];
     let mixed = node_with(&scene, records);
     let shown = json(&["audit", "evidence", "--chain-id", &id, "--node", &mixed.url]);
     assert_eq!(shown["equivocations"].as_array().unwrap().len(), 1);
-    let why = shown["passed_over"].as_array().unwrap();
-    assert!(why[0].as_str().unwrap().contains("one and the same header"));
-    assert!(why[1].as_str().unwrap().contains("not canonical"));
+    let reasons = shown["passed_over"].as_array().unwrap();
+    assert!(
+        reasons[0]
+            .as_str()
+            .unwrap()
+            .contains("one and the same header")
+    );
+    assert!(reasons[1].as_str().unwrap().contains("not canonical"));
     let quiet = scene.node();
     let shown = json(&["audit", "evidence", "--chain-id", &id, "--node", &quiet.url]);
     assert_eq!(shown["equivocations"].as_array().unwrap().len(), 0);
@@ -112,13 +119,13 @@ fn comparing_two_forked_nodes_writes_the_evidence() {
     let file = file.as_str();
     let nodes = format!("{},{}", a.url, b.url);
     let compare = ["checkpoint", "compare", "--chain-id", &id, "--node", &nodes];
-    let said = fails(&compare, 12);
+    let stderr = fails(&compare, 12);
     assert!(
-        said.contains("cosigned both; run it again with --evidence FILE"),
-        "{said}"
+        stderr.contains("cosigned both; run it again with --evidence FILE"),
+        "{stderr}"
     );
-    let said = fails(&[&compare[..], &["--evidence", file]].concat(), 12);
-    assert!(said.contains("the proof is in"), "{said}");
+    let stderr = fails(&[&compare[..], &["--evidence", file]].concat(), 12);
+    assert!(stderr.contains("the proof is in"), "{stderr}");
     let shown = json(&["audit", "evidence", "verify", file, "--chain-id", &id]);
     assert_eq!(shown["equivocations"].as_array().unwrap().len(), 4);
 }

@@ -42,8 +42,8 @@ fn a_genesis_is_made_shown_checked_and_pinned() {
     );
 
     let again = genesis(folder.path(), &plan, "genesis.bin").code(1);
-    let said = stderr_of(&again);
-    assert!(said.contains("exists already"), "{said}");
+    let stderr = stderr_of(&again);
+    assert!(stderr.contains("exists already"), "{stderr}");
     fs::write(file, b"damaged").unwrap();
     assert!(fails(&["genesis", "check", file], 1).contains("is not a valid genesis"));
 }
@@ -52,7 +52,7 @@ fn a_genesis_is_made_shown_checked_and_pinned() {
 fn institutions_hand_each_other_cards_and_type_no_hex() {
     let folder = tempfile::tempdir().unwrap();
     let at = |name: &str| folder.path().join(name).to_str().unwrap().to_owned();
-    let mut made = vec!["genesis", "new", "--name", "Housing"];
+    let mut args = vec!["genesis", "new", "--name", "Housing"];
     let cards = ["notary", "government", "institute"].map(|role| {
         let keys = [
             ("network", "--network"),
@@ -77,11 +77,11 @@ fn institutions_hand_each_other_cards_and_type_no_hex() {
         file
     });
     for card in &cards {
-        made.extend(["--card", card]);
+        args.extend(["--card", card]);
     }
     let out = at("genesis.bin");
-    made.extend(["--out", &out]);
-    let brief = json(&made);
+    args.extend(["--out", &out]);
+    let brief = json(&args);
     let shown = json(&["genesis", "show", &out]);
     assert_eq!(shown["spoken"], brief["spoken"]);
     assert_eq!(shown["spoken"].as_str().unwrap().len(), 6 * 5 + 5);
@@ -118,8 +118,8 @@ fn institutions_hand_each_other_cards_and_type_no_hex() {
         "--out",
         &out,
     ];
-    let said = fails(&[&exchanged[..], &files].concat(), 1);
-    assert!(said.contains("swapped"), "{said}");
+    let stderr = fails(&[&exchanged[..], &files].concat(), 1);
+    assert!(stderr.contains("swapped"), "{stderr}");
 }
 
 #[test]
@@ -127,12 +127,12 @@ fn a_policy_that_one_institution_can_break_is_rejected_with_the_two_sets() {
     let folder = tempfile::tempdir().unwrap();
     let weak = plan(folder.path(), "threshold = 2");
     let assert = genesis(folder.path(), &weak, "weak.bin").code(1);
-    let said = stderr_of(&assert);
+    let stderr = stderr_of(&assert);
     assert!(
-        said.contains("alone could get two conflicting checkpoints"),
-        "{said}"
+        stderr.contains("alone could get two conflicting checkpoints"),
+        "{stderr}"
     );
-    assert_eq!(said.matches("by [Institution").count(), 2, "{said}");
+    assert_eq!(stderr.matches("by [Institution").count(), 2, "{stderr}");
     assert!(!folder.path().join("weak.bin").exists());
 
     let explicit = weak.replace("threshold = 2", "threshold = 2\ndetect_only = true");
@@ -146,7 +146,7 @@ fn a_plan_with_an_unknown_key_is_rejected_by_name() {
     let folder = tempfile::tempdir().unwrap();
     let plan = plan(folder.path(), "treshold = 3");
     let assert = genesis(folder.path(), &plan, "genesis.bin").code(1);
-    let said = stderr_of(&assert);
-    assert!(said.contains("treshold"), "{said}");
-    assert!(said.contains("plan.toml"), "{said}");
+    let stderr = stderr_of(&assert);
+    assert!(stderr.contains("treshold"), "{stderr}");
+    assert!(stderr.contains("plan.toml"), "{stderr}");
 }

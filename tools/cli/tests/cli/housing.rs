@@ -72,17 +72,17 @@ fn a_list_of_choices_becomes_a_draft_and_a_mistake_is_found_before_anybody_signs
 
     let early = format!("number,unit\n{first},3-1201\n{third},3-1202\n");
     office.write("choices.csv", &early);
-    let told = office.fails("choose", &choose, 1);
+    let stderr = office.fails("choose", &choose, 1);
     let expected = format!("line 3: it is the turn of number {second}, not of number {third}");
-    assert!(told.contains(&expected), "{told}");
+    assert!(stderr.contains(&expected), "{stderr}");
 
     let flats = office.write("flats.csv", "unit\n3-1201\n3-1202\n");
     let mistyped = format!("number,unit\n{first},3-1201\n{second},3-12O2\n");
     office.write("choices.csv", &mistyped);
     let offered = [&choose[..], &["--units", &flats]].concat();
-    let told = office.fails("choose", &offered, 1);
-    assert!(told.contains("line 3: the unit \"3-12O2\""), "{told}");
-    assert!(told.contains("there is: 3-1202"), "{told}");
+    let stderr = office.fails("choose", &offered, 1);
+    assert!(stderr.contains("line 3: the unit \"3-12O2\""), "{stderr}");
+    assert!(stderr.contains("there is: 3-1202"), "{stderr}");
 
     // The first choice is recorded, and left out.
     let list = format!("编号,房号,结果\n{first},3-1201,\n{second},,未到场\n{third},3－1202,已选\n");
@@ -112,8 +112,8 @@ fn a_list_of_choices_becomes_a_draft_and_a_mistake_is_found_before_anybody_signs
     // A list may be older than what is recorded, so it replaces no unit.
     let wrong = format!("number,unit\n{first},3-1203\n");
     office.write("choices.csv", &wrong);
-    let told = office.fails("choose", &choose, 1);
-    assert!(told.contains("has chosen 3-1201"), "{told}");
+    let stderr = office.fails("choose", &choose, 1);
+    assert!(stderr.contains("has chosen 3-1201"), "{stderr}");
     let (number, out) = (first.to_string(), office.path("correction.draft"));
     let one = ["--number", &number, "--unit", "3-1203", "--out", &out];
     let corrected = office.run("choose", &[&signed[..], &one].concat());
@@ -192,27 +192,30 @@ fn the_registrar_publishes_the_corrected_list_by_number() {
     let [_, note] = office.text("roster", &roster);
     assert!(note.contains("add --omit \"id\""), "{note}");
     write(&people[1..]);
-    let told = office.fails("roster", &roster, 3);
-    assert!(told.contains("no line for 1 row of the roster"), "{told}");
+    let stderr = office.fails("roster", &roster, 3);
+    assert!(
+        stderr.contains("no line for 1 row of the roster"),
+        "{stderr}"
+    );
 
     // Nobody publishes other tiers than those on the ledger.
-    let told = office.fails("roster", &without_tier, 1);
-    assert!(told.contains("with --tier-column"), "{told}");
+    let stderr = office.fails("roster", &without_tier, 1);
+    assert!(stderr.contains("with --tier-column"), "{stderr}");
     let spoiled = people
         .iter()
         .map(|line| line.replace("everybody", "no home yet"));
     write(&spoiled.collect::<Vec<_>>());
-    let told = office.fails("roster", &roster, 1);
+    let stderr = office.fails("roster", &roster, 1);
     for expected in [
         "the list contradicts 5 rows",
         "line 3, number 2: changed: the row is in tier \"everybody\", the list says \"no home yet\"",
     ] {
-        assert!(told.contains(expected), "{told}");
+        assert!(stderr.contains(expected), "{stderr}");
     }
 }
 
 #[test]
-fn who_passes_on_all_free_prizes_again_reads_who_moved_up() {
+fn promoting_all_free_prizes_again_shows_who_moved_up() {
     let housed = Lottery::housed();
     let office = Office::of(&housed);
     let key = office.key("notary");
@@ -222,12 +225,12 @@ fn who_passes_on_all_free_prizes_again_reads_who_moved_up() {
     let [_, note] = office.text("promote", &all_free);
     assert!(note.contains("were passed on before"), "{note}");
 
-    let told = Office::of(&Lottery::housing()).fails("promote", &all_free, 3);
-    assert!(told.contains("no prize of tier"), "{told}");
+    let stderr = Office::of(&Lottery::housing()).fails("promote", &all_free, 3);
+    assert!(stderr.contains("no prize of tier"), "{stderr}");
 }
 
 #[test]
-fn who_looks_at_a_lottery_reads_its_correction_and_who_called_the_digits() {
+fn a_lottery_is_shown_with_its_correction_and_who_called_the_digits() {
     let office = Office::of(&Lottery::housing());
     let shown = office.run("show", &[]);
     assert_eq!(shown["corrections"][0]["removed"], 2);
@@ -252,19 +255,19 @@ fn a_notary_reads_until_when_the_list_is_public_and_which_digits_are_needed() {
     let (key, recording) = (office.key("notary"), office.write("recording", "a film"));
     let dice = ["--notary-key", &key, "--evidence", &recording, "--digits"];
     let with = |more: &[&'static str]| [&dice[..], more].concat();
-    let told = office.fails("dice", &with(&["4,0", "--callers", "1,2"]), 1);
-    assert!(told.contains("the notice period of lottery"), "{told}");
+    let stderr = office.fails("dice", &with(&["4,0", "--callers", "1,2"]), 1);
+    assert!(stderr.contains("the notice period of lottery"), "{stderr}");
 
     // Here the period has ended years ago.
     let office = Office::of(&Lottery::corrected(Ledger::in_edition(NEWEST_RULES)));
-    let told = office.fails("dice", &with(&["4,1"]), 1);
-    assert!(told.contains("needs 2 digits from 0 to 9"), "{told}");
+    let stderr = office.fails("dice", &with(&["4,1"]), 1);
+    assert!(stderr.contains("needs 2 digits from 0 to 9"), "{stderr}");
     let removed = format!("1,{}", REMOVED[0] + 1);
     let removed = [&dice[..], &["4,0", "--callers", &removed]].concat();
-    let told = office.fails("dice", &removed, 1);
-    assert!(told.contains("number 3 was removed"), "{told}");
-    let told = office.fails("dice", &with(&["4,0", "--callers", "1,12"]), 3);
-    assert!(told.contains("has no number 12"), "{told}");
+    let stderr = office.fails("dice", &removed, 1);
+    assert!(stderr.contains("number 3 was removed"), "{stderr}");
+    let stderr = office.fails("dice", &with(&["4,0", "--callers", "1,12"]), 3);
+    assert!(stderr.contains("has no number 12"), "{stderr}");
 }
 
 #[test]
@@ -277,6 +280,6 @@ fn a_test_draw_says_so_first_and_is_not_certified() {
     assert!(note.contains("this is only a test"), "{note}");
     let (key, deed) = (office.key("notary"), office.write("deed", "a deed"));
     let certify = ["--notary-key", &key, "--document", &deed];
-    let told = office.fails("certify", &certify, 1);
-    assert!(told.contains("is a test draw"), "{told}");
+    let stderr = office.fails("certify", &certify, 1);
+    assert!(stderr.contains("is a test draw"), "{stderr}");
 }

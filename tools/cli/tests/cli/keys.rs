@@ -41,15 +41,15 @@ fn keys_are_private_and_shown_without_their_secret() {
 }
 
 #[test]
-fn a_key_that_others_can_read_is_rejected_with_the_cure() {
+fn a_key_that_others_can_read_is_rejected_with_the_fix() {
     let folder = tempfile::tempdir().unwrap();
     key(folder.path(), "author", "author");
     let file = folder.path().join("author.key");
     fs::set_permissions(&file, Permissions::from_mode(0o644)).unwrap();
     let file = file.to_str().unwrap();
-    let said = fails(&["key", "show", file], 1);
-    assert!(said.contains("mode 0644"), "{said}");
-    assert!(said.contains(&format!("chmod 0600 '{file}'")), "{said}");
+    let stderr = fails(&["key", "show", file], 1);
+    assert!(stderr.contains("mode 0644"), "{stderr}");
+    assert!(stderr.contains(&format!("chmod 0600 '{file}'")), "{stderr}");
     let id = "5c".repeat(32);
     let args = [
         "evidence",

@@ -66,16 +66,16 @@ fn a_record_that_lacks_any_entry_or_attempt_is_exit_10() {
         let entry = record.pages[0].entries.remove(missing);
         let leaf = entry.inclusion.unwrap().leaf_index;
         let args = written(folder.path(), &lottery, &record);
-        let told = fails(&with(&["lottery", "recompute"], &args), 10);
-        assert!(!told.is_empty(), "without the entry at leaf {leaf}");
+        let stderr = fails(&with(&["lottery", "recompute"], &args), 10);
+        assert!(!stderr.is_empty(), "without the entry at leaf {leaf}");
     }
     let record = v1::LotteryFile {
         attempts: vec![],
         ..whole
     };
     let args = written(folder.path(), &lottery, &record);
-    let told = fails(&with(&["lottery", "recompute"], &args), 10);
-    assert!(told.contains("0 of the 1 voided attempts"), "{told}");
+    let stderr = fails(&with(&["lottery", "recompute"], &args), 10);
+    assert!(stderr.contains("0 of the 1 voided attempts"), "{stderr}");
 }
 
 #[test]
@@ -121,8 +121,8 @@ fn a_record_that_was_edited_or_is_of_another_ledger_is_exit_10() {
     let mut record = lottery.record();
     record.pages[0].entries.swap(1, 2);
     let args = written(folder.path(), &lottery, &record);
-    let told = fails(&with(&["lottery", "recompute"], &args), 10);
-    assert!(told.contains("not in the order of the log"), "{told}");
+    let stderr = fails(&with(&["lottery", "recompute"], &args), 10);
+    assert!(stderr.contains("not in the order of the log"), "{stderr}");
 
     let mut record = lottery.record();
     let entry = record.pages[0].entries[1].entry.as_mut().unwrap();
@@ -135,7 +135,7 @@ fn a_record_that_was_edited_or_is_of_another_ledger_is_exit_10() {
 
     let args = written(folder.path(), &lottery, &lottery.record());
     let other = hash::plain(b"another").to_string();
-    let told = fails(
+    let stderr = fails(
         &[
             "lottery",
             "recompute",
@@ -146,11 +146,11 @@ fn a_record_that_was_edited_or_is_of_another_ledger_is_exit_10() {
         ],
         10,
     );
-    assert!(told.contains("you pinned"), "{told}");
+    assert!(stderr.contains("you pinned"), "{stderr}");
 }
 
 #[test]
-fn who_reads_of_a_lottery_reads_that_its_beacon_is_private() {
+fn every_view_of_a_lottery_shows_that_its_beacon_is_private() {
     let folder = tempfile::tempdir().unwrap();
     let lottery = Lottery::drawn_with_beacon(Ledger::new());
     let args = written(folder.path(), &lottery, &lottery.record());
@@ -173,14 +173,14 @@ fn who_reads_of_a_lottery_reads_that_its_beacon_is_private() {
     };
     std::fs::write(&proof, verify::write_file(&file)).unwrap();
     let proof = proof.to_str().unwrap();
-    for told in [
+    for stdout in [
         printed(&with(&["lottery", "recompute"], &args)),
         printed(&with(&["proof", "verify", proof], &args[2..])),
         printed(&["genesis", "show", &args[3]]),
         printed(&["genesis", "check", &args[3]]),
     ] {
         let private = "private beacon ours: whoever holds its key";
-        assert!(told.contains(private), "{told}");
+        assert!(stdout.contains(private), "{stdout}");
     }
 }
 
@@ -264,7 +264,7 @@ fn report_on(lottery: &Lottery) -> String {
 }
 
 #[test]
-fn a_report_on_a_housing_draw_tells_all_of_it_by_the_numbers_that_people_know() {
+fn a_report_on_a_housing_draw_is_complete_and_uses_the_numbers_that_people_know() {
     let lottery = Lottery::housed();
     let page = report_on(&lottery);
     let (cover, appendix) = page.split_once("附录：事实依据").unwrap();

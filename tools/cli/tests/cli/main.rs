@@ -5,17 +5,17 @@
 
 #![allow(clippy::unwrap_used)]
 
-mod again;
 mod applicants;
 mod codes;
 mod command;
+mod control_characters;
 mod corrections;
 mod drafts;
 mod equivocations;
 mod fake;
-mod foreign;
 mod genesis;
 mod housing;
+mod idempotence;
 mod keys;
 mod lotteries;
 mod office;

@@ -16,7 +16,7 @@ use crate::fake::{Ledger, Node, dead_url, error, stream};
 use crate::scene::Scene;
 
 #[test]
-fn a_certified_checkpoint_is_shown_and_a_node_that_is_down_is_passed_over() {
+fn a_certified_checkpoint_is_shown_and_a_node_that_is_down_is_skipped() {
     let scene = Scene::with_document();
     let node = scene.node();
     let id = scene.id();
@@ -62,16 +62,16 @@ fn a_replay_puts_blocks_together_that_come_in_parts() {
         second.header = backend.ledger.chain.bytes.clone();
         Ok(stream(mixed))
     });
-    let said = fails(&replay, 10);
-    assert!(said.contains("does not continue"), "{said}");
+    let stderr = fails(&replay, 10);
+    assert!(stderr.contains("does not continue"), "{stderr}");
 }
 
 #[test]
-fn a_node_over_tls_is_believed_by_its_certificate_and_never_asked_in_the_clear() {
+fn a_node_over_tls_is_trusted_by_its_certificate_and_never_asked_in_the_clear() {
     let scene = Scene::with_document();
-    let made = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
-    let authority = scene.write("ca.pem", made.cert.pem());
-    let identity = Identity::from_pem(made.cert.pem(), made.key_pair.serialize_pem());
+    let certified = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
+    let authority = scene.write("ca.pem", certified.cert.pem());
+    let identity = Identity::from_pem(certified.cert.pem(), certified.key_pair.serialize_pem());
     let node = Node::over_tls(&scene.ledger, identity);
     let id = scene.id();
     let show = ["checkpoint", "show", "--chain-id", &id];
@@ -81,40 +81,40 @@ fn a_node_over_tls_is_believed_by_its_certificate_and_never_asked_in_the_clear()
     // The system's CAs did not issue this certificate.
     fails(&[&show[..], &["--node", &node.url]].concat(), 1);
     let plain = node.url.replace("https", "http");
-    let said = fails(&[&trusting[..], &["--node", &plain]].concat(), 2);
-    assert!(said.contains("write https://localhost"), "{said}");
+    let stderr = fails(&[&trusting[..], &["--node", &plain]].concat(), 2);
+    assert!(stderr.contains("write https://localhost"), "{stderr}");
 }
 
 #[test]
-fn faults_that_remain_are_reported_at_once_with_what_to_do() {
+fn permanent_faults_are_reported_at_once_with_the_fix() {
     let scene = Scene::with_document();
-    let made = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
-    let identity = Identity::from_pem(made.cert.pem(), made.key_pair.serialize_pem());
+    let certified = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
+    let identity = Identity::from_pem(certified.cert.pem(), certified.key_pair.serialize_pem());
     let over_tls = Node::over_tls(&scene.ledger, identity);
     let plain = scene.node();
     let id = scene.id();
     let show = ["checkpoint", "show", "--chain-id", &id, "--timeout", "60"];
-    let said = |args: &[&str]| {
-        let said = fails(&[&show[..], args].concat(), 1);
+    let error_with = |args: &[&str]| {
+        let stderr = fails(&[&show[..], args].concat(), 1);
         assert!(
-            !said.contains("within"),
-            "it waited for the timeout: {said}"
+            !stderr.contains("within"),
+            "it waited for the timeout: {stderr}"
         );
-        said
+        stderr
     };
 
-    let untrusted = said(&["--node", &over_tls.url]);
+    let untrusted = error_with(&["--node", &over_tls.url]);
     assert!(untrusted.contains("CA that is not trusted"), "{untrusted}");
     assert!(untrusted.contains("--ca"), "{untrusted}");
     let without = over_tls.url.replace("https", "http");
-    let only_tls = said(&["--node", &without]);
+    let only_tls = error_with(&["--node", &without]);
     assert!(only_tls.contains("write https://localhost"), "{only_tls}");
     let with = plain.url.replace("http", "https");
-    let no_tls = said(&["--node", &with]);
+    let no_tls = error_with(&["--node", &with]);
     assert!(no_tls.contains(&format!("write {}", plain.url)), "{no_tls}");
     let empty = scene.write("no-ca.pem", b"0\x82\x01\x0a");
     let empty = ["--node", &over_tls.url, "--ca", &empty];
-    let no_authority = said(&empty);
+    let no_authority = error_with(&empty);
     assert!(
         no_authority.contains("no certificate in PEM format"),
         "{no_authority}"
@@ -122,15 +122,15 @@ fn faults_that_remain_are_reported_at_once_with_what_to_do() {
 
     // The beginning of a PKCS #12 file.
     let pfx = scene.write("client.pfx", b"0\x82\x04\x4f\x02\x01\x030");
-    let pem = scene.write("client.pem", made.cert.pem());
+    let pem = scene.write("client.pem", certified.cert.pem());
     let [pfx, pem] = [pfx.as_str(), pem.as_str()];
     for (certificate, key, expected) in [
         (pfx, pfx, "openssl pkcs12 -in FILE -nokeys"),
         (pem, pfx, "openssl pkcs12 -in FILE -nocerts"),
     ] {
         let files = ["--client-certificate", certificate, "--client-key", key];
-        let said = said(&[&files[..], &["--node", &over_tls.url]].concat());
-        assert!(said.contains(expected), "{said}");
+        let stderr = error_with(&[&files[..], &["--node", &over_tls.url]].concat());
+        assert!(stderr.contains(expected), "{stderr}");
     }
 }
 
@@ -144,10 +144,10 @@ fn the_reason_that_nodes_gave_is_reported_at_the_timeout() {
     let id = scene.id();
     let show = ["checkpoint", "show", "--chain-id", &id, "--timeout", "1"];
     let nodes = format!("{},{}", node.url, dead_url());
-    let said = fails(&[&show[..], &["--node", &nodes]].concat(), 1);
+    let stderr = fails(&[&show[..], &["--node", &nodes]].concat(), 1);
     let reason = format!("{}: no leader is known (NO_LEADER)", node.url);
-    assert!(said.contains(&reason), "{said}");
-    assert!(said.contains(&format!("{}: ", dead_url())), "{said}");
+    assert!(stderr.contains(&reason), "{stderr}");
+    assert!(stderr.contains(&format!("{}: ", dead_url())), "{stderr}");
 }
 
 #[test]
@@ -188,14 +188,14 @@ fn nothing_is_signed_with_a_clock_that_is_years_behind() {
     let draft = [
         "entry", "draft", &form, "--key", &key, "--out", &out, "--yes",
     ];
-    let said = fails(&node.args(&draft), 1);
-    assert!(said.contains("behind the ledger's"), "{said}");
+    let stderr = fails(&node.args(&draft), 1);
+    assert!(stderr.contains("behind the ledger's"), "{stderr}");
     assert!(!std::path::Path::new(&out).exists());
 }
 
 /// An idle ledger has no new checkpoints, but its nodes may still be restarted.
 #[test]
-fn whoever_watches_goes_on_where_a_stream_ends_after_a_silence() {
+fn a_watch_reconnects_when_an_idle_stream_ends() {
     let node = Scene::with_document().node();
     let mut is_first = true;
     node.hook(move |backend, _: v1::WatchCheckpointsRequest| {
@@ -211,8 +211,8 @@ fn whoever_watches_goes_on_where_a_stream_ends_after_a_silence() {
     });
     let watch = node.args(&["checkpoint", "watch", "--timeout", "1"]);
     let ended = cairn(&watch).assert().code(1);
-    let said = stderr_of(&ended);
-    assert!(said.contains("asked again"), "{said}");
+    let stderr = stderr_of(&ended);
+    assert!(stderr.contains("asked again"), "{stderr}");
 }
 
 #[test]
@@ -225,12 +225,12 @@ fn a_checkpoint_without_quorum_is_exit_11_and_another_ledger_exit_10() {
             code,
         )
     };
-    let said = show(&scene.id(), 11);
-    assert!(said.contains("2 of 4 members cosigned"), "{said}");
+    let stderr = show(&scene.id(), 11);
+    assert!(stderr.contains("2 of 4 members cosigned"), "{stderr}");
     let other = "5c".repeat(32);
-    let said = show(&other, 10);
-    assert!(said.contains(&other), "{said}");
-    assert!(said.contains(&scene.id()), "{said}");
+    let stderr = show(&other, 10);
+    assert!(stderr.contains(&other), "{stderr}");
+    assert!(stderr.contains(&scene.id()), "{stderr}");
 }
 
 #[test]
@@ -244,8 +244,8 @@ fn two_certified_headers_at_one_height_are_exit_12() {
     };
     compare(&a, &a).success();
     let output = compare(&a, &b).code(12);
-    let said = stderr_of(&output);
-    assert!(said.contains("contradict each other"), "{said}");
+    let stderr = stderr_of(&output);
+    assert!(stderr.contains("contradict each other"), "{stderr}");
 
     let held = canonical::encode(&scene.cosigned_by(3).checkpoint());
     let held = scene.write("held.bin", held);
@@ -299,7 +299,7 @@ fn a_rejected_entry_is_exit_1_and_one_that_stays_uncommitted_exit_3() {
 }
 
 #[test]
-fn a_stream_that_breaks_goes_on_at_the_next_node_from_the_first_entry_without_an_answer() {
+fn a_broken_stream_resumes_at_the_next_node_from_the_first_unanswered_entry() {
     let mut scene = Scene::of(Ledger::current());
     let [first, second] = [scene.node(), scene.node()];
     first.hook(|backend, request: v1::SubmitEntriesRequest| {

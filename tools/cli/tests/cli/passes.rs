@@ -37,8 +37,8 @@ fn lines(city: &Scene, args: &[&str], input: impl Into<Vec<u8>>) -> (i32, Vec<Va
     let printed = printed
         .lines()
         .map(|line| serde_json::from_str(line).unwrap());
-    let said = String::from_utf8(output.stderr).unwrap();
-    (output.status.code().unwrap(), printed.collect(), said)
+    let stderr = String::from_utf8(output.stderr).unwrap();
+    (output.status.code().unwrap(), printed.collect(), stderr)
 }
 
 #[test]
@@ -71,10 +71,10 @@ fn a_pass_goes_from_a_node_through_a_gate_with_no_network() {
 
     // Verification does not need the node.
     drop(node);
-    let judged = json(&["pass", "verify", text, "--trust", &trust]);
-    assert_eq!(judged["verdict"], "accepted");
-    assert_eq!(judged["code"], hex);
-    assert_eq!(judged["status"], "green");
+    let result = json(&["pass", "verify", text, "--trust", &trust]);
+    assert_eq!(result["verdict"], "accepted");
+    assert_eq!(result["code"], hex);
+    assert_eq!(result["status"], "green");
     let output = cairn(&["pass", "verify", text, "--trust", &trust])
         .assert()
         .success();
@@ -85,12 +85,12 @@ fn a_pass_goes_from_a_node_through_a_gate_with_no_network() {
 #[test]
 fn a_code_that_was_never_issued_has_no_pass() {
     let (node, hex) = (Scene::city().node(), code(NEVER_ISSUED).to_string());
-    let said = fails(&node.args(&["pass", "show", &hex]), 3);
-    assert!(said.contains("never issued"), "{said}");
+    let stderr = fails(&node.args(&["pass", "show", &hex]), 3);
+    assert!(stderr.contains("never issued"), "{stderr}");
 }
 
 #[test]
-fn who_is_rejected_is_exit_4_with_the_reason_and_what_was_proven() {
+fn a_rejected_pass_is_exit_4_with_the_reason_and_what_was_proven() {
     let city = Scene::city();
     let fresh = city.start() + HOUR;
     let (green, red) = (city.pass(0).to_text(), city.pass(1).to_text());
@@ -123,17 +123,17 @@ fn who_is_rejected_is_exit_4_with_the_reason_and_what_was_proven() {
 fn passes_come_one_a_line_and_each_gets_its_verdict() {
     let city = Scene::city();
     let greens: Vec<String> = (2..50).map(|n| city.pass(n).to_text()).collect();
-    let (code, printed, said) = lines(&city, &[], greens.join("\n"));
-    assert_eq!((code, printed.len()), (0, greens.len()), "{said}");
+    let (code, printed, stderr) = lines(&city, &[], greens.join("\n"));
+    assert_eq!((code, printed.len()), (0, greens.len()), "{stderr}");
     assert!(printed.iter().all(|line| line["verdict"] == "accepted"));
 
     let red = city.pass(1).to_text();
     let mixed = [greens[0].as_bytes(), b"\r\n\r\n\xff\xfe\n", red.as_bytes()].concat();
-    let (code, printed, said) = lines(&city, &[], mixed.clone());
+    let (code, printed, stderr) = lines(&city, &[], mixed.clone());
     let reasons: Vec<_> = printed.iter().map(|line| line["reason"].as_str()).collect();
     assert_eq!(reasons, [None, Some("NOT_A_PASS"), Some("STATUS")]);
     assert_eq!(code, 4);
-    assert!(said.contains("2 of 3 passes were rejected"), "{said}");
+    assert!(stderr.contains("2 of 3 passes were rejected"), "{stderr}");
 
     let file = city.write("scanned.txt", &mixed);
     let (code, printed, _) = lines(&city, &["--from", &file], "");
@@ -160,15 +160,15 @@ fn an_id_card_is_matched_where_it_is_shown() {
     // The ID card's number follows on the next line.
     let typed = format!("{pass}\r{}\r{pass}\r1\r", ID_CARD.to_lowercase());
     let (code, printed, _) = lines(&city, &asks, typed);
-    let said = |at: usize| {
+    let reason = |at: usize| {
         printed[at]["reason"]
             .as_str()
             .unwrap_or("accepted")
             .to_owned()
     };
-    let said: Vec<_> = (0..4).map(said).collect();
+    let reasons: Vec<_> = (0..4).map(reason).collect();
     let expected = ["ID_CARD_NEEDED", "accepted", "ID_CARD_NEEDED", "ID_CARD"];
-    assert_eq!((code, &said[..]), (4, &expected.map(str::to_owned)[..]));
+    assert_eq!((code, &reasons[..]), (4, &expected.map(str::to_owned)[..]));
 }
 
 #[test]
@@ -188,21 +188,21 @@ fn paper_has_its_own_time_under_the_gates_policy() {
 }
 
 #[test]
-fn a_gate_that_cannot_judge_says_why_and_never_exits_4() {
+fn a_gate_that_cannot_verify_reports_why_and_never_exits_4() {
     let city = Scene::city();
     let (pass, trust) = (city.pass(0).to_text(), city.trust());
     fails(&["pass", "verify", &pass], 2);
-    let said = fails(&["pass", "verify", &pass, "--trust", "/no/such/file"], 1);
-    assert!(said.contains("/no/such/file"), "{said}");
+    let stderr = fails(&["pass", "verify", &pass, "--trust", "/no/such/file"], 1);
+    assert!(stderr.contains("/no/such/file"), "{stderr}");
     let policy = city.write("gate.toml", b"max_age = 5\n");
-    let said = fails(
+    let stderr = fails(
         &[
             "pass", "verify", &pass, "--trust", &trust, "--policy", &policy,
         ],
         2,
     );
-    assert!(said.contains("unknown field `max_age`"), "{said}");
-    assert!(said.contains("cairn pass verify --help"), "{said}");
+    assert!(stderr.contains("unknown field `max_age`"), "{stderr}");
+    assert!(stderr.contains("cairn pass verify --help"), "{stderr}");
     let mut damaged = trust_file(&city.ledger);
     let middle = damaged.len() / 2;
     // Flipping a bit of a line end would give other white space, which is ignored.
@@ -210,7 +210,7 @@ fn a_gate_that_cannot_judge_says_why_and_never_exits_4() {
     let damaged = city.write("damaged.trust", &damaged);
     fails(&["pass", "verify", &pass, "--trust", &damaged], 10);
     let other = "5c".repeat(32);
-    let said = fails(
+    let stderr = fails(
         &[
             "pass",
             "verify",
@@ -222,5 +222,5 @@ fn a_gate_that_cannot_judge_says_why_and_never_exits_4() {
         ],
         10,
     );
-    assert!(said.contains(&other), "{said}");
+    assert!(stderr.contains(&other), "{stderr}");
 }

@@ -29,7 +29,7 @@ fn verify(file: &str, chain_id: &str) -> (i32, Value) {
 }
 
 #[test]
-fn an_entry_is_proven_offline_and_the_limits_of_that_are_said() {
+fn an_entry_is_proven_offline_and_the_limits_of_that_are_stated() {
     let scene = Scene::with_document();
     let file = scene.write("entry.proof", scene.entry_proof(3));
     let (code, printed) = verify(&file, &scene.id());

@@ -16,12 +16,12 @@ fn a_trust_file_is_shown_with_whom_it_trusts_and_until_when() {
     let members = shown["ledgers"][0]["members"].as_array().unwrap();
     assert_eq!(members.len(), 4);
     let proof = city.write("a.proof", Scene::with_document().entry_proof(4));
-    let said = fails(&["trust", "show", &proof], 10);
-    assert!(said.contains("no trust file"), "{said}");
+    let stderr = fails(&["trust", "show", &proof], 10);
+    assert!(stderr.contains("no trust file"), "{stderr}");
 }
 
 #[test]
-fn a_gate_renews_its_file_and_keeps_it_where_the_one_handed_over_is_none() {
+fn a_gate_updates_its_trust_file_only_with_a_valid_newer_one() {
     let city = Scene::city();
     let gate = city.trust();
     let file_of = |name: &str, scene: &Scene, blocks, after_ms: u64| {
@@ -35,8 +35,8 @@ fn a_gate_renews_its_file_and_keeps_it_where_the_one_handed_over_is_none() {
         shown["ledgers"][0]["height"],
         city.ledger.header().height + 4
     );
-    let kept = fs::read(&gate).unwrap();
-    assert_eq!(kept, fs::read(&newer).unwrap());
+    let installed = fs::read(&gate).unwrap();
+    assert_eq!(installed, fs::read(&newer).unwrap());
     // A second update changes nothing.
     json(&[&update[..], &[&newer]].concat());
 
@@ -44,16 +44,20 @@ fn a_gate_renews_its_file_and_keeps_it_where_the_one_handed_over_is_none() {
     let fork = file_of("fork", &city, 4, 2 * DAY);
     let young = file_of("young", &city, 5, 0);
     let other = file_of("other", &Scene::city(), 8, 2 * DAY);
-    for (file, code, told) in [
+    for (file, code, expected) in [
         (older, 1, "keep it"),
         (fork, 12, "a fork of the ledger"),
         (young, 12, "a fork of the ledger"),
         (other, 10, "of the ledger"),
-        (city.write("cut", &kept[..kept.len() - 9]), 10, "cut short"),
+        (
+            city.write("cut", &installed[..installed.len() - 9]),
+            10,
+            "cut short",
+        ),
     ] {
-        let said = fails(&[&update[..], &[&file]].concat(), code);
-        assert!(said.contains(told), "{said}");
-        assert_eq!(fs::read(&gate).unwrap(), kept, "{file}");
+        let stderr = fails(&[&update[..], &[&file]].concat(), code);
+        assert!(stderr.contains(expected), "{stderr}");
+        assert_eq!(fs::read(&gate).unwrap(), installed, "{file}");
     }
 }
 
@@ -74,7 +78,10 @@ fn a_rejection_that_the_map_does_not_hold_is_not_exported() {
     let city = Scene::city();
     let (rejection, out) = (format!("suzhou/{}", code(7)), city.path("gate.trust"));
     let args = ["trust", "export", "--out", &out, "--rejection", &rejection];
-    let said = fails(&city.node().args(&args), 3);
-    assert!(said.contains("did not record that it rejects"), "{said}");
+    let stderr = fails(&city.node().args(&args), 3);
+    assert!(
+        stderr.contains("did not record that it rejects"),
+        "{stderr}"
+    );
     assert!(!std::path::Path::new(&out).exists());
 }

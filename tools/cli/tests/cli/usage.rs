@@ -44,7 +44,7 @@ fn help_lists_the_exit_codes_and_every_noun_shows_an_example() {
 }
 
 #[test]
-fn a_wrong_command_line_is_exit_2() {
+fn an_invalid_command_line_is_exit_2() {
     let id = "5c".repeat(32);
     for args in [
         &["lottery"][..],
@@ -63,16 +63,16 @@ fn a_wrong_command_line_is_exit_2() {
 }
 
 #[test]
-fn whoever_asks_a_node_must_pin_the_ledger_and_is_told_how() {
+fn commands_require_a_pinned_ledger_and_explain_how_to_pin_it() {
     for args in [
         &["checkpoint", "show"][..],
         &["entry", "list"],
         &["proof", "verify", "x"],
         &["audit", "replay"],
     ] {
-        let said = fails(args, 2);
-        assert!(said.contains("--chain-id HEX"), "{said}");
-        assert!(said.contains("--genesis FILE"), "{said}");
+        let stderr = fails(args, 2);
+        assert!(stderr.contains("--chain-id HEX"), "{stderr}");
+        assert!(stderr.contains("--genesis FILE"), "{stderr}");
     }
 }
 
@@ -89,9 +89,9 @@ fn a_node_that_does_not_answer_is_named_in_time() {
         "--timeout",
         "1",
     ];
-    let said = fails(&args, 1);
-    assert!(said.contains(&node), "{said}");
-    assert!(said.contains("within 1 s"), "{said}");
+    let stderr = fails(&args, 1);
+    assert!(stderr.contains(&node), "{stderr}");
+    assert!(stderr.contains("within 1 s"), "{stderr}");
 }
 
 #[test]
@@ -111,8 +111,8 @@ fn without_an_answer_the_state_of_the_ledger_is_unknown() {
 
 #[test]
 fn failures_are_json_where_results_would_be() {
-    let said = fails(&["checkpoint", "show", "-o", "json"], 2);
-    let said: Value = serde_json::from_str(&said).unwrap();
-    assert_eq!(said["error"]["reason"], "USAGE");
-    assert!(said["error"]["message"].is_string());
+    let stderr = fails(&["checkpoint", "show", "-o", "json"], 2);
+    let failure: Value = serde_json::from_str(&stderr).unwrap();
+    assert_eq!(failure["error"]["reason"], "USAGE");
+    assert!(failure["error"]["message"].is_string());
 }

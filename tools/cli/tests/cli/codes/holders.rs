@@ -25,16 +25,16 @@ fn codes_are_bound_to_holders_whose_numbers_are_written_nowhere() {
     let node = city.node();
     let out = city.path("codes.csv");
     let people = city.write("people.csv", "id_card,name\n11010519491231002X,a\n11X,b\n");
-    let (code, _, said) = issue(&city, &node, &["--holders", &people, "--count", "3"]);
-    assert_eq!(code, 2, "{said}");
+    let (code, _, stderr) = issue(&city, &node, &["--holders", &people, "--count", "3"]);
+    assert_eq!(code, 2, "{stderr}");
     let bad = city.write("bad.csv", "id_card,desk\n11X,1\n11x,2\n,3\n");
-    let (code, _, said) = issue(&city, &node, &["--holders", &bad]);
-    assert_eq!(code, 1, "{said}");
+    let (code, _, stderr) = issue(&city, &node, &["--holders", &bad]);
+    assert_eq!(code, 1, "{stderr}");
     assert!(
-        said.contains("line 3: the same id_card as in line 2"),
-        "{said}"
+        stderr.contains("line 3: the same id_card as in line 2"),
+        "{stderr}"
     );
-    assert!(said.contains("line 4: the id_card is not"), "{said}");
+    assert!(stderr.contains("line 4: the id_card is not"), "{stderr}");
 
     // The node returns no proofs of the new codes, but the file with the codes is already complete.
     node.hook(|backend, request: v1::BatchGetStatusRequest| {
@@ -42,8 +42,8 @@ fn codes_are_bound_to_holders_whose_numbers_are_written_nowhere() {
         answer.proofs.fill(v1::MapProof::default());
         Ok(answer)
     });
-    let (code, _, said) = issue(&city, &node, &["--holders", &people]);
-    assert_eq!(code, 10, "{said}");
+    let (code, _, stderr) = issue(&city, &node, &["--holders", &people]);
+    assert_eq!(code, 10, "{stderr}");
     let text = fs::read_to_string(&out).unwrap();
     let lines: Vec<Vec<&str>> = text.lines().map(|line| line.split(',').collect()).collect();
     assert_eq!((lines.len(), &lines[0][..]), (3, &["code", "salt"][..]));
@@ -53,13 +53,13 @@ fn codes_are_bound_to_holders_whose_numbers_are_written_nowhere() {
             .all(|line| line.iter().all(|field| field.len() == 64))
     );
     assert!(!text.contains("11010519491231002X"));
-    let (code, _, said) = issue(&city, &node, &["--count", "2"]);
-    assert_eq!(code, 1, "{said}");
-    assert!(said.contains("was written with holders"), "{said}");
+    let (code, _, stderr) = issue(&city, &node, &["--count", "2"]);
+    assert_eq!(code, 1, "{stderr}");
+    assert!(stderr.contains("was written with holders"), "{stderr}");
 }
 
 #[test]
-fn a_holder_with_another_commitment_is_noticed_when_an_issue_goes_on() {
+fn a_holder_with_another_commitment_is_noticed_when_an_issue_resumes() {
     let city = city();
     let node = city.node();
     city.write(
@@ -70,16 +70,16 @@ fn a_holder_with_another_commitment_is_noticed_when_an_issue_goes_on() {
         let people = city.write("people.csv", format!("id_card\n{number}\n"));
         issue(&city, &node, &["--holders", &people, "-o", "json"])
     };
-    let (code, printed, said) = issue_for(ID_CARD);
+    let (code, printed, stderr) = issue_for(ID_CARD);
     assert_eq!(
         (code, &printed["holders"], &printed["entries"]),
         (0, &1.into(), &0.into()),
-        "{said}"
+        "{stderr}"
     );
-    let (code, _, said) = issue_for("12X");
-    assert_eq!(code, 1, "{said}");
+    let (code, _, stderr) = issue_for("12X");
+    assert_eq!(code, 1, "{stderr}");
     assert!(
-        said.contains("for another holder than this list names"),
-        "{said}"
+        stderr.contains("for another holder than this list names"),
+        "{stderr}"
     );
 }

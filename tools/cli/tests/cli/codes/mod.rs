@@ -38,12 +38,12 @@ fn write_codes(city: &Scene, name: &str, codes: &[u8]) -> String {
 fn run(args: &[&str]) -> (i32, Value, String) {
     let output = cairn(args).output().unwrap();
     let printed = serde_json::from_slice(&output.stdout).unwrap_or_default();
-    let said = String::from_utf8(output.stderr).unwrap();
-    (output.status.code().unwrap(), printed, said)
+    let stderr = String::from_utf8(output.stderr).unwrap();
+    (output.status.code().unwrap(), printed, stderr)
 }
 
 #[test]
-fn a_wrong_command_about_codes_is_exit_2() {
+fn an_invalid_command_about_codes_is_exit_2() {
     let id = "5c".repeat(32);
     let long = "x".repeat(501);
     let issue = [
@@ -111,31 +111,31 @@ fn a_wrong_command_about_codes_is_exit_2() {
 }
 
 #[test]
-fn a_check_in_of_what_is_no_code_here_is_rejected_before_it_leaves() {
+fn a_check_in_with_invalid_codes_is_not_submitted() {
     let city = city();
     let node = city.node();
     let [one, two] = [1, NEVER_ISSUED].map(|n| code_of(n).to_string());
     let key = city.key("authority");
-    let asked = node.args(&["code", "check-in", "--key", &key, "--region", REGION]);
-    let said = fails(&[&asked[..], &[&one, &one]].concat(), 2);
-    assert!(said.contains("is listed twice"), "{said}");
-    let said = fails(&[&asked[..], &[&one, &two]].concat(), 1);
+    let common = node.args(&["code", "check-in", "--key", &key, "--region", REGION]);
+    let stderr = fails(&[&common[..], &[&one, &one]].concat(), 2);
+    assert!(stderr.contains("is listed twice"), "{stderr}");
+    let stderr = fails(&[&common[..], &[&one, &two]].concat(), 1);
     assert!(
-        said.contains("line 2: this code was never issued"),
-        "{said}"
+        stderr.contains("line 2: this code was never issued"),
+        "{stderr}"
     );
     let file = write_codes(&city, "seen.csv", &[1, ELSEWHERE]);
-    let said = fails(&[&asked[..], &["--from", &file]].concat(), 1);
-    assert!(said.contains("seen.csv: 1 bad line"), "{said}");
+    let stderr = fails(&[&common[..], &["--from", &file]].concat(), 1);
+    assert!(stderr.contains("seen.csv: 1 bad line"), "{stderr}");
     assert!(
-        said.contains("line 3: this code is of region nanjing"),
-        "{said}"
+        stderr.contains("line 3: this code is of region nanjing"),
+        "{stderr}"
     );
     assert_eq!(node.submitted().len(), 0);
 }
 
 #[test]
-fn what_the_rules_would_reject_is_not_handed_in() {
+fn what_the_rules_would_reject_is_not_submitted() {
     let city = city();
     let node = city.node();
     node.hook(|_, _: v1::CheckEntryRequest| {
@@ -145,18 +145,18 @@ fn what_the_rules_would_reject_is_not_handed_in() {
         })
     });
     let key = city.key("authority");
-    let asked = node.args(&["--key", &key, "--region", REGION]);
+    let common = node.args(&["--key", &key, "--region", REGION]);
     let order = hex::encode([7; 32]);
     let reject = ["code", "reject-order", "--order", &order];
-    let reject = [&reject[..], &["--reason", "no ground"], &asked].concat();
-    let said = fails(&reject, 1);
+    let reject = [&reject[..], &["--reason", "no ground"], &common].concat();
+    let stderr = fails(&reject, 1);
     assert!(
-        said.contains("it was not submitted: ORDER_REJECTION_EXISTS"),
-        "{said}"
+        stderr.contains("it was not submitted: ORDER_REJECTION_EXISTS"),
+        "{stderr}"
     );
     let recognise = ["code", "recognise", "--regions", "a", "--statuses", "green"];
     let until = ["--until", "2020-01-01", "--ledger", &order];
-    let said = fails(&[&recognise[..], &until, &asked].concat(), 2);
-    assert!(said.contains("is in the past"), "{said}");
+    let stderr = fails(&[&recognise[..], &until, &common].concat(), 2);
+    assert!(stderr.contains("is in the past"), "{stderr}");
     assert_eq!(node.submitted().len(), 0);
 }

@@ -48,42 +48,42 @@ fn bad_lines_of_a_cohort_stop_an_order_and_are_all_named() {
     let (one, two) = (code_of(1), code_of(2));
     let bad = format!("code,desk\n{one},a\n{two}\n12,b\n{one},c\n");
     let bad = city.write("bad.csv", &bad);
-    let (code, _, said) = order(&city, &node, &bad, &["--status", "yellow"]);
-    assert_eq!(code, 1, "{said}");
+    let (code, _, stderr) = order(&city, &node, &bad, &["--status", "yellow"]);
+    assert_eq!(code, 1, "{stderr}");
     for expected in [
         "3 bad lines, nothing was submitted",
         "line 3: 1 field, the header has 2",
         "line 4: the code is not 64 hex digits",
         "line 5: the same code as in line 2",
     ] {
-        assert!(said.contains(expected), "{said}");
+        assert!(stderr.contains(expected), "{stderr}");
     }
     let foreign = write_codes(&city, "foreign.csv", &[1, NEVER_ISSUED, ELSEWHERE]);
-    let (code, _, said) = order(&city, &node, &foreign, &["--status", "yellow"]);
-    assert_eq!(code, 1, "{said}");
+    let (code, _, stderr) = order(&city, &node, &foreign, &["--status", "yellow"]);
+    assert_eq!(code, 1, "{stderr}");
     assert!(
-        said.contains("line 3: this code was never issued"),
-        "{said}"
+        stderr.contains("line 3: this code was never issued"),
+        "{stderr}"
     );
     assert!(
-        said.contains("line 4: this code is of region nanjing"),
-        "{said}"
+        stderr.contains("line 4: this code is of region nanjing"),
+        "{stderr}"
     );
 }
 
 #[test]
-fn a_dry_run_says_all_that_would_be_rejected_and_submits_nothing() {
+fn a_dry_run_lists_all_that_would_be_rejected_and_submits_nothing() {
     let city = city();
     let node = city.node();
     let good = write_codes(&city, "good.csv", &[3, 1, 2]);
     let health = city.key("health");
     let approved = ["--approver-key", &health, "--status", "yellow", "--dry-run"];
     let fine = [&approved[..], &LAPSES].concat();
-    let (code, printed, said) = order(&city, &node, &good, &fine);
+    let (code, printed, stderr) = order(&city, &node, &good, &fine);
     assert_eq!(
         (code, &printed["would_be_accepted"]),
         (0, &true.into()),
-        "{said}"
+        "{stderr}"
     );
     assert_eq!(
         (&printed["codes"], &printed["height"]),
@@ -98,9 +98,9 @@ fn a_dry_run_says_all_that_would_be_rejected_and_submits_nothing() {
     );
     let mixed = city.write("mixed.csv", &mixed);
     let outside = ["--status", "red", "--dry-run"];
-    let (code, printed, said) = order(&city, &node, &mixed, &outside);
+    let (code, printed, stderr) = order(&city, &node, &mixed, &outside);
     assert_eq!((code, &printed["would_be_accepted"]), (1, &false.into()));
-    assert!(said.contains("objections: 2, bad lines in"), "{said}");
+    assert!(stderr.contains("objections: 2, bad lines in"), "{stderr}");
     let lines = printed["problems"].as_array().unwrap().iter();
     let lines: Vec<u64> = lines
         .map(|problem| problem["line"].as_u64().unwrap())
@@ -117,7 +117,7 @@ fn a_dry_run_says_all_that_would_be_rejected_and_submits_nothing() {
 }
 
 #[test]
-fn an_order_is_on_the_disk_before_it_leaves_and_only_that_order_is_gone_on_with() {
+fn an_order_is_saved_before_it_is_submitted_and_only_that_order_resumes() {
     let city = city();
     let receipt = city.path("order.json");
     let cohort = write_codes(&city, "cohort.csv", &[3, 1, 2]);
@@ -131,40 +131,40 @@ fn an_order_is_on_the_disk_before_it_leaves_and_only_that_order_is_gone_on_with(
     ];
     let yellow = [&common[..], &["--status", "yellow"], &LAPSES].concat();
     let node = city.node();
-    let (code, _, said) = stalled_order(&city, &node, &cohort, &yellow);
-    assert_eq!(code, 3, "{said}");
+    let (code, _, stderr) = stalled_order(&city, &node, &cohort, &yellow);
+    assert_eq!(code, 3, "{stderr}");
     assert!(
-        said.contains("run the same command again to continue"),
-        "{said}"
+        stderr.contains("run the same command again to continue"),
+        "{stderr}"
     );
-    let kept: Value = serde_json::from_slice(&fs::read(&receipt).unwrap()).unwrap();
-    assert_eq!(kept["format"], "cairn-order-v1");
-    assert_eq!(kept["changes"].as_array().unwrap().len(), 3);
+    let saved: Value = serde_json::from_slice(&fs::read(&receipt).unwrap()).unwrap();
+    assert_eq!(saved["format"], "cairn-order-v1");
+    assert_eq!(saved["changes"].as_array().unwrap().len(), 3);
 
     let green = [&common[..], &["--status", "green"], &LAPSES].concat();
-    let (code, _, said) = order(&city, &node, &cohort, &green);
-    assert_eq!(code, 1, "{said}");
+    let (code, _, stderr) = order(&city, &node, &cohort, &green);
+    assert_eq!(code, 1, "{stderr}");
     assert!(
-        said.contains("another order than this one; different: the status."),
-        "{said}"
+        stderr.contains("another order than this one; different: the status."),
+        "{stderr}"
     );
     let other = write_codes(&city, "other.csv", &[3, 1]);
-    let (code, _, said) = order(&city, &node, &other, &yellow);
-    assert_eq!(code, 1, "{said}");
-    assert!(said.contains("different: the codes."), "{said}");
+    let (code, _, stderr) = order(&city, &node, &other, &yellow);
+    assert_eq!(code, 1, "{stderr}");
+    assert!(stderr.contains("different: the codes."), "{stderr}");
 
-    let order_id = kept["order_id"].as_str().unwrap();
+    let order_id = saved["order_id"].as_str().unwrap();
     let id = Hash::from_slice(&hex::decode(order_id).unwrap()).unwrap();
     // Another approver does not change the order.
     let without = [&common[2..], &["--status", "yellow"], &LAPSES].concat();
-    let (code, _, said) = stalled_order(&city, &node, &cohort, &without);
-    assert_eq!(code, 3, "{said}");
+    let (code, _, stderr) = stalled_order(&city, &node, &cohort, &without);
+    assert_eq!(code, 3, "{stderr}");
     let unapproved: Value = serde_json::from_slice(&fs::read(&receipt).unwrap()).unwrap();
-    assert_eq!(unapproved["order_id"], kept["order_id"]);
-    assert_ne!(unapproved["entry"], kept["entry"]);
+    assert_eq!(unapproved["order_id"], saved["order_id"]);
+    assert_ne!(unapproved["entry"], saved["entry"]);
 
     // In the meantime, the order took effect for all codes except one.
-    let entry = hex::decode(kept["entry"].as_str().unwrap()).unwrap();
+    let entry = hex::decode(saved["entry"].as_str().unwrap()).unwrap();
     let entry: v1::SignedEntry = canonical::decode(&entry).unwrap();
     let mut ledger = city.ledger.clone();
     let leaf_index = ledger.record(entry);
@@ -172,8 +172,8 @@ fn an_order_is_on_the_disk_before_it_leaves_and_only_that_order_is_gone_on_with(
     Order::of(CodeStatus::Yellow, &[(2, 1)]).give(&mut ledger);
     complete_order(&mut ledger, &id, &[(1, 2), (2, 1), (3, 1)]);
     let node = Node::start(&ledger);
-    let (code, printed, said) = order(&city, &node, &cohort, &yellow);
-    assert_eq!(code, 0, "{said}");
+    let (code, printed, stderr) = order(&city, &node, &cohort, &yellow);
+    assert_eq!(code, 0, "{stderr}");
     assert_eq!(
         (&printed["order_id"], &printed["leaf_index"]),
         (&order_id.into(), &leaf_index.into())
@@ -189,27 +189,27 @@ fn an_order_is_on_the_disk_before_it_leaves_and_only_that_order_is_gone_on_with(
     let rejection = &printed["rejections"][0];
     assert_eq!(rejection["code"], code_of(2).to_string());
     assert_eq!(rejection["reason"], "CODE_STALE_SEQUENCE");
-    assert_eq!(node.submitted().len(), 0, "nothing was left to hand in");
-    let kept: Value = serde_json::from_slice(&fs::read(&receipt).unwrap()).unwrap();
-    assert_eq!(kept["outcome"]["changed"], 2);
-    assert_eq!(kept["outcome"]["rejections"], printed["rejections"]);
+    assert_eq!(node.submitted().len(), 0, "nothing was left to submit");
+    let saved: Value = serde_json::from_slice(&fs::read(&receipt).unwrap()).unwrap();
+    assert_eq!(saved["outcome"]["changed"], 2);
+    assert_eq!(saved["outcome"]["rejections"], printed["rejections"]);
 
     let edited = fs::read_to_string(&receipt)
         .unwrap()
         .replace("\"expected\":1}", "\"expected\":2}");
     fs::write(&receipt, edited).unwrap();
-    let (code, _, said) = order(&city, &node, &cohort, &yellow);
-    assert_eq!(code, 1, "{said}");
+    let (code, _, stderr) = order(&city, &node, &cohort, &yellow);
+    assert_eq!(code, 1, "{stderr}");
     assert!(
-        said.contains("expected sequence numbers, which were edited"),
-        "{said}"
+        stderr.contains("expected sequence numbers, which were edited"),
+        "{stderr}"
     );
     fs::write(&receipt, "{}").unwrap();
-    let (code, _, said) = order(&city, &node, &cohort, &yellow);
-    assert_eq!(code, 1, "{said}");
+    let (code, _, stderr) = order(&city, &node, &cohort, &yellow);
+    assert_eq!(code, 1, "{stderr}");
     assert!(
-        said.contains("is not the resume file of an order"),
-        "{said}"
+        stderr.contains("is not the resume file of an order"),
+        "{stderr}"
     );
 }
 
@@ -228,9 +228,9 @@ fn an_order_that_the_rules_reject_leaves_no_receipt() {
         "--approver-key",
         &health,
     ];
-    let (code, _, said) = order(&city, &node, &cohort, &red);
-    assert_eq!(code, 1, "{said}");
-    assert!(said.contains("was rejected by the rules"), "{said}");
+    let (code, _, stderr) = order(&city, &node, &cohort, &red);
+    assert_eq!(code, 1, "{stderr}");
+    assert!(stderr.contains("was rejected by the rules"), "{stderr}");
     assert!(
         fs::metadata(&receipt).is_err(),
         "there is nothing to continue"
@@ -243,18 +243,18 @@ fn an_order_is_not_signed_anew_while_this_machines_clock_is_behind() {
     let receipt = city.path("order.json");
     let cohort = write_codes(&city, "cohort.csv", &[1]);
     let green = ["--status", "green", "--receipt", &receipt];
-    let kept = || -> Value { serde_json::from_slice(&fs::read(&receipt).unwrap()).unwrap() };
+    let saved = || -> Value { serde_json::from_slice(&fs::read(&receipt).unwrap()).unwrap() };
     stalled_order(&city, &city.node(), &cohort, &green);
-    let first = kept()["order_id"].clone();
+    let first = saved()["order_id"].clone();
     assert!(first.is_string());
     stalled_order(&city, &city.node(), &cohort, &green);
-    assert_eq!(kept()["order_id"], first);
+    assert_eq!(saved()["order_id"], first);
     // By the ledger it is an hour later, so the order has expired, and a new one would have, too.
     let later = Node::start(&city.later(1, city.start() + HOUR));
-    let (code, _, said) = order(&city, &later, &cohort, &green);
-    assert_eq!(code, 1, "{said}");
-    assert!(said.contains("clock is"), "{said}");
-    assert_eq!(kept()["order_id"], first, "the kept order stays");
+    let (code, _, stderr) = order(&city, &later, &cohort, &green);
+    assert_eq!(code, 1, "{stderr}");
+    assert!(stderr.contains("clock is"), "{stderr}");
+    assert_eq!(saved()["order_id"], first, "the saved order stays");
 }
 
 #[test]
@@ -272,11 +272,11 @@ fn an_order_waits_in_a_draft_for_an_office_with_its_key_elsewhere() {
     ];
     let yellow = [&yellow[..], &LAPSES].concat();
     let node = city.node();
-    let (code, _, said) = order(&city, &node, &cohort, &yellow);
-    assert_eq!(code, 11, "{said}");
+    let (code, _, stderr) = order(&city, &node, &cohort, &yellow);
+    assert_eq!(code, 11, "{stderr}");
     assert!(
-        said.contains("cairn entry sign") && node.submitted().is_empty(),
-        "{said}"
+        stderr.contains("cairn entry sign") && node.submitted().is_empty(),
+        "{stderr}"
     );
     let (id, health) = (city.id(), city.key("health"));
     json(&[
@@ -289,10 +289,10 @@ fn an_order_waits_in_a_draft_for_an_office_with_its_key_elsewhere() {
         &id,
         "--yes",
     ]);
-    let (code, _, said) = stalled_order(&city, &node, &cohort, &yellow);
-    assert_eq!(code, 3, "{said}");
-    let kept: Value = serde_json::from_slice(&fs::read(&receipt).unwrap()).unwrap();
-    let entry = hex::decode(kept["entry"].as_str().unwrap()).unwrap();
+    let (code, _, stderr) = stalled_order(&city, &node, &cohort, &yellow);
+    assert_eq!(code, 3, "{stderr}");
+    let saved: Value = serde_json::from_slice(&fs::read(&receipt).unwrap()).unwrap();
+    let entry = hex::decode(saved["entry"].as_str().unwrap()).unwrap();
     let entry: v1::SignedEntry = canonical::decode(&entry).unwrap();
     assert_eq!(entry.signatures.len(), 2);
     assert!(!node.submitted().is_empty());

@@ -1,6 +1,6 @@
 //! The commands that are run, in this order: some read files that those before them wrote.
 
-/// What `cairn` is told to do, what is special about it, and its arguments.
+/// A command, the name of its case, and its arguments.
 pub struct Run {
     pub command: &'static str,
     /// Empty where the command is run once.

@@ -1,4 +1,4 @@
-//! No command is forgotten: each is run, or it is said here why not.
+//! No command is forgotten: each is run, or listed here with the reason why not.
 
 use std::collections::BTreeSet;
 

@@ -119,8 +119,8 @@ fn journal(ledger: &mut Ledger) -> Vec<u8> {
             fact,
             entry: Some(entry),
         };
-        for said in [Said::HandedIn(handed_in), Said::Settled(settled)] {
-            bytes.extend(journal.add(&station, now, said).unwrap());
+        for record in [Said::HandedIn(handed_in), Said::Settled(settled)] {
+            bytes.extend(journal.add(&station, now, record).unwrap());
         }
     }
     bytes

@@ -125,8 +125,8 @@ fn printed(folder: &Path, names: &Names, run: &Run, json: bool) -> String {
         };
         text.push('\n');
     }
-    for said in String::from_utf8(output.stderr).unwrap().lines() {
-        writeln!(text, "stderr: {said}").unwrap();
+    for line in String::from_utf8(output.stderr).unwrap().lines() {
+        writeln!(text, "stderr: {line}").unwrap();
     }
     let code = output.status.code().unwrap();
     if code != 0 {

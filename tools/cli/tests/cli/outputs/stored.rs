@@ -104,8 +104,8 @@ fn difference(stored: &str, printed: &str) -> String {
 
 #[test]
 fn a_difference_shows_the_lines_that_changed() {
-    let told = difference("a\nb\nc\nd\n", "a\nB\nc\nD\n");
-    assert_eq!(told, "  from line 2 on:\n  - b\n  - d\n  + B\n  + D\n");
-    let told = difference("a\nkey\nb\n", "a\nb\n");
-    assert_eq!(told, "  from line 2 on:\n  - key\n");
+    let diff = difference("a\nb\nc\nd\n", "a\nB\nc\nD\n");
+    assert_eq!(diff, "  from line 2 on:\n  - b\n  - d\n  + B\n  + D\n");
+    let diff = difference("a\nkey\nb\n", "a\nb\n");
+    assert_eq!(diff, "  from line 2 on:\n  - key\n");
 }

@@ -63,7 +63,7 @@ impl Lottery {
         })
     }
 
-    /// The same behind dice, with two tiers.
+    /// With dice before the beacon's round, and two tiers.
     pub fn with_dice(ledger: Ledger) -> Lottery {
         Lottery::opened(ledger, |rules| {
             rules.beacon = beacon::chain_hash(&private_beacon()).to_vec().into();

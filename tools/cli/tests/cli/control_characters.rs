@@ -31,19 +31,19 @@ fn harmless(printed: &[u8]) -> String {
 }
 
 #[test]
-fn a_lying_nodes_words_are_shown_and_not_obeyed() {
+fn control_characters_in_a_nodes_error_are_escaped() {
     let node = Node::start(&Ledger::new());
     node.hook(|_, _: v1::GetCheckpointRequest| Err(Status::failed_precondition(EVIL)));
     let args = node.args(&["checkpoint", "show"]);
     for format in ["table", "json"] {
         let output = cairn(&args).args(["-o", format]).assert().code(1);
-        let said = harmless(&output.get_output().stderr);
-        assert!(said.contains("[2J"), "{said}");
+        let stderr = harmless(&output.get_output().stderr);
+        assert!(stderr.contains("[2J"), "{stderr}");
     }
 }
 
 #[test]
-fn names_on_a_ledger_are_shown_and_not_obeyed() {
+fn control_characters_in_names_on_a_ledger_are_escaped() {
     let folder = tempfile::tempdir().unwrap();
     let [plan_file, out] = ["plan.toml", "genesis.bin"].map(|name| folder.path().join(name));
     let evil: String = EVIL
