@@ -33,3 +33,9 @@ mod steps;
 mod workload;
 
 pub use cli::main;
+pub use harness::cluster::Cluster;
+pub use harness::keys::write_key;
+pub use harness::layout::{Layout, copy_folder};
+pub use harness::plan::{ClusterPlan, NodePlan, append_config};
+pub use harness::ports::{PortBlock, Ports};
+pub use harness::process::resident_memory;

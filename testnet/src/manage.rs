@@ -5,13 +5,12 @@ use std::time::Instant;
 use anyhow::{Context as _, bail};
 use serde_json::json;
 
-use crate::harness::admin::Admin;
 use crate::harness::cairn::{Cairn, args};
 use crate::harness::cluster::Cluster;
-use crate::harness::institutions;
+use crate::harness::genesis::{Overrides, create_cluster};
 use crate::harness::layout::Layout;
-use crate::harness::plan::{self, ClusterPlan};
-use crate::harness::ports;
+use crate::harness::plan::ClusterPlan;
+use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
 use crate::harness::signals::interrupted;
 use crate::steps::count;
@@ -20,7 +19,7 @@ use crate::steps::count;
 const DEFAULT_NODES: usize = 4;
 
 fn attach(layout: &Layout, plan: ClusterPlan) -> anyhow::Result<Cluster> {
-    Cluster::new(layout, &Programs::find()?, plan)
+    Cluster::new(layout, &Programs::find()?.node, plan, None)
 }
 
 fn load_plan(layout: &Layout) -> anyhow::Result<ClusterPlan> {
@@ -37,7 +36,7 @@ fn load_plan(layout: &Layout) -> anyhow::Result<ClusterPlan> {
 pub async fn up(layout: Layout, nodes: Option<usize>, granters: Option<u32>) -> anyhow::Result<()> {
     let began = Instant::now();
     let programs = Programs::find()?;
-    let plan = match ClusterPlan::load(&layout)? {
+    let mut cluster = match ClusterPlan::load(&layout)? {
         Some(plan) => {
             if nodes.is_some_and(|nodes| nodes != plan.nodes.len()) {
                 bail!(
@@ -54,29 +53,23 @@ pub async fn up(layout: Layout, nodes: Option<usize>, granters: Option<u32>) -> 
                     name = layout.name(),
                 );
             }
-            plan
+            attach(&layout, plan)?
         }
         None => {
             // What a failed first attempt left behind.
             layout.delete()?;
-            let institutions = institutions::of(nodes.unwrap_or(DEFAULT_NODES));
-            eprintln!(
-                "making keys and a genesis for {} institutions",
-                institutions.len()
-            );
+            let nodes = nodes.unwrap_or(DEFAULT_NODES);
+            eprintln!("making keys and a genesis for {nodes} institutions");
             layout.create_root()?;
-            let cairn = Cairn::offline(&programs.cairn, layout.root(), &layout.commands_log());
-            let ports = ports::choose(institutions.len())?;
-            let overrides = plan::Overrides {
+            let overrides = Overrides {
                 granters,
-                ..plan::Overrides::default()
+                ..Overrides::default()
             };
-            plan::prepare(&layout, &cairn, &institutions, ports, overrides).await?
+            create_cluster(&layout, &programs, PortBlock::reserve(nodes)?, overrides).await?
         }
     };
-    let certified = Cairn::offline(&programs.cairn, layout.root(), &layout.commands_log())
-        .online(&plan.urls(), &plan.chain_id);
-    let mut cluster = Cluster::new(&layout, &programs, plan)?;
+    let certified =
+        Cairn::offline(&programs, &layout).online(&cluster.plan.urls(), &cluster.plan.chain_id);
     let formed = async {
         let started = cluster.start_all().await?;
         cluster.form().await?;
@@ -95,7 +88,6 @@ pub async fn up(layout: Layout, nodes: Option<usize>, granters: Option<u32>) -> 
             return Err(error);
         }
     };
-    cluster.detach();
     let seconds = began.elapsed().as_secs_f64();
     match started {
         0 => println!("\"{}\" runs already\n", layout.name()),
@@ -199,10 +191,7 @@ pub async fn status(layout: Layout, as_json: bool) -> anyhow::Result<()> {
     for node in &cluster.plan.nodes {
         let pid = cluster.pid(node.raft_id);
         let answer = match pid {
-            Some(_) => Admin::new(&layout.node_socket(node.raft_id))?
-                .status()
-                .await
-                .ok(),
+            Some(_) => cluster.admin(node.raft_id)?.status().await.ok(),
             None => None,
         };
         let state = match (pid, &answer) {

@@ -20,8 +20,8 @@ use tokio::time::{Instant, sleep};
 
 use super::load::{ConnectionMode, Load, Measured, SubmitCall};
 use super::print_group;
-use crate::harness::admin::peak_memory;
 use crate::harness::cluster::Cluster;
+use crate::harness::process::peak_memory;
 use crate::steps::thousands;
 use crate::workload::oracle::Oracle;
 

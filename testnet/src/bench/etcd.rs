@@ -26,12 +26,10 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, interval, sleep};
 
 use super::cpu::{self, IsolatedLeader};
-use crate::harness::cairn::Cairn;
-use crate::harness::cluster::{self, Cluster};
-use crate::harness::institutions;
+use crate::harness::cluster;
+use crate::harness::genesis::{Overrides, create_cluster};
 use crate::harness::layout::Layout;
-use crate::harness::plan;
-use crate::harness::ports;
+use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
 use crate::harness::signals::interrupted;
 use crate::workload::client::Client;
@@ -128,7 +126,7 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         bail!("etcd is not installed; on Debian: apt-get install etcd-server");
     }
     let programs = Programs::find()?;
-    cluster::clear(&layout, &programs)?;
+    cluster::clear(&layout)?;
     let done = tokio::select! {
         done = compare(&layout, &programs, &options) => done,
         () = interrupted() => Err(anyhow!("interrupted")),
@@ -367,17 +365,8 @@ async fn of_cairn(
     // `clear` saw that it is ours.
     fs::remove_dir_all(layout.root())?;
     layout.create_root()?;
-    let offline = Cairn::offline(&programs.cairn, layout.root(), &layout.commands_log());
-    let (ports, members) = (ports::choose(NODES)?, institutions::of(NODES));
-    let plan = plan::prepare(
-        layout,
-        &offline,
-        &members,
-        ports,
-        plan::Overrides::default(),
-    )
-    .await?;
-    let mut cluster = Cluster::new(layout, programs, plan)?;
+    let ports = PortBlock::reserve(NODES)?;
+    let mut cluster = create_cluster(layout, programs, ports, Overrides::default()).await?;
     let measured = async {
         cluster.start_all().await?;
         cluster.form().await?;
@@ -429,13 +418,14 @@ impl Drop for Etcd {
 async fn of_etcd(folder: &Path, options: &Options, time: Duration) -> anyhow::Result<Run> {
     let _ = fs::remove_dir_all(folder);
     fs::create_dir_all(folder)?;
-    let ports = ports::choose(NODES)?;
+    let block = PortBlock::reserve(NODES)?;
+    let ports = &block.nodes;
     let peers: Vec<String> = (1..)
-        .zip(&ports)
+        .zip(ports)
         .map(|(id, ports)| format!("n{id}=http://{}", ports.peers))
         .collect();
     let mut etcd = Etcd(Vec::new());
-    for (id, ports) in (1..).zip(&ports) {
+    for (id, ports) in (1..).zip(ports) {
         let (client, peer) = (
             format!("http://{}", ports.grpc),
             format!("http://{}", ports.peers),

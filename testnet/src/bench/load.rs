@@ -4,8 +4,7 @@
 //! All groups call at the same time from one process and are counted separately. The processor time
 //! of nodes and generator is printed, too.
 
-use std::fs::{self, File};
-use std::io::Write as _;
+use std::fs;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,7 +22,7 @@ use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 
 use super::cpu::{self, Cpu};
 use crate::harness::cluster::Cluster;
-use crate::harness::plan::NodePlan;
+use crate::harness::plan::{NodePlan, append_config};
 use crate::scene::Scene;
 use crate::scene::code_files;
 use crate::workload::client::Client;
@@ -174,12 +173,8 @@ impl Load {
         let folder = cluster.layout().node(id);
         fs::write(folder.join("tls.pem"), &tls.certificate)?;
         fs::write(folder.join("tls.key"), &tls.key)?;
-        let settings = cluster.layout().node_config(id);
-        let mut settings = File::options().append(true).open(settings)?;
-        writeln!(
-            settings,
-            "\n[tls]\ncertificate = \"tls.pem\"\nkey = \"tls.key\""
-        )?;
+        let settings = "[tls]\ncertificate = \"tls.pem\"\nkey = \"tls.key\"";
+        append_config(cluster.layout(), id, settings)?;
         cluster.stop(id).await?;
         cluster.start(id).await?;
         self.pids.0 = cluster.pid(id).context("the node ended")?;

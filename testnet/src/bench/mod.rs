@@ -19,10 +19,10 @@ use clap::Args;
 
 use crate::harness::cairn::Cairn;
 use crate::harness::cluster::{self, Cluster};
+use crate::harness::genesis::{Overrides, create_cluster};
 use crate::harness::institutions;
 use crate::harness::layout::Layout;
-use crate::harness::plan;
-use crate::harness::ports;
+use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
 use crate::harness::signals::interrupted;
 use crate::scene::Scene;
@@ -95,19 +95,10 @@ fn parse_times(text: &str) -> Result<f64, String> {
 /// Runs it in `layout`, whose folder it replaces.
 pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     let programs = Programs::find()?;
-    cluster::clear(&layout, &programs)?;
-    let offline = Cairn::offline(&programs.cairn, layout.root(), &layout.commands_log());
-    let ports = ports::choose(options.nodes)?;
-    let members = institutions::of(options.nodes);
-    let plan = plan::prepare(
-        &layout,
-        &offline,
-        &members,
-        ports,
-        plan::Overrides::default(),
-    )
-    .await?;
-    let mut cluster = Cluster::new(&layout, &programs, plan)?;
+    cluster::clear(&layout)?;
+    let offline = Cairn::offline(&programs, &layout);
+    let ports = PortBlock::reserve(options.nodes)?;
+    let mut cluster = create_cluster(&layout, &programs, ports, Overrides::default()).await?;
     let scene = Scene::new(&layout, offline, &cluster.plan, Steps::new())?;
     let done = tokio::select! {
         done = measure(scene, &mut cluster, &options) => done,

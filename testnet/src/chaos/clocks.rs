@@ -98,7 +98,7 @@ pub async fn storm(
         "while one of {} nodes is down nothing is certified; take --nodes 4 or more",
         cluster.plan.nodes.len()
     );
-    let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
+    let all = cluster.ids();
     let mut times = Times::default();
     for round in 0..usize::try_from(rounds)? {
         let (victims, named) = Victims::ALL[round % Victims::ALL.len()];

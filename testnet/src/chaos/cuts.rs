@@ -92,7 +92,7 @@ pub async fn storm(
     (net, oracle, rng): (&Net, &Oracle, &Rng),
     rounds: u32,
 ) -> anyhow::Result<Measured> {
-    let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
+    let all = cluster.ids();
     let needs_all = cluster.needs_all()?;
     let mut measured = Measured::default();
     for round in 0..rounds {
@@ -148,7 +148,7 @@ pub async fn slow(
     (net, oracle, rng): (&Net, &Oracle, &Rng),
     rounds: u32,
 ) -> anyhow::Result<(&'static str, Measured)> {
-    let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
+    let all = cluster.ids();
     let by_kernel = net.delay(0, 0)?;
     let mut proxies = Proxies::default();
     if !by_kernel {

@@ -8,16 +8,13 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
-use tokio::time::sleep;
 
 use super::examine::{Expected, Outcome, examine};
 use crate::harness::cluster::Cluster;
-use crate::harness::layout::Layout;
-use crate::harness::programs::Programs;
+use crate::harness::layout::{Layout, copy_folder};
 use crate::steps::thousands;
 use crate::workload::client::Client;
 use crate::workload::oracle::{self, Oracle};
@@ -26,11 +23,6 @@ use crate::workload::rng::Rng;
 /// Entries before the node's files became tables, and after.
 const ENTRIES: usize = 30;
 const TIMEOUT: Duration = Duration::from_secs(60);
-/// A node opens a small ledger in a fraction of this, or hangs.
-const START_TIMEOUT: Duration = Duration::from_secs(20);
-/// An examination takes a fraction of this, or the node hangs.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
-const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// More would say nothing new.
 const MAX_VIOLATIONS: u32 = 20;
 /// Bytes that are lost together.
@@ -52,15 +44,14 @@ enum Corruption {
 pub async fn run(
     cluster: &mut Cluster,
     layout: &Layout,
-    programs: &Programs,
     client: &Client,
     rng: &Rng,
     flips: u64,
 ) -> anyhow::Result<()> {
     let victim = cluster.plan.nodes.first().context("no nodes")?.raft_id;
     let expected = record(cluster, client, rng, victim).await?;
-    let subject = Victim::new(layout, programs, client, victim)?;
-    let (outcome, _) = subject.trial(&expected).await?;
+    let subject = Victim::new(layout, client, victim)?;
+    let outcome = subject.trial(cluster, &expected).await?;
     ensure!(
         outcome == Outcome::Works,
         "the undamaged node does not work alone: {outcome:?}"
@@ -90,12 +81,12 @@ pub async fn run(
         };
         subject.restore()?;
         corruption.apply(&subject.data.join(&path))?;
-        let outcome = match subject.trial(&expected).await {
-            Ok((outcome, _)) => outcome,
+        let outcome = match subject.trial(cluster, &expected).await {
+            Ok(outcome) => outcome,
             Err(error) => {
                 violations += 1;
                 let kept = layout.root().join(format!("violation-{violations}"));
-                copy(&subject.data, &kept)?;
+                copy_folder(&subject.data, &kept)?;
                 eprintln!("{corruption:?} in {}: {error:#}\n", path.display());
                 ensure!(violations < MAX_VIOLATIONS, "too many violations");
                 Outcome::Violation
@@ -159,36 +150,25 @@ async fn record(
 struct Victim<'a> {
     client: &'a Client,
     raft_id: u64,
-    program: PathBuf,
-    config: PathBuf,
     data: PathBuf,
     intact: PathBuf,
-    log: PathBuf,
 }
 
 impl Victim<'_> {
-    fn new<'a>(
-        layout: &Layout,
-        programs: &Programs,
-        client: &'a Client,
-        raft_id: u64,
-    ) -> anyhow::Result<Victim<'a>> {
+    fn new<'a>(layout: &Layout, client: &'a Client, raft_id: u64) -> anyhow::Result<Victim<'a>> {
         let subject = Victim {
             client,
             raft_id,
-            program: programs.node.clone(),
-            config: layout.node_config(raft_id),
             data: layout.node_data(raft_id),
             intact: layout.root().join("whole"),
-            log: layout.node(raft_id).join("damaged.log"),
         };
-        copy(&subject.data, &subject.intact)?;
+        copy_folder(&subject.data, &subject.intact)?;
         Ok(subject)
     }
 
     fn restore(&self) -> anyhow::Result<()> {
         fs::remove_dir_all(&self.data)?;
-        copy(&self.intact, &self.data)
+        copy_folder(&self.intact, &self.data)
     }
 
     /// All files below the data folder that hold anything, with their sizes.
@@ -209,79 +189,34 @@ impl Victim<'_> {
         Ok(files)
     }
 
-    /// Starts the node, asks it everything, and ends it.
-    async fn trial(&self, expected: &Expected) -> anyhow::Result<(Outcome, Duration)> {
-        let began = Instant::now();
-        let log = File::create(&self.log)?;
-        let child = Command::new(&self.program)
-            .args(["run", "--config"])
-            .arg(&self.config)
-            .stdin(Stdio::null())
-            .stdout(Stdio::null())
-            .stderr(log)
-            .spawn()?;
-        let mut child = Ended(child);
-        let outcome = self.outcome(&mut child.0, expected).await;
-        drop(child);
-        let log = fs::read(&self.log)?;
-        let log = String::from_utf8_lossy(&log);
-        let outcome = outcome.with_context(|| log.clone().into_owned())?;
+    /// Starts the node, asks it everything, and kills it.
+    async fn trial(&self, cluster: &mut Cluster, expected: &Expected) -> anyhow::Result<Outcome> {
+        cluster.spawn(self.raft_id)?;
+        let outcome = self.outcome(cluster, expected).await;
+        // Fails if it has exited by itself.
+        let _ = cluster.kill(self.raft_id);
+        let log = cluster.log_since_start(self.raft_id)?;
+        let outcome = outcome.with_context(|| log.clone())?;
         ensure!(!log.contains("panicked"), "a panic:\n{log}");
-        Ok((outcome, began.elapsed()))
+        Ok(outcome)
     }
 
-    async fn outcome(&self, child: &mut Child, expected: &Expected) -> anyhow::Result<Outcome> {
-        let began = Instant::now();
-        loop {
-            let log = fs::read(&self.log)?;
-            if String::from_utf8_lossy(&log).contains("serving grpc=") {
-                break;
-            }
-            if let Some(status) = child.try_wait()? {
-                ensure!(status.code() == Some(1), "it ended with {status}");
-                return Ok(Outcome::Rejected);
-            }
-            ensure!(began.elapsed() < START_TIMEOUT, "it hangs while starting");
-            sleep(POLL_INTERVAL).await;
+    async fn outcome(&self, cluster: &mut Cluster, expected: &Expected) -> anyhow::Result<Outcome> {
+        let id = self.raft_id;
+        if let Some(status) = cluster.wait_for_start(id).await? {
+            ensure!(status.code() == Some(1), "it ended with {status}");
+            return Ok(Outcome::Rejected);
         }
-        let mut ledger = self.client.connect(self.raft_id)?;
-        let examined = tokio::time::timeout(ANSWER_TIMEOUT, examine(&mut ledger, expected)).await;
-        let ended = child.try_wait()?;
-        if let Some(status) = ended {
+        let mut ledger = self.client.connect(id)?;
+        let examined = tokio::time::timeout(TIMEOUT, examine(&mut ledger, expected)).await;
+        if let Some(status) = cluster.take_exit_status(id)? {
             ensure!(status.code() == Some(1), "it ended with {status}");
             return Ok(Outcome::Stopped);
         }
         let outcome = examined.context("it hangs")??;
-        let log = fs::read(&self.log)?;
-        let stopped = String::from_utf8_lossy(&log).contains("stopped taking part");
+        let stopped = cluster.log_since_start(id)?.contains("stopped taking part");
         Ok(if stopped { Outcome::Stopped } else { outcome })
     }
-}
-
-/// A process that ends with this.
-struct Ended(Child);
-
-impl Drop for Ended {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
-
-/// Copies a folder; of a node that was killed its socket may lie there, which is no file.
-pub fn copy(from: &Path, to: &Path) -> anyhow::Result<()> {
-    fs::create_dir_all(to)?;
-    for entry in fs::read_dir(from)? {
-        let entry = entry?;
-        let target = to.join(entry.file_name());
-        let kind = entry.file_type()?;
-        if kind.is_dir() {
-            copy(&entry.path(), &target)?;
-        } else if kind.is_file() {
-            fs::copy(entry.path(), target)?;
-        }
-    }
-    Ok(())
 }
 
 impl Corruption {

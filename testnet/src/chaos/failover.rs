@@ -23,7 +23,7 @@ pub async fn measure(
     rng: &Rng,
     samples: u32,
 ) -> anyhow::Result<()> {
-    let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
+    let all = cluster.ids();
     let mut times = Vec::new();
     for _ in 0..samples {
         client.certified(&all, rng, oracle, TIMEOUT).await?;

@@ -15,11 +15,10 @@ use cairn_proto::v1;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-use super::damage::copy;
 use super::disk::SmallDisk;
 use super::examine::{Expected, Outcome, examine};
 use crate::harness::cluster::Cluster;
-use crate::harness::layout::{Layout, bytes_below};
+use crate::harness::layout::{Layout, bytes_below, copy_folder};
 use crate::steps::thousands;
 use crate::workload::client::Client;
 use crate::workload::oracle::{self, Oracle};
@@ -29,8 +28,6 @@ use crate::workload::rng::Rng;
 const FILL_TIMEOUT: Duration = Duration::from_secs(180);
 /// Until the others certify again, also when their leader is gone.
 const CERTIFY_TIMEOUT: Duration = Duration::from_secs(30);
-/// Until the node serves or ends after a start.
-const START_TIMEOUT: Duration = Duration::from_secs(30);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(60);
 /// So many leaders are stopped at most until the wanted node leads.
 const MAX_LEADER_CHANGES: u32 = 24;
@@ -74,7 +71,7 @@ pub async fn run(
     disks: &mut Vec<SmallDisk>,
     leads: bool,
 ) -> anyhow::Result<()> {
-    let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
+    let all = cluster.ids();
     let leader = cluster.leader().await?;
     // One that has its disk to itself as yet, and that comes to lead if it is to.
     let is_candidate = |id: &u64| {
@@ -172,7 +169,7 @@ fn move_to_small_disk(layout: &Layout, victim: u64) -> anyhow::Result<SmallDisk>
     fs::create_dir(&data)?;
     let image = layout.root().join(format!("disk-{victim}.img"));
     let disk = SmallDisk::mount(&data, &image, bytes_below(&before))?;
-    copy(&before, &data)?;
+    copy_folder(&before, &data)?;
     // There must never be two of them.
     fs::remove_dir_all(&before)?;
     Ok(disk)
@@ -337,22 +334,11 @@ async fn start_full(
 ) -> anyhow::Result<String> {
     let victim = pair.victim;
     cluster.spawn(victim)?;
-    let began = Instant::now();
-    loop {
+    if let Some(status) = cluster.wait_for_start(victim).await? {
         let log = cluster.log_since_start(victim)?;
-        if let Some(status) = cluster.take_exit_status(victim)? {
-            ensure!(status.code() == Some(1), "it ended with {status}:\n{log}");
-            let last = log.lines().last().unwrap_or_default();
-            return Ok(format!("it rejects: {last}"));
-        }
-        if log.contains("serving grpc=") {
-            break;
-        }
-        ensure!(
-            began.elapsed() < START_TIMEOUT,
-            "it hangs while starting:\n{log}"
-        );
-        sleep(POLL_INTERVAL).await;
+        ensure!(status.code() == Some(1), "it ended with {status}:\n{log}");
+        let last = log.lines().last().unwrap_or_default();
+        return Ok(format!("it rejects: {last}"));
     }
     let asked = ask(cluster, client, oracle, pair).await?;
     let code = cluster.stop(victim).await?;

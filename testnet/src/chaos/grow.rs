@@ -13,9 +13,10 @@ use anyhow::{Context as _, bail, ensure};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-use crate::harness::admin::peak_memory;
 use crate::harness::cluster::Cluster;
 use crate::harness::layout::{Layout, bytes_below};
+use crate::harness::plan::append_config;
+use crate::harness::process::peak_memory;
 use crate::steps::thousands;
 use crate::workload::client::Client;
 use crate::workload::oracle::Oracle;
@@ -45,7 +46,7 @@ pub async fn run(
     (oracle, rng): (&Oracle, &Rng),
     (entries, snapshots): (u64, Option<u64>),
 ) -> anyhow::Result<()> {
-    let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
+    let all = cluster.ids();
     ensure!(
         !cluster.needs_all()?,
         "without one of {} nodes nothing is certified; take --nodes 4 or more",
@@ -54,9 +55,7 @@ pub async fn run(
     let (&late, early) = all.split_last().context("no nodes")?;
     if let Some(mib) = snapshots {
         for &id in &all {
-            let path = layout.node_config(id);
-            let text = fs::read_to_string(&path)?;
-            fs::write(&path, format!("{text}\n[snapshots]\nevery_mib = {mib}\n"))?;
+            append_config(layout, id, &format!("[snapshots]\nevery_mib = {mib}"))?;
         }
     }
     for &id in early {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use anyhow::bail;
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::Signal;
 use tokio::time::sleep;
 
 use crate::harness::cluster::Cluster;
@@ -35,7 +35,7 @@ pub async fn storm(
     rng: &Rng,
     kills: u32,
 ) -> anyhow::Result<Faults> {
-    let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
+    let all = cluster.ids();
     let began = Instant::now();
     let mut done = Faults::default();
     let mut reported = 0;
@@ -78,10 +78,10 @@ async fn fault(
                 0 => cluster.leader().await?,
                 _ => one,
             };
-            signal(cluster, one, Signal::STOP)?;
+            cluster.signal(one, Signal::STOP)?;
             done.pauses += 1;
             sleep(rng.millis(4_000)).await;
-            signal(cluster, one, Signal::CONT)?;
+            cluster.signal(one, Signal::CONT)?;
             return Ok(());
         }
         2 => all.iter().copied().collect(),
@@ -129,17 +129,9 @@ async fn progress(cluster: &mut Cluster, oracle: &Oracle) -> anyhow::Result<()> 
     Ok(())
 }
 
-fn signal(cluster: &Cluster, raft_id: u64, signal: Signal) -> anyhow::Result<()> {
-    let pid = cluster.pid(raft_id).and_then(|pid| i32::try_from(pid).ok());
-    match pid.and_then(Pid::from_raw) {
-        Some(pid) => Ok(kill_process(pid, signal)?),
-        None => bail!("node {raft_id} does not run"),
-    }
-}
-
 /// Lets every process go on that was stopped: a stopped one does not end.
 pub fn resume_all(cluster: &Cluster) {
-    for node in &cluster.plan.nodes {
-        let _ = signal(cluster, node.raft_id, Signal::CONT);
+    for id in cluster.ids() {
+        let _ = cluster.signal(id, Signal::CONT);
     }
 }

@@ -28,12 +28,11 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, anyhow, bail};
 use clap::{ArgGroup, Args};
 
-use crate::harness::cairn::Cairn;
 use crate::harness::cluster::{self, Cluster};
+use crate::harness::genesis::{Overrides, create_cluster};
 use crate::harness::institutions;
 use crate::harness::layout::Layout;
-use crate::harness::plan;
-use crate::harness::ports;
+use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
 use crate::harness::signals::interrupted;
 use crate::steps::{count, thousands};
@@ -150,27 +149,17 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     let lines = options.cuts.or(options.unfit_leader);
     let net = lines.map(|_| Net::make(&ids)).transpose()?;
     disk::sweep(layout.root())?;
-    cluster::clear(&layout, &programs)?;
+    cluster::clear(&layout)?;
     let mut random = [0; 4];
     getrandom::fill(&mut random).map_err(|error| anyhow!("no random seed: {error}"))?;
     let seed = options.seed.unwrap_or(u32::from_be_bytes(random).into());
     println!("seed {seed}");
 
-    let cairn = Cairn::offline(&programs.cairn, layout.root(), &layout.commands_log());
-    let institutions = institutions::of(options.nodes);
     let ports = match &net {
-        Some(net) => net.ports(),
-        None => ports::choose(institutions.len())?,
+        Some(net) => PortBlock::private(net.ports()),
+        None => PortBlock::reserve(options.nodes)?,
     };
-    let plan = plan::prepare(
-        &layout,
-        &cairn,
-        &institutions,
-        ports,
-        plan::Overrides::default(),
-    )
-    .await?;
-    let mut cluster = Cluster::new(&layout, &programs, plan)?;
+    let mut cluster = create_cluster(&layout, &programs, ports, Overrides::default()).await?;
     let syncs = options
         .unfit_leader
         .map(|_| SlowSync::make(layout.root(), &ids));
@@ -194,7 +183,7 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     let disks = Vec::new();
     let mut resources = Resources { net, syncs, disks };
     let done = tokio::select! {
-        done = run_faults(&mut cluster, &layout, &programs, &options, seed, &mut resources) => done,
+        done = run_faults(&mut cluster, &layout, &options, seed, &mut resources) => done,
         () = interrupted() => Err(anyhow!("interrupted")),
     };
     let nodes = cluster.describe_exits().unwrap_or_default();
@@ -212,7 +201,6 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
 async fn run_faults(
     cluster: &mut Cluster,
     layout: &Layout,
-    programs: &Programs,
     options: &Options,
     seed: u64,
     resources: &mut Resources,
@@ -229,7 +217,7 @@ async fn run_faults(
     cluster.start_all().await?;
     cluster.form().await?;
     if options.damage {
-        return damage::run(cluster, layout, programs, &client, &rng, options.flips).await;
+        return damage::run(cluster, layout, &client, &rng, options.flips).await;
     }
     if let (Some(net), Some(syncs), Some(rounds)) =
         (&resources.net, &resources.syncs, options.unfit_leader)
@@ -363,7 +351,7 @@ async fn settle(
     rng: &Rng,
 ) -> anyhow::Result<()> {
     cluster.start_all().await?;
-    let ids: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
+    let ids = cluster.ids();
     client.certified(&ids, rng, oracle, TIMEOUT).await?;
     let acks = oracle.all();
     cluster.caught_up(oracle.height()).await?;

@@ -38,7 +38,7 @@ pub async fn run(
         "while one of {} nodes is stopped nothing is certified; take --nodes 4 or more",
         cluster.plan.nodes.len()
     );
-    let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
+    let all = cluster.ids();
     let stop = Arc::new(AtomicBool::new(false));
     let mut clients = JoinSet::new();
     for _ in 0..writers {

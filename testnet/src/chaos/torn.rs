@@ -13,10 +13,9 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, ensure};
 use tokio::time::sleep;
 
-use super::damage::copy;
 use super::times::median_and_worst;
 use crate::harness::cluster::Cluster;
-use crate::harness::layout::Layout;
+use crate::harness::layout::{Layout, copy_folder};
 use crate::steps::count;
 use crate::workload::client::Client;
 use crate::workload::oracle::Oracle;
@@ -51,7 +50,7 @@ pub async fn run(
     (oracle, rng): (&Oracle, &Rng),
     rounds: u32,
 ) -> anyhow::Result<()> {
-    let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
+    let all = cluster.ids();
     let (mut times, mut torn, mut starts, mut rejected) = (Vec::new(), 0, 0, 0);
     for round in 1.. {
         client.certified(&all, rng, oracle, TIMEOUT).await?;
@@ -122,7 +121,7 @@ fn replace(folder: &Path, by: &Path) -> anyhow::Result<()> {
     if folder.exists() {
         fs::remove_dir_all(folder)?;
     }
-    copy(by, folder)
+    copy_folder(by, folder)
 }
 
 fn saved_copy(layout: &Layout, id: u64) -> PathBuf {
@@ -133,16 +132,10 @@ fn saved_copy(layout: &Layout, id: u64) -> PathBuf {
 async fn failed(cluster: &mut Cluster, ids: &[u64]) -> anyhow::Result<Vec<u64>> {
     let mut failed = Vec::new();
     for &id in ids {
-        let began = Instant::now();
-        while !cluster.log_since_start(id)?.contains("serving grpc=") {
-            if cluster.take_exit_status(id)?.is_some() {
-                let log = cluster.log_since_start(id)?;
-                eprintln!("  node {id}: {}", log.lines().last().unwrap_or_default());
-                failed.push(id);
-                break;
-            }
-            ensure!(began.elapsed() < TIMEOUT, "node {id} hangs while starting");
-            sleep(Duration::from_millis(5)).await;
+        if cluster.wait_for_start(id).await?.is_some() {
+            let log = cluster.log_since_start(id)?;
+            eprintln!("  node {id}: {}", log.lines().last().unwrap_or_default());
+            failed.push(id);
         }
     }
     Ok(failed)

@@ -131,7 +131,7 @@ async fn inject(
     fault: Fault,
 ) -> anyhow::Result<Option<Duration>> {
     let Context { net, syncs, .. } = context;
-    let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
+    let all = cluster.ids();
     everywhere(client, context, &all)
         .await?
         .context("before it")?;
@@ -198,7 +198,7 @@ async fn slow_links(
     context: &Context<'_>,
     rounds: u32,
 ) -> anyhow::Result<Vec<Option<Duration>>> {
-    let all: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
+    let all = cluster.ids();
     let mut proxies = Proxies::default();
     cuts::through_proxies(cluster, layout, &mut proxies, context.rng).await?;
     everywhere(client, context, &all)

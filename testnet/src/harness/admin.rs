@@ -1,4 +1,4 @@
-//! Reads a node's status over its operator socket, and the memory of its process.
+//! Reads a node's status over its operator socket.
 
 use std::path::Path;
 use std::time::Duration;
@@ -25,28 +25,12 @@ impl Admin {
     }
 
     /// Asks the node.
-    pub async fn status(&mut self) -> anyhow::Result<GetNodeStatusResponse> {
-        let answer = self.0.get_node_status(GetNodeStatusRequest {}).await;
+    pub async fn status(&self) -> anyhow::Result<GetNodeStatusResponse> {
+        let answer = self
+            .0
+            .clone()
+            .get_node_status(GetNodeStatusRequest {})
+            .await;
         Ok(answer.context("the operator's socket")?.into_inner())
-    }
-}
-
-/// The most memory that a process ever had resident, in bytes.
-pub fn peak_memory(pid: u32) -> Option<u64> {
-    let status = std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
-    let line = status.lines().find_map(|l| l.strip_prefix("VmHWM:"))?;
-    let kib: u64 = line.trim().strip_suffix("kB")?.trim().parse().ok()?;
-    Some(kib * 1024)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_process_has_a_peak() {
-        let peak = peak_memory(std::process::id());
-        assert!(peak.is_some_and(|bytes| bytes > 100_000), "{peak:?}");
-        assert_eq!(peak_memory(u32::MAX), None);
     }
 }

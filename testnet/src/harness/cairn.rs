@@ -9,12 +9,15 @@ use std::fs::File;
 use std::io::Write as _;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
+use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
-use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
+
+use super::layout::Layout;
+use super::process::output;
+use super::programs::Programs;
 
 /// Answers of more than so many bytes are cut in the log.
 const MAX_LOGGED: usize = 4_000;
@@ -48,8 +51,12 @@ pub struct Answer {
 }
 
 impl Cairn {
-    /// Calls that need no node.
-    pub fn offline(program: &Path, folder: &Path, log: &Path) -> Cairn {
+    /// Calls that need no node, in the folder of a cluster.
+    pub fn offline(programs: &Programs, layout: &Layout) -> Cairn {
+        Cairn::new(&programs.cairn, layout.root(), &layout.commands_log())
+    }
+
+    fn new(program: &Path, folder: &Path, log: &Path) -> Cairn {
         Cairn {
             program: program.to_owned(),
             shared: Vec::new(),
@@ -182,32 +189,6 @@ fn json_values(text: &str) -> serde_json::Result<Vec<Value>> {
     values.into_iter().collect()
 }
 
-/// Runs a command to its end; one that nobody waits for any longer is killed.
-pub async fn output(mut command: Command) -> anyhow::Result<Output> {
-    let child = command.spawn()?;
-    let watch = KillOnDrop(i32::try_from(child.id()).ok().and_then(Pid::from_raw));
-    let output = tokio::task::spawn_blocking(move || child.wait_with_output()).await??;
-    watch.disarm();
-    Ok(output)
-}
-
-struct KillOnDrop(Option<Pid>);
-
-impl KillOnDrop {
-    /// It has ended.
-    fn disarm(mut self) {
-        self.0 = None;
-    }
-}
-
-impl Drop for KillOnDrop {
-    fn drop(&mut self) {
-        if let Some(pid) = self.0 {
-            let _ = kill_process(pid, Signal::KILL);
-        }
-    }
-}
-
 /// A field of a command's answer.
 #[derive(Debug, Clone, Copy)]
 pub struct Field<'a>(pub &'a Value, pub &'a str);
@@ -264,7 +245,7 @@ mod tests {
     use super::*;
 
     fn cairn(program: &str, folder: &Path) -> Cairn {
-        Cairn::offline(Path::new(program), folder, &folder.join("log"))
+        Cairn::new(Path::new(program), folder, &folder.join("log"))
     }
 
     #[tokio::test]

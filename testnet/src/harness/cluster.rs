@@ -5,32 +5,31 @@
 //! that node's configuration. A node is stopped with SIGTERM, and killed only if it does not end in
 //! time.
 
+use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, ExitStatus, Stdio};
+use std::process::{Child, Command, ExitStatus, Output, Stdio};
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, anyhow, bail};
+use anyhow::{Context as _, bail};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::policy;
 use rustix::process::Signal;
 use tokio::time::sleep;
 
-use crate::harness::admin::{self, Admin};
-use crate::harness::cairn;
-use crate::harness::layout::Layout;
-use crate::harness::plan::{ClusterPlan, NodePlan};
-use crate::harness::process::{read_from, runs_with, signal};
-use crate::harness::programs::Programs;
+use super::admin::Admin;
+use super::layout::Layout;
+use super::plan::{ClusterPlan, NodePlan};
+use super::ports::PortBlock;
+use super::process::{self, read_from, runs_with};
 
 /// How long a node may take to serve, to be certified, or to catch up.
 const TIMEOUT: Duration = Duration::from_secs(60);
-/// A node lets calls under way end for ten seconds, then closes its databases.
+/// A node drains calls in progress for ten seconds, then closes its databases.
 const STOP_TIMEOUT: Duration = Duration::from_secs(30);
-/// Between two looks.
 const POLL_INTERVAL: Duration = Duration::from_millis(15);
-/// What a node says once it serves.
+/// What a node of any version logs once it serves.
 const SERVING: &str = "serving grpc=";
 /// Lines of a node's log that an error quotes.
 const QUOTED_LINES: usize = 8;
@@ -38,89 +37,139 @@ const QUOTED_LINES: usize = 8;
 /// All nodes of one cluster.
 #[derive(Debug)]
 pub struct Cluster {
-    pub plan: ClusterPlan,
+    pub(crate) plan: ClusterPlan,
     layout: Layout,
-    programs: Programs,
-    nodes: Vec<Process>,
+    program: PathBuf,
+    nodes: Vec<Node>,
+    kill_on_drop: bool,
+    _ports: Option<PortBlock>,
 }
 
 #[derive(Debug)]
-struct Process {
+struct Node {
     raft_id: u64,
-    /// Where this program started it.
+    /// Its process, if this program started it.
     child: Option<Child>,
-    /// Words that stand before the program: where it runs.
+    /// A command that runs the node's program, such as `env` with its arguments.
     wrapper: Vec<String>,
     /// Another version of the node's program.
-    version: Option<PathBuf>,
-    /// Where the log ended before its start.
-    log_began: u64,
+    program: Option<PathBuf>,
+    /// The length of its log when it was last started.
+    log_offset: u64,
     admin: Admin,
 }
 
+impl Node {
+    fn new(layout: &Layout, raft_id: u64) -> anyhow::Result<Node> {
+        Ok(Node {
+            raft_id,
+            child: None,
+            wrapper: Vec::new(),
+            program: None,
+            log_offset: 0,
+            admin: Admin::new(&layout.node_socket(raft_id))?,
+        })
+    }
+}
+
 /// Empties `layout` for a new cluster; rejected while the last one in it still runs.
-pub fn clear(layout: &Layout, programs: &Programs) -> anyhow::Result<()> {
-    if let Some(plan) = ClusterPlan::load(layout)? {
-        let cluster = Cluster::new(layout, programs, plan)?;
-        let mut nodes = cluster.plan.nodes.iter();
-        if nodes.any(|node| cluster.pid(node.raft_id).is_some()) {
-            let name = layout.name();
-            bail!("the last run's nodes still run; stop them first: testnet/down {name}");
-        }
+pub fn clear(layout: &Layout) -> anyhow::Result<()> {
+    if let Some(plan) = ClusterPlan::load(layout)?
+        && plan
+            .nodes
+            .iter()
+            .any(|node| pid(layout, node.raft_id).is_some())
+    {
+        let name = layout.name();
+        bail!("the last run's nodes still run; stop them first: testnet/down {name}");
     }
     layout.delete()?;
     layout.create_root()
+}
+
+fn pid(layout: &Layout, raft_id: u64) -> Option<u32> {
+    let text = fs::read_to_string(layout.node_pid(raft_id)).ok()?;
+    let pid: u32 = text.trim().parse().ok()?;
+    runs_with(pid, &layout.node_config(raft_id)).then_some(pid)
 }
 
 /// How a node ended: its raft id, and its exit code where it is known.
 pub type Exit = (u64, Option<i32>);
 
 impl Cluster {
-    pub fn new(layout: &Layout, programs: &Programs, plan: ClusterPlan) -> anyhow::Result<Cluster> {
-        let nodes = plan.nodes.iter().map(|node| {
-            Ok(Process {
-                raft_id: node.raft_id,
-                child: None,
-                wrapper: Vec::new(),
-                version: None,
-                log_began: 0,
-                admin: Admin::new(&layout.node_socket(node.raft_id))?,
-            })
-        });
+    /// The cluster whose files are in `layout`; starts nothing. `program` is `cairn-node`. The
+    /// `ports` of a new cluster stay reserved for as long as it lives.
+    pub fn new(
+        layout: &Layout,
+        program: &Path,
+        plan: ClusterPlan,
+        ports: Option<PortBlock>,
+    ) -> anyhow::Result<Cluster> {
+        let nodes = plan
+            .nodes
+            .iter()
+            .map(|node| Node::new(layout, node.raft_id));
         Ok(Cluster {
             nodes: nodes.collect::<anyhow::Result<_>>()?,
             layout: layout.clone(),
-            programs: programs.clone(),
+            program: program.to_owned(),
             plan,
+            kill_on_drop: false,
+            _ports: ports,
         })
     }
 
-    /// Where it lies.
+    /// For tests: nodes are killed when this is dropped. They also stay in this process's group, so
+    /// that a test runner's signal reaches them.
+    pub fn kill_on_drop(&mut self) {
+        self.kill_on_drop = true;
+    }
+
+    /// Adds a node, and does not start it.
+    pub fn add_node(&mut self, node: NodePlan) -> anyhow::Result<()> {
+        self.nodes.push(Node::new(&self.layout, node.raft_id)?);
+        self.plan.nodes.push(node);
+        Ok(())
+    }
+
+    /// Its files.
     pub fn layout(&self) -> &Layout {
         &self.layout
     }
 
-    /// Runs a node by another program, whose words end where the node's begin.
-    pub fn set_wrapper(&mut self, raft_id: u64, words: Vec<String>) -> anyhow::Result<()> {
-        let index = self.index(raft_id)?;
-        self.nodes[index].wrapper = words;
+    /// The raft ids of all nodes.
+    pub fn ids(&self) -> Vec<u64> {
+        self.nodes.iter().map(|node| node.raft_id).collect()
+    }
+
+    /// From its next start on, a node's program is run by the command `wrapper`.
+    pub(crate) fn set_wrapper(&mut self, raft_id: u64, wrapper: Vec<String>) -> anyhow::Result<()> {
+        self.node_mut(raft_id)?.wrapper = wrapper;
         Ok(())
     }
 
-    /// Runs a node, from its next start on, by another version of its program; `None`: by that of this build.
-    pub fn set_program(&mut self, raft_id: u64, program: Option<&Path>) -> anyhow::Result<()> {
-        let index = self.index(raft_id)?;
-        self.nodes[index].version = program.map(Path::to_owned);
+    /// From its next start on, a node runs another version of its program; `None`: that of this build.
+    pub(crate) fn set_program(
+        &mut self,
+        raft_id: u64,
+        program: Option<&Path>,
+    ) -> anyhow::Result<()> {
+        self.node_mut(raft_id)?.program = program.map(Path::to_owned);
         Ok(())
     }
 
-    fn index(&self, raft_id: u64) -> anyhow::Result<usize> {
-        let found = self.nodes.iter().position(|node| node.raft_id == raft_id);
+    fn node(&self, raft_id: u64) -> anyhow::Result<&Node> {
+        let found = self.nodes.iter().find(|node| node.raft_id == raft_id);
         found.with_context(|| format!("no node {raft_id}"))
     }
 
-    /// Whether nothing is certified while any one member is down.
-    pub fn needs_all(&self) -> anyhow::Result<bool> {
+    fn node_mut(&mut self, raft_id: u64) -> anyhow::Result<&mut Node> {
+        let found = self.nodes.iter_mut().find(|node| node.raft_id == raft_id);
+        found.with_context(|| format!("no node {raft_id}"))
+    }
+
+    /// Whether nothing is certified while any one member of the genesis is down.
+    pub(crate) fn needs_all(&self) -> anyhow::Result<bool> {
         let genesis = fs::read(self.layout.genesis()).context("the genesis")?;
         let members = Chain::from_bytes(&genesis)?.members;
         let all: Vec<_> = members.members.iter().collect();
@@ -132,37 +181,32 @@ impl Cluster {
 
     /// Starts the nodes that do not run and waits until all serve; how many were started.
     pub async fn start_all(&mut self) -> anyhow::Result<usize> {
-        let ids: Vec<u64> = self.nodes.iter().map(|node| node.raft_id).collect();
-        let mut started = Vec::new();
-        for id in ids {
-            if self.pid(id).is_none() {
-                self.spawn(id)?;
-                started.push(id);
-            }
+        let mut stopped = self.ids();
+        stopped.retain(|&id| self.pid(id).is_none());
+        for &id in &stopped {
+            self.spawn(id)?;
         }
-        for &id in &started {
-            self.serving(id).await?;
+        for &id in &stopped {
+            self.expect_serving(id).await?;
         }
-        Ok(started.len())
+        Ok(stopped.len())
     }
 
     /// Starts one node and waits until it serves.
     pub async fn start(&mut self, raft_id: u64) -> anyhow::Result<()> {
         self.spawn(raft_id)?;
-        self.serving(raft_id).await
+        self.expect_serving(raft_id).await
     }
 
     /// Starts one node and does not wait.
-    pub fn spawn(&mut self, raft_id: u64) -> anyhow::Result<()> {
-        let index = self.index(raft_id)?;
+    pub(crate) fn spawn(&mut self, raft_id: u64) -> anyhow::Result<()> {
         let path = self.layout.node_log(raft_id);
         let log = File::options().create(true).append(true).open(&path);
         let log = log.with_context(|| format!("cannot write {}", path.display()))?;
-        self.nodes[index].log_began = log.metadata()?.len();
-        let wrapper = self.nodes[index].wrapper.split_first();
-        let version = self.nodes[index].version.as_ref();
-        let program = version.unwrap_or(&self.programs.node);
-        let mut command = match wrapper {
+        let log_offset = log.metadata()?.len();
+        let node = self.node(raft_id)?;
+        let program = node.program.as_ref().unwrap_or(&self.program);
+        let mut command = match node.wrapper.split_first() {
             Some((first, rest)) => {
                 let mut command = Command::new(first);
                 command.args(rest).arg(program);
@@ -170,6 +214,9 @@ impl Cluster {
             }
             None => Command::new(program),
         };
+        if !self.kill_on_drop {
+            command.process_group(0);
+        }
         let child = command
             .args(["run", "--config"])
             .arg(self.layout.node_config(raft_id))
@@ -177,83 +224,109 @@ impl Cluster {
             .stdin(Stdio::null())
             .stdout(Stdio::null())
             .stderr(log)
-            .process_group(0)
             .spawn()
-            .with_context(|| format!("cannot run {}", self.programs.node.display()))?;
+            .with_context(|| format!("cannot run {}", program.display()))?;
         let pid = child.id();
-        self.nodes[index].child = Some(child);
+        let node = self.node_mut(raft_id)?;
+        (node.child, node.log_offset) = (Some(child), log_offset);
         fs::write(self.layout.node_pid(raft_id), format!("{pid}\n"))?;
         Ok(())
     }
 
-    async fn serving(&mut self, raft_id: u64) -> anyhow::Result<()> {
-        let index = self.index(raft_id)?;
-        let log = self.layout.node_log(raft_id);
+    /// Waits until a spawned node serves, or exits: then with its status.
+    pub(crate) async fn wait_for_start(
+        &mut self,
+        raft_id: u64,
+    ) -> anyhow::Result<Option<ExitStatus>> {
         let began = Instant::now();
-        loop {
-            if read_from(&log, self.nodes[index].log_began)?.contains(SERVING) {
-                return Ok(());
-            }
-            let child = self.nodes[index].child.as_mut();
-            let ended = child.map(Child::try_wait).transpose()?.flatten();
-            if let Some(ended) = ended {
-                bail!(
-                    "node {raft_id} ended while starting ({ended}){}",
-                    self.log_tail(raft_id)
-                );
+        while !self.log_since_start(raft_id)?.contains(SERVING) {
+            if let Some(status) = self.take_exit_status(raft_id)? {
+                return Ok(Some(status));
             }
             if began.elapsed() > TIMEOUT {
-                bail!(
-                    "node {raft_id} does not serve after {TIMEOUT:?}{}",
-                    self.log_tail(raft_id)
-                );
+                let log = self.log_tail(raft_id);
+                bail!("node {raft_id} does not serve after {TIMEOUT:?}{log}");
             }
             sleep(POLL_INTERVAL).await;
         }
+        Ok(None)
+    }
+
+    async fn expect_serving(&mut self, raft_id: u64) -> anyhow::Result<()> {
+        if let Some(status) = self.wait_for_start(raft_id).await? {
+            let log = self.log_tail(raft_id);
+            bail!("node {raft_id} ended while starting ({status}){log}");
+        }
+        Ok(())
+    }
+
+    /// Runs `cairn-node <command>` with a node's configuration, to its end.
+    pub async fn run(
+        &self,
+        raft_id: u64,
+        command: &str,
+        args: &[impl AsRef<OsStr>],
+    ) -> anyhow::Result<Output> {
+        let mut run = Command::new(&self.program);
+        run.args([command, "--config"])
+            .arg(self.layout.node_config(raft_id))
+            .args(args)
+            .stdin(Stdio::null())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped());
+        process::output(run).await
+    }
+
+    /// Like [`Self::run`], for a command that must succeed. Returns all that it printed.
+    pub async fn run_ok(
+        &self,
+        raft_id: u64,
+        command: &str,
+        args: &[impl AsRef<OsStr>],
+    ) -> anyhow::Result<String> {
+        let output = self.run(raft_id, command, args).await?;
+        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        if !output.status.success() {
+            bail!(
+                "cairn-node {command}: {}{}",
+                text.trim(),
+                self.log_tail(raft_id)
+            );
+        }
+        Ok(text)
     }
 
     /// Forms the cluster, the first time; then waits until every node that
-    /// runs has a certified checkpoint.
+    /// runs has a certified checkpoint and knows a leader.
     pub async fn form(&mut self) -> anyhow::Result<()> {
         if !self.plan.formed {
             let first = self.nodes[0].raft_id;
-            let mut init = Command::new(&self.programs.node);
-            init.args(["init", "--wait", "10", "--config"])
-                .arg(self.layout.node_config(first))
-                .stdin(Stdio::null())
-                .stdout(Stdio::piped())
-                .stderr(Stdio::piped());
-            let output = cairn::output(init).await?;
-            if !output.status.success() {
-                let stderr = String::from_utf8_lossy(&output.stderr).trim().to_owned();
-                bail!("cairn-node init: {stderr}{}", self.log_tail(first));
-            }
+            self.run_ok(first, "init", &["--wait", "20"]).await?;
             self.plan.formed = true;
             self.plan.save(&self.layout)?;
         }
-        let running = self.nodes.iter().map(|node| node.raft_id);
-        let running: Vec<u64> = running.filter(|id| self.pid(*id).is_some()).collect();
-        for id in running {
-            self.node_caught_up(id, 0).await?;
+        for id in self.ids() {
+            if self.pid(id).is_some() {
+                self.node_caught_up(id, 0).await?;
+            }
         }
         Ok(())
     }
 
     /// Waits until every node has a certified checkpoint at `height` or later, and knows a leader.
-    pub async fn caught_up(&mut self, height: u64) -> anyhow::Result<()> {
-        let ids: Vec<u64> = self.nodes.iter().map(|node| node.raft_id).collect();
-        for id in ids {
+    pub(crate) async fn caught_up(&self, height: u64) -> anyhow::Result<()> {
+        for id in self.ids() {
             self.node_caught_up(id, height).await?;
         }
         Ok(())
     }
 
-    /// The same for one node.
-    pub async fn node_caught_up(&mut self, raft_id: u64, height: u64) -> anyhow::Result<()> {
-        let index = self.index(raft_id)?;
+    /// Waits until one node has a certified checkpoint at `height` or later, and knows a leader.
+    pub(crate) async fn node_caught_up(&self, raft_id: u64, height: u64) -> anyhow::Result<()> {
+        let admin = &self.node(raft_id)?.admin;
         let began = Instant::now();
         loop {
-            let status = self.nodes[index].admin.status().await;
+            let status = admin.status().await;
             let ready = status
                 .as_ref()
                 .is_ok_and(|status| status.leader != 0 && status.certified_height >= height);
@@ -271,11 +344,11 @@ impl Cluster {
         }
     }
 
-    /// The node that leads, as the first node that knows says.
-    pub async fn leader(&mut self) -> anyhow::Result<u64> {
+    /// The leader, according to the first node that knows one.
+    pub async fn leader(&self) -> anyhow::Result<u64> {
         let began = Instant::now();
         loop {
-            for node in &mut self.nodes {
+            for node in &self.nodes {
                 match node.admin.status().await {
                     Ok(status) if status.leader != 0 => return Ok(status.leader),
                     _ => {}
@@ -289,94 +362,41 @@ impl Cluster {
     }
 
     /// The operator's connection to a node.
-    pub fn admin(&self, raft_id: u64) -> anyhow::Result<Admin> {
-        Ok(self.nodes[self.index(raft_id)?].admin.clone())
+    pub(crate) fn admin(&self, raft_id: u64) -> anyhow::Result<Admin> {
+        Ok(self.node(raft_id)?.admin.clone())
+    }
+
+    /// Sends a signal to a node that runs.
+    pub fn signal(&self, raft_id: u64, signal: Signal) -> anyhow::Result<()> {
+        let pid = self.pid(raft_id);
+        let pid = pid.with_context(|| format!("node {raft_id} does not run"))?;
+        process::signal(pid, signal)
     }
 
     /// kill -9.
     pub fn kill(&mut self, raft_id: u64) -> anyhow::Result<()> {
-        let index = self.index(raft_id)?;
-        let child = self.nodes[index].child.as_mut();
-        let child = child.ok_or_else(|| anyhow!("node {raft_id} was not started here"))?;
+        let child = self.node_mut(raft_id)?.child.take();
+        let mut child = child.with_context(|| format!("node {raft_id} was not started here"))?;
         child.kill()?;
         child.wait()?;
-        self.nodes[index].child = None;
         Ok(())
     }
 
     /// SIGTERM to one node, and SIGKILL if it does not end in time; its exit code.
     pub async fn stop(&mut self, raft_id: u64) -> anyhow::Result<Option<i32>> {
-        match self.pid(raft_id) {
-            Some(pid) => {
-                signal(pid, Signal::TERM)?;
-                self.wait_for_exit(raft_id, pid).await
-            }
-            None => Ok(None),
-        }
-    }
-
-    /// The exit status of a node that ended by itself, once.
-    pub fn take_exit_status(&mut self, raft_id: u64) -> anyhow::Result<Option<ExitStatus>> {
-        let index = self.index(raft_id)?;
-        let child = self.nodes[index].child.as_mut();
-        let ended = child.map(Child::try_wait).transpose()?.flatten();
-        if ended.is_some() {
-            self.nodes[index].child = None;
-        }
-        Ok(ended)
-    }
-
-    /// What a node said since it was last started.
-    pub fn log_since_start(&self, raft_id: u64) -> anyhow::Result<String> {
-        let index = self.index(raft_id)?;
-        read_from(&self.layout.node_log(raft_id), self.nodes[index].log_began)
-    }
-
-    /// The process of a node that runs.
-    pub fn pid(&self, raft_id: u64) -> Option<u32> {
-        let text = fs::read_to_string(self.layout.node_pid(raft_id)).ok()?;
-        let pid: u32 = text.trim().parse().ok()?;
-        let config = self.layout.node_config(raft_id);
-        runs_with(pid, &config).then_some(pid)
-    }
-
-    /// The most memory that any node ever had, in bytes, and which one.
-    pub fn peak_memory(&self) -> Option<(u64, u64)> {
-        let peaks = self.nodes.iter().filter_map(|node| {
-            let peak = admin::peak_memory(self.pid(node.raft_id)?)?;
-            Some((peak, node.raft_id))
-        });
-        peaks.max()
-    }
-
-    /// Nodes that ended by themselves, with the end of their logs.
-    pub fn describe_exits(&mut self) -> Option<String> {
-        let mut words = String::new();
-        for index in 0..self.nodes.len() {
-            let id = self.nodes[index].raft_id;
-            let child = self.nodes[index].child.as_mut();
-            if let Some(Ok(Some(status))) = child.map(Child::try_wait) {
-                words.push_str(&format!("\nnode {id} ended: {status}{}", self.log_tail(id)));
-            }
-        }
-        (!words.is_empty()).then_some(words)
-    }
-
-    /// Leaves the nodes running when this program ends.
-    pub fn detach(&mut self) {
-        for node in &mut self.nodes {
-            // A child that is dropped goes on; it is found again by its pid file.
-            node.child = None;
-        }
+        let Some(pid) = self.pid(raft_id) else {
+            return Ok(None);
+        };
+        process::signal(pid, Signal::TERM)?;
+        self.wait_for_exit(raft_id, pid).await
     }
 
     /// Stops all nodes: SIGTERM, and SIGKILL for those that do not end in time.
-    pub async fn stop_all(&mut self) -> anyhow::Result<Vec<Exit>> {
-        let ids: Vec<u64> = self.nodes.iter().map(|node| node.raft_id).collect();
+    pub(crate) async fn stop_all(&mut self) -> anyhow::Result<Vec<Exit>> {
         let mut running = Vec::new();
-        for &id in &ids {
+        for id in self.ids() {
             if let Some(pid) = self.pid(id) {
-                signal(pid, Signal::TERM)?;
+                process::signal(pid, Signal::TERM)?;
                 running.push((id, pid));
             }
         }
@@ -384,49 +404,99 @@ impl Cluster {
         for (id, pid) in running {
             exits.push((id, self.wait_for_exit(id, pid).await?));
         }
-        for id in ids {
+        for id in self.ids() {
             let _ = fs::remove_file(self.layout.node_pid(id));
         }
         Ok(exits)
     }
 
     async fn wait_for_exit(&mut self, raft_id: u64, pid: u32) -> anyhow::Result<Option<i32>> {
-        let index = self.index(raft_id)?;
         let config = self.layout.node_config(raft_id);
+        let is_child = self.node(raft_id)?.child.is_some();
         let began = Instant::now();
         let mut killed = false;
         loop {
-            match &mut self.nodes[index].child {
-                Some(child) => {
-                    if let Some(status) = child.try_wait()? {
-                        self.nodes[index].child = None;
-                        return Ok(status.code());
-                    }
-                }
-                None if !runs_with(pid, &config) => return Ok((!killed).then_some(0)),
-                None => {}
+            if let Some(status) = self.take_exit_status(raft_id)? {
+                return Ok(status.code());
+            }
+            if !is_child && !runs_with(pid, &config) {
+                return Ok((!killed).then_some(0));
             }
             if began.elapsed() > STOP_TIMEOUT && !killed {
-                signal(pid, Signal::KILL)?;
+                process::signal(pid, Signal::KILL)?;
                 killed = true;
             }
             sleep(POLL_INTERVAL).await;
         }
     }
 
+    /// The exit status of a node that has ended, once.
+    pub(crate) fn take_exit_status(&mut self, raft_id: u64) -> anyhow::Result<Option<ExitStatus>> {
+        let child = &mut self.node_mut(raft_id)?.child;
+        let status = child.as_mut().map(Child::try_wait).transpose()?.flatten();
+        if status.is_some() {
+            *child = None;
+        }
+        Ok(status)
+    }
+
+    /// Nodes that ended by themselves, with the end of their logs.
+    pub(crate) fn describe_exits(&mut self) -> Option<String> {
+        let mut text = String::new();
+        for id in self.ids() {
+            if let Ok(Some(status)) = self.take_exit_status(id) {
+                text.push_str(&format!("\nnode {id} ended: {status}{}", self.log_tail(id)));
+            }
+        }
+        (!text.is_empty()).then_some(text)
+    }
+
+    /// The process of a node that runs.
+    pub fn pid(&self, raft_id: u64) -> Option<u32> {
+        pid(&self.layout, raft_id)
+    }
+
+    /// The most memory that any node ever had, in bytes, and which one.
+    pub(crate) fn peak_memory(&self) -> Option<(u64, u64)> {
+        let peaks = self.nodes.iter().filter_map(|node| {
+            let peak = process::peak_memory(self.pid(node.raft_id)?)?;
+            Some((peak, node.raft_id))
+        });
+        peaks.max()
+    }
+
+    /// All that a node has logged; nothing if it never ran.
+    pub fn log(&self, raft_id: u64) -> String {
+        read_from(&self.layout.node_log(raft_id), 0).unwrap_or_default()
+    }
+
+    /// What a node has logged since it was last started.
+    pub(crate) fn log_since_start(&self, raft_id: u64) -> anyhow::Result<String> {
+        read_from(
+            &self.layout.node_log(raft_id),
+            self.node(raft_id)?.log_offset,
+        )
+    }
+
     fn log_tail(&self, raft_id: u64) -> String {
-        let path = self.layout.node_log(raft_id);
-        let text = fs::read_to_string(&path).unwrap_or_default();
+        let text = self.log(raft_id);
         let lines: Vec<_> = text.lines().collect();
         let from = lines.len().saturating_sub(QUOTED_LINES);
         let lines: String = lines[from..].iter().map(|l| format!("\n    {l}")).collect();
-        format!("\n  log: {}{lines}", path.display())
+        format!(
+            "\n  log: {}{lines}",
+            self.layout.node_log(raft_id).display()
+        )
     }
 }
 
-impl NodePlan {
-    /// How it is called in tables.
-    pub fn title(&self) -> String {
-        format!("{} ({})", self.institution, self.role)
+impl Drop for Cluster {
+    fn drop(&mut self) {
+        if self.kill_on_drop {
+            for id in self.ids() {
+                // Fails for those that do not run.
+                let _ = self.kill(id);
+            }
+        }
     }
 }

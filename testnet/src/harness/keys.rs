@@ -12,7 +12,7 @@ use zeroize::Zeroizing;
 
 pub use cairn_keys::Purpose;
 
-use crate::harness::cairn::{Cairn, args};
+use super::cairn::{Cairn, args};
 
 const CONTEXT: &str = "cairn testnet v1 everything from one seed";
 
@@ -67,7 +67,7 @@ pub async fn make(
         return Ok(serde_json::from_value(made.await?)?);
     };
     let label = format!("{} {}", purpose.name(), label_of(path));
-    write(path, purpose, seed.derive(&label))?;
+    write_key(path, purpose, seed.derive(&label))?;
     show(cairn, path).await
 }
 
@@ -84,7 +84,8 @@ fn label_of(path: &Path) -> String {
     parts.collect::<Vec<_>>().join("/")
 }
 
-fn write(path: &Path, purpose: Purpose, mut secret: [u8; 32]) -> anyhow::Result<()> {
+/// Writes the key file `path` with a known secret.
+pub fn write_key(path: &Path, purpose: Purpose, mut secret: [u8; 32]) -> anyhow::Result<()> {
     if purpose == Purpose::Seed {
         // A BLS secret is a number below the group's order, which begins with 0x73.
         secret[0] &= 0x3f;
@@ -121,11 +122,11 @@ mod tests {
         use std::os::unix::fs::PermissionsExt as _;
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("x.key");
-        write(&path, Purpose::Seed, [0xff; 32]).unwrap();
+        write_key(&path, Purpose::Seed, [0xff; 32]).unwrap();
         let mode = std::fs::metadata(&path).unwrap().permissions().mode();
         assert_eq!(mode & 0o7777, 0o600);
         let text = std::fs::read_to_string(&path).unwrap();
         assert!(text.starts_with("cairn-seed-key-v1 3fff"), "{text}");
-        assert!(write(&path, Purpose::Tag, [0; 32]).is_err());
+        assert!(write_key(&path, Purpose::Tag, [0; 32]).is_err());
     }
 }

@@ -40,12 +40,12 @@ impl Layout {
         })
     }
 
-    pub fn name(&self) -> &str {
+    pub(crate) fn name(&self) -> &str {
         &self.name
     }
 
     /// What stops the cluster, from the project's folder.
-    pub fn stop_command(&self) -> String {
+    pub(crate) fn stop_command(&self) -> String {
         let data = self
             .root
             .parent()
@@ -54,57 +54,60 @@ impl Layout {
         format!("testnet/down {}{data}", self.name)
     }
 
-    pub fn root(&self) -> &Path {
+    pub(crate) fn root(&self) -> &Path {
         &self.root
     }
 
-    pub fn cluster_file(&self) -> PathBuf {
+    pub(crate) fn cluster_file(&self) -> PathBuf {
         self.root.join("cluster.json")
     }
 
-    pub fn plan(&self) -> PathBuf {
+    pub(crate) fn plan(&self) -> PathBuf {
         self.root.join("plan.toml")
     }
 
+    /// The genesis in canonical bytes.
     pub fn genesis(&self) -> PathBuf {
         self.root.join("genesis.bin")
     }
 
-    pub fn key(&self, name: &str) -> PathBuf {
+    pub(crate) fn key(&self, name: &str) -> PathBuf {
         self.root.join("keys").join(format!("{name}.key"))
     }
 
-    pub fn author_key(&self, raft_id: u64) -> PathBuf {
+    pub(crate) fn author_key(&self, raft_id: u64) -> PathBuf {
         self.key(&format!("author-{raft_id}"))
     }
 
-    pub fn seed_key(&self, raft_id: u64) -> PathBuf {
+    pub(crate) fn seed_key(&self, raft_id: u64) -> PathBuf {
         self.key(&format!("seed-{raft_id}"))
     }
 
+    /// A node's folder.
     pub fn node(&self, raft_id: u64) -> PathBuf {
         self.root.join("nodes").join(raft_id.to_string())
     }
 
-    pub fn node_config(&self, raft_id: u64) -> PathBuf {
+    pub(crate) fn node_config(&self, raft_id: u64) -> PathBuf {
         self.node(raft_id).join("node.toml")
     }
 
-    pub fn node_log(&self, raft_id: u64) -> PathBuf {
+    pub(crate) fn node_log(&self, raft_id: u64) -> PathBuf {
         self.node(raft_id).join("node.log")
     }
 
-    pub fn node_pid(&self, raft_id: u64) -> PathBuf {
+    pub(crate) fn node_pid(&self, raft_id: u64) -> PathBuf {
         self.node(raft_id).join("pid")
     }
 
+    /// A node's data folder.
     pub fn node_data(&self, raft_id: u64) -> PathBuf {
         self.node(raft_id).join("data")
     }
 
     /// Where a node listens for its operator: in its data folder, or, where that lies too deep for a socket, in
     /// the system's folder for what is temporary.
-    pub fn node_socket(&self, raft_id: u64) -> PathBuf {
+    pub(crate) fn node_socket(&self, raft_id: u64) -> PathBuf {
         let usual = self.node_data(raft_id).join("admin.sock");
         if usual.as_os_str().len() <= MAX_SOCKET_PATH {
             return usual;
@@ -119,41 +122,43 @@ impl Layout {
         format!("unix:{}", self.node_socket(raft_id).display())
     }
 
+    /// A node's network key.
     pub fn network_key(&self, raft_id: u64) -> PathBuf {
         self.node(raft_id).join("network.key")
     }
 
+    /// A node's cosigning key.
     pub fn cosign_key(&self, raft_id: u64) -> PathBuf {
         self.node(raft_id).join("cosign.key")
     }
 
-    pub fn lottery(&self, file: &str) -> PathBuf {
+    pub(crate) fn lottery(&self, file: &str) -> PathBuf {
         self.root.join("lottery").join(file)
     }
 
-    pub fn codes(&self, file: &str) -> PathBuf {
+    pub(crate) fn codes(&self, file: &str) -> PathBuf {
         self.root.join("codes").join(file)
     }
 
-    pub fn proof(&self, file: &str) -> PathBuf {
+    pub(crate) fn proof(&self, file: &str) -> PathBuf {
         self.root.join("proofs").join(file)
     }
 
     /// Where those work who know nothing but the chain id.
-    pub fn outsider(&self) -> PathBuf {
+    pub(crate) fn outsider(&self) -> PathBuf {
         self.root.join("outsider")
     }
 
-    pub fn commands_log(&self) -> PathBuf {
+    pub(crate) fn commands_log(&self) -> PathBuf {
         self.root.join("commands.log")
     }
 
-    pub fn report(&self) -> PathBuf {
+    pub(crate) fn report(&self) -> PathBuf {
         self.root.join("demo.json")
     }
 
     /// Makes the cluster's folder, for its owner only: keys, receipts and commands lie in it.
-    pub fn create_root(&self) -> anyhow::Result<()> {
+    pub(crate) fn create_root(&self) -> anyhow::Result<()> {
         if let Some(data) = self.root.parent() {
             std::fs::create_dir_all(data).with_context(|| cannot_create(data))?;
         }
@@ -172,7 +177,7 @@ impl Layout {
     }
 
     /// Removes the cluster's folder, if it is one.
-    pub fn delete(&self) -> anyhow::Result<()> {
+    pub(crate) fn delete(&self) -> anyhow::Result<()> {
         if !self.root.exists() {
             return Ok(());
         }
@@ -197,6 +202,22 @@ fn create_private(folder: &Path) -> anyhow::Result<()> {
 
 fn cannot_create(folder: &Path) -> String {
     format!("cannot make the folder {}", folder.display())
+}
+
+/// Copies a folder; of a node that was killed its socket may lie there, which is no file.
+pub fn copy_folder(from: &Path, to: &Path) -> anyhow::Result<()> {
+    std::fs::create_dir_all(to)?;
+    for entry in std::fs::read_dir(from)? {
+        let entry = entry?;
+        let target = to.join(entry.file_name());
+        let kind = entry.file_type()?;
+        if kind.is_dir() {
+            copy_folder(&entry.path(), &target)?;
+        } else if kind.is_file() {
+            std::fs::copy(entry.path(), target)?;
+        }
+    }
+    Ok(())
 }
 
 /// Bytes in all files below `folder`, each file once however many names it has.

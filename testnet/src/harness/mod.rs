@@ -9,7 +9,9 @@
 
 pub mod admin;
 pub mod cairn;
+pub mod clock;
 pub mod cluster;
+pub mod genesis;
 pub mod institutions;
 pub mod keys;
 pub mod layout;

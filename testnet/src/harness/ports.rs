@@ -1,19 +1,21 @@
 //! Ports on loopback for a cluster.
 //!
-//! The ports of a cluster are consecutive. They are below the range from which the system takes
-//! ports for outgoing connections, so a killed node finds its ports free again.
+//! A cluster has a block of ports. They are below the range from which the system takes ports for
+//! outgoing connections, so a killed node finds its ports free again.
+//!
+//! Probing alone would give the same block to two programs whose nodes are not listening yet, or are
+//! being restarted. So the owner of a block listens on its first port, which no node uses.
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 
 use anyhow::{Context as _, bail};
 
-/// The first block, unless [`FIRST`] says otherwise: gRPC from 7401, for offices from 7451, peers from
-/// 7601, metrics from 7701.
-const FIRST_BASE: u16 = 7_400;
-/// The variable that names another first block, where those from 7400 on are somebody else's.
-const FIRST: &str = "CAIRN_TESTNET_PORTS";
-/// Blocks do not overlap.
-const STEP: u16 = 400;
+/// The first block, unless [`BASE_VARIABLE`] says otherwise: gRPC from 7401, for offices from 7451, peers
+/// from 7601, metrics from 7701.
+const DEFAULT_BASE: u16 = 7_400;
+/// Names another first block, where those from 7400 on are somebody else's.
+const BASE_VARIABLE: &str = "CAIRN_TESTNET_PORTS";
+const BLOCK_SIZE: u16 = 400;
 /// Linux gives outgoing connections ports from 32,768 on.
 const LAST: u16 = 32_000;
 
@@ -41,40 +43,57 @@ impl Ports {
         }
     }
 
-    fn free(&self) -> bool {
+    fn are_free(&self) -> bool {
         let all = [self.grpc, self.offices, self.peers, self.metrics];
         all.iter().all(|at| TcpListener::bind(at).is_ok())
     }
 }
 
-/// Ports for `count` nodes.
-pub fn choose(count: usize) -> anyhow::Result<Vec<Ports>> {
-    choose_beside(&[], count)
+/// The ports of one cluster. No other cluster gets them until this is dropped, nor while its nodes listen.
+#[derive(Debug)]
+pub struct PortBlock {
+    /// The ports of each node.
+    pub nodes: Vec<Ports>,
+    _reservation: Option<TcpListener>,
 }
 
-/// The same, of another block than that of `others`, which nobody listens on yet.
-pub fn choose_beside(others: &[Ports], count: usize) -> anyhow::Result<Vec<Ports>> {
-    let numbers = 1..=u16::try_from(count)?;
-    let first = match std::env::var(FIRST) {
-        Ok(text) => {
-            let number = text
-                .parse()
-                .ok()
-                .filter(|port| (1_024..LAST).contains(port));
-            number.with_context(|| {
-                format!("{FIRST} must be a port from 1024 to {LAST}, as in 18000")
-            })?
+impl PortBlock {
+    /// Reserves the first free block, for `count` nodes.
+    pub fn reserve(count: usize) -> anyhow::Result<PortBlock> {
+        let numbers = 1..=u16::try_from(count)?;
+        let first = first_base()?;
+        for base in (first..LAST).step_by(BLOCK_SIZE.into()) {
+            // Before probing, which would disturb the owner's nodes while they start.
+            let Ok(reservation) = TcpListener::bind((Ipv4Addr::LOCALHOST, base)) else {
+                continue;
+            };
+            let nodes: Vec<_> = numbers.clone().map(|n| Ports::of(base, n)).collect();
+            if nodes.iter().all(Ports::are_free) {
+                return Ok(PortBlock {
+                    nodes,
+                    _reservation: Some(reservation),
+                });
+            }
         }
-        Err(_) => FIRST_BASE,
-    };
-    for base in (first..LAST).step_by(STEP.into()) {
-        let block: Vec<_> = numbers.clone().map(|n| Ports::of(base, n)).collect();
-        let theirs = block.iter().any(|ports| others.contains(ports));
-        if !theirs && block.iter().all(Ports::free) {
-            return Ok(block);
+        bail!("no free block of ports between {first} and {LAST} on 127.0.0.1")
+    }
+
+    /// Ports in a network of their own, which need no reservation.
+    pub(crate) fn private(nodes: Vec<Ports>) -> PortBlock {
+        PortBlock {
+            nodes,
+            _reservation: None,
         }
     }
-    bail!("no free block of ports between {first} and {LAST} on 127.0.0.1")
+}
+
+fn first_base() -> anyhow::Result<u16> {
+    let Ok(text) = std::env::var(BASE_VARIABLE) else {
+        return Ok(DEFAULT_BASE);
+    };
+    let base = text.parse().ok();
+    base.filter(|port| (1_024..LAST).contains(port))
+        .with_context(|| format!("{BASE_VARIABLE} must be a port from 1024 to {LAST}, as in 18000"))
 }
 
 #[cfg(test)]
@@ -84,12 +103,18 @@ mod tests {
 
     #[test]
     fn a_taken_port_moves_the_whole_block() {
-        let first = choose(4).unwrap();
+        let block = PortBlock::reserve(4).unwrap();
+        let first = block.nodes.clone();
         let _taken = TcpListener::bind(first[2].offices).unwrap();
-        let next = choose(4).unwrap();
-        assert_ne!(first[0], next[0]);
-        assert_ne!(first[3], next[3]);
-        let beside = choose_beside(&next, 3).unwrap();
-        assert!(beside.iter().all(|ports| !next.contains(ports)));
+        drop(block);
+        let next = PortBlock::reserve(4).unwrap();
+        assert!(next.nodes.iter().all(|ports| !first.contains(ports)));
+    }
+
+    #[test]
+    fn a_reserved_block_is_skipped_although_no_node_listens() {
+        let first = PortBlock::reserve(4).unwrap();
+        let next = PortBlock::reserve(3).unwrap();
+        assert!(next.nodes.iter().all(|ports| !first.nodes.contains(ports)));
     }
 }

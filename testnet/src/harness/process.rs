@@ -1,10 +1,11 @@
-//! Finds and signals processes by their pid files, and reads their logs.
+//! Runs, finds and signals processes, and reads their logs and their use of memory.
 //!
 //! A pid counts only while its process runs with the configuration of that node.
 
 use std::fs::{self, File};
 use std::io::{Read as _, Seek as _, SeekFrom};
 use std::path::Path;
+use std::process::{Command, Output};
 
 use anyhow::Context as _;
 use rustix::process::{Pid, Signal, kill_process};
@@ -30,6 +31,49 @@ pub fn runs_with(pid: u32, config: &Path) -> bool {
     args.any(|arg| arg == config)
 }
 
+/// The most memory that a process ever had resident, in bytes.
+pub fn peak_memory(pid: u32) -> Option<u64> {
+    memory(pid, "VmHWM:")
+}
+
+/// The memory that a process has resident now, in bytes.
+pub fn resident_memory(pid: u32) -> Option<u64> {
+    memory(pid, "VmRSS:")
+}
+
+fn memory(pid: u32, field: &str) -> Option<u64> {
+    let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
+    let line = status.lines().find_map(|line| line.strip_prefix(field))?;
+    let kib: u64 = line.trim().strip_suffix("kB")?.trim().parse().ok()?;
+    Some(kib * 1024)
+}
+
+/// Runs a command to its end; one that nobody waits for any longer is killed.
+pub async fn output(mut command: Command) -> anyhow::Result<Output> {
+    let child = command.spawn()?;
+    let watch = KillOnDrop(i32::try_from(child.id()).ok().and_then(Pid::from_raw));
+    let output = tokio::task::spawn_blocking(move || child.wait_with_output()).await??;
+    watch.disarm();
+    Ok(output)
+}
+
+struct KillOnDrop(Option<Pid>);
+
+impl KillOnDrop {
+    /// It has ended.
+    fn disarm(mut self) {
+        self.0 = None;
+    }
+}
+
+impl Drop for KillOnDrop {
+    fn drop(&mut self) {
+        if let Some(pid) = self.0 {
+            let _ = kill_process(pid, Signal::KILL);
+        }
+    }
+}
+
 /// A file's text from `offset` on.
 pub fn read_from(path: &Path, offset: u64) -> anyhow::Result<String> {
     let mut file = File::open(path)?;
@@ -48,5 +92,12 @@ mod tests {
         let own = std::process::id();
         assert!(!runs_with(own, Path::new("/no/such/node.toml")));
         assert!(!runs_with(u32::MAX, Path::new("")));
+    }
+
+    #[test]
+    fn a_process_has_a_peak() {
+        let peak = peak_memory(std::process::id());
+        assert!(peak.is_some_and(|bytes| bytes > 100_000), "{peak:?}");
+        assert_eq!(peak_memory(u32::MAX), None);
     }
 }

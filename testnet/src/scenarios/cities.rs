@@ -8,10 +8,9 @@ use anyhow::Context as _;
 
 use crate::harness::cairn::{Cairn, Field, args};
 use crate::harness::cluster::{self, Cluster};
-use crate::harness::institutions;
+use crate::harness::genesis::{NEIGHBOUR, Overrides, REGION, create_cluster};
 use crate::harness::layout::Layout;
-use crate::harness::plan::{self, ClusterPlan, NEIGHBOUR, REGION};
-use crate::harness::ports;
+use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
 use crate::scene::code_files;
 use crate::scene::health_codes::Order;
@@ -25,26 +24,17 @@ const CODES: usize = 50;
 const UNTIL: &str = "2099-01-01";
 
 /// Makes the second city's cluster, in a folder beside the first one's. Nothing runs yet.
-pub async fn second(
-    layout: &Layout,
-    programs: &Programs,
-    first: &ClusterPlan,
-) -> anyhow::Result<Cluster> {
+pub async fn second(layout: &Layout, programs: &Programs) -> anyhow::Result<Cluster> {
     let data = layout.root().parent().context("no folder for data")?;
     let layout = Layout::new(data, &format!("{}-east", layout.name()))?;
-    cluster::clear(&layout, programs)?;
-    let offline = Cairn::offline(&programs.cairn, layout.root(), &layout.commands_log());
-    let theirs: Vec<_> = first.nodes.iter().map(|node| node.ports).collect();
-    let ports = ports::choose_beside(&theirs, NODES)?;
-    let plan = plan::prepare(
+    cluster::clear(&layout)?;
+    create_cluster(
         &layout,
-        &offline,
-        &institutions::of(NODES),
-        ports,
-        plan::Overrides::default(),
+        programs,
+        PortBlock::reserve(NODES)?,
+        Overrides::default(),
     )
-    .await?;
-    Cluster::new(&layout, programs, plan)
+    .await
 }
 
 pub async fn run(
@@ -53,7 +43,7 @@ pub async fn run(
     programs: &Programs,
 ) -> anyhow::Result<()> {
     let layout = cluster.layout().clone();
-    let offline = Cairn::offline(&programs.cairn, layout.root(), &layout.commands_log());
+    let offline = Cairn::offline(programs, &layout);
     let began = Instant::now();
     cluster.start_all().await?;
     cluster.form().await?;

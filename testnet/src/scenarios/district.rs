@@ -7,10 +7,10 @@ use anyhow::{Context as _, bail};
 use tokio::time::sleep;
 
 use crate::harness::cairn::{Cairn, Field, args};
-use crate::harness::plan::REGION;
+use crate::harness::clock::now_s;
+use crate::harness::genesis::REGION;
 use crate::scene::code_files;
 use crate::scene::health_codes::Order;
-use crate::scene::rules::now_s;
 use crate::scene::{REJECTED, Scene};
 use crate::steps::thousands;
 

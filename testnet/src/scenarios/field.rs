@@ -10,7 +10,7 @@ use anyhow::{Context as _, bail};
 use serde_json::Value;
 
 use crate::harness::cairn::{Cairn, Field, args};
-use crate::harness::plan::REGION;
+use crate::harness::genesis::REGION;
 use crate::scene::code_files;
 use crate::scene::health_codes::Order;
 use crate::scene::{REJECTED, Scene};

@@ -7,11 +7,11 @@ use std::time::Instant;
 use anyhow::{Context as _, bail};
 
 use crate::harness::cairn::{Field, args};
+use crate::harness::clock::now_s;
 use crate::harness::cluster::Cluster;
-use crate::harness::plan::REGION;
+use crate::harness::genesis::REGION;
 use crate::scene::code_files;
 use crate::scene::health_codes::{Order, PASS_REJECTED};
-use crate::scene::rules::now_s;
 use crate::scene::{REJECTED, Scene, edit_middle};
 
 const CODES: usize = 200;

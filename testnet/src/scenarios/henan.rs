@@ -9,8 +9,8 @@ use std::time::Instant;
 use anyhow::{Context as _, bail};
 
 use crate::harness::cairn::{Field, args};
+use crate::harness::genesis::{NEIGHBOUR, REASONS, REGION};
 use crate::harness::institutions::Role;
-use crate::harness::plan::{NEIGHBOUR, REASONS, REGION};
 use crate::scene::code_files;
 use crate::scene::health_codes::{Order, QUORUM_NOT_MET};
 use crate::scene::{REJECTED, Scene};

@@ -3,17 +3,16 @@
 
 use std::fs;
 use std::path::Path;
-use std::process::{Command, Stdio};
 use std::time::Instant;
 
-use anyhow::{Context as _, ensure};
+use anyhow::Context as _;
 
-use crate::harness::cairn::{self, Field, args};
+use crate::harness::cairn::{Field, args};
 use crate::harness::cluster::{self, Cluster};
 use crate::harness::keys::{self, Purpose};
 use crate::harness::layout::Layout;
 use crate::harness::plan::{ClusterPlan, NodePlan, write_node_configs};
-use crate::harness::ports;
+use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
 use crate::scene::Scene;
 use crate::steps::count;
@@ -45,26 +44,28 @@ pub async fn run(
     scene.steps.done_since("lost", what, began);
 
     let decided = Instant::now();
-    let (layout, plan) = prepare_new_nodes(scene, programs).await?;
-    let restart = sign_restart(scene, &layout, &plan, survivor).await?;
+    let new = prepare_new_nodes(scene, programs).await?;
+    let (layout, plan) = (new.layout(), &new.plan);
+    let restart = sign_restart(scene, layout, plan, survivor).await?;
     let began = Instant::now();
     cluster.stop(survivor).await?;
     let place = layout.root().join("backup");
     fs::create_dir(&place)?;
     let left = layout.root().join("left");
-    let config = scene.layout.node_config(survivor);
-    let out = args!["--out", left];
-    node(programs, "uncertified", &config, out).await?;
-    node(programs, "backup", &config, args!["--to", place]).await?;
-    for new in &plan.nodes {
-        let config = layout.node_config(new.raft_id);
-        let from = args!["--from", place, "--restart", restart];
-        node(programs, "restore", &config, from).await?;
+    cluster
+        .run_ok(survivor, "uncertified", &args!["--out", left])
+        .await?;
+    cluster
+        .run_ok(survivor, "backup", &args!["--to", place])
+        .await?;
+    for id in new.ids() {
+        new.run_ok(id, "restore", &args!["--from", place, "--restart", restart])
+            .await?;
     }
     let what = format!("checked and taken up by {} nodes", plan.nodes.len());
     scene.steps.done_since("backup", what, began);
 
-    *cluster = Cluster::new(&layout, programs, plan)?;
+    *cluster = new;
     check_new_cluster(scene, cluster, (&before, &proof), decided).await
 }
 
@@ -77,18 +78,19 @@ async fn record(scene: &Scene, name: &str) -> anyhow::Result<String> {
 }
 
 /// New nodes for all institutions, with keys and numbers of their own.
-async fn prepare_new_nodes(
-    scene: &mut Scene,
-    programs: &Programs,
-) -> anyhow::Result<(Layout, ClusterPlan)> {
+async fn prepare_new_nodes(scene: &mut Scene, programs: &Programs) -> anyhow::Result<Cluster> {
     let began = Instant::now();
     let data = scene.layout.root().parent().context("no folder for data")?;
     let layout = Layout::new(data, &format!("{}-new", scene.layout.name()))?;
-    cluster::clear(&layout, programs)?;
-    let theirs: Vec<_> = scene.plan.nodes.iter().map(|node| node.ports).collect();
-    let ports = ports::choose_beside(&theirs, theirs.len())?;
+    cluster::clear(&layout)?;
+    let ports = PortBlock::reserve(scene.plan.nodes.len())?;
     let first = scene.plan.nodes.len() as u64 + 1;
-    let nodes = scene.plan.nodes.iter().zip(first..).zip(ports);
+    let nodes = scene
+        .plan
+        .nodes
+        .iter()
+        .zip(first..)
+        .zip(ports.nodes.clone());
     let plan = ClusterPlan {
         formed: true,
         nodes: nodes
@@ -140,7 +142,7 @@ async fn prepare_new_nodes(
     plan.save(&layout)?;
     let what = "a network and a cosigning key each; offices keep theirs";
     scene.steps.done_since("new keys and cards", what, began);
-    Ok((layout, plan))
+    Cluster::new(&layout, &programs.node, plan, Some(ports))
 }
 
 fn card_of(layout: &Layout, node: &NodePlan) -> std::path::PathBuf {
@@ -177,26 +179,6 @@ async fn sign_restart(
     );
     scene.steps.done_since("restart signed", what, began);
     Ok(restart)
-}
-
-/// Runs a command of the node's program, which must end well.
-async fn node(
-    programs: &Programs,
-    command: &str,
-    config: &Path,
-    more: Vec<std::ffi::OsString>,
-) -> anyhow::Result<()> {
-    let mut run = Command::new(&programs.node);
-    run.args([command, "--config"])
-        .arg(config)
-        .args(more)
-        .stdin(Stdio::null())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped());
-    let output = cairn::output(run).await?;
-    let stderr = String::from_utf8_lossy(&output.stderr).trim().to_owned();
-    ensure!(output.status.success(), "cairn-node {command}: {stderr}");
-    Ok(())
 }
 
 /// The new nodes certify, prove what was recorded before, and the proof from before holds.

@@ -27,10 +27,10 @@ use clap::{Args, ValueEnum};
 
 use crate::harness::cairn::Cairn;
 use crate::harness::cluster::{self, Cluster};
+use crate::harness::genesis::{Overrides, create_cluster};
 use crate::harness::institutions;
 use crate::harness::layout::Layout;
-use crate::harness::plan;
-use crate::harness::ports;
+use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
 use crate::harness::signals::interrupted;
 use crate::manage;
@@ -100,28 +100,21 @@ pub struct Options {
 /// Runs one scenario in `layout`, whose folder it replaces.
 pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     let programs = Programs::find()?;
-    cluster::clear(&layout, &programs)?;
+    cluster::clear(&layout)?;
     let mut steps = Steps::new();
     println!("\n{}\n", options.scenario.title());
 
     let began = Instant::now();
     steps.start("keys, genesis and nodes");
-    let offline = Cairn::offline(&programs.cairn, layout.root(), &layout.commands_log());
-    let ports = ports::choose(options.nodes)?;
-    let plan = plan::prepare(
-        &layout,
-        &offline,
-        &institutions::of(options.nodes),
-        ports,
-        plan::Overrides {
-            rules_version: (options.scenario == Scenario::Upgrade).then_some(upgrade::OLD_RULES),
-            ..Default::default()
-        },
-    )
-    .await?;
-    let mut cluster = Cluster::new(&layout, &programs, plan)?;
+    let offline = Cairn::offline(&programs, &layout);
+    let overrides = Overrides {
+        rules_version: (options.scenario == Scenario::Upgrade).then_some(upgrade::OLD_RULES),
+        ..Default::default()
+    };
+    let ports = PortBlock::reserve(options.nodes)?;
+    let mut cluster = create_cluster(&layout, &programs, ports, overrides).await?;
     let mut other = match options.scenario {
-        Scenario::Cities => Some(cities::second(&layout, &programs, &cluster.plan).await?),
+        Scenario::Cities => Some(cities::second(&layout, &programs).await?),
         _ => None,
     };
     let scene = Scene::new(&layout, offline, &cluster.plan, steps)?;
@@ -143,7 +136,6 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         began.elapsed().as_secs_f64()
     );
     if options.keep {
-        cluster.detach();
         manage::print_usage(cluster.layout(), &programs, &cluster.plan, None);
         return Ok(());
     }

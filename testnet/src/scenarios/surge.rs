@@ -35,7 +35,7 @@ const OTHERS: [&str; 3] = ["gates", "offices", "the operator"];
 
 pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()> {
     let load = Load::prepare(scene, cluster).await?;
-    let mut admin = cluster.admin(load.node.raft_id)?;
+    let admin = cluster.admin(load.node.raft_id)?;
     let began = Instant::now();
     let most = vec![
         load.saturating(false),

@@ -19,14 +19,14 @@ const BIDI_TITLE: &str = "minutes \u{202e}fdp.lanif";
 
 /// All nodes begin with an older program.
 pub fn begin_with(cluster: &mut Cluster, older: &Path) -> anyhow::Result<()> {
-    let ids: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
+    let ids = cluster.ids();
     ids.iter()
         .try_for_each(|id| cluster.set_program(*id, Some(older)))
 }
 
 pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()> {
     let began = Instant::now();
-    let ids: Vec<u64> = cluster.plan.nodes.iter().map(|node| node.raft_id).collect();
+    let ids = cluster.ids();
     let mut document = 0;
     record(scene, &mut document, BIDI_TITLE, 0).await?;
     for &id in &ids {

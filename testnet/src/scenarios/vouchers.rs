@@ -8,8 +8,9 @@ use std::time::{Duration, Instant};
 use anyhow::Context as _;
 
 use crate::harness::cairn::{Field, args};
+use crate::harness::clock::now_s;
 use crate::harness::keys;
-use crate::scene::rules::{TierRules, now_s};
+use crate::scene::rules::TierRules;
 use crate::scene::{REJECTED, Scene};
 
 const FAMILIES: u32 = 800;

@@ -9,8 +9,8 @@ use anyhow::bail;
 use serde_json::Value;
 
 use crate::harness::cairn::{Cairn, Field, args};
+use crate::harness::genesis::{REASONS, REGION};
 use crate::harness::keys;
-use crate::harness::plan::{REASONS, REGION};
 use crate::scene::{REJECTED, Scene};
 use crate::steps::thousands;
 

@@ -9,10 +9,11 @@ use anyhow::{Context as _, bail};
 use serde::Serialize;
 
 use crate::harness::cairn::Cairn;
+use crate::harness::genesis::BEACON;
 use crate::harness::institutions::Role;
 use crate::harness::keys::{self, PublicKey};
 use crate::harness::layout::Layout;
-use crate::harness::plan::{BEACON, ClusterPlan};
+use crate::harness::plan::ClusterPlan;
 
 /// How long institutions may contribute: their commands take a fraction of a second each.
 const CONTRIBUTION_WINDOW_MS: u64 = 2_000;
@@ -159,10 +160,4 @@ impl Offices {
         }
         Ok(offices)
     }
-}
-
-/// The time by this machine's clock, seconds since 1970.
-pub fn now_s() -> anyhow::Result<u64> {
-    let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH)?;
-    Ok(since.as_secs())
 }

@@ -8,8 +8,8 @@ use serde_json::Value;
 
 use super::state::{Acknowledged, Demo};
 use crate::harness::cairn::{Field, args};
+use crate::harness::genesis::{REASONS, REGION};
 use crate::harness::institutions::Role;
-use crate::harness::plan::{REASONS, REGION};
 use crate::scene::code_files;
 use crate::scene::health_codes::Order;
 use crate::steps::thousands;

@@ -71,10 +71,10 @@ async fn kill(cluster: &mut Cluster, done: &Cell<bool>) -> anyhow::Result<Crash>
     let leader = cluster.leader().await?;
     let others = cluster.plan.nodes.iter().map(|node| node.raft_id);
     let others = others.filter(|&id| id != leader);
-    let mut others: Vec<Admin> = others
+    let others: Vec<Admin> = others
         .map(|id| cluster.admin(id))
         .collect::<Result<_, _>>()?;
-    let Some(watched) = others.first_mut() else {
+    let Some(watched) = others.first() else {
         bail!("there is only one node");
     };
     let before = watched.status().await?.tree_size;

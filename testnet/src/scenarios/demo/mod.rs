@@ -21,11 +21,11 @@ use clap::Args;
 
 use crate::harness::cairn::Cairn;
 use crate::harness::cluster::{self, Cluster, Exit};
+use crate::harness::genesis::{Overrides, create_cluster};
 use crate::harness::institutions;
 use crate::harness::keys::Seed;
 use crate::harness::layout::{Layout, bytes_below};
-use crate::harness::plan::{self, ClusterPlan};
-use crate::harness::ports;
+use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
 use crate::harness::signals::interrupted;
 use crate::manage;
@@ -83,7 +83,7 @@ pub struct Options {
 /// Runs the demo in `layout`, whose folder it replaces.
 pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     let programs = Programs::find()?;
-    cluster::clear(&layout, &programs)?;
+    cluster::clear(&layout)?;
 
     println!("{}", title(&options));
     let mut steps = Steps::new();
@@ -91,8 +91,8 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         prepared = prepare(&layout, &programs, &options, &mut steps) => prepared,
         () = interrupted() => Err(anyhow!("interrupted")),
     };
-    let (cairn, plan) = prepared?;
-    let mut cluster = Cluster::new(&layout, &programs, plan)?;
+    let mut cluster = prepared?;
+    let cairn = Cairn::offline(&programs, &layout);
     let scene = Scene::new(&layout, cairn, &cluster.plan, steps)?;
     let mut demo = Demo::new(scene, options);
     let report = tokio::select! {
@@ -130,20 +130,18 @@ async fn prepare(
     programs: &Programs,
     options: &Options,
     steps: &mut Steps,
-) -> anyhow::Result<(Cairn, ClusterPlan)> {
-    let cairn = Cairn::offline(&programs.cairn, layout.root(), &layout.commands_log());
+) -> anyhow::Result<Cluster> {
     let seed = options.seed.as_deref().map(Seed::new);
-    let institutions = institutions::of(options.nodes);
 
     let began = Instant::now();
     steps.start("keys and genesis");
-    let ports = ports::choose(institutions.len())?;
-    let overrides = plan::Overrides {
+    let ports = PortBlock::reserve(options.nodes)?;
+    let overrides = Overrides {
         seed: seed.as_ref(),
         ..Default::default()
     };
-    let plan = plan::prepare(layout, &cairn, &institutions, ports, overrides).await?;
-    let detail = format!("for {} institutions and their offices", institutions.len());
+    let cluster = create_cluster(layout, programs, ports, overrides).await?;
+    let detail = format!("for {} institutions and their offices", options.nodes);
     steps.done_since("keys and genesis", detail, began);
 
     let began = Instant::now();
@@ -156,7 +154,7 @@ async fn prepare(
         thousands(options.applicants.into())
     );
     steps.done_since("applicants", detail, began);
-    Ok((cairn, plan))
+    Ok(cluster)
 }
 
 /// From the start of the cluster to the last check.
@@ -188,9 +186,7 @@ async fn end(
 ) -> anyhow::Result<()> {
     let layout = demo.scene.layout.clone();
     let mut exits: Vec<Exit> = Vec::new();
-    if demo.options.keep {
-        cluster.detach();
-    } else {
+    if !demo.options.keep {
         let began = Instant::now();
         demo.scene.steps.start("stopping the nodes");
         exits = cluster.stop_all().await?;
