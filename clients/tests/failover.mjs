@@ -1,6 +1,6 @@
 // What clients get while nodes are silent, behind or wrong. `world` has the testnet and a connection to it.
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { test } from "../../web/tests/time-limit.mjs";
 import { behind, between, serve } from "./servers.mjs";
 import { cairn } from "./testnet.mjs";
 

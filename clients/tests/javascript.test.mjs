@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { before, test } from "node:test";
+import { before, test } from "../../web/tests/time-limit.mjs";
 import { failover } from "./failover.mjs";
 import { page } from "./page.mjs";
 import { serve } from "./servers.mjs";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { test } from "node:test";
+import { test } from "../../web/tests/time-limit.mjs";
 import { fileURLToPath } from "node:url";
 import { serve } from "./servers.mjs";
 import { cairn, NODE_MODULES } from "./testnet.mjs";

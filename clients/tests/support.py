@@ -14,9 +14,26 @@ from pathlib import Path
 ROOT = Path(__file__).parents[2]
 PROGRAMS = Path(os.environ["CAIRN_PROGRAMS"])
 NODE_MODULES = Path(os.environ["CAIRN_NODE_MODULES"])
+#: Several times what the slowest test takes.
+TIME_LIMIT_S = int(os.environ.get("CAIRN_TEST_SECONDS", "600"))
 
 
-class LedgerTest(unittest.TestCase):
+class LimitedTest(unittest.TestCase):
+    """A test that fails instead of hanging."""
+
+    def run(self, result: unittest.TestResult | None = None) -> unittest.TestResult | None:
+        def expire(_signal: int, _frame: object) -> None:
+            self.fail(f"the test did not end within {TIME_LIMIT_S} s")
+
+        signal.signal(signal.SIGALRM, expire)
+        signal.alarm(TIME_LIMIT_S)
+        try:
+            return super().run(result)
+        finally:
+            signal.alarm(0)
+
+
+class LedgerTest(LimitedTest):
     """Starts a ledger for the tests of a class, and gives each test a folder."""
 
     data: Path

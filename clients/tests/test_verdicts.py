@@ -22,7 +22,7 @@ from pathlib import Path
 from typing import Callable, NamedTuple
 
 import cairn
-from support import NODE_MODULES, PROGRAMS, ROOT
+from support import NODE_MODULES, PROGRAMS, ROOT, LimitedTest
 
 sys.path.append(str(ROOT / "verifiers/python"))
 import cairn_verify
@@ -376,7 +376,7 @@ def ask_all(tasks: list[Task], folder: Path) -> dict[str, list[str]]:
         }
 
 
-class Verdicts(unittest.TestCase):
+class Verdicts(LimitedTest):
     def test_all_verifiers_give_the_same_verdict(self) -> None:
         files = Alterations().files()
         self.assertGreaterEqual(len(files), 1000)

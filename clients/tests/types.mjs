@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
+import { test } from "../../web/tests/time-limit.mjs";
 import { fileURLToPath } from "node:url";
 import { NODE_MODULES } from "./testnet.mjs";
 

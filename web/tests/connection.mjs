@@ -2,7 +2,7 @@
 // has the testnet, the browser and a drawn lottery with a winner, once the tests before have run.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { test } from "node:test";
+import { test } from "./time-limit.mjs";
 import { brotliCompressSync } from "node:zlib";
 import { transform } from "esbuild";
 import { HALL, PHONE, barriers, choose, open, shot } from "./browser.mjs";

@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { after, before, test } from "node:test";
+import { after, before, test } from "./time-limit.mjs";
 import { barriers, closeAll, launch, shot } from "./browser.mjs";
 import { Office } from "./desk.mjs";
 import { Testnet } from "./testnet.mjs";

@@ -1,7 +1,7 @@
 // What people read about lotteries of the kind by which homes are given out: a list that is public first, rounds that
 // follow each other, an order of choice, and test draws. `world` has the testnet and the browser.
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { test } from "./time-limit.mjs";
 import { HALL, PHONE, barriers, open, shot } from "./browser.mjs";
 
 const DAY = 86_400_000;

@@ -1,7 +1,7 @@
 // What people do with the page, each way in a real browser against real nodes.
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { after, before, test } from "node:test";
+import { after, before, test } from "./time-limit.mjs";
 import { pathToFileURL } from "node:url";
 import { HALL, PHONE, barriers, choose, closeAll, film, launch, open, scanned, shot } from "./browser.mjs";
 import { connection } from "./connection.mjs";

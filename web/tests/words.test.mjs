@@ -1,7 +1,7 @@
 // What the page says about results and lotteries that no testnet has in a minute: each is made up, and shown by the page's
 // own code in Chromium. It needs no node.
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { after, before, test } from "./time-limit.mjs";
 import { build } from "esbuild";
 import { HALL, PHONE, barriers, closeAll, launch, shot } from "./browser.mjs";
 

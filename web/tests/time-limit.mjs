@@ -1,0 +1,17 @@
+// node:test with a time limit on every test and hook: by itself it waits for ever. The linter keeps tests from
+// importing node:test directly. (The flag --test-timeout needs Node 20.11, and limits whole files.)
+
+// biome-ignore lint/style/noRestrictedImports: the one place that may
+import * as unlimited from "node:test";
+
+/** Several times what the slowest test takes, so that only a test that hangs fails by it. */
+const timeout = Number(process.env.CAIRN_TEST_SECONDS ?? 600) * 1_000;
+
+/** test(name, body) or test(name, options, body). */
+export function test(name, ...rest) {
+  const body = rest.pop();
+  return unlimited.test(name, { timeout, ...rest[0] }, body);
+}
+
+export const before = (hook) => unlimited.before(hook, { timeout });
+export const after = (hook) => unlimited.after(hook, { timeout });
