@@ -1,23 +1,15 @@
 //! Kills, damage, cuts and full disks, a few: the long runs are `testnet/chaos`.
-#![allow(missing_docs, clippy::unwrap_used)]
 
-use std::process::Command;
+use crate::{printed, testnet};
 
 fn chaos(options: &[&str]) {
     let data = tempfile::tempdir().unwrap();
-    let output = Command::new(env!("CARGO_BIN_EXE_cairn-testnet"))
-        .arg("--data")
-        .arg(data.path())
-        .arg("chaos")
-        .args(options)
-        .output()
-        .unwrap();
-    let said = [output.stdout, output.stderr].concat();
-    let said = String::from_utf8_lossy(&said);
+    let output = testnet(data.path(), &[&["chaos"], options].concat());
+    let text = printed(&output);
     // Namespaces and mounts need rights and programs that not every machine gives a test.
-    match said.lines().find(|line| line.contains("cannot run here")) {
+    match text.lines().find(|line| line.contains("cannot run here")) {
         Some(why) if !output.status.success() => eprintln!("SKIPPED {options:?}: {why}"),
-        _ => assert!(output.status.success(), "{said}"),
+        _ => assert!(output.status.success(), "{text}"),
     }
 }
 

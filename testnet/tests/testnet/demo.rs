@@ -1,29 +1,60 @@
 //! The demo, small: the programs as they are, from keys to the last check.
-#![allow(missing_docs, clippy::unwrap_used)]
 
 use std::path::Path;
 use std::process::Command;
 
+use crate::{printed, testnet};
+
+/// Runs the demo, checks what a new user reads, and returns `demo.json`.
 fn demo(data: &Path, options: &[&str]) -> serde_json::Value {
-    let output = Command::new(env!("CARGO_BIN_EXE_cairn-testnet"))
-        .arg("--data")
-        .arg(data)
-        .args(["demo", "--applicants", "400", "--winners", "60"])
-        .args(options)
-        .output()
-        .unwrap();
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{said}");
+    let small = ["demo", "--applicants", "400", "--winners", "60"];
+    let output = testnet(data, &[&small, options].concat());
+    let text = printed(&output);
+    assert!(output.status.success(), "{text}");
     let report = std::fs::read(data.join("demo/demo.json")).unwrap();
-    serde_json::from_slice(&report).unwrap()
+    let report: serde_json::Value = serde_json::from_slice(&report).unwrap();
+
+    assert!(
+        output.stderr.is_empty(),
+        "progress without a terminal: {text}"
+    );
+    assert_eq!(
+        text.contains("goal"),
+        options.contains(&"--benchmark"),
+        "{text}"
+    );
+    let (steps, lines) = (
+        report["steps"].as_array().unwrap(),
+        text.split("\n\n").nth(1).unwrap(),
+    );
+    assert_eq!(lines.lines().count(), steps.len(), "{text}");
+
+    let (_, next) = text.split_once("Try next:\n").unwrap();
+    let commands: Vec<&str> = next
+        .lines()
+        .filter(|line| !line.starts_with("  #"))
+        .collect();
+    assert_eq!(commands.len(), 3, "{text}");
+    // The last one is the demo itself.
+    for command in &commands[..2] {
+        let output = Command::new("sh").args(["-c", command]).output().unwrap();
+        assert!(output.status.success(), "{command}: {}", printed(&output));
+    }
+    report
 }
 
 #[test]
 fn the_same_seed_gives_the_same_draw_even_if_the_leader_is_killed() {
-    let first = tempfile::tempdir().unwrap();
+    let first = tempfile::Builder::new()
+        .prefix("with space")
+        .tempdir()
+        .unwrap();
     let second = tempfile::tempdir().unwrap();
     let a = demo(first.path(), &["--seed", "seven"]);
-    let b = demo(second.path(), &["--seed", "seven", "--kill-leader"]);
+    let b = demo(
+        second.path(),
+        &["--seed", "seven", "--kill-leader", "--benchmark"],
+    );
     for key in ["chain_id", "lottery_id", "lottery_seed", "ranking_root"] {
         assert_eq!(a[key], b[key], "{key}");
         assert_eq!(a[key].as_str().unwrap().len(), 64, "{key}");

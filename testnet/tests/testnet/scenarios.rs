@@ -1,76 +1,69 @@
 //! The scenarios of lotteries and codes, from keys to the last check.
-#![allow(missing_docs, clippy::unwrap_used)]
 
-use std::process::Command;
+use crate::{printed, testnet};
 
-fn tell(scenario: &str) {
+fn scenario(name: &str) {
     let data = tempfile::tempdir().unwrap();
-    let output = Command::new(env!("CARGO_BIN_EXE_cairn-testnet"))
-        .arg("--data")
-        .arg(data.path())
-        .args(["scenario", scenario])
-        .output()
-        .unwrap();
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{said}");
+    let output = testnet(data.path(), &["scenario", name]);
+    assert!(output.status.success(), "{}", printed(&output));
 }
 
 #[test]
 fn every_flat_has_one_family_and_every_family_can_check_its_way() {
-    tell("housing");
+    scenario("housing");
 }
 
 #[test]
 fn vouchers_are_drawn_in_two_tiers_and_redeemed_once() {
-    tell("vouchers");
+    scenario("vouchers");
 }
 
 #[test]
 fn a_hundred_thousand_applicants_are_drawn_and_each_can_check() {
-    tell("draw");
+    scenario("draw");
 }
 
 #[test]
 fn a_voided_attempt_stays_to_be_seen_and_the_next_one_counts() {
-    tell("voided");
+    scenario("voided");
 }
 
 #[test]
 fn who_does_not_come_is_listed_and_holds_up_a_closed_lottery_only() {
-    tell("absent");
+    scenario("absent");
 }
 
 #[test]
 fn a_district_is_released_by_check_ins_on_two_days() {
-    tell("district");
+    scenario("district");
 }
 
 #[test]
 fn codes_turned_red_on_a_pretext_are_counted_rejected_next_door_and_corrected() {
-    tell("henan");
+    scenario("henan");
 }
 
 #[test]
 fn a_gate_judges_passes_while_every_node_is_down() {
-    tell("gate");
+    scenario("gate");
 }
 
 #[test]
 fn a_field_teams_journal_outlives_a_power_cut_and_counts_once() {
-    tell("field");
+    scenario("field");
 }
 
 #[test]
 fn a_city_recognises_another_as_far_as_its_policy_says() {
-    tell("cities");
+    scenario("cities");
 }
 
 #[test]
 fn a_ledger_of_one_disk_goes_on_with_other_nodes() {
-    tell("lost");
+    scenario("lost");
 }
 
 #[test]
 fn nodes_are_replaced_by_newer_ones_and_rules_change_while_documents_are_recorded() {
-    tell("upgrade");
+    scenario("upgrade");
 }

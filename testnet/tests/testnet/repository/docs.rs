@@ -1,59 +1,15 @@
 //! The documents against the repository: paths, links, tags, messages, tests, settings, reasons and
 //! commands that they name are there, what they must list is listed, and programs write where they say.
-#![allow(clippy::unwrap_used)]
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Folders of the repository that documents may name and that hold sources.
-const CRATES: [&str; 15] = [
-    "proto",
-    "ledger",
-    "keys",
-    "storage",
-    "consensus",
-    "sim",
-    "load",
-    "node",
-    "json",
-    "client",
-    "office",
-    "desk",
-    "tools",
-    "testnet",
-    "web",
-];
-const OTHER_FOLDERS: [&str; 5] = ["docs", ".ci", ".cargo", "clients", "packaging"];
+use super::{crates, files, read, root, rust_files};
+
 /// Made on a machine, never committed.
 const MADE: [&str; 3] = ["testnet/data", "testnet/data/", "web/dist"];
 const ENDINGS: [&str; 5] = [".rs", ".proto", ".md", ".toml", ".json"];
-
-fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap()
-}
-
-fn read(path: &str) -> String {
-    fs::read_to_string(root().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
-}
-
-/// All files below `folder` with this ending.
-fn files(folder: &Path, ending: &str) -> Vec<PathBuf> {
-    let mut found = Vec::new();
-    let Ok(entries) = fs::read_dir(folder) else {
-        return found;
-    };
-    for entry in entries {
-        let path = entry.unwrap().path();
-        if path.is_dir() {
-            found.extend(files(&path, ending));
-        } else if path.to_string_lossy().ends_with(ending) {
-            found.push(path);
-        }
-    }
-    found.sort();
-    found
-}
 
 /// Every document, by its path.
 fn documents() -> BTreeMap<String, String> {
@@ -71,10 +27,11 @@ fn documents() -> BTreeMap<String, String> {
 
 /// The text of all sources below the crates' `part`s.
 fn sources(part: &str) -> String {
-    let all = CRATES
-        .iter()
-        .flat_map(|name| files(&root().join(name).join(part), ".rs"));
-    all.map(|path| fs::read_to_string(path).unwrap()).collect()
+    // The fuzzer makes up names and tags.
+    let mut crates = crates();
+    crates.retain(|krate| krate != "testnet/fuzz");
+    let all = crates.iter().flat_map(|krate| rust_files(krate, part));
+    all.map(read).collect()
 }
 
 /// What stands between single backticks, outside of fenced blocks.
@@ -101,8 +58,7 @@ fn names_a_path(token: &str) -> bool {
     };
     token.chars().all(plain)
         && !MADE.contains(&token)
-        && (CRATES.contains(&first)
-            || OTHER_FOLDERS.contains(&first)
+        && (!["", ".", "..", "target"].contains(&first) && root().join(first).is_dir()
             || ENDINGS.iter().any(|ending| token.ends_with(ending)))
 }
 
@@ -317,7 +273,7 @@ fn rows(head: &str) -> Vec<Vec<String>> {
 }
 
 /// `StatusOrder` as `STATUS_ORDER`.
-fn shouted(name: &str) -> String {
+fn upper_snake_case(name: &str) -> String {
     let word = |c: char| match c.is_ascii_uppercase() {
         true => format!("_{c}"),
         false => c.to_ascii_uppercase().to_string(),
@@ -336,7 +292,7 @@ fn every_kind_is_in_the_formats_with_its_subject() {
         let subject = body
             .split_once(", about ")
             .map_or("absent", |(_, field)| field);
-        (shouted(name), subject.to_owned())
+        (upper_snake_case(name), subject.to_owned())
     });
     let stated = rows("| `subject` | kinds |").into_iter().flat_map(|row| {
         let kinds: Vec<String> = row[2].split(", ").map(str::to_owned).collect();
@@ -434,7 +390,7 @@ fn commands_in_the_documents_and_their_flags_exist() {
             .map(|path| fs::read_to_string(path).unwrap())
             .collect()
     };
-    let (cairn, node) = (source("tools"), source("node"));
+    let (cairn, node) = (source("tools/cli"), source("node"));
     // `audit-roster` is the variant `AuditRoster` of a list of subcommands.
     let variant = |word: &str| -> String {
         let parts = word.split('-').filter(|part| !part.is_empty());
@@ -490,14 +446,14 @@ fn operations_list_every_setting_metric_and_reason() {
             "docs/operations.md lacks the {what} {name}"
         );
     };
-    let config = read("node/src/config.rs");
+    let config = read("node/src/config/mod.rs");
     for field in fields_of(&config, "File").union(&fields_of(&config, "FileTiming")) {
         must("setting", field);
     }
     for variable in between(&config, "env = \"", "\"") {
         must("variable", variable);
     }
-    let metrics = read("node/src/metrics.rs");
+    let metrics = read("node/src/monitoring/metrics.rs");
     let names = fields_of(&metrics, "Metrics");
     assert!(names.len() >= 10);
     let gauges = between(&metrics, "gauge(\"", "\"");
@@ -523,18 +479,20 @@ fn operations_list_every_setting_metric_and_reason() {
     for words in rows {
         assert!(sources.contains(words), "no source logs: {words}");
     }
-    let shouted = |t: &&&str| t.len() > 4 && t.chars().all(|c| c.is_ascii_uppercase() || c == '_');
+    let is_reason =
+        |t: &&&str| t.len() > 4 && t.chars().all(|c| c.is_ascii_uppercase() || c == '_');
     let places = [
-        "node/src/grpc/errors.rs",
-        "consensus/src/queue.rs",
-        "ledger/src/admission.rs",
+        "node/src/api/errors.rs",
+        "consensus/src/pending/queue.rs",
+        "consensus/src/pending/rejected.rs",
+        "ledger/src/data/admission/mod.rs",
     ];
     let mut reasons = 0;
     for place in places {
         let source = read(place);
         let source = source.split("#[cfg(test)]").next().unwrap();
         let literals: Vec<&str> = source.split('"').skip(1).step_by(2).collect();
-        for reason in literals.iter().filter(shouted) {
+        for reason in literals.iter().filter(is_reason) {
             reasons += 1;
             must("reason", reason);
         }
@@ -572,7 +530,7 @@ fn emergencies_quote_messages_that_programs_print() {
 /// Else somebody forgets to make visible what a node, a file or the ledger said.
 #[test]
 fn each_program_writes_to_people_in_one_place() {
-    for (program, door) in [("tools/cli/src", "output.rs"), ("node/src", "log.rs")] {
+    for (program, printer) in [("tools/cli/src", "output.rs"), ("node/src", "log/mod.rs")] {
         for path in files(&root().join(program), ".rs") {
             let source = fs::read_to_string(&path).unwrap();
             let source = source.replace("io::stdout().is_terminal()", "");
@@ -581,7 +539,7 @@ fn each_program_writes_to_people_in_one_place() {
             let writes = words.iter().any(|word| source.contains(word));
             assert_eq!(
                 writes,
-                path == root().join(program).join(door),
+                path == root().join(program).join(printer),
                 "{}",
                 path.display()
             );

@@ -1,35 +1,24 @@
-//! Crates and modules stand on one another and never in a circle, so that each can be read with what lies
-//! below it; and what every ledger needs knows nothing of lotteries and codes.
-#![allow(clippy::unwrap_used)]
+//! Crates and modules form layers, without import cycles, so that each can be read with what lies
+//! below it. The ledger's core knows nothing of lotteries and health codes.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
-use std::path::Path;
 
-const CRATES: [&str; 9] = [
-    "ledger",
-    "storage",
-    "consensus",
-    "node",
-    "json",
-    "client",
-    "office",
-    "desk",
-    "tools",
+use super::{crates, read, root, rust_files};
+
+/// The folders of `ledger/src`. Each uses only those before it.
+const LEDGER_LAYERS: [&str; 8] = [
+    "crypto",
+    "encoding",
+    "data",
+    "runtime",
+    "governance",
+    "apps",
+    "engine",
+    "verifier",
 ];
-/// Each could be taken out, with its rows in the table of kinds.
-const APPS: [&str; 4] = ["authors", "code", "evidence", "lottery"];
-/// What knows them: the table, the genesis, and what stands on these.
-const ABOVE: [&str; 8] = [
-    "apply",
-    "equivocation",
-    "foreign",
-    "genesis",
-    "kinds",
-    "pass",
-    "trust",
-    "verify",
-];
+
+/// Modules that are parts of one mechanism, and import each other.
+const KNOWN_CYCLES: [&str; 0] = [];
 
 /// A crate, the crates of this workspace that it may depend on, and those that only its tests may use.
 type MayUse = (
@@ -58,7 +47,7 @@ const MAY_USE: [MayUse; 22] = [
             "proto",
             "storage",
         ],
-        &["sim"],
+        &["sim", "testnet"],
     ),
     ("json", &["ledger", "proto"], &[]),
     ("client", &["json", "ledger", "platform", "proto"], &[]),
@@ -102,6 +91,7 @@ const MAY_USE: [MayUse; 22] = [
             "consensus",
             "keys",
             "ledger",
+            "node",
             "office",
             "proto",
             "sim",
@@ -111,39 +101,34 @@ const MAY_USE: [MayUse; 22] = [
     ),
 ];
 
-type Modules = BTreeMap<String, BTreeSet<String>>;
+/// A module's path in its crate.
+type Module = Vec<String>;
 
-fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap()
-}
-
-/// The modules of a crate's root, each with those that it names.
-fn modules(krate: &str) -> Modules {
-    let mut found = Modules::new();
-    read(&root().join(krate).join("src"), None, &mut found);
-    let known: BTreeSet<String> = found.keys().cloned().collect();
-    for (name, uses) in &mut found {
-        uses.retain(|other| other != name && known.contains(other));
+/// Who imports whom in a crate, without tests: the children of the same parent in which two modules lie.
+fn imports(krate: &str) -> BTreeSet<(Module, Module)> {
+    let src = root().join(krate).join("src");
+    let mut sources = BTreeMap::new();
+    for file in rust_files(krate, "src") {
+        let path = file.strip_prefix(&src).unwrap().with_extension("");
+        let parts = path.iter().map(|part| part.to_str().unwrap().to_owned());
+        let module: Module = parts.filter(|part| part != "mod").collect();
+        let is_skipped = |part: &String| ["tests", "testing", "deprecated"].contains(&&part[..]);
+        if !module.iter().any(is_skipped) {
+            sources.insert(module, without_tests(&read(&file)));
+        }
+    }
+    let mut found = BTreeSet::new();
+    for (module, source) in &sources {
+        for path in used_paths(module, source) {
+            let shared = module.iter().zip(&path).take_while(|(a, b)| a == b).count();
+            if let (Some(from), Some(to)) = (module.get(..=shared), path.get(..=shared))
+                && sources.contains_key(to)
+            {
+                found.insert((from.to_vec(), to.to_vec()));
+            }
+        }
     }
     found
-}
-
-fn read(folder: &Path, module: Option<&str>, found: &mut Modules) {
-    for entry in fs::read_dir(folder).unwrap() {
-        let path = entry.unwrap().path();
-        let name = path.file_stem().unwrap().to_str().unwrap();
-        let of = module.unwrap_or(name);
-        if ["tests", "testing", "vectors", "suite", "lib", "main"].contains(&name) {
-            continue;
-        }
-        if path.is_dir() {
-            read(&path, Some(of), found);
-        } else if path.extension().is_some_and(|ending| ending == "rs") {
-            let source = fs::read_to_string(&path).unwrap();
-            let uses = found.entry(of.to_owned()).or_default();
-            uses.extend(named(&without_tests(&source)));
-        }
-    }
 }
 
 /// The source without the items under `#[cfg(test)]`. In formatted code an item ends with the first line that
@@ -162,37 +147,64 @@ fn without_tests(source: &str) -> String {
     code
 }
 
-/// The modules behind each `crate::`, also those in braces.
-fn named(source: &str) -> Vec<String> {
-    let code: String = source
-        .lines()
-        .filter(|line| !line.trim_start().starts_with("//"))
-        .collect();
-    let ident = |text: &str| -> String {
-        let is_part = |c: &char| c.is_alphanumeric() || *c == '_';
-        text.trim_start().chars().take_while(is_part).collect()
-    };
-    let mut names = Vec::new();
-    for behind in code.split("crate::").skip(1) {
-        let Some(list) = behind.strip_prefix('{') else {
-            names.push(ident(behind));
-            continue;
-        };
-        names.push(ident(list));
-        let mut depth = 1;
-        for (at, c) in list.char_indices() {
-            match c {
-                '{' => depth += 1,
-                '}' => depth -= 1,
-                ',' if depth == 1 => names.push(ident(&list[at + 1..])),
-                _ => {}
-            }
-            if depth == 0 {
-                break;
-            }
-        }
+/// The paths behind `crate::` and `super::` in a module's source, from the crate's root, with braces expanded.
+fn used_paths(module: &[String], source: &str) -> Vec<Module> {
+    let lines = source.lines().map(str::trim);
+    let mut code: String = lines.filter(|line| !line.starts_with("//")).collect();
+    for mark in [
+        "::", "{", "}", ",", ";", "(", ")", "<", ">", "&", "[", "]", "|", "!",
+    ] {
+        code = code.replace(mark, &format!(" {mark} "));
     }
-    names
+    let mut tokens = code.split_whitespace().peekable();
+    let mut paths = Vec::new();
+    while let Some(token) = tokens.next() {
+        let mut path = match token {
+            "crate" => Vec::new(),
+            "super" => module[..module.len() - 1].to_vec(),
+            _ => continue,
+        };
+        // The length of the path before each open brace.
+        let mut braces = Vec::new();
+        let mut previous = token;
+        while let Some(token) =
+            tokens.next_if(|t| !braces.is_empty() || [previous, t].contains(&"::"))
+        {
+            match token {
+                "::" => {}
+                "{" => braces.push(path.len()),
+                "super" => drop(path.pop()),
+                "," | "}" => {
+                    paths.push(path.clone());
+                    path.truncate(*braces.last().unwrap());
+                    if token == "}" {
+                        braces.pop();
+                    }
+                }
+                name => path.push(name.to_owned()),
+            }
+            previous = token;
+        }
+        paths.push(path);
+    }
+    paths
+}
+
+/// The modules that import themselves through others.
+fn in_cycles(imports: &BTreeSet<(Module, Module)>) -> BTreeSet<&Module> {
+    let reaches_itself = |start: &&Module| {
+        let (mut seen, mut next) = (BTreeSet::new(), vec![*start]);
+        while let Some(module) = next.pop() {
+            let used = imports.iter().filter(|(from, _)| from == module);
+            next.extend(used.map(|(_, to)| to).filter(|to| seen.insert(*to)));
+        }
+        seen.contains(start)
+    };
+    imports
+        .iter()
+        .map(|(from, _)| from)
+        .filter(reaches_itself)
+        .collect()
 }
 
 /// The crates of this workspace that a manifest names in its dependencies, and whether only for tests.
@@ -216,11 +228,8 @@ fn dependencies(manifest: &str) -> Vec<(&str, bool)> {
 
 #[test]
 fn a_crate_depends_only_on_those_below_it() {
-    let workspace = fs::read_to_string(root().join("Cargo.toml")).unwrap();
-    let members = workspace.split_once("members = [").unwrap().1;
-    let members = members.split_once(']').unwrap().0.split('"').skip(1);
-    for folder in members.step_by(2) {
-        let manifest = fs::read_to_string(root().join(folder).join("Cargo.toml")).unwrap();
+    for folder in crates() {
+        let manifest = read(format!("{folder}/Cargo.toml"));
         let name = manifest.split_once("name = \"cairn-").unwrap().1;
         let name = name.split_once('"').unwrap().0;
         let row = MAY_USE.iter().find(|row| row.0 == name);
@@ -247,38 +256,55 @@ fn manifests_and_sources_are_read_to_their_end() {
     let source = "use crate::a;\n\n#[cfg(test)]\n#[allow(x)]\nmod tests {\n    use crate::b;\n}\n\n\
                   impl A {\n    #[cfg(test)]\n    const ALL: u8 = crate::c::ALL;\n\n    \
                   fn d() {\n        crate::d::d();\n    }\n}\n";
-    assert_eq!(named(&without_tests(source)), ["a", "d"]);
-}
-
-#[test]
-fn no_modules_stand_in_a_circle() {
-    for krate in CRATES {
-        let mut left = modules(krate);
-        assert!(left.len() > 5, "{krate}");
-        loop {
-            let ground = left.iter().find(|(_, uses)| uses.is_empty());
-            let Some(ground) = ground.map(|(name, _)| name.clone()) else {
-                break;
-            };
-            left.remove(&ground);
-            left.values_mut().for_each(|uses| {
-                uses.remove(&ground);
-            });
-        }
-        assert!(
-            left.is_empty(),
-            "{krate}: in a circle, or above one: {left:#?}"
-        );
+    let paths = |source: &str| -> BTreeSet<String> {
+        let paths = used_paths(&["m".to_owned(), "n".to_owned()], source);
+        paths.iter().map(|path| path.join("/")).collect()
+    };
+    assert_eq!(Vec::from_iter(paths(&without_tests(source))), ["a", "d/d"]);
+    let nested =
+        paths("use crate::{a, b::{c, d::E}};\nuse super::f;\nlet x = super::super::g::h(1);");
+    for path in ["a", "b/c", "b/d/E", "m/f", "g/h"] {
+        assert!(nested.contains(path), "{path}: {nested:?}");
     }
 }
 
 #[test]
-fn what_every_ledger_needs_knows_no_app() {
-    for (name, uses) in modules("ledger") {
-        if APPS.contains(&name.as_str()) || ABOVE.contains(&name.as_str()) {
-            continue;
+fn no_modules_import_each_other_in_a_cycle() {
+    let mut found = BTreeSet::new();
+    for krate in crates() {
+        let name = |module: &Module| format!("{krate}/src/{}", module.join("/"));
+        found.extend(in_cycles(&imports(&krate)).into_iter().map(name));
+    }
+    assert_eq!(found, KNOWN_CYCLES.map(str::to_owned).into());
+}
+
+#[test]
+fn a_layer_of_the_ledger_uses_only_those_below_it() {
+    let layer = |module: &Module| {
+        let position = LEDGER_LAYERS.iter().position(|name| *name == module[0]);
+        position.unwrap_or_else(|| panic!("{module:?} is in no layer"))
+    };
+    let imports = imports("ledger");
+    assert!(imports.len() > 100);
+    for (from, to) in imports.iter().filter(|(from, _)| from != &["lib"]) {
+        assert!(layer(from) >= layer(to), "{from:?} uses {to:?}");
+    }
+    // The paths that lib.rs exports would hide the layer.
+    for file in rust_files("ledger", "src")
+        .iter()
+        .filter(|file| !file.ends_with("lib.rs"))
+    {
+        let source = without_tests(&read(file)).replace("super::", "");
+        for path in used_paths(&["any".to_owned()], &source) {
+            let is_known = |first: &String| {
+                LEDGER_LAYERS.contains(&&first[..])
+                    || ["testing", "tests", "deprecated"].contains(&&first[..])
+            };
+            assert!(
+                path.first().is_none_or(is_known),
+                "{}: import {path:?} through its folder",
+                file.display()
+            );
         }
-        let apps: Vec<&String> = uses.iter().filter(|n| APPS.contains(&n.as_str())).collect();
-        assert!(apps.is_empty(), "{name} knows {apps:?}");
     }
 }

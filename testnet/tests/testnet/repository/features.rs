@@ -1,0 +1,35 @@
+//! `tools/test` reuses the libraries that `testnet/demo` compiled, if both give them the same features.
+
+use std::collections::BTreeSet;
+use std::process::Command;
+
+use super::root;
+
+/// The libraries that cargo compiles for a selection, each with its features.
+fn libraries(selection: &str) -> BTreeSet<String> {
+    let output = Command::new(env!("CARGO"))
+        .args(["tree", "--frozen", "--prefix=none", "--format={p} [{f}]"])
+        .args(selection.split(' '))
+        .current_dir(root())
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{}", crate::printed(&output));
+    let tree = String::from_utf8(output.stdout).unwrap();
+    let lines = tree.lines().map(|line| line.trim_end_matches(" (*)"));
+    lines.map(str::to_owned).collect()
+}
+
+#[test]
+fn the_demo_and_the_tests_compile_libraries_with_the_same_features() {
+    let tests = libraries("--workspace --edges=normal,build,dev");
+    let demo = "--edges=normal,build -p cairn-node -p cairn-tools -p cairn-testnet";
+    for selection in [demo, &format!("{demo} -p cairn-web-bindgen")] {
+        let demo = libraries(selection);
+        assert!(demo.len() > 100);
+        let compiled_twice: Vec<_> = demo.difference(&tests).collect();
+        assert!(
+            compiled_twice.is_empty(),
+            "tests enable more features of {compiled_twice:#?}; add them to testnet/features/Cargo.toml"
+        );
+    }
+}
