@@ -3,6 +3,14 @@
 //!
 //! Rules, hashing and verification are in `ledger`. The feature `grpc` adds tonic's generated
 //! clients and servers.
+//!
+//! | module | contains |
+//! |---|---|
+//! | [`v1`] | the generated messages and services |
+//! | [`schema`] | the fields of each message, for canonical encoding, JSON and forms |
+//! | [`http`] | HTTP addresses of the methods, and their OpenAPI description |
+//! | [`chinese`] | reasons of rejections in Chinese |
+//! | `deprecated` | what only programs of the first release use |
 
 pub mod chinese;
 mod deprecated;
