@@ -1,9 +1,6 @@
-//! A node that is far behind receives a snapshot, and restarting one node after the
-//! other costs no write more than one retry.
+//! A node that is far behind receives a snapshot.
 
 use std::fs;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
 use cairn_proto::v1;
@@ -79,58 +76,4 @@ async fn a_member_behind_the_purge_gets_a_copy_and_serves_answers_that_verify() 
     }
     cluster.caught_up(away, status.height).await;
     cluster.receipt_verifies(away, &first.entry_id).await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_restart_of_each_node_in_turn_costs_no_write_more_than_one_retry() {
-    let mut cluster = formed("").await;
-    cluster.certified(1, cluster.evidence(1)).await;
-    // A client for the whole time, that knows nothing of restarts: at one node after the other, and
-    // once more at the next one if that fails.
-    let stop = Arc::new(AtomicBool::new(false));
-    let written = Arc::new(AtomicU32::new(0));
-    let (client, stopped, count) = (cluster.client(), stop.clone(), written.clone());
-    let writing = tokio::spawn(async move {
-        let (mut retried, mut lost, mut slowest) = (0, Vec::new(), Duration::ZERO);
-        while !stopped.load(Ordering::Relaxed) {
-            let number = 1_000 + count.load(Ordering::Relaxed);
-            let began = Instant::now();
-            let at = u8::try_from(number % 4 + 1).unwrap();
-            let next = at % 4 + 1;
-            let entry = client.evidence(number);
-            if let Err(first) = client.submit(at, entry.clone()).await {
-                retried += 1;
-                if let Err(second) = client.submit(next, entry).await {
-                    lost.push(format!("{number} at {at}: {first}; at {next}: {second}"));
-                }
-            }
-            slowest = slowest.max(began.elapsed());
-            count.fetch_add(1, Ordering::Relaxed);
-        }
-        (retried, lost, slowest)
-    });
-    let mut leaders = 0;
-    // The leader last once more: whoever leads then is stopped too.
-    for turn in 0..6 {
-        let leader = cluster.leader().await;
-        let id = if turn < 4 { turn + 1 } else { leader };
-        leaders += u32::from(id == leader);
-        // The client writes before, and while the node is away and comes back.
-        let before = written.load(Ordering::Relaxed);
-        while written.load(Ordering::Relaxed) == before && !writing.is_finished() {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-        assert_eq!(cluster.terminate(id), Some(0), "{}", cluster.log(id));
-        cluster.start(id);
-        let height = cluster.verified_checkpoint(id % 4 + 1).await.height;
-        cluster.caught_up(id, height).await;
-    }
-    stop.store(true, Ordering::Relaxed);
-    let (retried, lost, slowest) = writing.await.unwrap();
-    let written = written.load(Ordering::Relaxed);
-    println!(
-        "6 restarts ({leaders} of leaders): {written} writes, {retried} retried, slowest {slowest:?}"
-    );
-    assert!(lost.is_empty(), "{lost:?}");
-    assert!(leaders >= 2 && written >= 6);
 }

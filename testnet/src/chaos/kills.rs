@@ -49,7 +49,7 @@ pub async fn storm(
         fault(cluster, &all, rng, &mut done).await?;
         oracle.consistent()?;
         if round % PROGRESS_EVERY == 0 {
-            progress(cluster, oracle).await?;
+            wait_for_progress(cluster, oracle).await?;
         }
         if done.kills / 25 > reported {
             reported = done.kills / 25;
@@ -60,7 +60,7 @@ pub async fn storm(
             );
         }
     }
-    progress(cluster, oracle).await?;
+    wait_for_progress(cluster, oracle).await?;
     Ok(done)
 }
 
@@ -115,7 +115,7 @@ async fn fault(
 }
 
 /// Waits until something is certified that was not before.
-async fn progress(cluster: &mut Cluster, oracle: &Oracle) -> anyhow::Result<()> {
+pub async fn wait_for_progress(cluster: &mut Cluster, oracle: &Oracle) -> anyhow::Result<()> {
     let (began, before) = (Instant::now(), oracle.last_certified());
     while oracle.last_certified() == before {
         if let Some(exits) = cluster.describe_exits() {

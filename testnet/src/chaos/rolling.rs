@@ -11,12 +11,16 @@ use anyhow::{bail, ensure};
 use cairn_proto::v1;
 use tokio::task::JoinSet;
 
+use super::kills::wait_for_progress;
 use super::times::median_and_worst;
 use crate::harness::cluster::Cluster;
 use crate::steps::{count, thousands};
 use crate::workload::client::Client;
 use crate::workload::oracle::Oracle;
 use crate::workload::rng::Rng;
+
+/// Restarts of whoever leads, after the rounds: leadership may have moved away before its turn.
+const LEADER_RESTARTS: u32 = 2;
 
 /// What one client saw.
 #[derive(Debug, Default)]
@@ -45,23 +49,18 @@ pub async fn run(
         let (oracle, stop) = (oracle.clone(), stop.clone());
         clients.spawn(write(client.clone(), all.clone(), oracle, rng.fork(), stop));
     }
-    let (mut restarts, mut leaders, mut stops) = (0, 0, Vec::new());
+    let (mut leaders, mut stops) = (0, Vec::new());
     for round in 0..rounds {
         for &id in &all {
             leaders += u64::from(cluster.leader().await? == id);
-            let began = Instant::now();
-            let code = cluster.stop(id).await?;
-            ensure!(
-                code == Some(0),
-                "node {id} ended with {code:?} after SIGTERM"
-            );
-            stops.push(began.elapsed());
-            cluster.start(id).await?;
-            cluster.node_caught_up(id, oracle.height()).await?;
-            restarts += 1;
+            stops.push(restart(cluster, oracle, id).await?);
         }
-        oracle.consistent()?;
         eprintln!("  {} of {rounds} rounds", round + 1);
+    }
+    for _ in 0..LEADER_RESTARTS {
+        let leader = cluster.leader().await?;
+        stops.push(restart(cluster, oracle, leader).await?);
+        leaders += 1;
     }
     stop.store(true, Ordering::Relaxed);
     let mut stats = Stats::default();
@@ -75,7 +74,7 @@ pub async fn run(
     println!(
         "{}, {leaders} of leaders: {} certified writes, {} retried once, {} failed twice; \
          median {:.3} s, slowest {:.2} s; slowest stop {:.2} s",
-        count(restarts, "restart", "restarts"),
+        count(stops.len() as u64, "restart", "restarts"),
         thousands(stats.times.len() as u64),
         thousands(stats.retried),
         stats.lost.len(),
@@ -87,6 +86,22 @@ pub async fn run(
         Some(first) => bail!("a write needed more than one retry: {first}"),
         None => Ok(()),
     }
+}
+
+/// Stops and starts a node, once the clients have written something new; how long the stop took.
+async fn restart(cluster: &mut Cluster, oracle: &Oracle, id: u64) -> anyhow::Result<Duration> {
+    wait_for_progress(cluster, oracle).await?;
+    let began = Instant::now();
+    let code = cluster.stop(id).await?;
+    ensure!(
+        code == Some(0),
+        "node {id} ended with {code:?} after SIGTERM"
+    );
+    let took = began.elapsed();
+    cluster.start(id).await?;
+    cluster.node_caught_up(id, oracle.height()).await?;
+    oracle.consistent()?;
+    Ok(took)
 }
 
 async fn write(
