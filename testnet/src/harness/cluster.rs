@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::policy;
+use cairn_proto::v1;
 use rustix::process::Signal;
 use tokio::time::sleep;
 
@@ -168,10 +169,15 @@ impl Cluster {
         found.with_context(|| format!("no node {raft_id}"))
     }
 
-    /// Whether nothing is certified while any one member of the genesis is down.
-    pub(crate) fn needs_all(&self) -> anyhow::Result<bool> {
+    /// The members and the policy of the genesis.
+    pub(crate) fn genesis_members(&self) -> anyhow::Result<v1::MemberSet> {
         let genesis = fs::read(self.layout.genesis()).context("the genesis")?;
-        let members = Chain::from_bytes(&genesis)?.members;
+        Ok(Chain::from_bytes(&genesis)?.members)
+    }
+
+    /// Whether, by the genesis, nothing is certified while any one member is down.
+    pub(crate) fn needs_all(&self) -> anyhow::Result<bool> {
+        let members = self.genesis_members()?;
         let all: Vec<_> = members.members.iter().collect();
         Ok(all.iter().any(|absent| {
             let others = all.iter().filter(|m| m.raft_id != absent.raft_id);

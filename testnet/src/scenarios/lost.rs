@@ -1,13 +1,16 @@
 //! All disks but one are lost, so the ledger cannot certify anything. A restart signed with the
-//! governance keys continues it on new nodes, from the survivor's data.
+//! governance keys continues it on new nodes, from the survivor's data. An entry that was committed but
+//! not certified is saved from the survivor, and submitted again.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, ensure};
+use cairn_ledger::{entry, hash};
+use serde_json::Value;
 
-use crate::harness::cairn::{Field, args};
+use crate::harness::cairn::{Cairn, Field, args};
 use crate::harness::cluster::{self, Cluster};
 use crate::harness::keys::{self, Purpose};
 use crate::harness::layout::Layout;
@@ -17,56 +20,105 @@ use crate::harness::programs::Programs;
 use crate::scene::Scene;
 use crate::steps::count;
 
+/// The draft of the restart.
+struct Restart {
+    /// With the signatures of two offices, which are too few.
+    incomplete: PathBuf,
+    signed: PathBuf,
+}
+
 /// In the end `cluster` is that of the new nodes.
 pub async fn run(
     scene: &mut Scene,
     cluster: &mut Cluster,
     programs: &Programs,
 ) -> anyhow::Result<()> {
+    let threshold = require_all_members(scene, cluster).await?;
     let began = Instant::now();
     let before = record(scene, "minutes-1.txt").await?;
     let proof = scene.layout.proof("before.proof");
     let get = args!["proof", "get", "entry", before, "--out", proof];
     scene.cairn.run(get).await?;
-    scene
-        .steps
-        .done_since("recorded", "a document, with a proof of it", began);
+    let what = "a document, with a proof of it";
+    scene.steps.done_since("recorded", what, began);
 
-    // One node is whole, and answers; the others' folders are gone.
     let survivor = scene.plan.nodes[0].raft_id;
-    let began = Instant::now();
-    for node in &scene.plan.nodes[1..] {
-        cluster.kill(node.raft_id)?;
-        fs::remove_dir_all(scene.layout.node_data(node.raft_id))?;
-    }
-    let gone = count(scene.plan.nodes.len() as u64 - 1, "disk is", "disks are");
-    let what = format!("{gone} gone; node {survivor} still answers");
-    scene.steps.done_since("lost", what, began);
+    let uncertified = lose_disks(scene, cluster).await?;
 
     let decided = Instant::now();
     let new = prepare_new_nodes(scene, programs).await?;
-    let (layout, plan) = (new.layout(), &new.plan);
-    let restart = sign_restart(scene, layout, plan, survivor).await?;
+    let restart = sign_restart(scene, &new, threshold).await?;
     let began = Instant::now();
-    cluster.stop(survivor).await?;
-    let place = layout.root().join("backup");
+    let code = cluster.stop(survivor).await?;
+    ensure!(code == Some(0), "node {survivor} ended with {code:?}");
+    let saved = save_uncertified(cluster, survivor, new.layout(), &uncertified).await?;
+    let place = new.layout().root().join("backup");
     fs::create_dir(&place)?;
-    let left = layout.root().join("left");
-    cluster
-        .run_ok(survivor, "uncertified", &args!["--out", left])
-        .await?;
     cluster
         .run_ok(survivor, "backup", &args!["--to", place])
         .await?;
-    for id in new.ids() {
-        new.run_ok(id, "restore", &args!["--from", place, "--restart", restart])
-            .await?;
-    }
-    let what = format!("checked and taken up by {} nodes", plan.nodes.len());
+    restore(&new, &place, &restart).await?;
+    let what = format!("checked and taken up by {} nodes", new.plan.nodes.len());
     scene.steps.done_since("backup", what, began);
 
     *cluster = new;
-    check_new_cluster(scene, cluster, (&before, &proof), decided).await
+    check_new_cluster(scene, cluster, (&before, &proof), &saved, decided).await?;
+    kill_leader(scene, cluster).await
+}
+
+/// Changes the policy so that a certificate needs every member: without one, the others then commit
+/// entries and cannot certify them. Returns the threshold from before.
+async fn require_all_members(scene: &mut Scene, cluster: &Cluster) -> anyhow::Result<u32> {
+    let began = Instant::now();
+    let policy = cluster.genesis_members()?.policy;
+    let threshold = policy.context("the genesis has no policy")?.threshold;
+    if cluster.needs_all()? {
+        return Ok(threshold);
+    }
+    let (first, others) = scene.plan.nodes.split_first().context("no members")?;
+    let members = scene.plan.nodes.len();
+    let plan = scene.document("policy.toml", &format!("[policy]\nthreshold = {members}\n"))?;
+    let (key, draft) = (
+        scene.layout.author_key(first.raft_id),
+        plan.with_extension("draft"),
+    );
+    let propose = args![
+        "member", "propose", "--plan", plan, "--key", key, "--out", draft
+    ];
+    scene.cairn.run(propose).await?;
+    scene.sign_and_submit(&draft, others).await?;
+    let what = format!("a certificate needs all {members} members");
+    scene.steps.done_since("policy changed", what, began);
+    Ok(threshold)
+}
+
+/// All nodes but the first lose their data. After the first loss one more entry is committed; its draft.
+async fn lose_disks(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<PathBuf> {
+    let began = Instant::now();
+    let (survivor, others) = scene.plan.nodes.split_first().context("no members")?;
+    let hash = hash::plain(b"What was decided last");
+    let form = format!("entry = \"evidence\"\nhash = \"{hash}\"\nmedia_type = \"text/plain\"\n");
+    let draft = scene.draft("uncertified", &form, survivor).await?;
+    for (index, node) in others.iter().enumerate() {
+        cluster.kill(node.raft_id)?;
+        fs::remove_dir_all(scene.layout.node_data(node.raft_id))?;
+        if index == 0 {
+            let submit = args!["entry", "submit", draft, "--wait", "committed"];
+            let status = only(scene, survivor).run(submit).await?;
+            Field(&status, "state").is("committed")?;
+        }
+    }
+    let gone = count(others.len() as u64, "disk is", "disks are");
+    let id = survivor.raft_id;
+    let what = format!("{gone} gone; node {id} still answers; one entry is not certified");
+    scene.steps.done_since("lost", what, began);
+    Ok(draft)
+}
+
+/// The command `cairn`, asking this node only.
+fn only(scene: &Scene, node: &NodePlan) -> Cairn {
+    let url = format!("http://{}", node.ports.grpc);
+    scene.offline.online(&[url], &scene.plan.chain_id)
 }
 
 /// Records a document; the entry's id.
@@ -145,47 +197,93 @@ async fn prepare_new_nodes(scene: &mut Scene, programs: &Programs) -> anyhow::Re
     Cluster::new(&layout, &programs.node, plan, Some(ports))
 }
 
-fn card_of(layout: &Layout, node: &NodePlan) -> std::path::PathBuf {
+fn card_of(layout: &Layout, node: &NodePlan) -> PathBuf {
     layout.node(node.raft_id).join("card")
 }
 
 /// The restart that all offices sign.
-async fn sign_restart(
-    scene: &mut Scene,
-    layout: &Layout,
-    plan: &ClusterPlan,
-    survivor: u64,
-) -> anyhow::Result<std::path::PathBuf> {
+async fn sign_restart(scene: &mut Scene, new: &Cluster, threshold: u32) -> anyhow::Result<Restart> {
     let began = Instant::now();
-    let restart = layout.root().join("restart.draft");
-    let mut recover = args!["member", "recover"];
-    for new in &plan.nodes {
-        recover.extend(args!["--card", card_of(layout, new)]);
+    let (survivor, others) = scene.plan.nodes.split_first().context("no members")?;
+    let [incomplete, signed] =
+        ["incomplete.draft", "restart.draft"].map(|name| new.layout().root().join(name));
+    let mut recover = args!["member", "recover", "--threshold", threshold.to_string()];
+    for node in &new.plan.nodes {
+        recover.extend(args!["--card", card_of(new.layout(), node)]);
     }
-    let first = scene.layout.author_key(survivor);
-    recover.extend(args!["--key", first, "--out", restart]);
-    let node = &scene.plan.nodes[0];
-    let url = [format!("http://{}", node.ports.grpc)];
-    let asks = scene.offline.online(&url, &scene.plan.chain_id);
-    asks.run(recover).await?;
-    for other in &scene.plan.nodes[1..] {
+    let key = scene.layout.author_key(survivor.raft_id);
+    recover.extend(args!["--key", key, "--out", signed]);
+    let cairn = only(scene, survivor);
+    cairn.run(recover).await?;
+    for (index, other) in others.iter().enumerate() {
         let key = scene.layout.author_key(other.raft_id);
-        let sign = args!["entry", "sign", restart, "--key", key, "--yes"];
-        asks.run(sign).await?;
+        cairn
+            .run(args!["entry", "sign", signed, "--key", key, "--yes"])
+            .await?;
+        if index == 0 {
+            fs::copy(&signed, &incomplete)?;
+        }
     }
-    let what = format!(
-        "by {} offices, from the survivor's newest block",
-        plan.nodes.len()
-    );
+    let offices = scene.plan.nodes.len();
+    let what = format!("by {offices} offices, from the survivor's newest block");
     scene.steps.done_since("restart signed", what, began);
-    Ok(restart)
+    Ok(Restart { incomplete, signed })
 }
 
-/// The new nodes certify, prove what was recorded before, and the proof from before holds.
+/// The survivor must name the entry in `draft` as the only uncertified one. Returns its copy.
+async fn save_uncertified(
+    cluster: &Cluster,
+    survivor: u64,
+    layout: &Layout,
+    draft: &Path,
+) -> anyhow::Result<PathBuf> {
+    let folder = layout.root().join("left");
+    let output = cluster
+        .run_ok(survivor, "uncertified", &args!["--out", folder])
+        .await?;
+    let is_listed = output.contains("1 entries above") && output.contains("evidence");
+    ensure!(
+        is_listed && fs::read_dir(&folder)?.count() == 1,
+        "expected one document: {output}"
+    );
+    let saved = folder.join("0001.draft");
+    let read = |path: &Path| anyhow::Ok(entry::read_draft(&fs::read(path)?)?);
+    ensure!(
+        read(&saved)? == read(draft)?,
+        "another entry was saved: {output}"
+    );
+    Ok(saved)
+}
+
+/// The new nodes take up the backup in `place`, but not with too few signatures.
+async fn restore(new: &Cluster, place: &Path, restart: &Restart) -> anyhow::Result<()> {
+    let with = |draft: &Path| args!["--from", place, "--restart", draft];
+    let first = new.plan.nodes[0].raft_id;
+    let rejected = new
+        .run(first, "restore", &with(&restart.incomplete))
+        .await?;
+    let ledger = new.layout().node_data(first).join("ledger");
+    ensure!(
+        !rejected.status.success() && !ledger.exists(),
+        "two offices restarted the ledger"
+    );
+    for id in new.ids() {
+        let output = new.run_ok(id, "restore", &with(&restart.signed)).await?;
+        let next = "next, as all who go on do: cairn-node run";
+        ensure!(
+            output.contains(next),
+            "the next step is not named: {output}"
+        );
+    }
+    Ok(())
+}
+
+/// The new nodes certify, each proves what was recorded before, and the proof from before holds.
 async fn check_new_cluster(
     scene: &mut Scene,
     new: &mut Cluster,
     (before, proof): (&str, &Path),
+    saved: &Path,
     decided: Instant,
 ) -> anyhow::Result<()> {
     let began = Instant::now();
@@ -200,20 +298,64 @@ async fn check_new_cluster(
     scene.steps.done_since("the ledger goes on", what, began);
 
     let began = Instant::now();
-    let chain_id = &new.plan.chain_id;
-    let verify = args!["proof", "verify", proof, "--chain-id", chain_id];
-    scene.offline.run(verify).await?;
-    for (id, file) in [(before, "again.proof"), (&after[..], "after.proof")] {
-        let out = scene.layout.proof(file);
-        scene
-            .cairn
-            .run(args!["proof", "get", "entry", id, "--out", out])
-            .await?;
-        let verify = args!["proof", "verify", out, "--chain-id", chain_id];
-        scene.offline.run(verify).await?;
+    let newest = scene.cairn.run(args!["entry", "get", after]).await?;
+    let again = scene.cairn.run(args!["entry", "submit", saved]).await?;
+    Field(&again, "state").is("certified")?;
+    let height = Field(&again, "height").number()?;
+    ensure!(
+        height > Field(&newest, "height").number()?,
+        "the uncertified entry was kept"
+    );
+    let what = "the entry that was not certified";
+    scene.steps.done_since("submitted again", what, began);
+
+    let began = Instant::now();
+    let verify = |proof: &Path| args!["proof", "verify", proof, "--chain-id", scene.plan.chain_id];
+    scene.offline.run(verify(proof)).await?;
+    new.caught_up(height).await?;
+    let again = Field(&again, "entry_id").text()?;
+    for node in &new.plan.nodes {
+        let cairn = only(scene, node);
+        for (id, file) in [
+            (before, "again.proof"),
+            (&after, "after.proof"),
+            (&again, "saved.proof"),
+        ] {
+            let out = scene.layout.proof(file);
+            let _ = fs::remove_file(&out);
+            cairn
+                .run(args!["proof", "get", "entry", id, "--out", out])
+                .await?;
+            scene.offline.run(verify(&out)).await?;
+        }
     }
+    // Verifies that each listed entry is in the log.
+    let listed = scene.cairn.rows(args!["entry", "list"]).await?;
+    let is_at = |(entry, leaf): (&Value, u64)| entry["leaf_index"] == leaf;
+    let is_whole = listed.last().is_some_and(|last| last["entry_id"] == again);
+    ensure!(
+        is_whole && listed.iter().zip(0..).all(is_at),
+        "the log is listed as {listed:?}"
+    );
     scene.cairn.run(args!["audit", "replay"]).await?;
-    let what = "the old proof, new ones of both documents, and the whole chain again";
+    let what = "the old proof, new ones from each node, and the whole chain again";
     scene.steps.done_since("verified", what, began);
+    Ok(())
+}
+
+/// The new cluster survives the loss of its leader, which comes back like any other node.
+async fn kill_leader(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()> {
+    let began = Instant::now();
+    let leader = cluster.leader().await?;
+    cluster.kill(leader)?;
+    if !cluster.needs_all()? {
+        record(scene, "minutes-3.txt").await?;
+    }
+    cluster.start(leader).await?;
+    let last = record(scene, "minutes-4.txt").await?;
+    let last = scene.cairn.run(args!["entry", "get", last]).await?;
+    cluster.caught_up(Field(&last, "height").number()?).await?;
+    let what = format!("node {leader} was started again, and has caught up");
+    scene.steps.done_since("new leader killed", what, began);
     Ok(())
 }

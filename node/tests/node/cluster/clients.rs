@@ -145,18 +145,6 @@ impl Cluster {
         submit_entry(&mut self.ledger(id).await, &entry, v1::WaitFor::Certified).await
     }
 
-    /// Submits until the entry is committed; no certificate is waited for.
-    pub async fn committed(&self, id: u8, entry: v1::SignedEntry) -> v1::EntryStatus {
-        let began = Instant::now();
-        loop {
-            let mut ledger = self.ledger(id).await;
-            match submit_entry(&mut ledger, &entry, v1::WaitFor::Committed).await {
-                Ok(status) if status.height > 0 => return status,
-                answer => assert!(began.elapsed() < TIMEOUT, "{answer:?}"),
-            }
-        }
-    }
-
     /// Submits until the entry is certified; an election may be under way.
     pub async fn certified(&self, id: u8, entry: v1::SignedEntry) -> v1::EntryStatus {
         let began = Instant::now();

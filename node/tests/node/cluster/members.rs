@@ -46,37 +46,6 @@ impl Cluster {
         self.compose(kind, shown, &[], &body, &keys)
     }
 
-    /// Those who go on for institutions 1 to 4, each with a new node, and the restart that these offices sign:
-    /// behind the newest certified block of a backup with this certificate.
-    pub fn restart(&mut self, base: &v1::Checkpoint, signers: &[u8]) -> v1::SignedEntry {
-        let mut next = self.next_members();
-        next.policy.as_mut().unwrap().threshold = 3;
-        next.members = (1..=4)
-            .map(|institution| v1::Member {
-                raft_id: self.nodes.len() as u64 + 1,
-                institution: member(institution).institution,
-                role: member(institution).role,
-                office_key: member(institution).office_key,
-                ..self.newcomer()
-            })
-            .collect();
-        for node in &self.nodes[self.nodes.len() - 4..] {
-            let text = fs::read_to_string(&node.config).unwrap();
-            fs::write(&node.config, text.replace(JOINING, "")).unwrap();
-        }
-        let header: v1::Header = canonical::decode(&base.header).unwrap();
-        let body = v1::MembershipRestart {
-            base_hash: checkpoint::header_hash(&base.header).to_bytes(),
-            next_members: Some(next),
-            restarted_at_ms: now_ms(),
-            base_height: header.height,
-            base_timestamp_ms: header.timestamp_ms,
-        };
-        let keys: Vec<SigningKey> = signers.iter().map(|id| office(*id)).collect();
-        let (kind, shown) = (v1::EntryKind::MembershipRestart, v1::Visibility::Public);
-        self.compose(kind, shown, &[], &body, &keys)
-    }
-
     /// Follows the changes of members, as any client does.
     pub async fn follow(&self, id: u8, epoch: u64) {
         let began = Instant::now();
