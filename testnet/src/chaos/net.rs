@@ -51,7 +51,14 @@ pub struct Losses {
 
 /// Fails, and says what to do, where namespaces cannot be used.
 pub fn available() -> anyhow::Result<()> {
-    needs("--cuts", &[("ip", "iproute2"), ("nft", "nftables")])
+    needs(
+        "--cuts",
+        &[
+            ("ip", "iproute2"),
+            ("nft", "nftables"),
+            ("nsenter", "util-linux"),
+        ],
+    )
 }
 
 /// Fails, and says what to do, without root or one of these programs.
@@ -84,28 +91,23 @@ impl Net {
         let net = Net { ids: ids.to_vec() };
         let hub = hub();
         ip(&["netns", "add", &hub]).context(NO_NAMESPACES)?;
-        ip(&["-n", &hub, "link", "set", "lo", "up"])?;
+        ip_in(&hub, &["link", "set", "lo", "up"])?;
         let bridge = ["link", "add", "bridge0", "type", "bridge"];
-        ip(&[["-n", &hub].as_slice(), &bridge].concat()).context(NO_NAMESPACES)?;
+        ip_in(&hub, &bridge).context(NO_NAMESPACES)?;
         let at = format!("{}/24", address(HUB.into()));
-        ip(&["-n", &hub, "address", "add", &at, "dev", "bridge0"])?;
-        ip(&["-n", &hub, "link", "set", "bridge0", "up"])?;
+        ip_in(&hub, &["address", "add", &at, "dev", "bridge0"])?;
+        ip_in(&hub, &["link", "set", "bridge0", "up"])?;
         for &id in ids {
             let (own, port) = (name(id), format!("node{id}"));
             let at = format!("{}/24", address(id));
             ip(&["netns", "add", &own])?;
-            ip(&["-n", &own, "link", "set", "lo", "up"])?;
+            ip_in(&own, &["link", "set", "lo", "up"])?;
             // Both ends are made where they stay.
             let pair = ["link", "add", "eth0", "type", "veth", "peer", "name"];
-            let pair: Vec<&str> = ["-n", &own]
-                .into_iter()
-                .chain(pair)
-                .chain([port.as_str(), "netns", &hub])
-                .collect();
-            ip(&pair)?;
-            ip(&["-n", &own, "address", "add", &at, "dev", "eth0"])?;
-            ip(&["-n", &own, "link", "set", "eth0", "up"])?;
-            ip(&["-n", &hub, "link", "set", &port, "master", "bridge0", "up"])?;
+            ip_in(&own, &[&pair[..], &[&port, "netns", &hub]].concat())?;
+            ip_in(&own, &["address", "add", &at, "dev", "eth0"])?;
+            ip_in(&own, &["link", "set", "eth0", "up"])?;
+            ip_in(&hub, &["link", "set", &port, "master", "bridge0", "up"])?;
         }
         net.lose(&[])?;
         let hub =
@@ -135,9 +137,9 @@ impl Net {
         address(HUB.into())
     }
 
-    /// The words that run a program in a node's namespace.
+    /// The command that runs a program in a node's namespace.
     pub fn wrapper(id: u64) -> Vec<String> {
-        ["ip", "netns", "exec", &name(id)].map(str::to_owned).into()
+        vec!["nsenter".to_owned(), net_flag(&name(id))]
     }
 
     /// From now on these packets are lost, and no others.
@@ -145,7 +147,7 @@ impl Net {
         for &id in &self.ids {
             let found = losses.iter().find(|(node, _)| *node == id);
             let losses = found.map(|(_, losses)| losses.clone()).unwrap_or_default();
-            nft(id, &losses.rules())?;
+            run_in(&name(id), "nft", &["-f", "-"], &losses.rules())?;
         }
         Ok(())
     }
@@ -154,10 +156,9 @@ impl Net {
     pub fn delay(&self, millis: u64, jitter: u64) -> anyhow::Result<bool> {
         let (millis, jitter) = (format!("{millis}ms"), format!("{jitter}ms"));
         for &id in &self.ids {
-            let own = name(id);
-            let args = ["-n", &own, "qdisc", "replace", "dev", "eth0", "root"];
+            let args = ["qdisc", "replace", "dev", "eth0", "root"];
             let delay = ["netem", "delay", &millis, &jitter];
-            match run("tc", &[args.as_slice(), &delay].concat(), "") {
+            match run_in(&name(id), "tc", &[args.as_slice(), &delay].concat(), "") {
                 Err(error) if format!("{error:#}").contains("qdisc kind is unknown") => {
                     return Ok(false);
                 }
@@ -242,7 +243,12 @@ pub fn sweep() -> anyhow::Result<()> {
         let program = fs::read_to_string(format!("/proc/{pid}/comm")).unwrap_or_default();
         if program.trim_end() != "cairn-testnet" {
             eprintln!("removing {name}, which a killed run left behind");
-            remove(name)?;
+            // Another run may be removing it, too.
+            if let Err(error) = remove(name)
+                && Path::new(NETNS_FOLDER).join(name).exists()
+            {
+                return Err(error);
+            }
         }
     }
     Ok(())
@@ -266,12 +272,26 @@ fn ip(args: &[&str]) -> anyhow::Result<()> {
     run("ip", args, "")
 }
 
-fn nft(id: u64, rules: &str) -> anyhow::Result<()> {
-    let own = name(id);
-    run("ip", &["netns", "exec", &own, "nft", "-f", "-"], rules)
+fn ip_in(namespace: &str, args: &[&str]) -> anyhow::Result<()> {
+    run_in(namespace, "ip", args, "")
 }
 
-/// Runs a program of the system; its error says what it said.
+fn run_in(namespace: &str, program: &str, args: &[&str], input: &str) -> anyhow::Result<()> {
+    let flag = net_flag(namespace);
+    run(
+        "nsenter",
+        &[&[flag.as_str(), program], args].concat(),
+        input,
+    )
+}
+
+/// The flag with which `nsenter` enters a namespace. `ip netns exec` and `ip -n` would also copy all
+/// mounts, and so keep the disks of another run's `--full-disk` mounted while it resizes them.
+fn net_flag(namespace: &str) -> String {
+    format!("--net={NETNS_FOLDER}/{namespace}")
+}
+
+/// Runs a program of the system; an error has its stderr.
 pub fn run(program: &str, args: &[&str], input: &str) -> anyhow::Result<()> {
     let shown = || format!("{program} {}", args.join(" "));
     let mut child = Command::new(program)

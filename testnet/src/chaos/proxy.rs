@@ -29,10 +29,16 @@ pub struct Proxies {
 }
 
 impl Proxies {
-    /// Listens at `at` for connections that belong to `to`.
-    pub async fn line(&mut self, at: SocketAddr, to: SocketAddr, rng: Rng) -> anyhow::Result<()> {
+    /// Listens at `at` for connections that belong to `to`. Returns the address that it got.
+    pub async fn line(
+        &mut self,
+        at: SocketAddr,
+        to: SocketAddr,
+        rng: Rng,
+    ) -> anyhow::Result<SocketAddr> {
         let listener = TcpListener::bind(at).await;
         let listener = listener.with_context(|| format!("the proxy at {at}"))?;
+        let address = listener.local_addr()?;
         let (millis, jitter) = (self.millis.clone(), self.jitter.clone());
         self.lines.spawn(async move {
             let mut connections = JoinSet::new();
@@ -55,7 +61,7 @@ impl Proxies {
                 });
             }
         });
-        Ok(())
+        Ok(address)
     }
 
     /// How long every chunk is under way from now on.
@@ -120,12 +126,10 @@ mod tests {
     #[tokio::test]
     async fn a_slow_line_keeps_order_and_takes_its_time() {
         let far = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let free = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let at = free.local_addr().unwrap();
-        drop(free);
+        let any_port = "127.0.0.1:0".parse().unwrap();
         let mut proxies = Proxies::default();
         let to = far.local_addr().unwrap();
-        proxies.line(at, to, Rng::new(1)).await.unwrap();
+        let at = proxies.line(any_port, to, Rng::new(1)).await.unwrap();
         proxies.delay(60, 20);
         let mut near = TcpStream::connect(at).await.unwrap();
         let began = Instant::now();
