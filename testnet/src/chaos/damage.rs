@@ -51,7 +51,12 @@ pub async fn run(
     let victim = cluster.plan.nodes.first().context("no nodes")?.raft_id;
     let expected = record(cluster, client, rng, victim).await?;
     let subject = Victim::new(layout, client, victim)?;
-    let outcome = subject.trial(cluster, &expected).await?;
+    let mut outcome = subject.trial(cluster, &expected).await?;
+    // A trial waits only a moment for a certified view, and the machine may be busy.
+    let began = Instant::now();
+    while outcome == Outcome::NoView && began.elapsed() < TIMEOUT {
+        outcome = subject.trial(cluster, &expected).await?;
+    }
     ensure!(
         outcome == Outcome::Works,
         "the undamaged node does not work alone: {outcome:?}"

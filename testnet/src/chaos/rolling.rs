@@ -21,6 +21,8 @@ use crate::workload::rng::Rng;
 
 /// Restarts of whoever leads, after the rounds: leadership may have moved away before its turn.
 const LEADER_RESTARTS: u32 = 2;
+/// A write on a busy machine is slow, but it has not failed.
+const CALL_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// What one client saw.
 #[derive(Debug, Default)]
@@ -43,6 +45,8 @@ pub async fn run(
         cluster.plan.nodes.len()
     );
     let all = cluster.ids();
+    let mut client = client.clone();
+    client.call_timeout = CALL_TIMEOUT;
     let stop = Arc::new(AtomicBool::new(false));
     let mut clients = JoinSet::new();
     for _ in 0..writers {

@@ -7,7 +7,7 @@ use anyhow::{Context as _, bail};
 use tokio::time::sleep;
 
 use crate::harness::cairn::{Cairn, Field, args};
-use crate::harness::clock::now_s;
+use crate::harness::clock::{now_s, rfc3339};
 use crate::harness::genesis::REGION;
 use crate::scene::code_files;
 use crate::scene::health_codes::Order;
@@ -19,8 +19,6 @@ pub const DISTRICT: usize = 100_000;
 /// People who miss the second day.
 const MISSED: usize = 1_000;
 const MINUTES_OF_A_DAY: u64 = 1_440;
-/// The first day's check-ins take less.
-const FIRST_DAY: u64 = 45;
 
 pub async fn run(scene: &mut Scene, codes: u64) -> anyhow::Result<()> {
     let issued = scene.issue("codes.csv", usize::try_from(codes)?).await?;
@@ -53,8 +51,11 @@ pub async fn run(scene: &mut Scene, codes: u64) -> anyhow::Result<()> {
         .ordered("the district", &Order::of("yellow", file.clone()))
         .await?;
 
-    // The region's midnight is at the next full minute that leaves time for the first day.
-    let midnight = (now_s()? + FIRST_DAY).div_ceil(60) * 60;
+    // The station sees everybody right after the order, and may record that later. The region's
+    // midnight is at the next full minute.
+    let first_day = now_s()? + 1;
+    sleep(Duration::from_secs(1)).await;
+    let midnight = (first_day / 60 + 1) * 60;
     let minute = midnight / 60 % MINUTES_OF_A_DAY;
     let offset = (MINUTES_OF_A_DAY - minute) % MINUTES_OF_A_DAY;
     let station = scene.public("station").await?;
@@ -65,25 +66,22 @@ pub async fn run(scene: &mut Scene, codes: u64) -> anyhow::Result<()> {
     );
     scene.granted("rule", &rule).await?;
 
-    let first = check_in(scene, "the first day", &file).await?;
+    let first = check_in(scene, "the first day", &file, Some(first_day)).await?;
     if first != (DISTRICT as u64, 0) {
         bail!("{first:?} counted and released on the first day");
     }
-    if now_s()? >= midnight {
-        bail!("the first day's check-ins took beyond the region's midnight: a machine too slow");
-    }
     // Twice on a day counts once.
-    let again = check_in(scene, "and once more", &stays).await?;
+    let again = check_in(scene, "and once more", &stays, Some(first_day)).await?;
     if again != (0, 0) {
         bail!("{again:?} counted and released by a second check-in on one day");
     }
     scene.shows(&all[0], "yellow").await?;
     let began = Instant::now();
     scene.steps.start("until the region's midnight");
-    sleep(Duration::from_secs(midnight.saturating_sub(now_s()?) + 1)).await;
+    sleep(Duration::from_secs((midnight + 1).saturating_sub(now_s()?))).await;
     let what = "the region's day ends at a full minute, by its rule";
     scene.steps.done_since("midnight", what, began);
-    let second = check_in(scene, "the second day", &comes).await?;
+    let second = check_in(scene, "the second day", &comes, None).await?;
     let released = (DISTRICT - MISSED) as u64;
     if second != (released, released) {
         bail!("{second:?} counted and released on the second day");
@@ -114,14 +112,15 @@ pub async fn run(scene: &mut Scene, codes: u64) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The station sees the holders of all codes in a file: how many counted, and were released.
+/// The station sees the holders of all codes in a file, by default now: how many counted, and were released.
 async fn check_in(
     scene: &mut Scene,
     title: &str,
     from: &std::path::Path,
+    observed_at_s: Option<u64>,
 ) -> anyhow::Result<(u64, u64)> {
     let cairn: &Cairn = &scene.cairn;
-    let seen = args![
+    let mut seen = args![
         "code",
         "check-in",
         "--key",
@@ -131,6 +130,9 @@ async fn check_in(
         "--from",
         from
     ];
+    if let Some(time) = observed_at_s {
+        seen.extend(args!["--observed-at", rfc3339(time)]);
+    }
     let seen = cairn.timed(seen).await?;
     let [codes, counted, released] =
         ["codes", "counted", "released"].map(|name| Field(&seen.value, name).number());

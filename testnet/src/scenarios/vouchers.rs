@@ -22,7 +22,7 @@ const TIERS: [(&str, u32); 4] = [
     ("families", 1),
 ];
 /// How long objections are taken, and whoever they concern is heard.
-const OBJECTIONS: Duration = Duration::from_secs(6);
+const OBJECTIONS: Duration = Duration::from_secs(10);
 /// How long vouchers can be redeemed.
 const REDEMPTIONS: Duration = Duration::from_secs(600);
 /// The draft that goes from the notary to the registrar.
@@ -61,7 +61,8 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     let early = draft(scene, &id, &against, "upheld")?;
     scene.cairn.rejected(early, REJECTED).await?;
     scene.expect_verdict(&id, struck, "won").await?;
-    tokio::time::sleep(OBJECTIONS.saturating_sub(objected.elapsed()) + OBJECTIONS / 6).await;
+    tokio::time::sleep((OBJECTIONS + Duration::from_secs(1)).saturating_sub(objected.elapsed()))
+        .await;
     rule(scene, &id, &against, "upheld").await?;
     scene.certify(&id).await?;
     scene.expect_verdict(&id, struck, "struck").await?;

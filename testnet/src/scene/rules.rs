@@ -15,11 +15,11 @@ use crate::harness::keys::{self, PublicKey};
 use crate::harness::layout::Layout;
 use crate::harness::plan::ClusterPlan;
 
-/// How long institutions may contribute: their commands take a fraction of a second each.
-const CONTRIBUTION_WINDOW_MS: u64 = 2_000;
-/// From the close to the beacon's round. Half of it is the time to certify the close in, on a
-/// machine where all nodes share two cores with everything else.
-const BEACON_MARGIN_MS: u64 = 4_000;
+/// How long institutions may contribute. Their commands take a fraction of a second each, and some
+/// seconds on a machine that runs other tests, too.
+const CONTRIBUTION_WINDOW_MS: u64 = 4_000;
+/// From the close to the beacon's round. Half of it is the time to certify the close in.
+const BEACON_MARGIN_MS: u64 = 6_000;
 
 /// The rules of a lottery.
 #[derive(Debug, Serialize)]

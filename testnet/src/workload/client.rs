@@ -8,6 +8,7 @@ use std::path::Path;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, bail};
+use cairn_keys::Purpose;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::entry::{self, Draft};
 use cairn_ledger::{canonical, hash};
@@ -39,6 +40,8 @@ const RETRY_DELAY: Duration = Duration::from_millis(10);
 #[derive(Debug, Clone)]
 pub struct Client {
     pub chain: Chain,
+    /// How long [`Self::submit`] waits for an answer.
+    pub call_timeout: Duration,
     author: SigningKey,
     nodes: Vec<(u64, SocketAddr, Ledger)>,
 }
@@ -54,6 +57,7 @@ impl Client {
         let nodes = nodes.iter().map(|(id, at)| Ok((*id, *at, connect(*at)?)));
         Ok(Client {
             chain: Chain::from_bytes(&std::fs::read(genesis)?)?,
+            call_timeout: CALL_TIMEOUT,
             author: read_key(key)?,
             nodes: nodes.collect::<anyhow::Result<_>>()?,
         })
@@ -123,12 +127,13 @@ impl Client {
             entry: canonical::encode(signed),
             wait_for: wait_for.into(),
         });
-        request.set_timeout(CALL_TIMEOUT);
+        let timeout = self.call_timeout;
+        request.set_timeout(timeout);
         let mut ledger = self.ledger(raft_id)?;
-        let status = match tokio::time::timeout(CALL_TIMEOUT, ledger.submit_entry(request)).await {
+        let status = match tokio::time::timeout(timeout, ledger.submit_entry(request)).await {
             Ok(Ok(answer)) => answer.into_inner().status.unwrap_or_default(),
             Ok(Err(rejected)) => return Ok(Err(describe(&rejected))),
-            Err(_) => return Ok(Err(format!("no answer in {CALL_TIMEOUT:?}"))),
+            Err(_) => return Ok(Err(format!("no answer in {timeout:?}"))),
         };
         let ack = record_ack(raft_id, &status, ack, oracle);
         let enough =
@@ -269,10 +274,8 @@ fn after(time: Duration) -> u64 {
 }
 
 fn read_key(path: &Path) -> anyhow::Result<SigningKey> {
-    let line = std::fs::read_to_string(path)?;
-    let digits = line.trim_end().strip_prefix("cairn-author-key-v1 ");
-    let secret = digits.and_then(|digits| hex::decode(digits).ok());
-    let secret = secret.and_then(|secret| <[u8; 32]>::try_from(secret).ok());
-    let secret = secret.with_context(|| format!("{} is no author key", path.display()))?;
-    Ok(SigningKey::from_bytes(&secret))
+    match cairn_keys::parse(&std::fs::read(path)?) {
+        Some((Purpose::Author, secret)) => Ok(SigningKey::from_bytes(&secret)),
+        _ => bail!("{} is no author key", path.display()),
+    }
 }

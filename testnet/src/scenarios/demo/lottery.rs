@@ -19,6 +19,9 @@ const BATCHES: u32 = 100;
 const MAX_BATCH: u32 = 1_000;
 /// When a rehearsal's opening entry ends to be valid: part of the lottery's id.
 const REHEARSAL_NOT_AFTER_MS: u64 = 4_102_358_400_000;
+/// Shorter than in the scenarios, because somebody is watching.
+const CONTRIBUTION_WINDOW_MS: u64 = 2_000;
+const BEACON_MARGIN_MS: u64 = 4_000;
 /// Dice that the notary rolls.
 const DICE: usize = 8;
 
@@ -139,6 +142,8 @@ async fn open(demo: &mut Demo) -> anyhow::Result<String> {
     let (applicants, winners) = (options.applicants, options.winners);
     let rules = LotteryRules {
         rows_per_batch: winners.div_ceil(BATCHES).clamp(1, MAX_BATCH),
+        contribution_window_ms: CONTRIBUTION_WINDOW_MS,
+        beacon_margin_ms: BEACON_MARGIN_MS,
         ..demo.scene.rules(title, applicants, winners).await?
     };
     let path = demo.scene.layout.lottery("rules.toml");
