@@ -29,3 +29,31 @@ pub(super) fn before_newest_order(codes: &[Code]) -> Vec<Change> {
     });
     changes.collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn codes_that_show_the_newest_order_were_one_state_earlier_before_it() {
+        let code = |n: u8, sequence, order: &[u8], valid_from_ms, released_at_leaf| {
+            let state = v1::CodeState {
+                sequence,
+                order_id: order.to_vec().into(),
+                valid_from_ms,
+                released_at_leaf,
+                ..Default::default()
+            };
+            ([n; 32], state)
+        };
+        let codes = [
+            code(1, 4, &[7; 32], 200, 0),
+            code(2, 1, &[], 300, 0),
+            code(3, 2, &[9; 32], 100, 0),
+            code(4, 3, &[8; 32], 400, 77),
+        ];
+        let expected = [3, 1, 2, 3].into_iter().zip(&codes);
+        let expected: Vec<Change> = expected.map(|(n, (code, _))| (*code, n)).collect();
+        assert_eq!(before_newest_order(&codes), expected);
+    }
+}
