@@ -131,7 +131,7 @@ fn on_entries(ledger: &Ledger, hostile: &Hostile) -> bool {
         verify(&ledger.chain.id, &entry.envelope, signature),
         expected
     );
-    ledger.chain.keys.keep(&hostile.key);
+    ledger.chain.keys.precompute(&hostile.key);
     assert_eq!(
         verify_known(&ledger.chain, &entry.envelope, signature),
         expected
@@ -147,7 +147,7 @@ fn on_entries(ledger: &Ledger, hostile: &Hostile) -> bool {
     ledger
         .chain
         .keys
-        .keep(&honest.signatures[0].public_key[..].try_into().unwrap());
+        .precompute(&honest.signatures[0].public_key[..].try_into().unwrap());
     assert_eq!(of(&entry), [true, expected, true]);
     assert_eq!(
         admission::admit(&ledger.chain, entry.clone()).is_ok(),

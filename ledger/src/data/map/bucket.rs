@@ -80,12 +80,12 @@ const FORKS_IN_A_HASH: usize = 8;
 
 impl Bucket {
     pub(super) fn new(leaves: &[Leaf<'_>], depth: usize) -> Bucket {
-        let mut growing = Builder {
+        let mut builder = Builder {
             links: Vec::with_capacity(leaves.len()),
             pairs: Vec::with_capacity(leaves.len()),
         };
-        let (root, hash) = growing.grow(leaves, 0, depth);
-        let Builder { links, pairs } = growing;
+        let (root, hash) = builder.grow(leaves, 0, depth);
+        let Builder { links, pairs } = builder;
         let forks = pairs.len();
         let mut cells = Vec::with_capacity(cells_of_links(forks) + forks + leaves.len());
         cells.resize(cells_of_links(forks), Cell([Hash::ZERO; 2]));

@@ -190,8 +190,8 @@ impl MapCache {
     }
 
     fn shard(&self, hash: &Hash) -> MutexGuard<'_, Shard> {
-        let part = &self.shards[usize::from(hash.0[31]) % SHARDS];
-        part.lock().unwrap_or_else(PoisonError::into_inner)
+        let shard = &self.shards[usize::from(hash.0[31]) % SHARDS];
+        shard.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -291,10 +291,10 @@ mod tests {
                 200_000 => {}
                 _ => assert_eq!(reads, 0),
             }
-            let kept = |part: &Mutex<Shard>| {
-                let part = part.lock().unwrap();
-                let sum = part.pages.values().map(Page::bytes).sum::<usize>();
-                assert_eq!(part.bytes, sum);
+            let kept = |shard: &Mutex<Shard>| {
+                let shard = shard.lock().unwrap();
+                let sum = shard.pages.values().map(Page::bytes).sum::<usize>();
+                assert_eq!(shard.bytes, sum);
                 sum
             };
             assert!(cache.shards.iter().map(kept).sum::<usize>() <= bytes);

@@ -194,13 +194,13 @@ impl Path {
 
     /// Through a bucket.
     fn find_leaf(&mut self, bucket: &Bucket, key: &Hash) -> Option<End> {
-        let mut holds = bucket.root();
-        while let Content::Fork(fork) = holds {
+        let mut content = bucket.root();
+        while let Content::Fork(fork) = content {
             let half = usize::from(bit(key, self.depth));
             self.step(&bucket.hashes(fork)[1 - half]);
-            holds = bucket.half(fork, half);
+            content = bucket.half(fork, half);
         }
-        let Content::Leaf(leaf) = holds else {
+        let Content::Leaf(leaf) = content else {
             return None;
         };
         let leaf = bucket.leaf(leaf);

@@ -117,10 +117,10 @@ impl Roster<'_> {
                 let segment = tags_of(segment)?;
                 let takes_part = |serial: &u64| self.removed.binary_search(serial).is_err();
                 let all = (rows..).zip(segment.iter().copied());
-                let fronts = all
+                let prefixes = all
                     .filter(|(serial, _)| takes_part(serial))
                     .map(|(_, tag)| Prefix(tag));
-                if !tags.add(fronts, self.rows as usize) {
+                if !tags.add(prefixes, self.rows as usize) {
                     return Err(corrupt("a tag stands there twice"));
                 }
                 rows += segment.len() as u64;

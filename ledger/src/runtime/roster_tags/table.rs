@@ -32,7 +32,7 @@ impl Prefix {
 /// The tags of one roster.
 #[derive(Debug)]
 pub(crate) struct Tags {
-    fronts: Vec<Prefix>,
+    prefixes: Vec<Prefix>,
     /// The hash table, with open addressing and linear probing. Its size is a power of two, and at
     /// least three eighths of the slots are empty.
     slots: Vec<Slot>,
@@ -43,7 +43,7 @@ impl Tags {
     /// None yet, with room for so many.
     pub(super) fn with_capacity(seeds: Seeds, rows: usize) -> Tags {
         let mut tags = Tags {
-            fronts: Vec::new(),
+            prefixes: Vec::new(),
             slots: Vec::new(),
             seeds,
         };
@@ -52,7 +52,7 @@ impl Tags {
     }
 
     fn len(&self) -> usize {
-        self.fronts.len()
+        self.prefixes.len()
     }
 
     /// Slots of the table, to which all its memory is in proportion.
@@ -66,35 +66,35 @@ impl Tags {
         self.add(tags.map(|tag| Prefix::of(&tag)), most as usize)
     }
 
-    pub(super) fn add(&mut self, fronts: impl Iterator<Item = Prefix>, most: usize) -> bool {
+    pub(super) fn add(&mut self, prefixes: impl Iterator<Item = Prefix>, most: usize) -> bool {
         let held = self.len();
-        let fronts: Vec<Prefix> = fronts.collect();
-        self.reserve(fronts.len(), most);
-        for fronts in fronts.chunks(LOOKUP_BATCH) {
+        let prefixes: Vec<Prefix> = prefixes.collect();
+        self.reserve(prefixes.len(), most);
+        for prefixes in prefixes.chunks(LOOKUP_BATCH) {
             let mut hashes = [0; LOOKUP_BATCH];
             let mut touched = 0;
-            for (hash, front) in hashes.iter_mut().zip(fronts) {
-                *hash = self.seeds.hash(front);
+            for (hash, prefix) in hashes.iter_mut().zip(prefixes) {
+                *hash = self.seeds.hash(prefix);
                 touched |= self.slots[self.place(*hash)].0;
             }
             // Forces all reads to begin before the first result is used.
             black_box(touched);
-            for (hash, front) in hashes.iter().zip(fronts) {
-                let Some(place) = self.free_slot(*hash, front) else {
+            for (hash, prefix) in hashes.iter().zip(prefixes) {
+                let Some(place) = self.free_slot(*hash, prefix) else {
                     self.roll_back(held);
                     return false;
                 };
-                self.fronts.push(*front);
-                self.slots[place] = Slot::new(*hash, self.fronts.len());
+                self.prefixes.push(*prefix);
+                self.slots[place] = Slot::new(*hash, self.prefixes.len());
             }
         }
         true
     }
 
     /// The free slot for `front`, or `None` if it is already there.
-    fn free_slot(&self, hash: u64, front: &Prefix) -> Option<usize> {
+    fn free_slot(&self, hash: u64, prefix: &Prefix) -> Option<usize> {
         let holds =
-            |slot: Slot, at: usize| slot == Slot::new(hash, at) && self.fronts[at - 1] == *front;
+            |slot: Slot, at: usize| slot == Slot::new(hash, at) && self.prefixes[at - 1] == *prefix;
         let place = self.find(hash, |slot| slot.tag().is_none_or(|at| holds(slot, at)));
         (self.slots[place] == Slot::EMPTY).then_some(place)
     }
@@ -103,11 +103,11 @@ impl Tags {
     /// their slots breaks no probe sequence.
     fn roll_back(&mut self, held: usize) {
         for at in (held + 1..=self.len()).rev() {
-            let hash = self.seeds.hash(&self.fronts[at - 1]);
+            let hash = self.seeds.hash(&self.prefixes[at - 1]);
             let place = self.find(hash, |slot| slot == Slot::new(hash, at));
             self.slots[place] = Slot::EMPTY;
         }
-        self.fronts.truncate(held);
+        self.prefixes.truncate(held);
     }
 
     /// Room for so many more, of `most` that there may be.
@@ -119,9 +119,10 @@ impl Tags {
         let ahead = (slots_for(tags) * GROWTH).min(SLOTS_AHEAD);
         let slots = ahead.min(slots_for(most)).max(slots_for(tags));
         self.slots = vec![Slot::EMPTY; slots];
-        self.fronts.reserve_exact(slots / 8 * 5 - self.fronts.len());
-        for at in 1..=self.fronts.len() {
-            let hash = self.seeds.hash(&self.fronts[at - 1]);
+        self.prefixes
+            .reserve_exact(slots / 8 * 5 - self.prefixes.len());
+        for at in 1..=self.prefixes.len() {
+            let hash = self.seeds.hash(&self.prefixes[at - 1]);
             let place = self.find(hash, |slot| slot == Slot::EMPTY);
             self.slots[place] = Slot::new(hash, at);
         }
@@ -179,9 +180,9 @@ impl Seeds {
         Seeds([word(0), word(8)])
     }
 
-    fn hash(&self, front: &Prefix) -> u64 {
+    fn hash(&self, prefix: &Prefix) -> u64 {
         let mut bytes = [0; 16];
-        bytes[..PREFIX_LEN].copy_from_slice(&front.0);
+        bytes[..PREFIX_LEN].copy_from_slice(&prefix.0);
         let number = u128::from_le_bytes(bytes);
         let high = (number >> u64::BITS) as u64 ^ self.0[0];
         let low = number as u64 ^ self.0[1];
