@@ -9,28 +9,34 @@ use std::time::Instant;
 
 use serde_json::Value;
 
-use crate::cluster::{Cluster, INSTALLED, run_to_end};
+use crate::cluster::{Cluster, INSTALLED};
 
 /// What `cairn-node` says of a member's backups in `place`.
-fn tool(cluster: &Cluster, command: &str, id: u8, place: &Path, more: &[&str]) -> (bool, String) {
+async fn tool(
+    cluster: &Cluster,
+    command: &str,
+    id: u8,
+    place: &Path,
+    more: &[&str],
+) -> (bool, String) {
     let flag = if command == "backup" {
         "--to"
     } else {
         "--from"
     };
     let args = [&[flag, place.to_str().unwrap()], more].concat();
-    let (code, text) = run_to_end(cluster, command, id, &args);
+    let (code, text) = cluster.run(command, id, &args).await;
     (code == Some(0), text)
 }
 
-fn succeeds(cluster: &Cluster, command: &str, id: u8, place: &Path, more: &[&str]) -> String {
-    let (done, text) = tool(cluster, command, id, place, more);
+async fn succeeds(cluster: &Cluster, command: &str, id: u8, place: &Path, more: &[&str]) -> String {
+    let (done, text) = tool(cluster, command, id, place, more).await;
     assert!(done, "{command}: {text}");
     text
 }
 
-fn fails(cluster: &Cluster, command: &str, id: u8, place: &Path, more: &[&str]) -> String {
-    let (done, text) = tool(cluster, command, id, place, more);
+async fn fails(cluster: &Cluster, command: &str, id: u8, place: &Path, more: &[&str]) -> String {
+    let (done, text) = tool(cluster, command, id, place, more).await;
     assert!(!done, "{command}: {text}");
     text
 }
@@ -72,7 +78,7 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     cluster.stream(1, entries).await;
 
     // While the node runs: everything, then what is new.
-    let text = succeeds(&cluster, "backup", 1, place, &[]);
+    let text = succeeds(&cluster, "backup", 1, place, &[]).await;
     let own = own(&cluster, place);
     let before = manifests(&own);
     assert!(
@@ -87,16 +93,11 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     let second = cluster.certified(2, cluster.evidence(2)).await;
     // A new leader's first entry makes no block, so Raft's position lies behind the last one.
     let leader = cluster.leader().await;
-    assert_eq!(
-        cluster.terminate(leader),
-        Some(0),
-        "{}",
-        cluster.log(leader)
-    );
-    cluster.start(leader);
+    cluster.stop(leader).await;
+    cluster.start(leader).await;
     cluster.leader().await;
     cluster.caught_up(1, second.height).await;
-    succeeds(&cluster, "backup", 1, place, &[]);
+    succeeds(&cluster, "backup", 1, place, &[]).await;
     let both = manifests(&own);
     let [(_, old), (height, new)] = &both[..] else {
         panic!("{both:?}")
@@ -109,7 +110,7 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     );
     assert!(!cluster.data(1).join("ledger/aside").exists());
 
-    let text = succeeds(&cluster, "backups", 1, place, &["--verify"]);
+    let text = succeeds(&cluster, "backups", 1, place, &["--verify"]).await;
     assert!(
         text.contains(&format!("height {height} is whole")),
         "{text}"
@@ -119,7 +120,7 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     let mut bytes = whole.clone();
     bytes[whole.len() / 2] ^= 1;
     fs::write(&damaged, bytes).unwrap();
-    let text = fails(&cluster, "backups", 1, place, &["--verify"]);
+    let text = fails(&cluster, "backups", 1, place, &["--verify"]).await;
     assert!(
         text.contains("is damaged") && text.contains(damaged.to_str().unwrap()),
         "{text}"
@@ -128,7 +129,7 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
 
     // Nobody goes on under its old number: it would have forgotten what it promised.
     cluster.kill(4);
-    let text = fails(&cluster, "restore", 4, place, &[]);
+    let text = fails(&cluster, "restore", 4, place, &[]).await;
     assert!(text.contains("the folder of a node that has run"), "{text}");
     let empty = folder.path().join("empty");
     let text = fails(
@@ -137,15 +138,16 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
         4,
         place,
         &["--data", empty.to_str().unwrap()],
-    );
+    )
+    .await;
     assert!(text.contains("member 4 has taken part"), "{text}");
     assert!(!empty.exists());
 
     // What was kept is answered before anybody talks to the new node.
     let five = cluster.newcomer();
-    let text = succeeds(&cluster, "restore", 5, place, &[]);
+    let text = succeeds(&cluster, "restore", 5, place, &[]).await;
     assert!(text.contains("cairn-node run --joining"), "{text}");
-    cluster.start(5);
+    cluster.start(5).await;
     cluster.caught_up(5, *height).await;
     cluster.receipt_verifies(5, &first.entry_id).await;
 
@@ -164,21 +166,19 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     );
     cluster.listing_and_blocks_agree(5).await;
     // And it is needed. Until Raft has followed, the lost member's vote is missed too.
-    cluster
-        .wait_for_log(1, "the members vote, and nobody else epoch=1")
-        .await;
+    cluster.wait_for_log(1, "voter set updated epoch=1").await;
     cluster.kill(3);
     cluster.certified(5, cluster.evidence(4)).await;
     let signers = cluster.cosigners(1, 1).await;
     assert!(signers.contains(&5), "{signers:?}");
 
     // While the node does not run; and of older backups nothing is left that no other one needs.
-    assert_eq!(cluster.terminate(1), Some(0), "{}", cluster.log(1));
-    succeeds(&cluster, "backup", 1, place, &["--keep", "1"]);
+    cluster.stop(1).await;
+    succeeds(&cluster, "backup", 1, place, &["--keep", "1"]).await;
     let kept = manifests(&own);
     assert!(kept.len() == 1 && kept[0].0 >= third.height, "{kept:?}");
-    succeeds(&cluster, "backups", 1, place, &["--verify"]);
-    cluster.start(1);
+    succeeds(&cluster, "backups", 1, place, &["--verify"]).await;
+    cluster.start(1).await;
     let last = cluster.certified(1, cluster.evidence(5)).await;
     cluster.caught_up(5, last.height).await;
 }
@@ -201,10 +201,10 @@ async fn how_long_a_backup_takes_beside_a_plain_copy() {
         .enumerate()
     {
         if number == 2 {
-            assert_eq!(cluster.terminate(1), Some(0));
+            cluster.stop(1).await;
         }
         let began = Instant::now();
-        let text = succeeds(&cluster, "backup", 1, &place, &[]);
+        let text = succeeds(&cluster, "backup", 1, &place, &[]).await;
         println!("{what}: {:?}\n{text}", began.elapsed());
     }
     // Files are as durable after it as after a backup.
@@ -216,6 +216,6 @@ async fn how_long_a_backup_takes_beside_a_plain_copy() {
     println!("cp and sync: {:?}", began.elapsed());
     cluster.newcomer();
     let began = Instant::now();
-    let text = succeeds(&cluster, "restore", 5, &place, &[]);
+    let text = succeeds(&cluster, "restore", 5, &place, &[]).await;
     println!("restore: {:?}\n{text}", began.elapsed());
 }

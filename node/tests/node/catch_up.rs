@@ -1,48 +1,26 @@
 //! A node that is far behind receives a snapshot.
 
 use std::fs;
-use std::time::{Duration, Instant};
 
 use cairn_proto::v1;
 
-use crate::cluster::{Cluster, INSTALLED, PURGED, run_to_end};
-
-async fn formed(more: &str) -> Cluster {
-    let mut cluster = Cluster::with(more);
-    for id in 1..=4 {
-        cluster.start(id);
-    }
-    let (code, text) = run_to_end(&cluster, "init", 1, &["--wait", "20"]);
-    assert_eq!(code, Some(0), "{text}");
-    cluster
-}
+use crate::cluster::{Cluster, INSTALLED};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_member_behind_the_purge_gets_a_copy_and_serves_answers_that_verify() {
-    let mut cluster = formed("[snapshots]\nevery_blocks = 30").await;
+    let mut cluster = Cluster::with("[snapshots]\nevery_blocks = 30");
+    cluster.form().await;
     let first = cluster.certified(1, cluster.evidence(1)).await;
     let leader = cluster.leader().await;
     let away = leader % 4 + 1;
     let writer = away % 4 + 1;
-    assert_eq!(cluster.terminate(away), Some(0), "{}", cluster.log(away));
+    cluster.stop(away).await;
 
-    // More than two snapshots apart, so that nobody has the log any more that the one away needs.
-    let mut number = 1;
-    let began = Instant::now();
-    while (1..=4).any(|id| id != away && cluster.log(id).matches(PURGED).count() < 2) {
-        number += 1;
-        cluster.certified(writer, cluster.evidence(number)).await;
-        assert!(
-            began.elapsed() < Duration::from_secs(120),
-            "nothing is purged"
-        );
-    }
+    let number = cluster.write_until_purged(writer, away, 2).await;
     let certified = cluster.verified_checkpoint(writer).await;
-    cluster.start(away);
+    cluster.start(away).await;
     // Writes go on meanwhile.
-    let last = cluster
-        .certified(writer, cluster.evidence(number + 1))
-        .await;
+    let last = cluster.certified(writer, cluster.evidence(number)).await;
     cluster.caught_up(away, certified.height).await;
     // What it serves is there a moment before it says so.
     cluster.wait_for_log(away, INSTALLED).await;
@@ -50,16 +28,16 @@ async fn a_member_behind_the_purge_gets_a_copy_and_serves_answers_that_verify() 
     cluster.caught_up(away, last.height).await;
     cluster.receipt_verifies(away, &last.entry_id).await;
     cluster.listing_and_blocks_agree(away).await;
-    let status = cluster.certified(away, cluster.evidence(number + 2)).await;
+    let status = cluster.certified(away, cluster.evidence(number + 1)).await;
     assert_eq!(status.state(), v1::EntryState::Certified);
 
     // It starts from what it was given, killed or stopped.
     cluster.kill(away);
-    cluster.start(away);
+    cluster.start(away).await;
     cluster.caught_up(away, status.height).await;
     cluster.receipt_verifies(away, &first.entry_id).await;
     for id in 1..=4 {
-        assert_eq!(cluster.terminate(id), Some(0), "{}", cluster.log(id));
+        cluster.stop(id).await;
     }
 
     // Without its state it starts from its own copy, and from the log behind that.
@@ -71,9 +49,7 @@ async fn a_member_behind_the_purge_gets_a_copy_and_serves_answers_that_verify() 
             fs::remove_dir_all(path).unwrap();
         }
     }
-    for id in 1..=4 {
-        cluster.start(id);
-    }
+    cluster.start_all().await;
     cluster.caught_up(away, status.height).await;
     cluster.receipt_verifies(away, &first.entry_id).await;
 }

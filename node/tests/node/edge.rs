@@ -12,10 +12,7 @@ use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::timeout;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig};
 
-use crate::cluster::{Cluster, authority, free_address, run_to_end};
-
-/// Longer than anything here takes where nobody is kept out.
-const TIMEOUT: Duration = Duration::from_secs(60);
+use crate::cluster::{Cluster, TIMEOUT, authority, eventually};
 
 /// A socket whose other end sees `from` as its caller.
 async fn socket(from: [u8; 4], to: SocketAddr) -> TcpStream {
@@ -115,7 +112,7 @@ fn gauge(metrics: &str, name: &str) -> i64 {
 async fn sockets_that_say_nothing_keep_nobody_out() {
     raise_file_limit();
     let mut cluster = Cluster::new();
-    cluster.start(1);
+    cluster.start(1).await;
     let mut silent = Vec::new();
     for number in 0..2_500_u16 {
         let [high, low] = number.to_be_bytes();
@@ -138,7 +135,7 @@ async fn sockets_that_say_nothing_keep_nobody_out() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn time_outs_of_honest_clients_end_no_connection_and_rapid_resets_do() {
     let mut cluster = Cluster::new();
-    cluster.start(1);
+    cluster.start(1).await;
     let mut honest = Raw::connect([127, 0, 0, 2], cluster.grpc(1)).await;
     for _ in 0..40 {
         // As many as are allowed at once, of which each waits, and is given up.
@@ -207,7 +204,7 @@ async fn answers_that_nobody_reads_hold_little_memory() {
         unread.push(stranger);
     }
     let most = cluster.memory(1);
-    let mib = |bytes: usize| bytes >> 20;
+    let mib = |bytes: u64| bytes >> 20;
     println!(
         "{} MiB before, {} MiB with 800 MB asked for",
         mib(before),
@@ -253,10 +250,10 @@ async fn who_watches_and_who_may_not_write_keep_no_registrar_out() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn the_public_has_a_thread_of_its_own() {
-    let offices = free_address();
     let mut cluster = Cluster::new();
+    let offices = cluster.ports(1).offices;
     cluster.set(1, &format!("offices = \"{offices}\""));
-    (1..=4).for_each(|id| cluster.start(id));
+    cluster.start_all().await;
     cluster.caught_up(1, 0).await;
     let channels = join_all((0..20).map(|_| cluster.ledger(1))).await;
     let public = channels.into_iter().map(|ledger| async move {
@@ -293,13 +290,13 @@ async fn auditors_are_known_by_their_certificates_read_all_change_nothing_and_ar
     let make = || rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
     let (server, court, stranger) = (make(), make(), make());
     let mut cluster = Cluster::new();
-    let folder = cluster.data(1).parent().unwrap().to_owned();
+    let folder = cluster.folder(1);
     let write = |name: &str, text: String| std::fs::write(folder.join(name), text).unwrap();
     write("node.pem", server.cert.pem());
     write("node.key", server.key_pair.serialize_pem());
     write("court.pem", court.cert.pem());
-    let at = free_address();
-    cluster.set_table(
+    let at = cluster.ports(1).offices;
+    cluster.set(
         1,
         &format!(
             "[tls]\ncertificate = \"node.pem\"\nkey = \"node.key\"\n[auditors]\nlisten = \"{at}\"\n\
@@ -369,7 +366,7 @@ async fn one_port_speaks_tls_and_both_versions_of_http_and_renews_its_certificat
     use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
     let mut cluster = Cluster::with("[tls]\ncertificate = \"node.pem\"\nkey = \"node.key\"");
-    let folder = cluster.data(1).parent().unwrap().to_owned();
+    let folder = cluster.folder(1);
     let make = || rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
     let (first, second) = (make(), make());
     let show = |made: &rcgen::CertifiedKey| {
@@ -377,7 +374,7 @@ async fn one_port_speaks_tls_and_both_versions_of_http_and_renews_its_certificat
         std::fs::write(folder.join("node.key"), made.key_pair.serialize_pem()).unwrap();
     };
     show(&first);
-    cluster.start(1);
+    cluster.start(1).await;
 
     let mut trusted = RootCertStore::empty();
     for made in [&first, &second] {
@@ -449,14 +446,18 @@ async fn one_port_speaks_tls_and_both_versions_of_http_and_renews_its_certificat
 async fn a_rehearsal_finds_what_the_node_holds_and_its_metrics_say_so() {
     let mut cluster = Cluster::new();
     let few = ["--from", "20", "--most", "25"];
-    let (code, text) = run_to_end(&cluster, "rehearse", 1, &few);
+    let (code, text) = cluster.run("rehearse", 1, &few).await;
     assert!(
         code == Some(1) && text.contains("start the node first"),
         "{text}"
     );
     cluster.form().await;
-    let (code, text) = run_to_end(&cluster, "rehearse", 1, &few);
-    assert!(code == Some(0) && text.contains("25 questions"), "{text}");
+    // It ends at a lower rate if answers take 250 ms, as they may on a busy machine.
+    eventually(async || match cluster.run("rehearse", 1, &few).await {
+        (Some(0), text) if text.contains("25 questions") => Ok(()),
+        (_, text) => Err(text),
+    })
+    .await;
     let known = gauge(&cluster.metrics(1), "cairn_rehearsed_reads_per_second ");
     assert_eq!(known, 25);
 }

@@ -5,18 +5,17 @@ use std::time::Duration;
 use cairn_proto::v1;
 use tonic_types::StatusExt;
 
-use crate::cluster::{Cluster, run_to_end};
+use crate::cluster::{Cluster, eventually};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     let mut cluster = Cluster::new();
     for id in 1..=4 {
-        let (code, text) = run_to_end(&cluster, "check", id, &[]);
-        assert_eq!(code, Some(0), "{text}");
+        cluster.run_ok("check", id, &[]).await;
     }
 
     // Alone a node certifies nothing, and says so with a stable reason.
-    cluster.start(2);
+    cluster.start(2).await;
     let mut ledger = cluster.ledger(2).await;
     let early = ledger.get_checkpoint(v1::GetCheckpointRequest::default());
     let early = early.await.unwrap_err();
@@ -26,9 +25,7 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     assert!(!cluster.healthy(2).await);
 
     // Together they certify the genesis without a leader; entries need one.
-    for id in [1, 3, 4] {
-        cluster.start(id);
-    }
+    cluster.start_all().await;
     cluster.caught_up(2, 0).await;
     assert!(cluster.healthy(2).await);
     cluster.hang_up(2);
@@ -38,12 +35,10 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     let details = early.get_error_details();
     assert_eq!(details.error_info().unwrap().reason, "NO_LEADER");
 
-    let (code, text) = run_to_end(&cluster, "init", 1, &["--wait", "20"]);
-    assert_eq!(code, Some(0), "{text}");
+    cluster.run_ok("init", 1, &["--wait", "20"]).await;
     // The same node again: another one may not have heard of it yet, and then forms the same
     // cluster from the same genesis, which Raft allows.
-    let (code, text) = run_to_end(&cluster, "init", 1, &[]);
-    assert_eq!(code, Some(0), "{text}");
+    let text = cluster.run_ok("init", 1, &[]).await;
     assert!(text.contains("nothing to do"), "{text}");
 
     // What is served is what reflection tells, and the operator's service is not public.
@@ -70,14 +65,18 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     assert!(before.tree_size >= 12);
 
     // What is certified is never asked for again: the chain comes to rest.
+    cluster.caught_up(2, before.height).await;
     let tip = cluster.status(2).await.applied_height;
     tokio::time::sleep(Duration::from_millis(1_500)).await;
-    let rest = cluster.status(2).await;
+    let rest = eventually(async || match cluster.status(2).await {
+        rest if rest.certified_height == rest.applied_height => Ok(rest),
+        status => Err(format!("not all is certified: {status:?}")),
+    })
+    .await;
     assert!(rest.applied_height <= tip + 1, "{tip}, {rest:?}");
-    assert_eq!(rest.certified_height, rest.applied_height);
 
     // A folder in use, and a port in use.
-    let (code, text) = run_to_end(&cluster, "run", 1, &[]);
+    let (code, text) = cluster.run("run", 1, &[]).await;
     assert_eq!(code, Some(1), "{text}");
     assert!(
         text.contains("another process uses the data folder"),
@@ -101,17 +100,15 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
         "{metrics}"
     );
 
-    let (code, text) = run_to_end(&cluster, "status", 2, &[]);
-    assert_eq!(code, Some(0), "{text}");
+    let text = cluster.run_ok("status", 2, &[]).await;
     assert_eq!(text.matches("  connected").count(), 3, "{text}");
-    let (code, text) = run_to_end(&cluster, "log-levels", 2, &["info,h2=debug"]);
-    assert_eq!(code, Some(0), "{text}");
+    cluster.run_ok("log-levels", 2, &["info,h2=debug"]).await;
     cluster
-        .wait_for_log(2, "the operator changed what is logged")
+        .wait_for_log(2, "log levels changed by the operator")
         .await;
     cluster.certified(2, cluster.evidence(900)).await;
     cluster.wait_for_log(2, "DEBUG").await;
-    let (code, text) = run_to_end(&cluster, "log-levels", 2, &["loud=very"]);
+    let (code, text) = cluster.run("log-levels", 2, &["loud=very"]).await;
     assert_eq!(code, Some(1), "{text}");
 
     // The leader dies; three of four go on.
@@ -119,10 +116,10 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     cluster.kill(leader);
     let other = leader % 4 + 1;
     // Whatever this disk is like: what it says of the members.
-    let (_, text) = run_to_end(&cluster, "doctor", other, &[]);
+    let (_, text) = cluster.run("doctor", other, &[]).await;
     assert_eq!(text.matches("ok     member").count(), 2, "{text}");
     assert_eq!(text.matches("WRONG  member").count(), 1, "{text}");
-    let (_, text) = run_to_end(&cluster, "doctor", leader, &[]);
+    let (_, text) = cluster.run("doctor", leader, &[]).await;
     assert!(text.contains("does not run"), "{text}");
     assert_eq!(text.matches("ok     member").count(), 3, "{text}");
     for number in 13..=20 {
@@ -133,7 +130,7 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     assert!(during.height > before.height && during.tree_size >= 620);
 
     // It comes back, catches up, and has everything.
-    cluster.start(leader);
+    cluster.start(leader).await;
     cluster.caught_up(leader, during.height).await;
     for id in &ids {
         cluster.receipt_verifies(leader, id).await;
@@ -143,32 +140,29 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     cluster.listing_and_blocks_agree(leader).await;
 
     for id in 1..=4 {
-        assert_eq!(cluster.terminate(id), Some(0), "{}", cluster.log(id));
+        cluster.stop(id).await;
         assert!(!cluster.log(id).contains(" ERROR "), "{}", cluster.log(id));
     }
     // And all of them come back together.
-    for id in 1..=4 {
-        cluster.start(id);
-    }
+    cluster.start_all().await;
     cluster.caught_up(3, during.height).await;
     cluster.receipt_verifies(3, &ids[0]).await;
-    tokio::time::timeout(
-        Duration::from_secs(30),
-        cluster.certified(4, cluster.evidence(22)),
-    )
-    .await
-    .unwrap();
+    cluster.certified(4, cluster.evidence(22)).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn exchanged_key_files_are_named_with_their_owner_also_where_a_node_has_run() {
     let mut cluster = Cluster::new();
-    let rejected = |cluster: &Cluster| {
+    let rejected = async |cluster: &Cluster| {
         for purpose in ["network", "cosign"] {
-            let (flag, file) = (format!("--{purpose}-key"), cluster.key(2, purpose));
+            let flag = format!("--{purpose}-key");
+            let file = cluster.folder(2).join(format!("{purpose}.key"));
             for (command, more) in [("check", None), ("check", Some("--joining")), ("run", None)] {
-                let args: Vec<&str> = [&*flag, &*file].into_iter().chain(more).collect();
-                let (code, text) = run_to_end(cluster, command, 1, &args);
+                let args: Vec<&str> = [&*flag, file.to_str().unwrap()]
+                    .into_iter()
+                    .chain(more)
+                    .collect();
+                let (code, text) = cluster.run(command, 1, &args).await;
                 assert_eq!(code, Some(1), "{command} {more:?}: {text}");
                 let named = format!(
                     "is the {purpose} key of member 2, Institution 2; this node is configured as \
@@ -179,10 +173,10 @@ async fn exchanged_key_files_are_named_with_their_owner_also_where_a_node_has_ru
             }
         }
     };
-    rejected(&cluster);
-    cluster.start(1);
-    assert_eq!(cluster.terminate(1), Some(0));
-    rejected(&cluster);
+    rejected(&cluster).await;
+    cluster.start(1).await;
+    cluster.stop(1).await;
+    rejected(&cluster).await;
 }
 
 /// What the others still send must not reach a Raft that has ended.
@@ -201,8 +195,8 @@ async fn whoever_stops_while_others_write_logs_no_error() {
     }
     let follower = leader % 4 + 1;
     for _ in 0..5 {
-        assert_eq!(cluster.terminate(follower), Some(0));
-        cluster.start(follower);
+        cluster.stop(follower).await;
+        cluster.start(follower).await;
         cluster.caught_up(follower, 1).await;
     }
     let log = cluster.log(follower);
@@ -212,11 +206,7 @@ async fn whoever_stops_while_others_write_logs_no_error() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_fifth_member_comes_in_and_certifies_and_one_that_left_is_not_heard() {
     let mut cluster = Cluster::new();
-    for id in 1..=4 {
-        cluster.start(id);
-    }
-    let (code, text) = run_to_end(&cluster, "init", 1, &["--wait", "20"]);
-    assert_eq!(code, Some(0), "{text}");
+    cluster.form().await;
     let first = cluster.certified(3, cluster.evidence(1)).await;
 
     let mut next = cluster.next_members();
@@ -225,7 +215,7 @@ async fn a_fifth_member_comes_in_and_certifies_and_one_that_left_is_not_heard() 
     let change = cluster.change(&next, &[1, 2, 4]);
     cluster.certified(2, change).await;
     cluster.follow(1, 1).await;
-    cluster.start(5);
+    cluster.start(5).await;
     let second = cluster.certified(1, cluster.evidence(2)).await;
     cluster.caught_up(5, second.height).await;
 
@@ -234,7 +224,7 @@ async fn a_fifth_member_comes_in_and_certifies_and_one_that_left_is_not_heard() 
     let third = cluster.certified(5, cluster.evidence(3)).await;
     let signers = cluster.cosigners(1, 1).await;
     assert!(signers.contains(&5), "{signers:?}");
-    cluster.start(4);
+    cluster.start(4).await;
     cluster.caught_up(4, third.height).await;
 
     let mut next = cluster.next_members();
@@ -251,23 +241,21 @@ async fn a_fifth_member_comes_in_and_certifies_and_one_that_left_is_not_heard() 
     assert!(!signers.contains(&2), "{signers:?}");
 
     // It runs on, and nobody lets it in: what it takes goes nowhere.
-    let began = std::time::Instant::now();
-    while cluster.connected(2, 1).await || cluster.connected(2, 3).await {
-        assert!(
-            began.elapsed() < Duration::from_secs(20),
-            "{}",
-            cluster.log(1)
-        );
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
+    eventually(
+        async || match cluster.connected(2, 1).await || cluster.connected(2, 3).await {
+            true => Err("the member that left is still connected".to_owned()),
+            false => Ok(()),
+        },
+    )
+    .await;
     let lost = cluster.submit(2, cluster.evidence(5)).await;
     assert!(lost.is_err() || lost.is_ok_and(|status| status.height == 0));
     cluster.certified(4, cluster.evidence(6)).await;
 
     // What was recorded before is proven by those who are there now, and a restart finds them.
     for id in [1, 4, 5] {
-        assert_eq!(cluster.terminate(id), Some(0), "{}", cluster.log(id));
-        cluster.start(id);
+        cluster.stop(id).await;
+        cluster.start(id).await;
         cluster
             .certified(id, cluster.evidence(10 + u32::from(id)))
             .await;

@@ -2,14 +2,7 @@
 
 use std::fs;
 
-use crate::cluster::{Cluster, run_to_end};
-
-/// What `cairn-node` prints, which must end well.
-fn done(cluster: &Cluster, command: &str, id: u8, args: &[&str]) -> String {
-    let (code, text) = run_to_end(cluster, command, id, args);
-    assert_eq!(code, Some(0), "{command}: {text}");
-    text
-}
+use crate::cluster::Cluster;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_damaged_state_is_found_and_repaired_from_another_members_backup() {
@@ -19,8 +12,8 @@ async fn a_damaged_state_is_found_and_repaired_from_another_members_backup() {
     let entries = (1_000..1_400).map(|n| cluster.evidence(n)).collect();
     cluster.stream(1, entries).await;
     cluster.caught_up(2, first.height).await;
-    assert_eq!(cluster.terminate(2), Some(0), "{}", cluster.log(2));
-    let text = done(&cluster, "fsck", 2, &[]);
+    cluster.stop(2).await;
+    let text = cluster.run_ok("fsck", 2, &[]).await;
     assert!(text.contains("are whole; certified up to"), "{text}");
 
     let version = cluster.data(2).join("ledger/0");
@@ -35,7 +28,7 @@ async fn a_damaged_state_is_found_and_repaired_from_another_members_backup() {
     let middle = bytes.len() / 2;
     bytes[middle] ^= 0x10;
     fs::write(&largest, bytes).unwrap();
-    let (code, text) = run_to_end(&cluster, "fsck", 2, &[]);
+    let (code, text) = cluster.run("fsck", 2, &[]).await;
     assert!(
         code == Some(1) && text.contains("cairn-node repair"),
         "{text}"
@@ -43,15 +36,15 @@ async fn a_damaged_state_is_found_and_repaired_from_another_members_backup() {
 
     let folder = tempfile::tempdir().unwrap();
     let place = folder.path().to_str().unwrap();
-    done(&cluster, "backup", 3, &["--to", place]);
-    let text = done(&cluster, "repair", 2, &["--from", place]);
+    cluster.run_ok("backup", 3, &["--to", place]).await;
+    let text = cluster.run_ok("repair", 2, &["--from", place]).await;
     assert!(
         text.contains("ledger.damaged-1") && text.contains("member 2 has"),
         "{text}"
     );
-    done(&cluster, "fsck", 2, &[]);
+    cluster.run_ok("fsck", 2, &[]).await;
     let later = cluster.certified(1, cluster.evidence(2)).await;
-    cluster.start(2);
+    cluster.start(2).await;
     cluster.caught_up(2, later.height).await;
     cluster.receipt_verifies(2, &first.entry_id).await;
     // It keeps its word, and is heard.

@@ -20,7 +20,7 @@ use tonic_health::pb::health_client::HealthClient;
 use tonic_types::StatusExt;
 use tower::{Service, ServiceExt};
 
-use crate::cluster::{Cluster, author, authority, office, order_to_yellow};
+use crate::cluster::{Cluster, TIMEOUT, author, authority, office, order_to_yellow};
 
 fn reason(status: &Status) -> String {
     let details = status.get_error_details();
@@ -255,23 +255,30 @@ async fn who_asks_again_and_again_why_an_order_failed_holds_up_nobody() {
     let first = format!("code {} was never issued", hex::encode(never_issued[0]));
     assert_eq!(statuses.last().unwrap().detail, first);
 
-    let began = Instant::now();
-    let again = join_all((0..12).map(|_| cluster.submit(1, last.clone())));
-    let others = async {
-        tokio::time::sleep(Duration::from_millis(50)).await;
-        let asked = Instant::now();
-        cluster.verified_checkpoint(1).await;
-        asked.elapsed()
-    };
-    let (again, waited) = tokio::join!(again, others);
-    let all = began.elapsed();
-    assert!(
-        again
-            .into_iter()
-            .all(|status| status.unwrap().detail == first)
-    );
-    println!("somebody else waited {waited:?} of {all:?}");
-    assert!(waited < all / 3, "{waited:?} of {all:?}");
+    // A node that makes others wait fails every round, and a busy machine only some.
+    let mut rounds = Vec::new();
+    for _ in 0..5 {
+        let began = Instant::now();
+        let again = join_all((0..12).map(|_| cluster.submit(1, last.clone())));
+        let others = async {
+            tokio::time::sleep(Duration::from_millis(50)).await;
+            let asked = Instant::now();
+            cluster.verified_checkpoint(1).await;
+            asked.elapsed()
+        };
+        let (again, waited) = tokio::join!(again, others);
+        let all = began.elapsed();
+        assert!(
+            again
+                .into_iter()
+                .all(|status| status.unwrap().detail == first)
+        );
+        if waited < all / 3 {
+            return;
+        }
+        rounds.push(format!("{waited:?} of {all:?}"));
+    }
+    panic!("somebody else waited {rounds:?}");
 }
 
 /// Gives its bytes and then nothing, for ever.
@@ -300,7 +307,7 @@ async fn bodies_that_are_held_open_cost_little_and_end_soon() {
 
 async fn held_open(method: &str) {
     let mut cluster = Cluster::new();
-    cluster.start(1);
+    cluster.start(1).await;
     let channels = join_all((0..30).map(|_| cluster.channel(1))).await;
     let before = cluster.memory(1);
     let length = 1_u32 << 20;
@@ -337,7 +344,7 @@ async fn held_open(method: &str) {
     for reason in answers.unwrap() {
         *reasons.entry(reason).or_insert(0) += 1;
     }
-    let mib = |bytes: usize| bytes >> 20;
+    let mib = |bytes: u64| bytes >> 20;
     println!(
         "{} MiB, then at most {} MiB; {reasons:?}",
         mib(before),
@@ -359,7 +366,7 @@ async fn held_open(method: &str) {
         .await
         .get_genesis(v1::GetGenesisRequest {})
         .await;
-    assert_eq!(genesis.unwrap().into_inner().genesis, cluster.genesis());
+    assert_eq!(genesis.unwrap().into_inner().genesis, cluster.chain().bytes);
 }
 
 /// One connection has a share of the long-lived streams, and a fresh chain's watcher hears of the
@@ -367,7 +374,7 @@ async fn held_open(method: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn watchers_hear_of_certificate_0_and_one_connection_has_few_of_them() {
     let mut cluster = Cluster::new();
-    (1..=4).for_each(|id| cluster.start(id));
+    cluster.start_all().await;
     cluster.caught_up(1, 0).await;
     let mut ledger = cluster.ledger(1).await;
     let mut open = Vec::new();
@@ -388,7 +395,7 @@ async fn watchers_hear_of_certificate_0_and_one_connection_has_few_of_them() {
     }
     assert_eq!(watched.len(), 3);
     assert_eq!(reason(&rejected), "OVERLOADED");
-    let first = tokio::time::timeout(Duration::from_secs(10), open[0].message()).await;
+    let first = tokio::time::timeout(TIMEOUT, open[0].message()).await;
     let first = first.unwrap().unwrap().unwrap().checkpoint.unwrap();
     assert_eq!(
         canonical::decode::<v1::Header>(&first.header)

@@ -1,8 +1,6 @@
 //! Only auditors see restricted data, nobody sees erased data, and all proofs stay
 //! valid, also on a node that receives a snapshot later.
 
-use std::time::{Duration, Instant};
-
 use bytes::Bytes;
 use cairn_ledger::code::{self, history};
 use cairn_ledger::{canonical, hash, verify};
@@ -14,7 +12,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::StatusExt;
 
-use crate::cluster::{Cluster, INSTALLED, PURGED, REGION, authority, office, order_to_yellow};
+use crate::cluster::{Cluster, INSTALLED, REGION, authority, office, order_to_yellow};
 
 const CODES: [[u8; 32]; 2] = [[1; 32], [2; 32]];
 
@@ -187,7 +185,7 @@ async fn restricted_is_for_auditors_and_an_erased_body_is_shown_by_nobody_while_
 
     let away = cluster.leader().await % 4 + 1;
     let writer = away % 4 + 1;
-    assert_eq!(cluster.terminate(away), Some(0), "{}", cluster.log(away));
+    cluster.stop(away).await;
     let mut ids: Vec<[u8; 32]> = recorded
         .iter()
         .map(|entry| hash::plain(&entry.signed.envelope).0)
@@ -210,17 +208,10 @@ async fn restricted_is_for_auditors_and_an_erased_body_is_shown_by_nobody_while_
         is_gone(&cluster, id, &recorded, erased.leaf_index).await;
     }
 
-    // Until nobody has the log any more that the one away needs: it gets a copy of the state.
-    let mut number = 0;
-    let began = Instant::now();
-    while (1..=4).any(|id| id != away && cluster.log(id).matches(PURGED).count() < 2) {
-        number += 1;
-        cluster.certified(writer, cluster.evidence(number)).await;
-        let waited = began.elapsed();
-        assert!(waited < Duration::from_secs(120), "nothing is purged");
-    }
+    // The one away gets a copy of the state.
+    cluster.write_until_purged(writer, away, 1).await;
     let height = cluster.verified_checkpoint(writer).await.height;
-    cluster.start(away);
+    cluster.start(away).await;
     cluster.caught_up(away, height).await;
     cluster.wait_for_log(away, INSTALLED).await;
     is_gone(&cluster, away, &recorded, erased.leaf_index).await;

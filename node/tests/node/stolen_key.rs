@@ -45,7 +45,7 @@ impl Thief {
             .build();
         let others: Vec<u8> = (1..=4).filter(|id| *id != member).collect();
         for other in &others {
-            let at = cluster.peer_address(*other);
+            let at = cluster.ports(*other).peers;
             let at: Multiaddr = format!("/ip4/{}/tcp/{}", at.ip(), at.port())
                 .parse()
                 .unwrap();
@@ -135,7 +135,7 @@ async fn frames_under_a_stolen_network_key_neither_end_the_ledger_nor_its_leader
     assert_eq!((status.term, status.leader), (term, u64::from(leader)));
     let second = cluster.certified(other, cluster.evidence(2)).await;
     drop(thief);
-    cluster.start(follower);
+    cluster.start(follower).await;
     cluster.caught_up(follower, second.height).await;
 
     // The leader's: it is the only voter from now on, and gone.
@@ -160,12 +160,12 @@ async fn frames_under_a_stolen_network_key_neither_end_the_ledger_nor_its_leader
     let third = cluster.certified(other, cluster.evidence(3)).await;
 
     // Nothing of it is on any disk.
-    cluster.start(leader);
+    cluster.start(leader).await;
     cluster.caught_up(leader, third.height).await;
     for id in 1..=4 {
-        assert_eq!(cluster.terminate(id), Some(0), "{}", cluster.log(id));
+        cluster.stop(id).await;
     }
-    (1..=4).for_each(|id| cluster.start(id));
+    cluster.start_all().await;
     cluster.certified(other, cluster.evidence(4)).await;
     assert!(cluster.status(other).await.term < 1_000);
 }

@@ -2,7 +2,6 @@
 
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
-use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_ledger::hash::Hash;
@@ -11,7 +10,7 @@ use cairn_ledger::tlog::{self, TreeHead};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, eventually};
 
 /// What a node answers to a GET.
 async fn get(cluster: &Cluster, path: &str) -> (u16, Bytes) {
@@ -31,18 +30,14 @@ async fn checkpoint(
     cluster: &Cluster,
     holds: impl Fn(&TreeHead, &str) -> bool,
 ) -> (TreeHead, String) {
-    for _ in 0..400 {
+    eventually(async || {
         let (status, note) = get(cluster, "/checkpoint").await;
         let note = String::from_utf8(note.to_vec()).unwrap();
-        if status == 200
-            && let Some((head, lines)) = tlog::read_note(&cluster.chain().id, &note)
-            && holds(&head, &lines)
-        {
-            return (head, lines);
-        }
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-    panic!("no such checkpoint: {}", cluster.log(1));
+        let read = tlog::read_note(&cluster.chain().id, &note);
+        read.filter(|(head, lines)| status == 200 && holds(head, lines))
+            .ok_or_else(|| format!("no such checkpoint: {status} {note}"))
+    })
+    .await
 }
 
 /// A witness that believes everybody but knows two leaves already, and signs by its key.
@@ -135,8 +130,8 @@ async fn the_log_is_served_as_tiles_under_a_checkpoint_that_members_and_a_witnes
     }
 
     // The witness' signature is not forgotten.
-    assert_eq!(cluster.terminate(1), Some(0), "{}", cluster.log(1));
-    cluster.start(1);
+    cluster.stop(1).await;
+    cluster.start(1).await;
     checkpoint(&cluster, |head, lines| {
         head.size == 5 && head.cosigned_by(&named, lines).is_some()
     })

@@ -1,7 +1,5 @@
 //! What a stranger checks of a node's answers, and what tests wait for.
 
-use std::time::{Duration, Instant};
-
 use bytes::Bytes;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::{admission, canonical, checkpoint, log, verify};
@@ -11,7 +9,7 @@ use futures::StreamExt;
 use tonic_health::pb::health_client::HealthClient;
 use tonic_health::pb::{HealthCheckRequest, health_check_response::ServingStatus};
 
-use super::{Cluster, TIMEOUT};
+use super::{Cluster, eventually};
 
 /// The services that a listener names, by one version of reflection. The versions' types differ by name only.
 macro_rules! reflected {
@@ -81,21 +79,18 @@ impl Cluster {
 
     /// Waits until the node's certified view has reached `height`.
     pub async fn caught_up(&self, id: u8, height: u64) {
-        let began = Instant::now();
         let mut ledger = self.ledger(id).await;
-        loop {
-            let answer = ledger
-                .get_checkpoint(v1::GetCheckpointRequest::default())
-                .await;
-            if let Ok(answer) = &answer {
-                let found = answer.get_ref().checkpoint.as_ref().unwrap();
-                if self.verify(found).height >= height {
-                    return;
-                }
+        eventually(async || {
+            let answer = ledger.get_checkpoint(v1::GetCheckpointRequest::default());
+            let answer = answer
+                .await
+                .map_err(|status| format!("node {id}: {status}"))?;
+            match self.verify(&answer.into_inner().checkpoint.unwrap()).height {
+                reached if reached >= height => Ok(()),
+                reached => Err(format!("node {id} is at {reached} of {height}")),
             }
-            assert!(began.elapsed() < TIMEOUT, "{answer:?}\n{}", self.log(id));
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
+        })
+        .await;
     }
 
     /// Follows checkpoints until one at `height` or above was certified.

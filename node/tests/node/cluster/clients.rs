@@ -1,20 +1,18 @@
 //! What clients and operators do: connect, make entries, submit them, ask for the status.
 
-use std::net::SocketAddr;
-use std::time::{Duration, Instant};
-
 use bytes::Bytes;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::{canonical, code, entry};
 use cairn_proto::v1;
 use cairn_proto::v1::admin_service_client::AdminServiceClient;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
+use cairn_testnet::Ports;
 use ed25519_dalek::SigningKey;
 use futures::StreamExt;
 use tonic::Status;
 use tonic::transport::{Channel, Endpoint};
 
-use super::{Cluster, REGION, TIMEOUT, author, index};
+use super::{Cluster, REGION, author, eventually};
 
 pub fn now_ms() -> u64 {
     let since = std::time::SystemTime::now()
@@ -57,14 +55,14 @@ async fn submit_entry(
 impl Cluster {
     /// A connection to the public listener.
     pub async fn channel(&self, id: u8) -> Channel {
-        let address = format!("http://{}", self.nodes[index(id)].grpc);
+        let address = format!("http://{}", self.grpc(id));
         let endpoint = Channel::from_shared(address).unwrap();
         endpoint.connect().await.unwrap()
     }
 
     /// A connection to the operator's socket, where restricted bodies are shown.
     pub async fn operators_channel(&self, id: u8) -> Channel {
-        let endpoint = Endpoint::from_shared(self.socket(id)).unwrap();
+        let endpoint = Endpoint::from_shared(self.nodes.layout().operators_url(id.into())).unwrap();
         endpoint.connect().await.unwrap()
     }
 
@@ -74,8 +72,7 @@ impl Cluster {
 
     /// What a node says of itself to its operator.
     pub async fn status(&self, id: u8) -> v1::GetNodeStatusResponse {
-        let address = self.socket(id);
-        let mut admin = AdminServiceClient::connect(address).await.unwrap();
+        let mut admin = AdminServiceClient::new(self.operators_channel(id).await);
         let status = admin.get_node_status(v1::GetNodeStatusRequest {}).await;
         status.unwrap().into_inner()
     }
@@ -88,27 +85,11 @@ impl Cluster {
             .any(|peer| peer.raft_id == to && peer.connected)
     }
 
-    /// Who leads, as the running nodes say.
-    pub async fn leader(&self) -> u8 {
-        let began = Instant::now();
-        loop {
-            assert!(began.elapsed() < TIMEOUT, "no leader");
-            let running = (1..).zip(&self.nodes);
-            for (id, _) in running.filter(|(_, node)| node.process.is_some()) {
-                let leader = self.status(id).await.leader;
-                if leader != 0 {
-                    return u8::try_from(leader).unwrap();
-                }
-            }
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-    }
-
     /// What a client knows.
     pub fn client(&self) -> Client {
         Client {
             chain_id: self.chain.id,
-            grpc: self.nodes.iter().map(|node| node.grpc).collect(),
+            ports: self.ports.clone(),
         }
     }
 
@@ -147,17 +128,11 @@ impl Cluster {
 
     /// Submits until the entry is certified; an election may be under way.
     pub async fn certified(&self, id: u8, entry: v1::SignedEntry) -> v1::EntryStatus {
-        let began = Instant::now();
-        loop {
-            let answer = self.submit(id, entry.clone()).await;
-            match &answer {
-                Ok(status) if status.state() == v1::EntryState::Certified => {
-                    return answer.unwrap();
-                }
-                _ => assert!(began.elapsed() < TIMEOUT, "{answer:?}"),
-            }
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
+        eventually(async || match self.submit(id, entry.clone()).await {
+            Ok(status) if status.state() == v1::EntryState::Certified => Ok(status),
+            answer => Err(format!("{answer:?}")),
+        })
+        .await
     }
 
     /// Many entries on one stream, then a request without an entry: the statuses, and the error.
@@ -187,7 +162,7 @@ impl Cluster {
 /// A client of all nodes.
 pub struct Client {
     chain_id: Hash,
-    grpc: Vec<SocketAddr>,
+    ports: Vec<Ports>,
 }
 
 impl Client {
@@ -196,7 +171,7 @@ impl Client {
         self.evidence_with(number, &author(), |_| {})
     }
 
-    /// The same by `author`, with the envelope changed before it is signed.
+    /// Evidence by `author`, with the envelope changed before it is signed.
     pub fn evidence_with(
         &self,
         number: u32,
@@ -236,9 +211,9 @@ impl Client {
         }
     }
 
-    /// Hands an entry to a node that may be down, and waits until it is certified.
+    /// Submits an entry at a node that may be down, and waits until it is certified.
     pub async fn submit(&self, id: u8, entry: v1::SignedEntry) -> Result<v1::EntryStatus, Status> {
-        let address = format!("http://{}", self.grpc[index(id)]);
+        let address = format!("http://{}", self.ports[usize::from(id) - 1].grpc);
         let mut ledger = LedgerServiceClient::connect(address)
             .await
             .map_err(|error| Status::unavailable(error.to_string()))?;

@@ -1,10 +1,5 @@
 //! The genesis, and everybody's keys.
 
-use std::fs::File;
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
-use std::path::Path;
-
 use bytes::Bytes;
 use cairn_ledger::bls::{self, SeedSecret};
 use cairn_proto::v1;
@@ -122,14 +117,4 @@ pub(super) fn genesis() -> v1::Genesis {
 
 fn public(key: &SigningKey) -> Bytes {
     Bytes::copy_from_slice(key.verifying_key().as_bytes())
-}
-
-pub(super) fn write_key(path: &Path, purpose: &str, secret: [u8; 32]) {
-    let mut file = File::options()
-        .create_new(true)
-        .write(true)
-        .mode(0o600)
-        .open(path)
-        .unwrap();
-    writeln!(file, "cairn-{purpose}-key-v1 {}", hex::encode(secret)).unwrap();
 }

@@ -1,31 +1,21 @@
-//! Members that come, go and start again elsewhere.
+//! Members that come and go.
 
-use std::fs;
-use std::time::{Duration, Instant};
-
-use cairn_ledger::{canonical, checkpoint};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 
 use super::keys::{member, office};
-use super::{Cluster, Node, TIMEOUT, free_address, now_ms};
-
-/// Stands in the configuration of a node that is no member yet.
-const JOINING: &str = "joining = true\n";
+use super::{Cluster, eventually};
 
 impl Cluster {
-    /// The next member, as a plan of the next set lists it, and its node, not started. Nobody's
+    /// Member 5, as a plan of the next set lists it, and its node, not started. Nobody's
     /// configuration names its address.
     pub fn newcomer(&mut self) -> v1::Member {
-        let id = u8::try_from(self.nodes.len() + 1).unwrap();
-        let listen = free_address();
-        let (folder, peers) = (self.folder.path(), &self.peers);
-        let node = Node::write(folder, id, listen, peers, JOINING);
-        self.nodes.push(node);
+        self.add_node(5);
+        self.set(5, "joining = true");
         v1::Member {
             raft_id: 0,
-            address: listen.to_string(),
-            ..member(id)
+            address: self.ports(5).peers.to_string(),
+            ..member(5)
         }
     }
 
@@ -48,34 +38,34 @@ impl Cluster {
 
     /// Follows the changes of members, as any client does.
     pub async fn follow(&self, id: u8, epoch: u64) {
-        let began = Instant::now();
-        loop {
-            let known_epoch = self.epochs.lock().unwrap().newest().epoch;
-            if known_epoch >= epoch {
-                return;
-            }
-            let request = v1::GetEpochChangesRequest { known_epoch };
+        let newest = || self.epochs.lock().unwrap().newest().epoch;
+        eventually(async || {
+            let request = v1::GetEpochChangesRequest {
+                known_epoch: newest(),
+            };
             let answer = self.ledger(id).await.get_epoch_changes(request).await;
             let changes = answer.unwrap().into_inner().epoch_changes;
             self.epochs.lock().unwrap().extend_all(&changes).unwrap();
-            assert!(began.elapsed() < TIMEOUT, "epoch {epoch} never came");
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
+            match newest() >= epoch {
+                true => Ok(()),
+                false => Err(format!("epoch {epoch} never came")),
+            }
+        })
+        .await;
     }
 
     /// Waits until the newest checkpoint at `id` is of `epoch`; who cosigned it, by number.
     pub async fn cosigners(&self, id: u8, epoch: u64) -> Vec<u64> {
-        let began = Instant::now();
-        loop {
+        eventually(async || {
             let request = v1::GetCheckpointRequest::default();
             let answer = self.ledger(id).await.get_checkpoint(request).await.unwrap();
             let found = answer.into_inner().checkpoint.unwrap();
             let certified = self.epochs.lock().unwrap().certify(&found).unwrap();
-            if certified.header().epoch == epoch {
-                return certified.signers().map(|member| member.raft_id).collect();
+            match certified.header().epoch == epoch {
+                true => Ok(certified.signers().map(|member| member.raft_id).collect()),
+                false => Err(format!("no checkpoint of epoch {epoch}")),
             }
-            assert!(began.elapsed() < TIMEOUT, "no checkpoint of epoch {epoch}");
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
+        })
+        .await
     }
 }

@@ -1,4 +1,10 @@
-//! A ledger with four members in a temporary folder: its files and addresses.
+//! A ledger with four members and known keys in a temporary folder, on the harness of `cairn-testnet`.
+//!
+//! - here: its files and addresses
+//! - `keys`: the genesis, and everybody's keys
+//! - `nodes`: the harness's processes, with a panic instead of an error
+//! - `clients`, `members`: entries, and changes of members
+//! - `checks`: verification of a node's answers
 
 mod checks;
 mod clients;
@@ -9,172 +15,145 @@ mod nodes;
 use std::fs;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::process::Child;
 use std::sync::Mutex;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use bytes::Bytes;
+use cairn_keys::Purpose;
 use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::epochs::Epochs;
 use cairn_proto::v1;
+use cairn_testnet::{ClusterPlan, Layout, NodePlan, PortBlock, Ports, append_config, write_key};
 
-pub use clients::{Client, now_ms, order_to_yellow};
+pub use clients::{now_ms, order_to_yellow};
 pub use keys::{REGION, author, authority, network_key, office};
-pub use nodes::{INSTALLED, PURGED, free_address, run_to_end};
+pub use nodes::INSTALLED;
 
-use keys::{genesis, secret, write_key};
+use keys::{genesis, member, secret};
 
-const TIMEOUT: Duration = Duration::from_secs(40);
+/// Far longer than anything takes, also on a busy machine.
+pub const TIMEOUT: Duration = Duration::from_secs(60);
+/// The members of the genesis, and one newcomer.
+const MAX_NODES: usize = 5;
 
-struct Node {
-    config: PathBuf,
-    log: PathBuf,
-    listen: SocketAddr,
-    grpc: SocketAddr,
-    metrics: SocketAddr,
-    process: Option<Child>,
-}
-
-impl Node {
-    /// Writes a member's keys and its configuration, with `more` at the end.
-    fn write(folder: &Path, id: u8, listen: SocketAddr, peers: &str, more: &str) -> Node {
-        let own = folder.join(id.to_string());
-        fs::create_dir(&own).unwrap();
-        write_key(&own.join("network.key"), "network", secret(1, id));
-        write_key(&own.join("cosign.key"), "cosign", secret(2, id));
-        let (grpc, metrics) = (free_address(), free_address());
-        let config = own.join("node.toml");
-        let text = format!(
-            "genesis = \"../genesis.bin\"\ndata = \"data\"\nraft_id = {id}\n\
-             listen = \"{listen}\"\ngrpc = \"{grpc}\"\n\
-             metrics = \"{metrics}\"\n\
-             network_key = \"network.key\"\ncosign_key = \"cosign.key\"\n\
-             peers = [{peers}]\n{more}\n"
-        );
-        fs::write(&config, text).unwrap();
-        Node {
-            log: own.join("log"),
-            listen,
-            config,
-            grpc,
-            metrics,
-            process: None,
+/// Repeats `attempt` until it succeeds. Panics with its last error after [`TIMEOUT`].
+pub async fn eventually<T>(mut attempt: impl AsyncFnMut() -> Result<T, String>) -> T {
+    let began = Instant::now();
+    loop {
+        match attempt().await {
+            Ok(value) => return value,
+            Err(error) => assert!(began.elapsed() < TIMEOUT, "{error}"),
         }
+        tokio::time::sleep(Duration::from_millis(25)).await;
     }
 }
 
 pub struct Cluster {
-    folder: tempfile::TempDir,
+    /// Before the folder, so that the nodes are killed before it is deleted.
+    nodes: cairn_testnet::Cluster,
+    _folder: tempfile::TempDir,
+    ports: Vec<Ports>,
     chain: Chain,
     epochs: Mutex<Epochs>,
-    /// The members' line in every configuration.
-    peers: String,
-    nodes: Vec<Node>,
-}
-
-fn index(id: u8) -> usize {
-    usize::from(id) - 1
 }
 
 impl Cluster {
     /// Writes genesis, keys and configurations; starts nothing.
     pub fn new() -> Cluster {
-        Self::with("")
+        Self::of(&genesis())
     }
 
-    /// The same, with more at the end of each configuration.
-    pub fn with(more: &str) -> Cluster {
-        Self::of(&genesis(), more)
+    /// With these lines at the end of each configuration.
+    pub fn with(settings: &str) -> Cluster {
+        let cluster = Self::new();
+        (1..=4).for_each(|id| cluster.set(id, settings));
+        cluster
     }
 
-    /// The same, with blocks of up to so many bytes.
+    /// With blocks of up to so many bytes.
     pub fn with_blocks(max_block_bytes: u32) -> Cluster {
         let mut genesis = genesis();
         genesis.limits.as_mut().unwrap().max_block_bytes = max_block_bytes;
-        Self::of(&genesis, "")
+        Self::of(&genesis)
     }
 
-    fn of(genesis: &v1::Genesis, more: &str) -> Cluster {
+    fn of(genesis: &v1::Genesis) -> Cluster {
         let folder = tempfile::tempdir().unwrap();
+        let layout = Layout::new(folder.path(), "test").unwrap();
+        layout.create(&[]).unwrap();
         let bytes = canonical::encode(genesis);
+        fs::write(layout.genesis(), &bytes).unwrap();
         let chain = Chain::from_bytes(&bytes).unwrap();
-        fs::write(folder.path().join("genesis.bin"), &bytes).unwrap();
-        let listen: Vec<SocketAddr> = (1..=4).map(|_| free_address()).collect();
-        let peers: Vec<String> = (1..=4)
-            .zip(&listen)
-            .map(|(id, at)| format!("{{ raft_id = {id}, address = \"{at}\" }}"))
-            .collect();
-        let peers = peers.join(", ");
-        let nodes = (1..=4).zip(&listen);
-        let nodes = nodes.map(|(id, at)| Node::write(folder.path(), id, *at, &peers, more));
-        let nodes = nodes.collect();
-        Cluster {
+        let plan = ClusterPlan {
+            chain_id: chain.id.to_string(),
+            formed: false,
+            nodes: Vec::new(),
+        };
+        let block = PortBlock::reserve(MAX_NODES).unwrap();
+        let ports = block.nodes.clone();
+        let program = Path::new(env!("CARGO_BIN_EXE_cairn-node"));
+        let mut nodes = cairn_testnet::Cluster::new(&layout, program, plan, Some(block)).unwrap();
+        nodes.kill_on_drop();
+        let mut cluster = Cluster {
             nodes,
-            folder,
+            _folder: folder,
+            ports,
             epochs: Mutex::new(Epochs::of_genesis(&chain)),
-            peers,
             chain,
-        }
+        };
+        (1..=4).for_each(|id| cluster.add_node(id));
+        cluster
     }
 
-    /// Another setting for a node that is not started yet.
-    pub fn set(&self, id: u8, line: &str) {
-        let path = &self.nodes[index(id)].config;
-        let text = fs::read_to_string(path).unwrap();
-        fs::write(path, format!("{line}\n{text}")).unwrap();
+    /// Writes a node's keys and its configuration. All have the same list of peers: the genesis' members.
+    fn add_node(&mut self, id: u8) {
+        let (layout, raft_id) = (self.nodes.layout(), u64::from(id));
+        layout.create(&[raft_id]).unwrap();
+        write_key(
+            &layout.network_key(raft_id),
+            Purpose::Network,
+            secret(1, id),
+        )
+        .unwrap();
+        write_key(&layout.cosign_key(raft_id), Purpose::Cosign, secret(2, id)).unwrap();
+        let member = member(id);
+        let node = NodePlan {
+            raft_id,
+            role: member.role().as_str_name().to_owned(),
+            institution: member.institution,
+            ports: self.ports(id),
+        };
+        let peers = [1_u8, 2, 3, 4].map(|peer| (peer.into(), self.ports(peer).peers));
+        node.write_config(layout, &peers).unwrap();
+        self.nodes.add_node(node).unwrap();
     }
 
-    /// The same with what has to stand at the end of the file, as tables do.
-    pub fn set_table(&self, id: u8, table: &str) {
-        let path = &self.nodes[index(id)].config;
-        let text = fs::read_to_string(path).unwrap();
-        fs::write(path, format!("{text}\n{table}")).unwrap();
+    /// Adds settings for a node that is not started yet.
+    pub fn set(&self, id: u8, lines: &str) {
+        append_config(self.nodes.layout(), id.into(), lines).unwrap();
     }
 
-    /// Starts all nodes, forms the cluster and waits for the first certificate.
-    pub async fn form(&mut self) {
-        (1..=4).for_each(|id| self.start(id));
-        let (code, text) = run_to_end(self, "init", 1, &["--wait", "20"]);
-        assert_eq!(code, Some(0), "{text}");
-        self.caught_up(2, 0).await;
-        self.leader().await;
+    /// The folder with a node's configuration and keys.
+    pub fn folder(&self, id: u8) -> PathBuf {
+        self.nodes.layout().node(id.into())
     }
 
-    /// The file of a node's key.
-    pub fn key(&self, id: u8, purpose: &str) -> String {
-        let config = &self.nodes[index(id)].config;
-        let path = config.with_file_name(format!("{purpose}.key"));
-        path.to_str().unwrap().to_owned()
-    }
-
-    /// The node's data folder.
+    /// A node's data folder.
     pub fn data(&self, id: u8) -> PathBuf {
-        self.nodes[index(id)].config.with_file_name("data")
+        self.nodes.layout().node_data(id.into())
+    }
+
+    /// A node's addresses. It listens on `offices` only if a test sets that.
+    pub fn ports(&self, id: u8) -> Ports {
+        self.ports[usize::from(id) - 1]
     }
 
     /// Where a node listens for clients.
     pub fn grpc(&self, id: u8) -> SocketAddr {
-        self.nodes[index(id)].grpc
+        self.ports(id).grpc
     }
 
-    /// Where a node listens for the others.
-    pub fn peer_address(&self, id: u8) -> SocketAddr {
-        self.nodes[index(id)].listen
-    }
-
-    /// Where a node listens for its operator.
-    pub fn socket(&self, id: u8) -> String {
-        format!("unix:{}", self.data(id).join("admin.sock").display())
-    }
-
-    /// The ledger.
     pub fn chain(&self) -> &Chain {
         &self.chain
-    }
-
-    /// The genesis' canonical bytes.
-    pub fn genesis(&self) -> Bytes {
-        self.chain.bytes.clone()
     }
 }
