@@ -32,7 +32,7 @@ const WRITES: f64 = 20.0;
 const NETWORK: u8 = 9;
 /// Before a connection that was ended is made again.
 const PAUSE: Duration = Duration::from_millis(100);
-/// Between two looks at the node's memory.
+/// How often the node's memory is read.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 const MAX_GROWTH: u64 = 2 << 30;
 /// More than a node has places for, of each kind.

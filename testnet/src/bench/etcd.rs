@@ -303,7 +303,7 @@ impl System {
         })
     }
 
-    /// The time until an append is answered. Some are handed in all the time, for what a node does with those
+    /// The time until an append is answered. Some are submitted all the time, for what a node does with those
     /// that came before the next leader differs.
     async fn written_again(self) -> anyhow::Result<Duration> {
         let began = Instant::now();

@@ -52,7 +52,7 @@ pub fn print_busy([node, others, generator, unknown]: [f64; 4]) {
     );
 }
 
-/// A share in words; small ones and those near the whole with a decimal.
+/// A share as text; small ones and those near the whole with a decimal.
 pub fn percent(share: f64) -> String {
     let percent = share * 100.0;
     match percent {

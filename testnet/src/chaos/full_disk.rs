@@ -34,7 +34,7 @@ const MAX_LEADER_CHANGES: u32 = 24;
 /// Leadership that is handed over stays among the two lowest: of members whose logs reach equally
 /// far, the lowest gets it.
 const MAX_SUCCESSOR_ID: u64 = 2;
-/// Streams that fill, each in portions of so many entries, with texts of so many bytes.
+/// Streams that fill, each in batches of so many entries, with texts of so many bytes.
 const STREAMS: usize = 3;
 const BATCH: usize = 200;
 const TEXT: usize = 200;
@@ -201,7 +201,7 @@ async fn make_leader(
     bail!("node {wanted} did not lead after {MAX_LEADER_CHANGES} changes of leader")
 }
 
-/// Hands in large entries until it is dropped.
+/// Submits large entries until it is dropped.
 async fn fill(client: Client, at: u64, oracle: Oracle, rng: Rng) -> anyhow::Result<()> {
     let text = "x".repeat(TEXT);
     loop {
@@ -279,7 +279,7 @@ async fn expected(client: &Client, oracle: &Oracle, pair: Pair) -> anyhow::Resul
     })
 }
 
-/// Asks the node everything; a false answer is an error. What the fillers had handed in last may still
+/// Asks the node everything; a false answer is an error. What the fillers had submitted last may still
 /// have become blocks after the others were asked, so an answer is false only when it differs from
 /// what the others show after it, too.
 async fn ask(

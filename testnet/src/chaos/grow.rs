@@ -22,14 +22,14 @@ use crate::workload::client::Client;
 use crate::workload::oracle::Oracle;
 use crate::workload::rng::Rng;
 
-/// Entries are handed in by so many streams, in portions of so many.
+/// Entries are submitted by so many streams, in batches of so many.
 const STREAMS: usize = 3;
 const BATCH: u64 = 2_000;
 /// Sizes of the ledger at which restarts are measured: the end, and these parts of it.
 const PARTS: [u64; 4] = [100, 10, 3, 1];
 /// A restart is measured so many times at each size: after SIGTERM, and after SIGKILL.
 const RESTARTS: usize = 3;
-/// For a portion, and until what was written is certified.
+/// For a batch, and until what was written is certified.
 const TIMEOUT: Duration = Duration::from_secs(60);
 /// Fills and catches up at this rate at least, in entries a second, or hangs.
 const MIN_RATE: u64 = 200;
@@ -177,7 +177,7 @@ async fn restarts(
     Ok(())
 }
 
-/// Hands in so many small entries; every one was promised when this returns.
+/// Submits so many small entries; every one was promised when this returns.
 async fn fill(client: &Client, rng: &Rng, nodes: &[u64], entries: u64) -> anyhow::Result<()> {
     let began = Instant::now();
     let recorded = Arc::new(AtomicU64::new(0));

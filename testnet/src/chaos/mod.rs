@@ -4,6 +4,11 @@
 //! A run has a time limit, always stops its nodes, and fails if an acknowledged entry is lost; the
 //! data folder is then kept. Choices come from a printed seed, but the timing is not repeatable.
 //! Namespaces and mounts are removed at the end, or by the next run.
+//!
+//! - Kinds of runs: `kills` with `failover`, `rolling`, `cuts`, `unfit_leader`, `clocks`, `damage`,
+//!   `full_disk`, `torn` and `grow`.
+//! - What injects faults: `net`, `proxy`, `disk` and `slow_sync`.
+//! - What judges and reports: `examine` and `times`.
 
 mod clocks;
 mod cuts;

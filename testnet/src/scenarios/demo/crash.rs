@@ -18,7 +18,7 @@ use crate::harness::admin::Admin;
 use crate::harness::cairn::{Answer, Cairn, Field, args};
 use crate::harness::cluster::Cluster;
 
-/// Between two looks at the leader's log.
+/// Short, so that the kill comes early in the publication.
 const POLL_INTERVAL: Duration = Duration::from_millis(2);
 /// A publication that shows nothing within this time does not run.
 const TIMEOUT: Duration = Duration::from_secs(60);
