@@ -8,10 +8,9 @@
 use std::io;
 use std::sync::{Arc, Mutex};
 
-use cairn_ledger::apply::{self, Caches, Place, Proposal};
+use cairn_ledger::apply::{self, Place, Proposal, RuleCaches};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::RosterTagCache;
 use cairn_ledger::state::Writes;
 use cairn_storage::{LogStore, StateStore};
 use openraft::EntryPayload;
@@ -49,7 +48,7 @@ enum Content {
 pub struct Applier {
     chain: Arc<Chain>,
     store: Arc<StateStore>,
-    rosters: RosterTagCache,
+    rule_caches: RuleCaches,
     admitted: Arc<AdmittedCache>,
     tracker: Arc<Tracker>,
     cosigner: Arc<Cosigner>,
@@ -106,7 +105,7 @@ impl Applier {
             chain,
             store,
             ledger,
-            rosters: RosterTagCache::new(&secret()),
+            rule_caches: RuleCaches::new(&secret()),
             admitted,
             tracker,
             cosigner,
@@ -183,10 +182,7 @@ impl Applier {
         place: Place,
         position: &Position,
     ) -> io::Result<u64> {
-        let caches = Caches {
-            map: &self.ledger.cache,
-            rosters: &self.rosters,
-        };
+        let caches = self.rule_caches.with_map(&self.ledger.cache);
         let block = apply::apply(&self.chain, &*self.store, caches, proposal, place)
             .map_err(io::Error::other)?;
         // This certificate may begin the epoch of the new block, so it is adopted first.

@@ -6,11 +6,10 @@
 use std::io;
 use std::ops::RangeInclusive;
 
-use cairn_ledger::apply::{self, Bodies, Caches, Place, Proposal};
+use cairn_ledger::apply::{self, Bodies, Place, Proposal, RuleCaches};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::header;
-use cairn_ledger::lottery::RosterTagCache;
 use cairn_ledger::map::MapCache;
 use cairn_proto::v1;
 use cairn_storage::{LogStore, StateStore};
@@ -73,7 +72,7 @@ pub(crate) struct Replay<'a> {
     chain: &'a Chain,
     into: &'a StateStore,
     cache: MapCache,
-    rosters: RosterTagCache,
+    rule_caches: RuleCaches,
 }
 
 impl<'a> Replay<'a> {
@@ -82,16 +81,13 @@ impl<'a> Replay<'a> {
             chain,
             into,
             cache: MapCache::new(CACHE_BYTES),
-            rosters: RosterTagCache::new(&secret()),
+            rule_caches: RuleCaches::new(&secret()),
         }
     }
 
     /// Applies one proposal. Returns the header hash and the height of its block.
     fn apply(&self, proposal: &Proposal, position: &Position) -> io::Result<(Hash, u64)> {
-        let caches = Caches {
-            map: &self.cache,
-            rosters: &self.rosters,
-        };
+        let caches = self.rule_caches.with_map(&self.cache);
         let place = position.last_applied.map(|last| place_of(&last));
         let (chain, place) = (self.chain, place.unwrap_or_default());
         let applied = apply::apply(chain, self.into, caches, proposal, place);
