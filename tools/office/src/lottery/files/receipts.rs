@@ -432,7 +432,7 @@ impl<R: Read> Lines<R> {
         let Some(check) = self.check else {
             let identity = self.record.get(1).unwrap_or_default();
             let identity = std::str::from_utf8(identity).unwrap_or_default();
-            return spreadsheet::spoiled(identity) == Some(spreadsheet::ROUNDED);
+            return spreadsheet::corruption(identity) == Some(spreadsheet::ROUNDED);
         };
         let letters = check_letters(self.record.iter().take(check));
         self.record.get(check) != Some(&letters[..])

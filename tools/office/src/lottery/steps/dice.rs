@@ -135,7 +135,7 @@ mod tests {
             ([0, 10], "number 11 is not on the roster"),
             ([3, 3], "number 4 is named twice"),
         ] {
-            let message = message(&callers);
+            let message = error_for(&callers);
             assert!(message.contains(why), "{message}");
         }
     }

@@ -283,7 +283,7 @@ fn contradicted(list: &Corrected<'_>, earlier: &Earlier<'_>, findings: &Findings
          cairn lottery correct {id} --remove {} --notary-key KEY --document FILE --out DRAFT",
         list.applicants.csv.display(),
         many(findings.count as u64, "row"),
-        findings.expected(),
+        findings.told(),
         numbers,
         id = earlier.lottery_id,
     ))
