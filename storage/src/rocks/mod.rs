@@ -42,13 +42,12 @@ use rocksdb::{
 };
 
 pub use self::database_versions::RocksDatabaseVersions;
+use self::files::make_folder;
+use self::latch::Latch;
+use self::open::OpenDb;
 pub use self::open::wait_until_closed;
+use self::tail_marker::TailMarker;
 use crate::disk::{self, Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
-use crate::rocks::files::make_folder;
-use crate::rocks::latch::Latch;
-use crate::rocks::open::OpenDb;
-use crate::rocks::tail_marker::TailMarker;
-use crate::rocks::wal_gaps;
 
 /// Uncompressed blocks of both databases: map pages and tiles near the roots stay in it.
 const BLOCK_CACHE_BYTES: usize = 256 << 20;
