@@ -17,8 +17,9 @@ use cairn_consensus::{
 };
 use cairn_sim::fixture::{EPOCH_MS, Ledger};
 use cairn_sim::network::Delivery;
+use cairn_sim::run::simulate;
 use cairn_sim::scenarios::catch_up::behind_the_purge;
-use cairn_sim::world::{Setup, simulate};
+use cairn_sim::world::Setup;
 use cairn_storage::{SimDatabaseVersions, SimDisk};
 use tokio::runtime::Runtime;
 
