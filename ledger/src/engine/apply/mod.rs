@@ -101,6 +101,9 @@ pub struct Applied {
     /// Entries that were left out. Their authors may submit them again, later or with other
     /// approvals.
     pub dropped: Vec<DroppedEntry>,
+    /// A copy of `dropped`.
+    #[deprecated(note = "use `dropped`")]
+    pub left_out: Vec<DroppedEntry>,
     /// The changes of the state.
     pub writes: Writes,
 }
@@ -314,6 +317,8 @@ fn finish_block(
         header_bytes,
         outcomes: block.outcomes,
         details: decided.details,
+        #[allow(deprecated)]
+        left_out: decided.dropped.clone(),
         dropped: decided.dropped,
         writes,
     }

@@ -271,7 +271,7 @@ fn begin(
                 role: member.role,
                 ..Default::default()
             };
-            signers::init_from_genesis(ctx, &author);
+            signers::register_new(ctx, &author);
         }
     }
     state.epoch = next.epoch;

@@ -8,7 +8,7 @@
 
 use cairn_proto::v1::{self, RejectReason};
 
-use super::{Applied, ApplyError, Block, close, known_certificate, tip};
+use super::{Applied, ApplyError, Block, finish_block, known_certificate, tip};
 use crate::crypto::hash::Hash;
 use crate::data::chain::Chain;
 use crate::data::log::TreeHash;
@@ -136,7 +136,7 @@ pub fn restart(
         restart: Some(entry.clone()),
         ..v1::Proposal::default()
     };
-    Ok(close(
+    Ok(finish_block(
         (overlay, pages),
         Some(&parent),
         header,
