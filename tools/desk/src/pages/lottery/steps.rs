@@ -20,7 +20,7 @@ use cairn_office::lottery::correct::{self, Correction};
 use cairn_office::lottery::dice::{Digits, record_dice};
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::{choices_file, freeze, tag_files};
-use cairn_proto::v1::{self, EntryKind, Visibility};
+use cairn_proto::v1::{EntryKind, Visibility};
 
 use super::files::{Files, OPEN_RECEIPTS};
 use super::jobs::{self, JobKind, export_job_key, job_key};
