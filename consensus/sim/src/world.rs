@@ -273,7 +273,7 @@ impl World {
             self.network.observer.disks_of(id, disks);
             // A proposal that is changed on its way to the disk must be read from there, and not
             // from the cache.
-            let recent = match self.tamper.unflagged.load(Ordering::Relaxed) {
+            let entry_cache_bytes = match self.tamper.unflagged.load(Ordering::Relaxed) {
                 true => 0,
                 false => SIMULATED_ENTRY_CACHE_BYTES,
             };

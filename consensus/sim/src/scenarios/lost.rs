@@ -68,9 +68,9 @@ pub async fn scenario(world: Arc<World>) -> Result<u64, Violation> {
         versions.adopt().unwrap();
         let taken = backup::restore_state(chain, &versions, &certificate, Some(&restart));
         let taken = taken.map_err(|error| Violation::of(NAME, error.to_string()))?;
-        let begun = taken.begun.unwrap();
-        let first = *first_block.get_or_insert(begun.first_block);
-        if first != begun.first_block || !begun.recomputed {
+        let restarted = taken.restart.unwrap();
+        let first = *first_block.get_or_insert(restarted.first_block);
+        if first != restarted.first_block || !restarted.recomputed {
             return Err(Violation::of(NAME, "those who go on begin with two blocks"));
         }
         nodes.push((member.raft_id, versions));
