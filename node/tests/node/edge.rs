@@ -445,19 +445,20 @@ async fn one_port_speaks_tls_and_both_versions_of_http_and_renews_its_certificat
 #[tokio::test]
 async fn a_rehearsal_finds_what_the_node_holds_and_its_metrics_say_so() {
     let mut cluster = Cluster::new();
+    cluster.form().await;
+    cluster.newcomer();
     let few = ["--from", "20", "--most", "25"];
-    let (code, text) = cluster.run("rehearse", 1, &few).await;
+    let not_started = cluster.run("rehearse", 5, &few);
+    // It ends at a lower rate if answers take 250 ms, as they may on a busy machine.
+    let running = eventually(async || match cluster.run("rehearse", 1, &few).await {
+        (Some(0), text) if text.contains("25 questions") => Ok(()),
+        (_, text) => Err(text),
+    });
+    let ((code, text), ()) = tokio::join!(not_started, running);
     assert!(
         code == Some(1) && text.contains("start the node first"),
         "{text}"
     );
-    cluster.form().await;
-    // It ends at a lower rate if answers take 250 ms, as they may on a busy machine.
-    eventually(async || match cluster.run("rehearse", 1, &few).await {
-        (Some(0), text) if text.contains("25 questions") => Ok(()),
-        (_, text) => Err(text),
-    })
-    .await;
     let known = gauge(&cluster.metrics(1), "cairn_rehearsed_reads_per_second ");
     assert_eq!(known, 25);
 }

@@ -135,9 +135,9 @@ pub fn write_node_configs(
 mod tests {
     use std::path::Path;
 
-    use super::ports::PortBlock;
     use super::*;
     use crate::harness::institutions;
+    use crate::harness::ports::PortBlock;
 
     #[test]
     fn a_node_names_all_others_as_peers() {

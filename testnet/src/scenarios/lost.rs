@@ -54,9 +54,8 @@ pub async fn run(
     let saved = save_uncertified(cluster, survivor, new.layout(), &uncertified).await?;
     let place = new.layout().root().join("backup");
     fs::create_dir(&place)?;
-    cluster
-        .run_ok(survivor, "backup", &args!["--to", place])
-        .await?;
+    let to = args!["--to", place];
+    cluster.run_ok(survivor, "backup", &to).await?;
     restore(&new, &place, &restart).await?;
     let what = format!("checked and taken up by {} nodes", new.plan.nodes.len());
     scene.steps.done_since("backup", what, began);
@@ -238,9 +237,8 @@ async fn save_uncertified(
     draft: &Path,
 ) -> anyhow::Result<PathBuf> {
     let folder = layout.root().join("left");
-    let output = cluster
-        .run_ok(survivor, "uncertified", &args!["--out", folder])
-        .await?;
+    let out = args!["--out", folder];
+    let output = cluster.run_ok(survivor, "uncertified", &out).await?;
     let is_listed = output.contains("1 entries above") && output.contains("evidence");
     ensure!(
         is_listed && fs::read_dir(&folder)?.count() == 1,
