@@ -254,6 +254,7 @@ pub struct Config {
     pub genesis: PathBuf,
     /// The folder of the databases.
     pub data: PathBuf,
+    /// This node's number among the members.
     pub raft_id: u64,
     /// The ledger need not list this node with its key yet.
     pub joining: bool,
