@@ -11,7 +11,7 @@
 //!
 //! # Modules
 //!
-//! The folders `admin`, `files`, `gate`, `keys`, `print`, `text`, `transparency` and `util` are private:
+//! The folders `admin`, `files`, `gate`, `keys`, `print`, `text` and `transparency` are private:
 //! their public modules are exported here, at the root.
 //!
 //! | layer | module | content |
@@ -29,11 +29,12 @@
 //! | | `files` | people's lists, scanned text, files that only their owner reads |
 //! | | `print` | sheets and QR codes |
 //! | base | `text` | texts in Chinese and English |
-//! | | `util` | parallel work, waiting |
+//! | | [`cores`], `wait` | parallel work; waiting |
 
 mod admin;
 pub mod audit;
 pub mod code;
+pub mod cores;
 pub mod entries;
 pub mod evidence;
 mod files;
@@ -44,7 +45,7 @@ pub mod lottery;
 mod print;
 mod text;
 mod transparency;
-mod util;
+mod wait;
 
 pub use admin::{genesis, members, rules};
 pub use files::{encoding, holders, private_file, problems, scanner, table, totals};
@@ -53,4 +54,3 @@ pub use keys::{card, key_file, public_part, token};
 pub use print::{paper, qr};
 pub use text::{beacon, language, missing};
 pub use transparency::{equivocations, tlog};
-pub use util::cores;

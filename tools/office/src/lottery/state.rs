@@ -20,7 +20,7 @@ use cairn_ledger::verify::VerifiedValue;
 use cairn_proto::v1::{self, LotteryStage, SeedProfile};
 
 use crate::text::beacon::{self, Beacon};
-use crate::util::wait;
+use crate::wait;
 
 /// How long a node may be behind after a step, while it catches up.
 const CATCH_UP: Duration = Duration::from_secs(3);

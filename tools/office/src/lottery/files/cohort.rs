@@ -15,12 +15,12 @@ use cairn_ledger::spelling::name;
 use csv::StringRecord;
 
 use super::applicant_row::{Columns, Row, is_number, number};
+use crate::cores;
 use crate::files::problems::{MAX_SHOWN, Problems};
 use crate::files::spreadsheet;
 use crate::files::table::{Table, TableError};
 use crate::files::totals::{self, TOTAL};
 use crate::text::language::{Both, Text};
-use crate::util::cores;
 
 pub use super::applicant_row::{ColumnNames, RowRules};
 

@@ -7,7 +7,7 @@
 use cairn_client::system;
 use ed25519_dalek::SigningKey;
 
-use crate::util::cores;
+use crate::cores;
 
 /// Context for deriving the secrets in rehearsals, so that they differ from the salts.
 const REHEARSAL: &str = "cairn rehearsal, holder secrets";

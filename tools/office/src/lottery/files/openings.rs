@@ -20,8 +20,8 @@ use zeroize::Zeroizing;
 use super::cohort::Cohort;
 use super::holder_keys;
 use super::receipts::{About, Lines, Receipt, ReceiptsError, Writer, io};
+use crate::cores;
 use crate::files::private_file;
-use crate::util::cores;
 
 /// The source of new salts. The salt of serial n is bytes 32n to 32n + 31 of BLAKE3's extended
 /// output for an empty input, keyed with a secret. Without the secret, known salts tell nothing

@@ -24,8 +24,8 @@ use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, NAMESPACE, attempt_key};
 use cairn_ledger::{canonical, verify};
 use cairn_proto::v1::{self, EntryKind};
 
+use crate::cores;
 use crate::lottery::state::Proven;
-use crate::util::cores;
 
 /// The first bytes of a record file.
 const MAGIC: &[u8] = b"cairn-lottery-v1\n";

@@ -14,7 +14,7 @@ use cairn_proto::v1;
 use super::cohort::Cohort;
 use super::openings::Openings;
 use super::record::Record;
-use crate::util::cores;
+use crate::cores;
 
 /// All rows in the record of a lottery, by serial, also those that corrections removed.
 pub fn recorded(record: &Record) -> Result<Vec<Row>, Failure> {

@@ -19,8 +19,8 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::roster::TagKey;
 
 use super::cohort::repeats;
+use crate::cores;
 use crate::files::private_file;
-use crate::util::cores;
 
 const INNER: &str = "cairn-inner-tags-v1";
 const OUTER: &str = "cairn-tags-v1";

@@ -14,7 +14,7 @@ use cairn_proto::v1::{self, EntryKind, LotteryStage};
 use super::step::{Cited, Recorded, Step};
 use crate::evidence::document_hash;
 use crate::lottery::state::{Proven, has_passed};
-use crate::util::wait;
+use crate::wait;
 
 /// Waits until the period for objections against the published result has ended. The progress
 /// counts seconds.

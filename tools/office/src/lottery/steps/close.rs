@@ -20,7 +20,7 @@ use cairn_ledger::lottery::close;
 use cairn_proto::v1::{self, EntryKind, LotteryStage, Visibility, WaitFor};
 
 use crate::lottery::state::Proven;
-use crate::util::wait;
+use crate::wait;
 
 /// Pause between two entries after the close.
 const NOTE_PAUSE: Duration = Duration::from_millis(100);

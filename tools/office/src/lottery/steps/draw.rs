@@ -15,7 +15,7 @@ use super::close;
 use super::round::Source;
 use super::step::{Recorded, Step};
 use crate::lottery::state::{Proven, has_passed};
-use crate::util::wait;
+use crate::wait;
 
 /// A lottery that was drawn.
 #[derive(Debug)]

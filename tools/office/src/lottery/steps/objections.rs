@@ -21,7 +21,7 @@ use super::step::{Cited, Recorded, Step};
 use crate::evidence::document_hash;
 use crate::lottery::row_name::serials_in;
 use crate::lottery::state::Proven;
-use crate::util::wait;
+use crate::wait;
 
 /// An objection in the certified map.
 #[derive(Debug)]

@@ -26,7 +26,7 @@ use crate::lottery::queries::ranking::ranking;
 use crate::lottery::queries::results::certified_ranking;
 use crate::lottery::row_name::serials_in;
 use crate::lottery::state::Proven;
-use crate::util::wait;
+use crate::wait;
 
 /// The free prizes.
 #[derive(Debug)]
