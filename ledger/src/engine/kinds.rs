@@ -4,7 +4,7 @@
 //! Each rule is in the module of its row: `lottery::rules`, `code::rules`, `evidence`, `members`,
 //! `authors` or `upgrade`.
 
-use cairn_proto::v1::{EntryKind, RejectReason};
+use cairn_proto::v1::{EntryKind, RejectReason, Visibility};
 
 use crate::apps::health_codes::code;
 use crate::apps::{evidence, lottery};
@@ -34,6 +34,12 @@ pub fn all() -> impl Iterator<Item = &'static Kind> {
 /// The row of a kind. Only the unspecified kind has none.
 pub fn of(kind: EntryKind) -> Option<&'static Kind> {
     all().find(|row| row.kind == kind)
+}
+
+/// Who is shown a body of this kind unless its author chooses otherwise. Every program that makes
+/// entries takes its default from here. A kind without a row is restricted.
+pub fn default_visibility(kind: EntryKind) -> Visibility {
+    of(kind).map_or(Visibility::Restricted, |row| row.visibility)
 }
 
 /// The function that finds the details of a rejection for `reason`, if the rule of `kind` leaves
@@ -66,6 +72,8 @@ pub(crate) fn apply(
 mod tests {
     use std::collections::BTreeSet;
 
+    use cairn_proto::schema::{self, Schema};
+
     use super::*;
     use crate::data::state::MemoryState;
 
@@ -83,6 +91,29 @@ mod tests {
             let named = fields.filter(|field| row.about == Some(field.name));
             assert_eq!(named.count(), usize::from(row.about.is_some()), "{row:?}");
         }
+    }
+
+    /// Whether a field of this message, or of one inside it, points to a person.
+    fn is_personal(message: &Schema) -> bool {
+        const WORDS: [&str; 6] = ["code", "codes", "blind", "holder", "holders", "identity"];
+        message.fields.iter().any(|field| match field.kind {
+            schema::Kind::Message(inner) => is_personal(inner),
+            schema::Kind::Bytes => field.name.split('_').any(|word| WORDS.contains(&word)),
+            _ => false,
+        })
+    }
+
+    #[test]
+    fn bodies_with_codes_blinds_or_identities_are_restricted_by_default() {
+        for row in all() {
+            let expected = match is_personal((row.body)()) {
+                true => Visibility::Restricted,
+                false => Visibility::Public,
+            };
+            assert_eq!(default_visibility(row.kind), expected, "{:?}", row.kind);
+        }
+        let unknown = default_visibility(EntryKind::Unspecified);
+        assert_eq!(unknown, Visibility::Restricted);
     }
 
     #[test]

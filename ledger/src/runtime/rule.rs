@@ -5,7 +5,7 @@
 
 use bytes::Bytes;
 use cairn_proto::schema::{Described, Schema};
-use cairn_proto::v1::{self, EntryKind, RejectReason};
+use cairn_proto::v1::{self, EntryKind, RejectReason, Visibility};
 use prost::Message;
 
 use crate::crypto::hash::Hash;
@@ -38,6 +38,9 @@ pub struct Kind {
     /// The field of the body that the envelope's subject repeats. Without one, the subject is
     /// empty.
     pub about: Option<&'static str>,
+    /// Who is shown the body unless its author chooses otherwise. Restricted: the body can contain
+    /// a health code, a blind, or something else that points to a person.
+    pub visibility: Visibility,
     /// Whether such entries are large, sent by the thousand, and need no approval.
     pub bulk: bool,
     /// Whether the body may be erased. Nothing reads it again after it was applied: the map
@@ -81,15 +84,17 @@ impl Kind {
     }
 }
 
-/// Defines a row: `kind!(MandateGrant: Mandate, about authority => mandates::grant)`. It names the
-/// kind, the message of its body, the field that the subject repeats, and the rule, which gets the
-/// decoded body.
+/// Defines a row: `kind!(MandateGrant: Mandate, Public, about authority => mandates::grant)`. It
+/// names the kind, the message of its body, the default visibility, the field that the subject
+/// repeats, and the rule, which gets the decoded body. The visibility cannot be left out, so that no
+/// kind becomes public by accident.
 macro_rules! kind {
-    ($kind:ident: $body:ident $(, about $about:ident)? => $rule:path) => {
+    ($kind:ident: $body:ident, $visibility:ident $(, about $about:ident)? => $rule:path) => {
         $crate::runtime::rule::Kind {
             kind: cairn_proto::v1::EntryKind::$kind,
             body: <cairn_proto::v1::$body as cairn_proto::schema::Described>::schema,
             about: $crate::runtime::rule::first_name(&[$(stringify!($about))?]),
+            visibility: cairn_proto::v1::Visibility::$visibility,
             bulk: false,
             erasable: false,
             explainer: None,

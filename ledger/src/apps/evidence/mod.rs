@@ -17,7 +17,8 @@ pub const NAMESPACE: &str = "evidence";
 /// Longest media type, title and custodian, in bytes.
 const MAX_TEXT: usize = 200;
 
-pub(crate) static KINDS: [Kind; 1] = [kind!(Evidence: Evidence, about hash => record).erasable()];
+pub(crate) static KINDS: [Kind; 1] =
+    [kind!(Evidence: Evidence, Public, about hash => record).erasable()];
 
 fn record(
     ctx: &mut Ctx<'_, '_>,

@@ -17,9 +17,9 @@ use crate::runtime::rule::{AuthenticatedEntry, Kind, kind};
 use crate::runtime::{allowance, signers};
 
 pub(crate) static KINDS: [Kind; 3] = [
-    kind!(AuthorRegister: Author, about public_key => register),
-    kind!(AuthorRekey: AuthorRekey, about author => rekey),
-    kind!(AuthorRevoke: AuthorRevoke, about author => revoke),
+    kind!(AuthorRegister: Author, Public, about public_key => register),
+    kind!(AuthorRekey: AuthorRekey, Public, about author => rekey),
+    kind!(AuthorRevoke: AuthorRevoke, Public, about author => revoke),
 ];
 
 fn register(

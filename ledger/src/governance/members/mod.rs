@@ -167,8 +167,8 @@ pub(crate) fn note_certificate(
 }
 
 pub(crate) static KINDS: [Kind; 2] = [
-    kind!(MembershipChange: MembershipChange => change),
-    kind!(MembershipRestart: MembershipRestart => restart),
+    kind!(MembershipChange: MembershipChange, Public => change),
+    kind!(MembershipRestart: MembershipRestart, Public => restart),
 ];
 
 fn change(

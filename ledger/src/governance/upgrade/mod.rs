@@ -38,7 +38,7 @@ use crate::runtime::rule::{Kind, kind};
 /// The map's namespace of the newest change, a `RulesChange` under the empty key.
 pub const NAMESPACE: &str = "rules";
 
-pub(crate) static KINDS: [Kind; 1] = [kind!(RulesChange: RulesChange => change)];
+pub(crate) static KINDS: [Kind; 1] = [kind!(RulesChange: RulesChange, Public => change)];
 
 /// The edition for the block at `height` behind one that went by `before`.
 pub(crate) fn at(ctx: &Ctx<'_, '_>, height: u64, before: u32) -> Result<u32, StateError> {

@@ -45,23 +45,23 @@ pub use void::UNDER_WAY;
 
 /// The kinds of entries about lotteries.
 pub(crate) static KINDS: [Kind; 15] = [
-    kind!(LotteryOpen: LotteryOpen => open::open),
-    kind!(RosterChunk: RosterChunk, about lottery_id => roster::chunk).bulk(),
-    kind!(RosterFreeze: RosterFreeze, about lottery_id => roster::freeze),
-    kind!(RosterCorrection: RosterCorrection, about lottery_id => roster::correct),
-    kind!(DiceRoll: DiceRoll, about lottery_id => seeding::dice),
-    kind!(SeedContribution: SeedContribution, about lottery_id => seeding::contribution),
-    kind!(BeaconRound: BeaconRound, about lottery_id => seeding::beacon_round),
-    kind!(BatchResult: BatchResult, about lottery_id => results::batch)
+    kind!(LotteryOpen: LotteryOpen, Public => open::open),
+    kind!(RosterChunk: RosterChunk, Public, about lottery_id => roster::chunk).bulk(),
+    kind!(RosterFreeze: RosterFreeze, Public, about lottery_id => roster::freeze),
+    kind!(RosterCorrection: RosterCorrection, Public, about lottery_id => roster::correct),
+    kind!(DiceRoll: DiceRoll, Public, about lottery_id => seeding::dice),
+    kind!(SeedContribution: SeedContribution, Public, about lottery_id => seeding::contribution),
+    kind!(BeaconRound: BeaconRound, Public, about lottery_id => seeding::beacon_round),
+    kind!(BatchResult: BatchResult, Public, about lottery_id => results::batch)
         .bulk()
         .explained(&[RejectReason::BatchMismatch], results::explain_mismatch),
-    kind!(LotteryCertify: LotteryCertify, about lottery_id => results::certify),
-    kind!(LotteryVoid: LotteryVoid, about lottery_id => void::void),
-    kind!(Objection: Objection, about lottery_id => objections::object),
-    kind!(Ruling: Ruling, about lottery_id => objections::rule),
-    kind!(Promotion: Promotion, about lottery_id => places::promote),
-    kind!(Redemption: Redemption, about lottery_id => redemption::redeem),
-    kind!(UnitChoices: UnitChoices, about lottery_id => choices::choose),
+    kind!(LotteryCertify: LotteryCertify, Public, about lottery_id => results::certify),
+    kind!(LotteryVoid: LotteryVoid, Public, about lottery_id => void::void),
+    kind!(Objection: Objection, Public, about lottery_id => objections::object),
+    kind!(Ruling: Ruling, Public, about lottery_id => objections::rule),
+    kind!(Promotion: Promotion, Public, about lottery_id => places::promote),
+    kind!(Redemption: Redemption, Restricted, about lottery_id => redemption::redeem),
+    kind!(UnitChoices: UnitChoices, Public, about lottery_id => choices::choose),
 ];
 
 impl From<Missing> for RuleError {

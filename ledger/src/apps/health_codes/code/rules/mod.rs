@@ -40,26 +40,26 @@ pub const MAX_TEXT: usize = 500;
 
 /// The kinds of entries about health codes and authorities.
 pub(crate) static KINDS: [Kind; 13] = [
-    kind!(CodeIssue: CodeIssue => issue::issue)
+    kind!(CodeIssue: CodeIssue, Restricted => issue::issue)
         .bulk()
         .erasable(),
-    kind!(StatusOrder: StatusOrder => orders::order),
-    kind!(StatusChunk: StatusChunk, about order_id => orders::chunk)
+    kind!(StatusOrder: StatusOrder, Public => orders::order),
+    kind!(StatusChunk: StatusChunk, Restricted, about order_id => orders::chunk)
         .bulk()
         .erasable()
         .explained(&effects::CODE_REASONS, effects::explain_rejected),
-    kind!(MandateGrant: Mandate, about authority => mandates::grant),
-    kind!(MandateRevoke: MandateRevoke, about authority => mandates::revoke),
-    kind!(RegionRule: RegionRule => regions::set),
-    kind!(CheckIn: CheckIn => check_ins::record)
+    kind!(MandateGrant: Mandate, Public, about authority => mandates::grant),
+    kind!(MandateRevoke: MandateRevoke, Public, about authority => mandates::revoke),
+    kind!(RegionRule: RegionRule, Public => regions::set),
+    kind!(CheckIn: CheckIn, Restricted => check_ins::record)
         .bulk()
         .erasable(),
-    kind!(Appeal: Appeal, about order_id => appeals::appeal),
-    kind!(Decision: Decision, about appeal_id => appeals::decide),
-    kind!(BodyErasure: BodyErasure => erasure::erase),
-    kind!(Recognition: Recognition, about genesis_hash => recognition::recognise),
-    kind!(RecognitionRevoke: RecognitionRevoke, about genesis_hash => recognition::revoke),
-    kind!(OrderRejection: OrderRejection, about order_id => recognition::reject_order),
+    kind!(Appeal: Appeal, Restricted, about order_id => appeals::appeal),
+    kind!(Decision: Decision, Public, about appeal_id => appeals::decide),
+    kind!(BodyErasure: BodyErasure, Public => erasure::erase),
+    kind!(Recognition: Recognition, Public, about genesis_hash => recognition::recognise),
+    kind!(RecognitionRevoke: RecognitionRevoke, Public, about genesis_hash => recognition::revoke),
+    kind!(OrderRejection: OrderRejection, Public, about order_id => recognition::reject_order),
 ];
 
 /// The mandate of `authority` for `region`, if it is valid now.
