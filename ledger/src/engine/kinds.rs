@@ -42,6 +42,16 @@ pub fn default_visibility(kind: EntryKind) -> Visibility {
     of(kind).map_or(Visibility::Restricted, |row| row.visibility)
 }
 
+/// The visibility of a body whose author chose to publish it (`Some(true)`), chose to restrict it
+/// (`Some(false)`), or did not choose.
+pub fn chosen_visibility(kind: EntryKind, public: Option<bool>) -> Visibility {
+    match public {
+        Some(true) => Visibility::Public,
+        Some(false) => Visibility::Restricted,
+        None => default_visibility(kind),
+    }
+}
+
 /// The function that finds the details of a rejection for `reason`, if the rule of `kind` leaves
 /// them out because they are expensive. The lookup is cheap. Anybody can submit a rejected entry
 /// again, so the caller must limit how often the function runs.
@@ -106,7 +116,7 @@ mod tests {
     #[test]
     fn bodies_with_codes_blinds_or_identities_are_restricted_by_default() {
         for row in all() {
-            let expected = match is_personal((row.body)()) {
+            let expected = match is_personal((row.body)()) || row.kind == EntryKind::StatusOrder {
                 true => Visibility::Restricted,
                 false => Visibility::Public,
             };

@@ -43,7 +43,8 @@ pub(crate) static KINDS: [Kind; 13] = [
     kind!(CodeIssue: CodeIssue, Restricted => issue::issue)
         .bulk()
         .erasable(),
-    kind!(StatusOrder: StatusOrder, Public => orders::order),
+    // Restricted like its chunks, although the map shows the order to everybody.
+    kind!(StatusOrder: StatusOrder, Restricted => orders::order),
     kind!(StatusChunk: StatusChunk, Restricted, about order_id => orders::chunk)
         .bulk()
         .erasable()
