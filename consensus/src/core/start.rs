@@ -357,6 +357,7 @@ fn spawn_write_path(
         raft: shared.raft.clone(),
         queue: shared.queue.clone(),
         cosigner: shared.cosigner.clone(),
+        ledger: shared.ledger.clone(),
         clock: shared.clock.clone(),
         hashes: shared.hashes.clone(),
         max_entries: limits.max_block_entries as usize,

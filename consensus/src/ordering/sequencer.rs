@@ -9,7 +9,8 @@
 //! - The last checkpoint has had no certificate for a second.
 //! - It is the first one of a leadership.
 //! - It is long, and the queue is empty after it.
-//! - It is empty. Empty proposals are made only to certify committed entries on an idle ledger.
+//! - It is empty. Empty proposals are made only on an idle ledger: to certify committed entries, and
+//!   while the rules have work left.
 //!
 //! If too much is committed without a certificate, nothing is proposed, and new entries are
 //! rejected. Apply decides which blocks *must* be checkpoints.
@@ -18,6 +19,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use cairn_ledger::apply;
 use cairn_proto::v1;
 use futures::stream::{FuturesUnordered, StreamExt};
 use openraft::impls::ProgressResponder;
@@ -25,6 +27,7 @@ use prost::Message as _;
 use tokio::time::Instant;
 
 use crate::cosign::Cosigner;
+use crate::ledger_state::LedgerState;
 use crate::network::Clock;
 use crate::pending::queue::{LONG_PROPOSAL, Queue, Queued};
 use crate::raft::handle::{Leadership, RaftHandle};
@@ -65,6 +68,7 @@ pub(crate) struct Sequencer {
     pub(crate) raft: RaftHandle,
     pub(crate) queue: Arc<Queue>,
     pub(crate) cosigner: Arc<Cosigner>,
+    pub(crate) ledger: Arc<LedgerState>,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) hashes: Arc<LogHashes>,
     pub(crate) max_entries: usize,
@@ -164,10 +168,20 @@ impl Sequencer {
         BETWEEN_PROPOSALS.checked_sub(leader_term.last_proposal?.elapsed())
     }
 
-    /// When to propose an empty checkpoint for blocks that no checkpoint covers.
+    /// Whether the rules need more blocks, according to the certified state.
+    fn rules_want_blocks(&self) -> bool {
+        // Every block reads the same value, and the node stops if that fails.
+        self.ledger.view().is_some_and(|view| {
+            apply::wants_blocks(&*view, view.checkpoint().header()).unwrap_or(false)
+        })
+    }
+
+    /// When to propose an empty checkpoint: for blocks that no checkpoint covers, or for the rules. Those
+    /// for the rules wait for each other's certificates, so that they cannot pile up.
     fn empty_checkpoint_due(&self, leader_term: &LeaderTerm, nothing_in_flight: bool) -> Due {
         let progress = self.cosigner.progress();
-        if !nothing_in_flight || !progress.uncovered() {
+        let wanted = || progress.uncovered() || (progress.settled() && self.rules_want_blocks());
+        if !nothing_in_flight || !wanted() {
             return Due::Never;
         }
         if progress.changing.is_some() && !progress.settled() {

@@ -16,7 +16,7 @@ static MEMBERS: Domain = Domain::new("cairn v1 members");
 
 /// The newest version of the rules that this program knows. It also knows all earlier ones, from 1
 /// on ([`crate::upgrade`]).
-pub const NEWEST_RULES: u32 = 4;
+pub const NEWEST_RULES: u32 = 5;
 
 /// Length of the prefix of the chain id that identifies the ledger in a pass.
 pub const TAG_LEN: usize = 4;

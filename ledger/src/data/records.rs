@@ -7,7 +7,7 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, Visibility};
 use prost::{DecodeError, Message};
 
-use crate::crypto::hash::Hash;
+use crate::crypto::hash::{self, Hash};
 use crate::data::chain::Chain;
 use crate::data::log::{self, LogError, TileCache};
 use crate::data::state::{Overlay, StateError, StateRead};
@@ -284,6 +284,31 @@ pub fn prove_entry(
 
 /// The data of these consecutive leaves, which must exist.
 pub fn leaf_data(state: &dyn StateRead, leaves: Range<u64>) -> Result<Vec<Bytes>, StateError> {
+    let data = |(entry, record): (v1::SignedEntry, LeafRecord)| {
+        entry::leaf_data(&record.parent_hash, &entry.envelope, &entry.signatures)
+    };
+    Ok(entries_of(state, leaves)?.into_iter().map(data).collect())
+}
+
+/// The ids and kinds of the entries at these consecutive leaves, which must exist.
+pub(crate) fn ids_and_kinds(
+    state: &dyn StateRead,
+    leaves: Range<u64>,
+) -> Result<Vec<(Hash, v1::EntryKind)>, StateError> {
+    let read = |(entry, record): (v1::SignedEntry, LeafRecord)| {
+        let id = hash::plain(&entry.envelope);
+        let envelope = v1::Envelope::decode(entry.envelope)
+            .map_err(|error| corrupt(&entry_at(&record.place), error))?;
+        Ok((id, envelope.kind()))
+    };
+    entries_of(state, leaves)?.into_iter().map(read).collect()
+}
+
+/// The entries at these consecutive leaves without their bodies, and their positions.
+fn entries_of(
+    state: &dyn StateRead,
+    leaves: Range<u64>,
+) -> Result<Vec<(v1::SignedEntry, LeafRecord)>, StateError> {
     let indexes: Vec<u64> = leaves.collect();
     let lost = |index: &u64| corrupt(&format!("leaf {index}"), "missing");
     let records: Vec<LeafRecord> = indexes
@@ -302,8 +327,7 @@ pub fn leaf_data(state: &dyn StateRead, leaves: Range<u64>) -> Result<Vec<Bytes>
             let entry = entry.ok_or_else(|| lost(index))?;
             let entry = v1::SignedEntry::decode(entry)
                 .map_err(|error| corrupt(&entry_at(&record.place), error))?;
-            let (envelope, signatures) = (&entry.envelope, &entry.signatures);
-            Ok(entry::leaf_data(&record.parent_hash, envelope, signatures))
+            Ok((entry, record))
         })
         .collect()
 }

@@ -61,9 +61,9 @@ pub fn explainer(kind: EntryKind, reason: RejectReason) -> Option<Explainer> {
     reasons.contains(&reason).then_some(explainer)
 }
 
-/// Whether bodies of this kind may be erased.
-pub(crate) fn is_erasable(kind: EntryKind) -> bool {
-    of(kind).is_some_and(|row| row.erasable)
+/// Whether bodies of this kind may be erased in this edition of the rules.
+pub(crate) fn is_erasable(kind: EntryKind, edition: u32) -> bool {
+    of(kind).is_some_and(|row| row.erasable && row.erasable_since <= edition)
 }
 
 /// Applies an entry by the rule of its kind. The outer error is fatal; the inner result is the

@@ -92,7 +92,7 @@ pub struct Ctx<'a, 's> {
     /// Results of single reads: the same few authors sign most entries of a block.
     map_found: RefCell<BTreeMap<Hash, Option<Bytes>>>,
     purpose: Purpose,
-    erasable: fn(EntryKind) -> bool,
+    erasable: fn(EntryKind, u32) -> bool,
 }
 
 /// Approvals that an entry lacks.
@@ -142,18 +142,18 @@ impl<'a, 's> Ctx<'a, 's> {
             map_changes: BTreeMap::new(),
             map_found: RefCell::default(),
             purpose: Purpose::Block { work: 0 },
-            erasable: |_| false,
+            erasable: |_, _| false,
         }
     }
 
     /// Adds the information which kinds of bodies may be erased, which the erasure rule needs.
-    pub(crate) fn with_kinds(self, erasable: fn(EntryKind) -> bool) -> Self {
+    pub(crate) fn with_kinds(self, erasable: fn(EntryKind, u32) -> bool) -> Self {
         Self { erasable, ..self }
     }
 
-    /// Whether bodies of this kind may be erased.
+    /// Whether bodies of this kind may be erased in this block.
     pub(crate) fn is_erasable(&self, kind: EntryKind) -> bool {
-        (self.erasable)(kind)
+        (self.erasable)(kind, self.rules_version)
     }
 
     /// Turns this into a dry run, which avoids the expensive work of a block.

@@ -46,6 +46,8 @@ pub struct Kind {
     /// Whether the body may be erased. Nothing reads it again after it was applied: the map
     /// contains everything that follows from it.
     pub erasable: bool,
+    /// The first edition of the rules in which `erasable` holds.
+    pub(crate) erasable_since: u32,
     pub(crate) rule: Rule,
     /// The reasons for which the rule gives no details, and the function that finds them later.
     pub(crate) explainer: Option<(&'static [RejectReason], Explainer)>,
@@ -70,8 +72,13 @@ impl Kind {
     }
 
     pub(crate) const fn erasable(self) -> Kind {
+        self.erasable_from_edition(1)
+    }
+
+    pub(crate) const fn erasable_from_edition(self, edition: u32) -> Kind {
         Kind {
             erasable: true,
+            erasable_since: edition,
             ..self
         }
     }
@@ -97,6 +104,7 @@ macro_rules! kind {
             visibility: cairn_proto::v1::Visibility::$visibility,
             bulk: false,
             erasable: false,
+            erasable_since: 0,
             explainer: None,
             rule: |ctx, entry| {
                 let body: cairn_proto::v1::$body = $crate::runtime::rule::decode_body(ctx, entry)?;

@@ -27,6 +27,8 @@ pub mod reason {
     pub const METHOD_RESTRICTED: &str = "METHOD_RESTRICTED";
     /// A read of restricted data could not be logged, so nothing was shown.
     pub const READ_NOT_RECORDED: &str = "READ_NOT_RECORDED";
+    /// The map's value still contains restricted data, until a later block rewrites it.
+    pub const VALUE_WITHHELD: &str = "VALUE_WITHHELD";
     /// The page token is not one that this method gave out.
     pub const PAGE_TOKEN_INVALID: &str = "PAGE_TOKEN_INVALID";
     /// No entry with this id or index is certified.
@@ -138,6 +140,15 @@ pub fn overloaded(message: &str) -> Status {
         .into()
 }
 
+/// A value of the map that is not shown to this caller before it is rewritten.
+pub fn withheld() -> Status {
+    let message = "this value exists, but still contains a health code; the ledger is rewriting such \
+                   values after its change to edition 5 of the rules: try again shortly";
+    Failure::new(Code::Unavailable, reason::VALUE_WITHHELD, message)
+        .retry_in(Duration::from_secs(1))
+        .into()
+}
+
 /// No certified checkpoint to answer from.
 pub fn no_view() -> Status {
     let message = "this node has no certified checkpoint to answer from yet; try again or ask \
@@ -159,6 +170,7 @@ mod tests {
             not_found(reason::BLOCK_NOT_FOUND, "no"),
             unreadable(&"disk"),
             overloaded("busy"),
+            withheld(),
             no_view(),
         ] {
             let details = status.get_error_details();

@@ -220,6 +220,7 @@ pub fn apply(
         return Err(ApplyError::RulesVersion { height, version });
     }
     ctx.rules_version = version;
+    code::rewrite::advance(&mut ctx, &parent.header)?;
 
     let certificate = known_certificate(chain, state, proposal.certificate())?;
     if let Some(known) = &certificate {
@@ -290,6 +291,12 @@ pub fn apply(
         Some(recorded),
         block,
     ))
+}
+
+/// Whether the rules have work left that blocks do even without entries. `header` is that of the
+/// newest block in `state`. A leader then proposes empty blocks.
+pub fn wants_blocks(state: &dyn StateRead, header: &v1::Header) -> Result<bool, StateError> {
+    code::rewrite::is_unfinished(state, header.rules_version)
 }
 
 /// Writes the block and the tip, in addition to the changes of its entries and of the map.

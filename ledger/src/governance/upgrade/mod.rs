@@ -17,6 +17,8 @@
 //!   and objections outlive a void. A lottery can name a contact.
 //! - 4: lotteries with consecutive rounds, a notice period with corrections of the roster, digits called by
 //!   applicants, an order of choice with recorded choices, and test draws.
+//! - 5: the states of orders and appeals contain no health code, and blocks rewrite those that do
+//!   ([`crate::code::rewrite`]). The body of an appeal can be erased.
 
 mod deprecated;
 

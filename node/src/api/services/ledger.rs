@@ -1,6 +1,7 @@
 //! `LedgerService`: submitting entries, and reading log, chain and map.
 //!
 //! The public listener does not show restricted bodies, but their envelopes, positions and proofs.
+//! It also withholds values of the map that wait to be rewritten.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -10,6 +11,7 @@ use cairn_consensus::Core;
 use cairn_ledger::apply::{self, Bodies};
 use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::code::rewrite;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::log::{self, TreeId};
 use cairn_proto::v1;
@@ -511,19 +513,32 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::GetMapProofRequest>,
     ) -> Result<Response<v1::GetMapProofResponse>, Status> {
-        let request = request.into_inner();
-        if request.namespace.is_empty() || request.namespace.len() > MAX_NAMESPACE {
+        let v1::GetMapProofRequest { namespace, key } = request.get_ref();
+        if namespace.is_empty() || namespace.len() > MAX_NAMESPACE {
             return Err(invalid(
                 "namespace",
                 "is none of those in the documentation",
             ));
         }
-        if request.key.len() > MAX_KEY {
+        if key.len() > MAX_KEY {
             return Err(invalid("key", format!("has more than {MAX_KEY} bytes")));
         }
         let reader = Reader::newest(self.core())?;
+        let receipt = reader.map_receipt(namespace, key.clone())?;
+        // A proof of absence has only hashes of its neighbour, so nothing else needs withholding.
+        let edition = reader.header().rules_version;
+        let is_pending =
+            |proof: &v1::MapProof| rewrite::is_pending(edition, namespace, &proof.value);
+        if receipt.proof.as_ref().is_some_and(is_pending) {
+            if matches!(self.restricted, RestrictedAccess::Withheld) {
+                return Err(errors::withheld());
+            }
+            let id = hex::encode(key);
+            self.restricted
+                .read(&request, format_args!("the state of {namespace} {id}"))?;
+        }
         Ok(Response::new(v1::GetMapProofResponse {
-            receipt: Some(reader.map_receipt(&request.namespace, request.key)?),
+            receipt: Some(receipt),
         }))
     }
 }

@@ -77,6 +77,14 @@ impl Cluster {
         Self::of(&genesis)
     }
 
+    /// With this edition of the rules in the genesis.
+    pub fn in_edition(rules_version: u32) -> Cluster {
+        Self::of(&v1::Genesis {
+            rules_version,
+            ..genesis()
+        })
+    }
+
     fn of(genesis: &v1::Genesis) -> Cluster {
         let folder = tempfile::tempdir().unwrap();
         let layout = Layout::new(folder.path(), "test").unwrap();

@@ -3,10 +3,12 @@
 //! A code is a random pseudonym. Its state in the map names the order that set its status. An
 //! authority acts only within its mandates, and an order takes effect with its last chunk. The
 //! status shown depends only on the state and the time, so a status lapses without another entry.
+//! Whoever knows a code can read its status, so no value in the map contains one ([`rewrite`]).
 //! Passes and gates are in [`crate::pass`].
 
 pub mod acts;
 pub mod history;
+pub mod rewrite;
 pub mod rules;
 
 use cairn_proto::v1::{self, CodeStatus, RejectReason};

@@ -11,10 +11,9 @@ use super::check_ins::decode;
 use super::regions::rule_of;
 use super::{Rejection, RuleError, hash_field, hash_or_none, no_approvals, require, require_field};
 use crate::apps::health_codes::code::{
-    APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE,
+    APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE, rewrite,
 };
 use crate::crypto::hash::Hash;
-use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rule::AuthenticatedEntry;
 
@@ -50,8 +49,7 @@ pub(super) fn appeal(
         leaf_index: ctx.leaf_index,
         ..Default::default()
     };
-    let id = entry.id.as_bytes();
-    ctx.map_put(APPEAL_NAMESPACE, id, canonical::encode(&state));
+    rewrite::put(ctx, entry.id.as_bytes(), state);
     ctx.map_put(APPEAL_OF_NAMESPACE, &pair, entry.id.to_bytes());
     Ok(())
 }
@@ -95,6 +93,6 @@ pub(super) fn decide(
     let id = given.appeal_id.clone();
     state.decision = Some(given);
     state.decision_leaf_index = ctx.leaf_index;
-    ctx.map_put(APPEAL_NAMESPACE, &id, canonical::encode(&state));
+    rewrite::put(ctx, &id, state);
     Ok(())
 }

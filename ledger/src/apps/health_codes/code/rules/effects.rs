@@ -237,7 +237,10 @@ pub(super) fn explain_rejected(state: &dyn StateRead, body: &[u8]) -> Result<Str
 }
 
 /// The body of an accepted chunk.
-fn chunk_at(state: &dyn StateRead, leaf_index: u64) -> Result<v1::StatusChunk, StateError> {
+pub(super) fn chunk_at(
+    state: &dyn StateRead,
+    leaf_index: u64,
+) -> Result<v1::StatusChunk, StateError> {
     let lost = |detail: String| StateError::Corrupt {
         place: format!("the status chunk at leaf {leaf_index}"),
         detail,

@@ -17,7 +17,7 @@ mod regions;
 
 use cairn_proto::v1::{self, RejectReason, Role};
 
-use super::{MANDATE_NAMESPACE, MAX_CHUNK_CODES, NAMESPACE, mandate_key};
+use super::{MANDATE_NAMESPACE, MAX_CHUNK_CODES, NAMESPACE, mandate_key, rewrite};
 use crate::crypto::hash::Hash;
 use crate::data::map;
 use crate::data::state::StateError;
@@ -55,7 +55,8 @@ pub(crate) static KINDS: [Kind; 13] = [
     kind!(CheckIn: CheckIn, Restricted => check_ins::record)
         .bulk()
         .erasable(),
-    kind!(Appeal: Appeal, Restricted, about order_id => appeals::appeal),
+    kind!(Appeal: Appeal, Restricted, about order_id => appeals::appeal)
+        .erasable_from_edition(rewrite::EDITION),
     kind!(Decision: Decision, Public, about appeal_id => appeals::decide),
     kind!(BodyErasure: BodyErasure, Public => erasure::erase),
     kind!(Recognition: Recognition, Public, about genesis_hash => recognition::recognise),

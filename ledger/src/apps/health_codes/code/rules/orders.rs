@@ -16,9 +16,9 @@ use super::{
     RuleError, codes_of, effects, hash_field, hash_or_none, in_force, mandate, no_approvals,
     order_of, require, require_field, require_with, text_field,
 };
-use crate::apps::health_codes::code::{DAY_MS, ORDER_NAMESPACE, acts};
+use crate::apps::health_codes::code::{DAY_MS, ORDER_NAMESPACE, acts, rewrite};
 use crate::crypto::hash::Hash;
-use crate::encoding::canonical;
+use crate::data::state::StateError;
 use crate::runtime::allowance;
 use crate::runtime::ctx::{Awaited, Ctx};
 use crate::runtime::rejection::Decided;
@@ -67,8 +67,7 @@ pub(super) fn order(
         leaf_index: ctx.leaf_index,
         ..Default::default()
     };
-    let value = canonical::encode(&state);
-    ctx.map_put(ORDER_NAMESPACE, entry.id.as_bytes(), value);
+    rewrite::put(ctx, entry.id.as_bytes(), state);
     Ok(())
 }
 
@@ -193,8 +192,7 @@ pub(super) fn chunk(
         format_args!("codes: so many that an order has at most {MAX_ORDER_CHUNKS} chunks"),
     )?;
     require(
-        chunk.first_change == state.received
-            && state.last_code.as_ref() < codes.first().map_or(&[][..], |code| &code[..]),
+        chunk.first_change == state.received && last_code(ctx, &state)? < codes.first().copied(),
         RejectReason::OrderChunkOutOfOrder,
     )?;
     let order = order_of(&state)?;
@@ -233,14 +231,24 @@ pub(super) fn chunk(
     state.chunk_leaves.push(ctx.leaf_index);
     state.applied = effects.is_some();
     let Some(effects) = effects else {
-        ctx.map_put(ORDER_NAMESPACE, &chunk.order_id, canonical::encode(&state));
+        rewrite::put(ctx, &chunk.order_id, state);
         return Ok(());
     };
     state.effect = Some(effects.outcome);
-    ctx.map_put(ORDER_NAMESPACE, &chunk.order_id, canonical::encode(&state));
+    rewrite::put(ctx, &chunk.order_id, state);
     ctx.state.extend(effects.replaced);
     ctx.map_put_many(effects.changed);
     Ok(())
+}
+
+/// The last code that an unfinished order has so far. It comes from the newest chunk, because the
+/// order's state is public. That chunk cannot be erased before the order takes effect.
+fn last_code(ctx: &Ctx<'_, '_>, state: &v1::OrderState) -> Result<Option<[u8; 32]>, StateError> {
+    let Some(leaf_index) = state.chunk_leaves.last() else {
+        return Ok(None);
+    };
+    let newest = effects::chunk_at(ctx.state, *leaf_index)?;
+    Ok(newest.codes.last_chunk::<32>().copied())
 }
 
 /// Checks that the mandate is still valid and that the order's status has not lapsed before it

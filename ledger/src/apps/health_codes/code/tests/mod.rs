@@ -5,6 +5,7 @@
 
 mod appeals;
 mod check_ins;
+mod editions;
 mod effects;
 mod erasure;
 mod henan;
