@@ -28,14 +28,15 @@ pub fn message<M: Message + Default>(
     value.map(|value| decode(value, namespace, raw)).transpose()
 }
 
-/// Decodes a value of the map.
+/// Decodes a value of the map. Errors are logged, so they name the hashed key: a raw key can be a
+/// health code.
 pub(crate) fn decode<M: Message + Default>(
     value: Bytes,
     namespace: &str,
     raw: &[u8],
 ) -> Result<M, StateError> {
     M::decode(value).map_err(|error| StateError::Corrupt {
-        place: format!("the map's value under {namespace} {}", hex::encode(raw)),
+        place: format!("the map's {namespace} under {}", map_key(namespace, raw)),
         detail: error.to_string(),
     })
 }

@@ -58,7 +58,7 @@ pub fn read(
         .collect();
     let records = state.multi_get(&keys)?;
     let corrupt = |detail: String| StateError::Corrupt {
-        place: format!("the history of code {}", hex::encode(code)),
+        place: format!("the history of the code under {of_map}"),
         detail,
     };
     let decode = |record: Option<Bytes>| {

@@ -5,7 +5,7 @@
 //! map keys, which makes reads and writes fast; results are in the order's own order.
 
 use bytes::Bytes;
-use cairn_proto::v1::{self, OrderMode, RejectReason};
+use cairn_proto::v1::{self, OrderMode, RejectReason, Visibility};
 use prost::Message;
 
 use super::check_ins::decode;
@@ -205,8 +205,17 @@ pub fn first_rejected(
     let Some(order) = map::message(state, ORDER_NAMESPACE, &last.order_id)? else {
         return Ok(None);
     };
-    let region = &order_of(&order)?.region;
-    let chunks = chunks(state, &order, last)?;
+    Ok(find_rejected(state, &order, last)?.map(|(_, why)| why))
+}
+
+/// The first rejected change of an order, and its position among the changes.
+fn find_rejected(
+    state: &dyn StateRead,
+    order: &v1::OrderState,
+    last: &v1::StatusChunk,
+) -> Result<Option<(usize, Rejected)>, StateError> {
+    let region = &order_of(order)?.region;
+    let chunks = chunks(state, order, last)?;
     let changes = changes(&chunks);
     let mut first: Option<(usize, Rejected)> = None;
     for (at, value) in codes(&changes, |keys| map::get_many(state, keys))? {
@@ -215,18 +224,39 @@ pub fn first_rejected(
             first = rejected.map(|why| (at, why)).or(first);
         }
     }
-    Ok(first.map(|(_, why)| why))
+    Ok(first)
 }
 
-/// Names the first code for which the last chunk of an order was rejected.
+/// Whether everybody can read the chunks that an order has so far.
+fn chunks_are_public(state: &dyn StateRead, order: &v1::OrderState) -> Result<bool, StateError> {
+    for leaf_index in &order.chunk_leaves {
+        let signed = records::signed_entry(state, *leaf_index, Bodies::None)?;
+        let envelope = signed.and_then(|signed| v1::Envelope::decode(signed.envelope).ok());
+        if envelope.is_none_or(|envelope| envelope.visibility() != Visibility::Public) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
+/// Names the first code for which the last chunk of an order was rejected. Whoever has that chunk can
+/// submit it again, so a code of another, restricted chunk is named by its position only.
 pub(super) fn explain_rejected(state: &dyn StateRead, body: &[u8]) -> Result<String, StateError> {
     let Ok(last) = canonical::decode::<v1::StatusChunk>(body) else {
         return Ok(String::new());
     };
-    let Some(rejected) = first_rejected(state, &last)? else {
+    let Some(order) = map::message(state, ORDER_NAMESPACE, &last.order_id)? else {
         return Ok(String::new());
     };
-    let (code, expected) = (hex::encode(rejected.code), rejected.expected);
+    let Some((at, rejected)) = find_rejected(state, &order, &last)? else {
+        return Ok(String::new());
+    };
+    let is_own = last.codes.as_chunks::<32>().0.contains(&rejected.code);
+    let code = match is_own || chunks_are_public(state, &order)? {
+        true => hex::encode(rejected.code),
+        false => format!("number {} of the order, in ascending order,", at + 1),
+    };
+    let expected = rejected.expected;
     Ok(match (rejected.reason, rejected.found) {
         (RejectReason::CodeStaleSequence, Some(found)) => {
             format!("code {code} has sequence {found}, the order expects {expected}")

@@ -123,6 +123,35 @@ fn a_rejected_chunk_is_explained_by_its_first_rejected_code() {
 }
 
 #[test]
+fn an_explanation_names_no_code_of_another_restricted_chunk() {
+    let (mut ledger, _) = issued();
+    let changes = vec![(code(10), 1), (code(11), 5), (code(12), 1)];
+    let order = order(&mut ledger, AUTHORITY, &changes);
+    let mut first = chunk_draft(&ledger, &order, 0, &changes[..2]);
+    first.visibility = v1::Visibility::Restricted;
+    let first = ledger.compose(first, AUTHORITY, &[]);
+    ledger.submit(first).unwrap();
+    let rejected = chunk(&mut ledger, &order, 2, &changes[2..]).unwrap_err();
+    let explain = kinds::explainer(EntryKind::StatusChunk, rejected).unwrap();
+    let public = chunk_draft(&ledger, &order, 2, &changes[2..]).body;
+    assert_eq!(
+        explain(&ledger.state, &public).unwrap(),
+        "code number 2 of the order, in ascending order, has sequence 1, the order expects 5"
+    );
+}
+
+#[test]
+fn errors_about_damaged_data_name_no_code() {
+    let (ledger, _) = issued();
+    let lost = history::read(&ledger.state, &code(10), 2, 1).unwrap_err();
+    let damaged = Bytes::from_static(&[0xff]);
+    let unreadable = map::decode::<v1::CodeState>(damaged, NAMESPACE, &code(10)).unwrap_err();
+    for error in [lost, unreadable].map(|error| error.to_string()) {
+        assert!(!error.contains(&hex::encode(code(10))), "{error}");
+    }
+}
+
+#[test]
 fn an_order_that_changes_nothing_is_still_in_effect_and_seen() {
     let (mut ledger, _) = issued();
     let changes = each(&codes(90..93), 1);
