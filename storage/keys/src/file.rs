@@ -79,15 +79,22 @@ pub fn create_locked(path: &Path, locked: &Locked) -> io::Result<()> {
     write(path, locked.render().as_bytes())
 }
 
-/// Writes a key file for a key in a token, like [`create`].
+/// Writes a key file for a key in a token, like [`create`]. Fails if it could not be read again.
 pub fn create_token(path: &Path, key: &TokenKey) -> io::Result<()> {
-    write(path, key.render().as_bytes())
+    let text = key.render();
+    if text.len() > MAX_BYTES || TokenKey::parse(text.as_bytes()).as_ref() != Some(key) {
+        let message = "the module needs an absolute path in UTF-8, of about 400 bytes at most";
+        return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
+    }
+    write(path, text.as_bytes())
 }
 
 fn write(path: &Path, text: &[u8]) -> io::Result<()> {
     let mut file = cairn_platform::private_file().open(path)?;
     file.write_all(text)?;
-    file.sync_all()
+    file.sync_all()?;
+    let folder = path.parent().filter(|it| !it.as_os_str().is_empty());
+    cairn_platform::sync_folder(folder.unwrap_or(Path::new(".")))
 }
 
 /// Why a file cannot be used as a key file. Each message follows the file's name.
@@ -166,6 +173,18 @@ fn check(plain: bool, len: u64, access: Option<Access>) -> Result<(), Unfit> {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn no_key_file_is_written_that_could_not_be_read() {
+        for module in ["module.so".to_owned(), "/long".repeat(100)] {
+            let key = TokenKey {
+                public: [7; 32],
+                module: module.into(),
+            };
+            let refused = create_token(Path::new("/nowhere/token.key"), &key).unwrap_err();
+            assert_eq!(refused.kind(), io::ErrorKind::InvalidInput);
+        }
+    }
 
     #[test]
     fn a_file_that_others_may_use_is_no_key_file_and_the_cure_is_named() {

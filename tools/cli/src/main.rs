@@ -66,6 +66,7 @@ fn main() -> ExitCode {
     match runtime.and_then(|runtime| runtime.block_on(subject.run(&global))) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
+            let failure = passphrase::advise(failure, global.passphrase_file.as_deref());
             output::failure(&global, &failure);
             ExitCode::from(exit::code(&failure))
         }

@@ -1,25 +1,47 @@
-//! Asks for passphrases of keys on the terminal, or reads one from a file.
+//! Asks for passphrases and PINs of keys on the terminal, or reads them from a file.
+//!
+//! The first line of the file is for all keys. A line `KEYFILE=PASSPHRASE` is for that key alone, because a
+//! token counts each passphrase of another key as a wrong PIN.
 
 use std::io::{self, IsTerminal as _};
 use std::path::Path;
 
+use cairn_client::cause::Cause;
 use cairn_client::file;
+use cairn_office::key_file::{self, KeyFile};
 use zeroize::Zeroizing;
 
 use crate::exit::Failure;
 
-/// The passphrase of the key in the file `key`.
+/// The passphrase or PIN of the key in the file `key`.
 pub fn of(key: &Path, from: Option<&Path>) -> Result<Zeroizing<String>, Failure> {
-    match from {
-        Some(file) => first_line(file),
-        None => ask(&format!("Passphrase of {}: ", key.display())),
+    if let Some(file) = from {
+        return read(file, key);
+    }
+    let what = match key_file::open(key)? {
+        KeyFile::Token(_) => "PIN",
+        KeyFile::Open(..) | KeyFile::Locked(_) => "Passphrase",
+    };
+    ask(&format!("{what} of {}: ", key.display()))
+}
+
+/// Adds what to do if a token refused a PIN from the file `from`.
+pub fn advise(failure: Failure, from: Option<&Path>) -> Failure {
+    match from.filter(|_| failure.cause() == Some(&Cause::WrongPin)) {
+        None => failure,
+        Some(file) => failure.map(|message| {
+            let file = file.display();
+            format!(
+                "{message}; to give the token a PIN of its own, add a line KEYFILE=PIN to {file}"
+            )
+        }),
     }
 }
 
-/// A passphrase for a new key, which is typed twice.
-pub fn new(from: Option<&Path>) -> Result<Zeroizing<String>, Failure> {
+/// A passphrase for a new key in the file `key`, which is typed twice.
+pub fn new(key: &Path, from: Option<&Path>) -> Result<Zeroizing<String>, Failure> {
     let passphrase = match from {
-        Some(file) => first_line(file)?,
+        Some(file) => read(file, key)?,
         None => {
             let first = ask("New passphrase: ")?;
             if ask("The same again: ")? != first {
@@ -37,10 +59,19 @@ pub fn new(from: Option<&Path>) -> Result<Zeroizing<String>, Failure> {
     }
 }
 
-fn first_line(path: &Path) -> Result<Zeroizing<String>, Failure> {
+fn read(path: &Path, key: &Path) -> Result<Zeroizing<String>, Failure> {
     let text = Zeroizing::new(file::read_text(path)?);
-    let line = text.lines().next().unwrap_or_default();
-    Ok(Zeroizing::new(line.to_owned()))
+    Ok(Zeroizing::new(line_for(&text, key).to_owned()))
+}
+
+/// The passphrase of a key among the lines of a file. They name it by its path, or by the end of that.
+fn line_for<'a>(text: &'a str, key: &Path) -> &'a str {
+    let named = text.lines().filter_map(|line| line.split_once('='));
+    let own = named.filter(|(name, _)| !name.is_empty() && key.ends_with(name));
+    match own.max_by_key(|(name, _)| name.len()) {
+        Some((_, passphrase)) => passphrase,
+        None => text.lines().next().unwrap_or_default(),
+    }
 }
 
 fn ask(question: &str) -> Result<Zeroizing<String>, Failure> {
@@ -52,4 +83,23 @@ fn ask(question: &str) -> Result<Zeroizing<String>, Failure> {
     let typed = rpassword::prompt_password(question);
     let typed = typed.map_err(|error| Failure::Failed(format!("no passphrase: {error}")))?;
     Ok(Zeroizing::new(typed))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_key_has_its_own_line_or_else_the_first() {
+        let text = "a=b c\r\nold/token.key=1=1\r\ntoken.key=22\r\n=x\r\n";
+        for (key, expected) in [
+            ("tag.key", "a=b c"),
+            ("my-token.key", "a=b c"),
+            ("keys/token.key", "22"),
+            ("/keys/old/token.key", "1=1"),
+        ] {
+            assert_eq!(line_for(text, Path::new(key)), expected, "{key}");
+        }
+        assert_eq!(line_for("", Path::new("tag.key")), "");
+    }
 }

@@ -74,12 +74,14 @@ pub enum Command {
     },
     /// Write a key file for an Ed25519 key in a USB token, which then signs entries
     #[command(
-        after_help = "The key stays in the token. Commands that take the key file ask for the PIN; --passphrase-file \
-                      FILE contains it for scripts.\n\nExample:\n  cairn key token --module \
+        after_help = "The key stays in the token. Commands that take the key file ask for the PIN, unless the token \
+                      has a keypad. For scripts, --passphrase-file FILE contains the PIN: in its first line \
+                      or, if other keys have another passphrase, in a further line such as \
+                      notary.key=PIN.\n\nExample:\n  cairn key token --module \
                       /usr/lib/softhsm/libsofthsm2.so --out notary.key"
     )]
     Token {
-        /// The PKCS#11 module of the token's manufacturer, an absolute path
+        /// The PKCS#11 module of the token's manufacturer
         #[arg(long, value_name = "FILE")]
         module: PathBuf,
         /// The public key, if the tokens have several Ed25519 keys
@@ -172,7 +174,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
                     return Err(Failure::Usage(message.to_owned()));
                 }
                 (true, _) => {
-                    let passphrase = passphrase::new(global.passphrase_file.as_deref())?;
+                    let passphrase = passphrase::new(&out, global.passphrase_file.as_deref())?;
                     key_file::create_locked(purpose, &out, &passphrase)?
                 }
             };

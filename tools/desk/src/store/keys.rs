@@ -15,7 +15,7 @@ use cairn_ledger::bls::SeedSecret;
 use cairn_ledger::entry::Signer;
 use cairn_office::key_file;
 use cairn_office::public_part::PublicPart;
-use cairn_office::token::Token;
+use cairn_office::token::{self, Token};
 use cairn_proto::v1::Role;
 use ed25519_dalek::SigningKey;
 use zeroize::Zeroizing;
@@ -34,11 +34,15 @@ pub struct Key {
     pub public: Bytes,
     /// Whether it needs a passphrase.
     pub is_locked: bool,
+    /// Whether it is in a token, which may have a keypad for its PIN.
+    pub is_in_token: bool,
 }
 
 impl Key {
     fn read(path: PathBuf) -> Result<Key, Failure> {
-        let (purpose, public, is_locked) = match key_file::open(&path)? {
+        let file = key_file::open(&path)?;
+        let is_in_token = matches!(file, KeyFile::Token(_));
+        let (purpose, public, is_locked) = match file {
             KeyFile::Locked(locked) => (locked.purpose, locked.public, true),
             KeyFile::Token(key) => (Purpose::Author, key.public.to_vec(), true),
             KeyFile::Open(purpose, secret) => {
@@ -52,6 +56,7 @@ impl Key {
             purpose,
             public: public.into(),
             is_locked,
+            is_in_token,
         })
     }
 
@@ -83,10 +88,19 @@ impl Key {
 
     /// The author key.
     pub fn signer(&self, passphrases: &Passphrases) -> Result<Box<dyn Signer>, DeskError> {
-        Ok(match key_file::open(&self.path)? {
-            KeyFile::Token(key) => Box::new(Token::open(&key, passphrases.of(self.purpose))?),
-            _ => Box::new(SigningKey::from_bytes(&*self.secret(passphrases)?)),
-        })
+        let KeyFile::Token(key) = key_file::open(&self.path)? else {
+            let secret = self.secret(passphrases)?;
+            return Ok(Box::new(SigningKey::from_bytes(&secret)));
+        };
+        let pin = passphrases.of(self.purpose);
+        // Without a form, nobody expects a keypad to ask either.
+        if pin.is_empty() && (!passphrases.is_from_form || token::needs_pin(&key)?) {
+            return Err(DeskError::message(
+                "这个密钥在令牌里。请输入 PIN 码，再试一次。",
+                "This key is in a token. Enter its PIN, and try again.",
+            ));
+        }
+        Ok(Box::new(Token::open(&key, pin)?))
     }
 
     /// The seed key.
@@ -97,9 +111,13 @@ impl Key {
     }
 }
 
-/// The passphrases that were typed for a step, by what the keys are for.
+/// The passphrases that were typed for a step. The default is for a step that nobody has clicked on.
 #[derive(Default, Clone)]
-pub struct Passphrases(Vec<(Purpose, Zeroizing<String>)>);
+pub struct Passphrases {
+    /// By what the keys are for.
+    typed: Vec<(Purpose, Zeroizing<String>)>,
+    is_from_form: bool,
+}
 
 impl Passphrases {
     /// Collects them from the values of the fields that [`Passphrases::field`] names.
@@ -108,7 +126,10 @@ impl Passphrases {
             let value = value_of(&Passphrases::field(purpose));
             (purpose, Zeroizing::new(value.to_owned()))
         });
-        Passphrases(passphrases.filter(|(_, value)| !value.is_empty()).collect())
+        Passphrases {
+            typed: passphrases.filter(|(_, value)| !value.is_empty()).collect(),
+            is_from_form: true,
+        }
     }
 
     /// The name of the field for keys of this purpose.
@@ -117,7 +138,7 @@ impl Passphrases {
     }
 
     fn of(&self, purpose: Purpose) -> &str {
-        let passphrases = self.0.iter().find(|(of, _)| *of == purpose);
+        let passphrases = self.typed.iter().find(|(of, _)| *of == purpose);
         passphrases.map_or("", |(_, value)| value.as_str())
     }
 }

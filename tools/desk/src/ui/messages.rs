@@ -162,6 +162,7 @@ messages! {
     sign_and_submit() "签名并提交" "Sign and submit";
     submit() "提交" "Submit";
     passphrase_of(key) "{key}的口令或 PIN 码" "Passphrase or PIN: {key}";
+    keypad_hint() "如果令牌自带键盘，这里留空。" "Leave it empty if the token has its own keypad.";
     refuse() "不签，写明原因" "Refuse, with a reason";
     refusal() "不签说明" "refusal";
     refusal_hint() "保存后可以发给起草单位。" "You can send it to the office that drafted this.";

@@ -197,8 +197,9 @@ pub fn file(msg: Messages, name: &str, label: &str, hint: &str, accept: &str) ->
 pub fn passphrase(msg: Messages, keys: &[&Key]) -> Markup {
     html! {
         @for key in keys.iter().filter(|key| key.is_locked) {
-            (field(&msg.passphrase_of(msg.key_for(key.purpose)), "", &html! {
-                input name=(Passphrases::field(key.purpose)) type="password" autocomplete="off" required;
+            @let hint = if key.is_in_token { msg.keypad_hint() } else { String::new() };
+            (field(&msg.passphrase_of(msg.key_for(key.purpose)), &hint, &html! {
+                input name=(Passphrases::field(key.purpose)) type="password" autocomplete="off" required[!key.is_in_token];
             }))
         }
     }

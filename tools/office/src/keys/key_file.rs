@@ -19,7 +19,7 @@ use ed25519_dalek::SigningKey;
 use zeroize::Zeroizing;
 
 use crate::keys::public_part::PublicPart;
-use crate::keys::token::Token;
+use crate::keys::token::{self, Token};
 
 pub use cairn_keys::{KeyFile, Purpose, Secret, TokenKey};
 
@@ -76,10 +76,17 @@ fn generate(purpose: Purpose) -> Result<Secret, Failure> {
         .map_err(|error| Failure::Failed(error.to_string()))
 }
 
-/// The author key in `path`, which can be in a token. Asks for its passphrase or PIN.
+/// The author key in `path`, which can be in a token. Asks for its passphrase or PIN, unless the token has
+/// a keypad.
 pub fn author(path: &Path) -> Result<Box<dyn Signer>, Failure> {
     match open(path)? {
-        KeyFile::Token(key) => Ok(Box::new(Token::open(&key, &ask(path)?)?)),
+        KeyFile::Token(key) => {
+            let pin = match token::needs_pin(&key)? {
+                true => ask(path)?,
+                false => Zeroizing::default(),
+            };
+            Ok(Box::new(Token::open(&key, &pin)?))
+        }
         KeyFile::Open(..) | KeyFile::Locked(_) => Ok(Box::new(signing_key(path)?)),
     }
 }
