@@ -1,6 +1,5 @@
 //! The page where an office enters its nodes, makes its keys, and tells other offices who it is.
 
-use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -14,9 +13,8 @@ use maud::{Markup, html};
 
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
-use crate::store::folder::{self, file_error};
-use crate::store::keys;
 use crate::store::offices::{CardFile, cards, own_card};
+use crate::store::{folder, keys};
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, Tab, facts, field, form, notice, untrusted};
@@ -202,8 +200,7 @@ pub async fn save(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
                     "This is no genesis file. Ask your operator for genesis.bin.",
                 )
             })?;
-            let path = desk.folder.genesis();
-            fs::rename(&genesis.path, &path).map_err(|error| file_error(&path, &error))?;
+            genesis.move_to(&desk.folder.genesis())?;
         }
         desk.update_settings(|settings| {
             if form.is_set("telephones") {

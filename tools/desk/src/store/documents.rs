@@ -1,23 +1,52 @@
 //! Documents that entries refer to. The ledger has only their hashes; here they have names.
+//!
+//! A document is in a folder that is named after the hash that it had when it was chosen.
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
+use cairn_client::file::folder_of;
+use cairn_client::session::parse_hash;
 use cairn_ledger::hash::Hash;
 use cairn_office::evidence::document_hash;
 
-use crate::store::folder::{Folder, Upload, file_error};
+use crate::store::folder::{self, Folder, Upload, file_error};
 
-/// Keeps a document under its name, and returns where it is.
-pub fn save(folder: &Folder, upload: &Upload) -> Result<PathBuf, Failure> {
-    let dir = folder
-        .documents()
-        .join(document_hash(&upload.path)?.to_string());
-    fs::create_dir_all(&dir).map_err(|error| file_error(&dir, &error))?;
+/// A document that somebody chose.
+#[derive(Debug)]
+pub struct Document {
+    /// The office's copy.
+    pub path: PathBuf,
+    /// The hash of what was chosen, whatever has become of the copy.
+    pub hash: Hash,
+}
+
+impl Document {
+    /// The document that [`save`] put at this path.
+    pub fn at(path: &Path) -> Result<Document, Failure> {
+        let name = folder_of(path).file_name().unwrap_or_default();
+        let hash = parse_hash(&name.to_string_lossy());
+        Ok(Document {
+            path: path.to_owned(),
+            hash: hash.map_err(|_| file_error(path, &"its hash is unknown: choose it again"))?,
+        })
+    }
+
+    /// Whether the copy is still what was chosen.
+    pub fn is_intact(&self) -> bool {
+        document_hash(&self.path).is_ok_and(|hash| hash == self.hash)
+    }
+}
+
+/// Keeps a document under its name.
+pub fn save(folder: &Folder, upload: &Upload) -> Result<Document, Failure> {
+    let hash = document_hash(&upload.path)?;
+    let dir = folder.documents().join(hash.to_string());
+    folder::create(&dir)?;
     let path = dir.join(&upload.name);
-    fs::rename(&upload.path, &path).map_err(|error| file_error(&path, &error))?;
-    Ok(path)
+    upload.move_to(&path)?;
+    Ok(Document { path, hash })
 }
 
 /// The name of the document with this hash, if the office has it.

@@ -17,6 +17,7 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
+use cairn_client::file::sync_folder;
 use cairn_ledger::hash::Hash;
 use cairn_office::private_file;
 use serde::{Deserialize, Serialize};
@@ -40,6 +41,7 @@ impl Folder {
     /// Opens the folder, and creates what it lacks.
     pub fn open(path: &Path) -> Result<Folder, Failure> {
         let path = std::path::absolute(path).map_err(|error| file_error(path, &error))?;
+        create(&path)?;
         let folder = Folder(path);
         for part in SUBFOLDERS {
             create(&folder.0.join(part))?;
@@ -132,6 +134,18 @@ pub struct Upload {
     pub path: PathBuf,
 }
 
+impl Upload {
+    /// Keeps the file at this path, also through a power loss.
+    pub fn move_to(&self, path: &Path) -> Result<(), Failure> {
+        // Windows syncs only files that are open for writing.
+        let file = fs::File::options().write(true).open(&self.path);
+        file.and_then(|file| file.sync_all())
+            .and_then(|()| fs::rename(&self.path, path))
+            .and_then(|()| sync_folder(path))
+            .map_err(|error| file_error(path, &error))
+    }
+}
+
 /// What the desk knows besides its files.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -156,8 +170,12 @@ pub fn write(path: &Path, content: &[u8]) -> Result<(), Failure> {
     written.map_err(|error| file_error(path, &error))
 }
 
-fn create(path: &Path) -> Result<(), Failure> {
-    let made = cairn_platform::create_private_folder(path);
+/// Creates a folder that only this user can use, and that outlasts a power loss.
+pub fn create(path: &Path) -> Result<(), Failure> {
+    if path.is_dir() {
+        return Ok(());
+    }
+    let made = cairn_platform::create_private_folder(path).and_then(|()| sync_folder(path));
     made.map_err(|error| file_error(path, &error))
 }
 

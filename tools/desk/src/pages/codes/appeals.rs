@@ -8,7 +8,6 @@ use cairn_keys::Purpose;
 use cairn_ledger::code::APPEAL_NAMESPACE;
 use cairn_ledger::hash::Hash;
 use cairn_office::code::{appeal, states};
-use cairn_office::evidence::document_hash;
 use cairn_office::language::Both;
 use cairn_proto::v1::{self, EntryKind, Role};
 use maud::{Markup, html};
@@ -89,7 +88,7 @@ pub async fn decide(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
             ));
         }
     };
-    let reasons = document_hash(&documents::save(&desk.folder, form.file("document")?)?)?;
+    let reasons = documents::save(&desk.folder, form.file("document")?)?.hash;
     let (connection, passphrases) = (desk.connection()?, form.passphrases());
     let own_keys = desk.keys();
     let title = Both::of("正在记录处理结果", "Recording the decision");

@@ -15,7 +15,6 @@ use cairn_ledger::hash::{self, Hash};
 use cairn_office::code::codes_file::{self, List};
 use cairn_office::code::issue::{Issue, People, issue};
 use cairn_office::code::order::{Approval, Order, Signers, order};
-use cairn_office::evidence::document_hash;
 use cairn_office::language::Both;
 use cairn_office::table::Table;
 use cairn_proto::schema::CODE_STATUS;
@@ -89,11 +88,9 @@ impl Task {
             has_list: !form.files(list).is_empty(),
             ..Task::default()
         };
-        let dir = task.dir(folder);
-        fs::create_dir_all(&dir).map_err(|error| file_error(&dir, &error))?;
+        folder::create(&task.dir(folder))?;
         if let Some(file) = form.files(list).first() {
-            let path = task.list(folder);
-            fs::rename(&file.path, &path).map_err(|error| file_error(&path, &error))?;
+            file.move_to(&task.list(folder))?;
         }
         Ok(task)
     }
@@ -138,7 +135,7 @@ impl Task {
         form.file("codes")?;
         let text = |name: &str| form.text(name).to_owned();
         let evidence = match form.files("document").first() {
-            Some(file) => document_hash(&documents::save(folder, file)?)?,
+            Some(file) => documents::save(folder, file)?.hash,
             None => hash::plain(&[]),
         };
         Ok(Task {

@@ -1,11 +1,9 @@
 //! The inputs of a form, for every field of a message, and the fields that somebody filled in.
 
-use std::path::PathBuf;
-
 use cairn_client::failure::Failure;
 use cairn_client::text;
 use cairn_json::words::word;
-use cairn_office::evidence::document_hash;
+use cairn_ledger::hash::Hash;
 use cairn_office::lottery::state::Proven;
 use cairn_proto::schema::{Enum, Field, Kind, Schema};
 use maud::{Markup, html};
@@ -135,7 +133,7 @@ pub fn read(
     folder: &Folder,
     form: &Form,
     schema: &'static Schema,
-    documents: &mut Vec<PathBuf>,
+    documents: &mut Vec<Hash>,
 ) -> Result<Map<String, Value>, DeskError> {
     message(folder, form, schema, BODY, documents)
 }
@@ -145,7 +143,7 @@ fn message(
     form: &Form,
     schema: &'static Schema,
     path: &str,
-    documents: &mut Vec<PathBuf>,
+    documents: &mut Vec<Hash>,
 ) -> Result<Map<String, Value>, DeskError> {
     let mut fields = Map::new();
     for field in schema.fields {
@@ -175,15 +173,14 @@ fn one(
     form: &Form,
     field: &Field,
     path: &str,
-    documents: &mut Vec<PathBuf>,
+    documents: &mut Vec<Hash>,
 ) -> Result<Option<Value>, DeskError> {
     if Referent::of(field) == Referent::Document && matches!(field.kind, Kind::Bytes) {
         let Some(file) = form.files(path).first() else {
             return Ok(None);
         };
-        let saved = documents::save(folder, file)?;
-        let hash = document_hash(&saved)?;
-        documents.push(saved);
+        let hash = documents::save(folder, file)?.hash;
+        documents.push(hash);
         return Ok(Some(hash.to_string().into()));
     }
     let texts = form.all(path).iter().filter(|text| !text.is_empty());

@@ -7,7 +7,6 @@ pub mod body_view;
 pub mod fields;
 mod inputs;
 
-use std::path::PathBuf;
 use std::sync::Arc;
 
 use axum::extract::{Multipart, Path, State};
@@ -16,6 +15,7 @@ use cairn_client::failure::Failure;
 use cairn_client::form as forms;
 use cairn_client::session::connect;
 use cairn_keys::Purpose;
+use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds;
 use cairn_office::{entries, evidence};
 use cairn_proto::v1::Visibility;
@@ -120,7 +120,7 @@ pub async fn draft(
     let reply = async {
         let form = Form::read(&desk.folder, parts).await?;
         let kind = forms::parse_kind(&name).map_err(Failure::Usage)?;
-        let mut documents = Vec::<PathBuf>::new();
+        let mut documents = Vec::<Hash>::new();
         let fields = inputs::read(&desk.folder, &form, (kind.body)(), &mut documents)?;
         let body = cairn_json::read::body(kind, fields).map_err(Failure::Usage)?;
         let session = connect(&desk.connection()?).await?;
@@ -139,7 +139,7 @@ pub async fn draft(
         };
         let entry = entries::compose(&session, kind.kind, visibility, body.into(), &signer).await?;
         for document in &documents {
-            evidence::before(&session, &entry, document, &signer).await?;
+            evidence::before_hash(&session, &entry, document, &signer).await?;
         }
         entries::approvals(&session, &entry).await?;
         let name = format!(

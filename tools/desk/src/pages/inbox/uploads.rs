@@ -74,8 +74,7 @@ async fn store_upload(desk: &Desk, file: &Upload) -> Result<String, DeskError> {
     if file.name.ends_with(".draft") {
         drafts::read(&file.path)?;
     }
-    let saved = documents::save(&desk.folder, file)?;
-    let hash = cairn_office::evidence::document_hash(&saved)?;
+    let hash = documents::save(&desk.folder, file)?.hash;
     Ok(format!("/document/{hash}"))
 }
 

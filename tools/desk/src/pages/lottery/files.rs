@@ -6,7 +6,7 @@ use cairn_client::failure::Failure;
 use cairn_ledger::hash::Hash;
 
 use crate::desk::Desk;
-use crate::store::folder::{self, Upload, file_error};
+use crate::store::folder::{self, Upload};
 
 /// The registrar's part of the tags, for the notary.
 pub const INNER: &str = "inner.tags";
@@ -54,7 +54,7 @@ impl Files {
 
     /// Creates the folder.
     pub fn create(&self) -> Result<(), Failure> {
-        std::fs::create_dir_all(&self.0).map_err(|error| file_error(&self.0, &error))
+        folder::create(&self.0)
     }
 
     /// The files of this lottery.
@@ -74,8 +74,7 @@ impl Files {
 
     /// Moves a file here.
     pub fn move_in(&self, upload: &Upload, name: &str) -> Result<(), Failure> {
-        let path = self.path(name);
-        std::fs::rename(&upload.path, &path).map_err(|error| file_error(&path, &error))
+        upload.move_to(&self.path(name))
     }
 
     /// Removes files that are out of date.

@@ -12,7 +12,7 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::rows::taking_part;
 use cairn_office::language::Both;
 use cairn_office::lottery::audit_roster::{Inner, Registrations, audit};
-use cairn_office::lottery::certify::{certify, wait_for_objections};
+use cairn_office::lottery::certify::{certify_hash, wait_for_objections};
 use cairn_office::lottery::draw::draw;
 use cairn_office::lottery::fetch::fetch;
 use cairn_office::lottery::history::History;
@@ -36,6 +36,7 @@ use super::roles::Roles;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::job_runner::Job;
+use crate::store::documents::Document;
 use crate::store::folder::{self, file_error};
 use crate::store::keys::{self, Key, Passphrases, no_key};
 
@@ -64,7 +65,7 @@ pub enum JobKind {
     Draw,
     /// The institute publishes the results.
     Publish,
-    /// The notary certifies the result with this document, once that is possible.
+    /// The notary certifies the result with this saved document, once that is possible.
     Certify(PathBuf),
     /// The registrar finds out who the winners are.
     Winners,
@@ -424,14 +425,22 @@ impl<'a> Context<'a> {
         ))
     }
 
-    async fn certify(&self, lottery: &Proven, document: &Path) -> Result<Both, DeskError> {
+    async fn certify(&self, lottery: &Proven, deed: &Path) -> Result<Both, DeskError> {
+        let deed = Document::at(deed)?;
         let notary = self
             .author(&lottery.rules()?.notary)?
             .signer(self.passphrases)?;
         self.job.allow_stop();
         wait_for_objections(&self.session, &self.id, self.job).await?;
-        certify(&self.session, &self.id, &notary, document).await?;
-        Ok(Both::of("结果已确认。", "The result is certified."))
+        certify_hash(&self.session, &self.id, &notary, deed.hash).await?;
+        Ok(match deed.is_intact() {
+            true => Both::of("结果已确认。", "The result is certified."),
+            false => Both::of(
+                "结果已用您当时选择的文件确认。办事台里的副本后来被改动或丢失了：请保管好原件，并把它再拖到收件箱。",
+                "The result is certified with the document that you chose. The desk's copy has been changed \
+                 or lost since: keep your original, and drop it into the inbox again.",
+            ),
+        })
     }
 
     async fn winners(&self) -> Result<Both, DeskError> {

@@ -173,7 +173,7 @@ fn job_kind(desk: &Desk, step: JobStep, form: &Form) -> Result<JobKind, DeskErro
         JobStep::Draw => JobKind::Draw,
         JobStep::Publish => JobKind::Publish,
         JobStep::Certify => {
-            JobKind::Certify(documents::save(&desk.folder, form.file("document")?)?)
+            JobKind::Certify(documents::save(&desk.folder, form.file("document")?)?.path)
         }
         JobStep::Winners => JobKind::Winners,
         JobStep::Report => JobKind::Report,
@@ -243,8 +243,9 @@ async fn draft(desk: &Desk, id: &Hash, step: DraftStep, form: &Form) -> Result<H
     };
     let signer = author.key.signer(&form.passphrases())?;
     let out = draft_store::new_draft_path(&desk.folder);
-    let document =
-        || -> Result<_, DeskError> { Ok(documents::save(&desk.folder, form.file("document")?)?) };
+    let document = || -> Result<_, DeskError> {
+        Ok(documents::save(&desk.folder, form.file("document")?)?.path)
+    };
     let (msg, mut note) = (desk.messages(), None);
     let name = match step {
         DraftStep::Freeze => {
@@ -316,7 +317,7 @@ async fn record(desk: &Arc<Desk>, id: Hash, step: EntryStep, form: Form) -> Resu
                 digits: digits(form.text("digits"))?,
                 callers: numbers(form.text("callers"))?,
             };
-            let recording = documents::save(&desk.folder, form.file("document")?)?;
+            let recording = documents::save(&desk.folder, form.file("document")?)?.path;
             let title = Both::of("正在记录数字", "Recording the digits");
             desk.jobs.start(&job_key(&id), title, async move |_| {
                 let session = connect(&connection).await?;

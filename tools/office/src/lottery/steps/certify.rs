@@ -32,6 +32,26 @@ pub async fn wait_for_objections(
     Ok(())
 }
 
+/// Waits like [`wait_for_objections`], and then records the certificate. Fails if the document has
+/// changed meanwhile: a certificate is final, and nobody might have what it refers to.
+pub async fn certify_after_objections(
+    session: &Session,
+    lottery_id: &Hash,
+    notary: &dyn Signer,
+    document: &Path,
+    progress: &dyn Progress,
+) -> Result<Cited, Failure> {
+    let chosen = document_hash(document)?;
+    wait_for_objections(session, lottery_id, progress).await?;
+    if document_hash(document)? != chosen {
+        return Err(Failure::Failed(format!(
+            "{} has changed during the wait, and nothing was certified: read it, and certify again",
+            document.display()
+        )));
+    }
+    certify_hash(session, lottery_id, notary, chosen).await
+}
+
 /// Records the certificate, with the hash of the notarial document.
 pub async fn certify(
     session: &Session,
@@ -39,7 +59,16 @@ pub async fn certify(
     notary: &dyn Signer,
     document: &Path,
 ) -> Result<Cited, Failure> {
-    let document_hash = document_hash(document)?;
+    certify_hash(session, lottery_id, notary, document_hash(document)?).await
+}
+
+/// Like [`certify`], with the hash that the document had when the notary chose it.
+pub async fn certify_hash(
+    session: &Session,
+    lottery_id: &Hash,
+    notary: &dyn Signer,
+    document_hash: Hash,
+) -> Result<Cited, Failure> {
     let complete = LotteryStage::Complete;
     let lottery = Proven::read_from(session, lottery_id, complete).await?;
     expect_no_test_draw(&lottery)?;
@@ -54,7 +83,7 @@ pub async fn certify(
             document_hash: document_hash.to_bytes(),
         }),
     };
-    let status = step.submit_citing(session, notary, document).await?;
+    let status = step.submit_citing(session, notary, &document_hash).await?;
     let certified = |s: &v1::LotteryState| has_passed(s, attempt, LotteryStage::Certified);
     let lottery = Proven::wait_until(session, lottery_id, "the certificate", certified).await?;
     Ok(Cited {
