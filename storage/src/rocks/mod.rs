@@ -10,8 +10,8 @@
 //! every read verifies. Both databases use RocksDB's *point in time* recovery: everything after the
 //! first damage is dropped, and the rest is the state after some earlier write. After a power loss
 //! this is right: the system writes pages back in any order, so the unsynced end of the log may
-//! lack a page in its middle. RocksDB would skip some of these gaps; `wal_gaps` makes it stop
-//! there. The databases differ in what they may lose:
+//! lack a page in its middle, or the end of an older file. RocksDB would skip some of these gaps;
+//! `wal_gaps` makes it stop there. The databases differ in what they may lose:
 //! - [`Purpose::RaftLog`] holds promises (votes, acknowledged entries, the sign guard), so it must not lose
 //!   what was synced. `log_store` compares what is left with the tail marker, which says how far the log was
 //!   synced, and rejects a database that is older. Closed write-ahead logs are also tracked in the manifest, so
@@ -22,13 +22,15 @@
 //! memtables bounded for each; together below 500 MiB, so that a node stays below 1 GiB.
 //!
 //! Modules: `database_versions` (replacing a whole database), `tail_marker` and `wal_gaps` (lost
-//! writes), `latch` (no writes after a failed one), `files` (durable small files), `open` (closing
-//! before the process exits).
+//! writes), `manifest` and `records` (what these read of RocksDB's files), `latch` (no writes after
+//! a failed one), `files` (durable small files), `open` (closing before the process exits).
 
 mod database_versions;
 mod files;
 mod latch;
+mod manifest;
 mod open;
+mod records;
 mod tail_marker;
 mod wal_gaps;
 

@@ -33,7 +33,8 @@ use memchr::memmem;
 use crate::disk::{DiskError, Durability};
 use crate::rocks::files::{io_error, sync_folder};
 use crate::rocks::latch::Latch;
-use crate::rocks::wal_gaps::{self, BLOCK, HEADER};
+use crate::rocks::records::{BLOCK, HEADER};
+use crate::rocks::wal_gaps;
 use crate::seal;
 
 /// Minimum pause between two syncs of the file.
@@ -243,7 +244,7 @@ fn newest_in_logs(folder: &Path, label: &Label) -> io::Result<Option<(u64, Bytes
             newest = newer(newest.take(), decode(&bytes[at + LABEL_BYTES..]));
         }
     };
-    for path in wal_gaps::logs(folder)? {
+    for (_, path) in wal_gaps::logs(folder)? {
         let bytes = fs::read(&path)?;
         search(&bytes);
         // A write that continues in the next block has a header between.

@@ -5,5 +5,6 @@
 mod database_versions;
 mod disk;
 mod log_store;
+mod lost_flush;
 mod state_store;
 mod torn_log;

@@ -32,7 +32,7 @@ fn append(store: &LogStore, index: u64) {
     store.append(vec![(index, record)]).unwrap();
 }
 
-fn copy(from: &Path, to: &Path) {
+pub fn copy(from: &Path, to: &Path) {
     let _ = fs::remove_dir_all(to);
     fs::create_dir_all(to).unwrap();
     for entry in fs::read_dir(from).unwrap() {
@@ -41,7 +41,7 @@ fn copy(from: &Path, to: &Path) {
     }
 }
 
-fn log_of(folder: &Path) -> PathBuf {
+pub fn log_of(folder: &Path) -> PathBuf {
     let paths = fs::read_dir(folder).unwrap().map(|e| e.unwrap().path());
     let mut logs: Vec<_> = paths
         .filter(|path| path.extension().is_some_and(|e| e == "log"))

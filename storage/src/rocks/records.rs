@@ -1,0 +1,77 @@
+//! Reads RocksDB's files of records: write-ahead logs and manifests.
+//!
+//! The format: blocks of 32 KiB with consecutive fragments. Each has a checksum (4), a length
+//! (2, little endian) and a type (1) before its data. A record is one fragment, or several if it
+//! continues in the next block. Space at the end of a block that is too short for a header stays
+//! zero.
+
+pub(crate) const BLOCK: usize = 32 << 10;
+pub(crate) const HEADER: usize = 7;
+
+const WHOLE: u8 = 1;
+const FIRST: u8 = 2;
+const MIDDLE: u8 = 3;
+const LAST: u8 = 4;
+
+/// Whether checksums are verified.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Checksums {
+    Verify,
+    Ignore,
+}
+
+/// How reading ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum End {
+    /// With the file, or with a last record that was not written completely.
+    OfFile,
+    Damage,
+}
+
+/// Passes the complete records of a file to `visit`, in their order, up to the first damage.
+pub(crate) fn read(file: &[u8], checksums: Checksums, mut visit: impl FnMut(&[u8])) -> End {
+    let mut joined = Vec::new();
+    for (number, block) in file.chunks(BLOCK).enumerate() {
+        let mut left = block;
+        while let Some((header, rest)) = left.split_first_chunk::<HEADER>() {
+            let [a, b, c, d, low, high, kind] = *header;
+            let len = usize::from(u16::from_le_bytes([low, high]));
+            let fragment = rest.split_at_checked(len);
+            let Some((data, rest)) = fragment.filter(|_| (len, kind) != (0, 0)) else {
+                let behind = &file[number * BLOCK + block.len() - left.len()..];
+                let is_end = block.len() < BLOCK || behind.iter().all(|byte| *byte == 0);
+                return if is_end { End::OfFile } else { End::Damage };
+            };
+            let stored = u32::from_le_bytes([a, b, c, d]);
+            if checksums == Checksums::Verify && stored != checksum(kind, data) {
+                return End::Damage;
+            }
+            match kind {
+                WHOLE => visit(data),
+                FIRST | MIDDLE => joined.extend_from_slice(data),
+                LAST => {
+                    joined.extend_from_slice(data);
+                    visit(&joined);
+                    joined.clear();
+                }
+                _ => return End::Damage,
+            }
+            left = rest;
+        }
+    }
+    End::OfFile
+}
+
+/// CRC-32C of type and data, masked as RocksDB stores it.
+fn checksum(kind: u8, data: &[u8]) -> u32 {
+    const POLYNOMIAL: u32 = 0x82f6_3b78;
+    const MASK: u32 = 0xa282_ead8;
+    let mut crc = u32::MAX;
+    for byte in [kind].iter().chain(data) {
+        crc ^= u32::from(*byte);
+        for _ in 0..8 {
+            crc = (crc >> 1) ^ (POLYNOMIAL * (crc & 1));
+        }
+    }
+    (!crc).rotate_right(15).wrapping_add(MASK)
+}
