@@ -3,8 +3,10 @@
 //! On Windows, a new file or folder has the access rights of the folder that it is in. Other users cannot
 //! read what is in the user's own folder, so the functions for private files rely on that.
 //!
-//! This file is the interface; `unix` and `windows` implement it.
+//! This file is the interface; `unix` and `windows` implement it. `locked` has the types through
+//! which a file is locked before it is read and changed.
 
+mod locked;
 #[cfg(unix)]
 mod unix;
 #[cfg(windows)]
@@ -18,6 +20,8 @@ use std::path::Path;
 use self::unix as system;
 #[cfg(windows)]
 use self::windows as system;
+
+pub use self::locked::{Appender, Locked, lock_folder};
 
 /// Whether programs can ask a node on the same machine through its socket.
 pub const HAS_SOCKETS: bool = cfg!(unix);
@@ -64,13 +68,6 @@ pub fn sync_folder(folder: &Path) -> Result<()> {
 /// Syncs everything that was written to the disk of a folder.
 pub fn sync_disk(folder: &Path) -> Result<()> {
     system::sync_disk(folder)
-}
-
-/// Waits until no other program has locked the folder, and makes others wait until the result is dropped.
-pub fn lock_folder(folder: &Path) -> Result<File> {
-    let lock = system::open_lock(folder)?;
-    lock.lock()?;
-    Ok(lock)
 }
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
 //! The file of a journal. Only one process can open it, and every record is synced before it is
 //! acknowledged.
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
+use std::fs;
+use std::io;
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
@@ -12,6 +12,7 @@ use cairn_client::system;
 use cairn_ledger::duration;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::intake::{Journal, Said};
+use cairn_platform::Appender;
 use ed25519_dalek::SigningKey;
 
 /// A clock that is set back by less than this was corrected.
@@ -23,7 +24,7 @@ pub struct JournalFile {
     /// The content.
     pub journal: Journal,
     path: PathBuf,
-    file: File,
+    file: Appender,
 }
 
 /// A failure with the file's name and the problem.
@@ -64,9 +65,7 @@ impl JournalFile {
         chain_id: &Hash,
         region: String,
     ) -> Result<JournalFile, Failure> {
-        let mut options = cairn_platform::private_file();
-        let file = options.read(true).open(path);
-        let file = file.map_err(|error| match error.kind() {
+        let file = Appender::create(path).map_err(|error| match error.kind() {
             io::ErrorKind::AlreadyExists => file_error(
                 path,
                 "the file exists already; continue with it, or choose another file",
@@ -79,7 +78,6 @@ impl JournalFile {
             path: path.to_owned(),
             file,
         };
-        created.lock()?;
         created.append(&frame)?;
         sync_folder(path).map_err(|error| file_error(path, error))?;
         Ok(created)
@@ -88,38 +86,32 @@ impl JournalFile {
     /// Opens a journal. Removes a record that a power loss left incomplete, and notes it. Notes a
     /// clock that seems to be behind, too.
     pub fn open(path: &Path, progress: &dyn Progress) -> Result<JournalFile, Failure> {
-        let file = OpenOptions::new().read(true).write(true).open(path);
-        let file = file.map_err(|error| match error.kind() {
+        let (file, bytes) = Appender::open(path).map_err(|error| match error.kind() {
             io::ErrorKind::NotFound => file_error(
                 path,
                 "there is no such journal; create one with: cairn intake begin",
             ),
+            io::ErrorKind::WouldBlock => file_error(
+                path,
+                "another process has this journal open; nothing was recorded; try again when it \
+                 has ended, or use a second journal",
+            ),
             _ => file_error(path, error),
         })?;
-        let (journal, bytes, whole) = {
-            let mut bytes = Vec::new();
-            let read = (&file).read_to_end(&mut bytes);
-            read.map_err(|error| file_error(path, error))?;
-            let (journal, whole) =
-                Journal::read(&bytes).map_err(|error| file_error(path, error))?;
-            (journal, bytes.len(), whole)
-        };
+        let (journal, whole) = Journal::read(&bytes).map_err(|error| file_error(path, error))?;
         let mut opened = JournalFile {
             journal,
             path: path.to_owned(),
             file,
         };
-        opened.lock()?;
-        if whole < bytes {
-            let cut = opened.file.set_len(whole as u64);
-            let cut = cut.and_then(|()| opened.file.seek(SeekFrom::End(0)));
-            let synced = cut.and_then(|_| opened.file.sync_all());
-            synced.map_err(|error| file_error(path, error))?;
+        if whole < bytes.len() {
+            let cut = opened.file.truncate(whole as u64);
+            cut.map_err(|error| file_error(path, error))?;
             progress.note(&format!(
                 "{}: the last record is incomplete ({} bytes). It was not acknowledged, and is \
                  removed; record it again if it is missing",
                 path.display(),
-                bytes - whole
+                bytes.len() - whole
             ));
         }
         if let Some(warning) = clock_warning(&opened.journal, system::now_ms()) {
@@ -140,11 +132,6 @@ impl JournalFile {
         Ok(journal)
     }
 
-    fn lock(&self) -> Result<(), Failure> {
-        let locked = self.file.try_lock();
-        locked.map_err(|_| file_error(&self.path, "another process has this journal open"))
-    }
-
     /// Appends records, and returns when all of them are synced to disk.
     pub fn add(
         &mut self,
@@ -160,8 +147,7 @@ impl JournalFile {
     }
 
     fn append(&mut self, frames: &[u8]) -> Result<(), Failure> {
-        let written = self.file.write_all(frames);
-        let synced = written.and_then(|()| self.file.sync_data());
+        let synced = self.file.append(frames);
         synced.map_err(|error| write_error(&self.path, &error))
     }
 }
