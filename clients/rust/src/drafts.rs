@@ -53,19 +53,46 @@ pub fn sign(chain_id: &Hash, entry: &mut v1::SignedEntry, key: &dyn Signer) -> R
         let signature = entry::sign_by(key, chain_id, purpose, &entry.envelope)?;
         entry.signatures.push(signature);
     }
-    let order = |s: &v1::Signature| (s.public_key.clone(), s.purpose);
-    entry.signatures.sort_by_key(order);
+    entry.signatures.sort_by_key(signer_of);
     Ok(())
 }
 
-/// Writes a draft to a file.
+/// What tells the signatures of an entry apart, and gives their order.
+fn signer_of(signature: &v1::Signature) -> (Bytes, i32) {
+    (signature.public_key.clone(), signature.purpose)
+}
+
+/// Writes a draft to a file, whatever it contains. Where others may sign it too, use [`merge`].
 pub fn write(path: &Path, entry: &v1::SignedEntry) -> Result<(), Failure> {
     file::write(path, &entry::write_draft(entry))
+}
+
+/// Writes a draft to its file, and keeps the signatures that others have added there since it was
+/// read. Returns it with all of them. Fails if the file now contains another draft.
+pub fn merge(path: &Path, mut entry: v1::SignedEntry) -> Result<v1::SignedEntry, Failure> {
+    let locked = file::lock(path)?;
+    // A file that cannot be read may have signatures; a damaged one has none to keep.
+    let bytes = path.is_file().then(|| file::read(path)).transpose()?;
+    if let Some(Ok(found)) = bytes.map(|bytes| decode(path, &bytes)) {
+        if found.envelope != entry.envelope {
+            return Err(Failure::Failed(format!(
+                "{} was replaced by another draft, and is left as it is; read it again before you \
+                 sign it",
+                path.display()
+            )));
+        }
+        entry.signatures.extend(found.signatures);
+        entry.signatures.sort_by_key(signer_of);
+        entry.signatures.dedup_by_key(|found| signer_of(found));
+    }
+    file::update(&locked, &entry::write_draft(&entry))?;
+    Ok(entry)
 }
 
 /// Writes a new draft. Replaces an existing file only if it is a draft that nobody but its author
 /// signed.
 pub fn write_new(path: &Path, entry: &v1::SignedEntry) -> Result<(), Failure> {
+    let locked = file::lock(path)?;
     let theirs = match std::fs::read(path) {
         Ok(bytes) => !entry::read_draft(&bytes).is_ok_and(|draft| draft.signatures.len() < 2),
         Err(_) => false,
@@ -76,13 +103,17 @@ pub fn write_new(path: &Path, entry: &v1::SignedEntry) -> Result<(), Failure> {
             path.display()
         )));
     }
-    write(path, entry)
+    file::update(&locked, &entry::write_draft(entry))
 }
 
 /// Reads a draft and verifies its signatures. Does not check its content.
 pub fn read(path: &Path) -> Result<v1::SignedEntry, Failure> {
+    decode(path, &file::read(path)?)
+}
+
+fn decode(path: &Path, bytes: &[u8]) -> Result<v1::SignedEntry, Failure> {
     let name = path.display();
-    let entry = entry::read_draft(&file::read(path)?)
+    let entry = entry::read_draft(bytes)
         .map_err(|error| Failure::Failed(format!("{name} is not a draft: {error}")))?;
     let meant = Hash::from_slice(&envelope(&entry)?.chain_id).unwrap_or_default();
     admission::verify_signatures(&meant, &entry.envelope, &entry.signatures).map_err(|error| {

@@ -4,6 +4,8 @@ use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{ErrorKind, Result, Write as _};
 use std::path::{Path, PathBuf};
 
+pub use cairn_platform::Locked;
+
 use crate::failure::Failure;
 use crate::system;
 
@@ -17,9 +19,21 @@ pub fn read_text(path: &Path) -> std::result::Result<String, Failure> {
     fs::read_to_string(path).map_err(|error| failed("read", path, &error))
 }
 
-/// Replaces the content of a file, or creates it, like [`replace`]. The failure names it.
+/// Replaces the content of a file, or creates it, like [`replace`]. The failure names it. If the
+/// content depends on what the file contained, use [`lock`] and [`update`].
 pub fn write(path: &Path, bytes: &[u8]) -> std::result::Result<(), Failure> {
     replace(path, bytes).map_err(|error| failed("write", path, &error))
+}
+
+/// Locks a file that is about to be read and changed. Waits for other programs that have locked one
+/// in its folder. The failure names it.
+pub fn lock(path: &Path) -> std::result::Result<Locked, Failure> {
+    Locked::wait(path).map_err(|error| failed("write", path, &error))
+}
+
+/// Replaces the content of a locked file, or creates it, like [`write()`].
+pub fn update(file: &Locked, bytes: &[u8]) -> std::result::Result<(), Failure> {
+    write(file.path(), bytes)
 }
 
 fn failed(what: &str, path: &Path, error: &std::io::Error) -> Failure {

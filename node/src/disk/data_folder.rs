@@ -134,12 +134,15 @@ pub fn make_private(path: &Path) -> io::Result<()> {
 
 /// Replaces a file in a folder by one with this line: whatever happens, it is there whole, old or new.
 pub fn write_durably(folder: &Path, path: &Path, line: &str) -> io::Result<()> {
+    // Commands write some of these files beside a running node, and share the temporary name.
+    let folder = File::open(folder)?;
+    folder.lock()?;
     let part = path.with_extension("part");
     let mut file = File::create(&part)?;
     writeln!(file, "{line}")?;
     file.sync_all()?;
     fs::rename(&part, path)?;
-    File::open(folder)?.sync_all()
+    folder.sync_all()
 }
 
 #[cfg(test)]

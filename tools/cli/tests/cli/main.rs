@@ -21,6 +21,7 @@ mod lotteries;
 mod office;
 mod online;
 mod outputs;
+mod overlapping;
 mod passes;
 mod proofs;
 mod scene;

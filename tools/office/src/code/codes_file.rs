@@ -10,6 +10,7 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
+use cairn_client::file::{self, Locked};
 use cairn_ledger::hash::Hash;
 use csv::StringRecord;
 
@@ -112,11 +113,17 @@ pub fn read_id_cards(path: &Path, column: &str) -> Result<Vec<String>, Failure> 
 
 /// Writes a new file of codes that only its owner can read, and syncs it to disk.
 pub fn create(path: &Path, codes: &[NewCode]) -> Result<(), Failure> {
+    create_locked(&file::lock(path)?, codes)
+}
+
+/// Like [`create`], for a caller that has the lock.
+pub(super) fn create_locked(locked: &Locked, codes: &[NewCode]) -> Result<(), Failure> {
+    let path = locked.path();
     if path.exists() {
         return Err(file_error(path, "the file exists already"));
     }
     let salted = codes.iter().any(|code| code.salt.is_some());
-    let written = private_file::write(path, |lines| {
+    let written = private_file::update(locked, |lines| {
         match salted {
             true => writeln!(lines, "{CODE},{SALT}")?,
             false => writeln!(lines, "{CODE}")?,

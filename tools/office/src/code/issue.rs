@@ -7,6 +7,7 @@
 use std::path::PathBuf;
 
 use cairn_client::failure::Failure;
+use cairn_client::file;
 use cairn_client::in_order::{self, Sequence};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
@@ -20,7 +21,7 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, Visibility};
 
 use super::codes_file::{self, NewCode};
-use super::{lock, states};
+use super::states;
 
 /// What to issue.
 #[derive(Debug)]
@@ -93,7 +94,7 @@ type Bound = ([u8; 32], Option<Hash>);
 fn codes(what: &Issue) -> Result<Vec<Bound>, Failure> {
     let out = &what.out;
     // Another run with the same file waits, and then continues with these codes.
-    let _lock = lock(out)?;
+    let locked = file::lock(out)?;
     let (asked, numbers) = match &what.people {
         People::Unnamed(count) => (*count, None),
         People::Holders(numbers) => (numbers.len() as u64, Some(numbers)),
@@ -126,7 +127,7 @@ fn codes(what: &Issue) -> Result<Vec<Bound>, Failure> {
         )));
     }
     if !out.exists() {
-        codes_file::create(out, &codes)?;
+        codes_file::create_locked(&locked, &codes)?;
     }
     let mut numbers = numbers.into_iter().flatten();
     let bound = codes.into_iter().map(|NewCode { code, salt }| {

@@ -8,7 +8,7 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
-use cairn_client::file;
+use cairn_client::file::{self, Locked};
 use cairn_client::session::Session;
 use cairn_ledger::code::{self, DAY_MS};
 use cairn_ledger::hash::Hash;
@@ -80,13 +80,15 @@ pub async fn export(session: &Session, what: &Export, out: &Path) -> Result<Trus
         rejections,
     };
     let trust = Trust::of(file).map_err(|error| Failure::Failed(error.to_string()))?;
-    write(out, &trust)?;
+    write(&file::lock(out)?, &trust)?;
     Ok(trust)
 }
 
 /// Replaces the trust file `path` by `newer`, if that is a newer one of the same ledger. A file that
 /// is up to date stays, so this can run every day.
 pub fn update(path: &Path, newer: &Path, pinned: Option<&Hash>) -> Result<Trust, Failure> {
+    // Otherwise, of two overlapping updates, the older file could be written last.
+    let locked = file::lock(path)?;
     let own = read(path, pinned)?;
     let newer = read(newer, pinned)?;
     let trust = match own.updated(&newer) {
@@ -94,13 +96,13 @@ pub fn update(path: &Path, newer: &Path, pinned: Option<&Hash>) -> Result<Trust,
         Err(UpdateError::NothingNew) => own,
         Err(error) => return Err(rejected(&error)),
     };
-    write(path, &trust)?;
+    write(&locked, &trust)?;
     Ok(trust)
 }
 
-fn write(path: &Path, trust: &Trust) -> Result<(), Failure> {
-    let bytes = trust.write();
-    let written = private_file::write(path, |file| file.write_all(&bytes));
+fn write(locked: &Locked, trust: &Trust) -> Result<(), Failure> {
+    let (path, bytes) = (locked.path(), trust.write());
+    let written = private_file::update(locked, |file| file.write_all(&bytes));
     written.map_err(|error| Failure::Failed(format!("cannot write {}: {error}", path.display())))
 }
 

@@ -19,6 +19,7 @@ use cairn_client::cause;
 use cairn_client::clock;
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
+use cairn_client::file;
 use cairn_client::in_order;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
@@ -27,12 +28,12 @@ use cairn_client::submit::{accepted, draft, sign_entry};
 use cairn_client::system;
 use cairn_ledger::canonical;
 use cairn_ledger::code::{DAY_MS, changes_root};
-use cairn_ledger::entry::Signer;
+use cairn_ledger::entry::{self, Signer};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, EntryState, Visibility, WaitFor};
 
 use super::codes_file::List;
-use super::{STEP_MS, lock, recent_times, states};
+use super::{STEP_MS, recent_times, states};
 use crate::files::problems::Problems;
 use changes::{Change, Code, before_newest_order, current_changes};
 use chunks::Chunks;
@@ -133,8 +134,7 @@ pub async fn order(
     )
     .await?;
     if let Some(path) = &what.receipt {
-        let _lock = lock(path)?;
-        signed_order.write(path, Some(&outcome))?;
+        signed_order.write(&file::lock(path)?, Some(&outcome))?;
     }
     Ok(Ordered {
         id: signed_order.id(),
@@ -164,8 +164,8 @@ impl Job<'_> {
             return Ok((signed_order, (!known).then_some(since)));
         };
         // Two programs with one file cannot give two orders.
-        let lock = lock(path)?;
-        if let Some(mut signed_order) = SignedOrder::read(path)? {
+        let locked = file::lock(path)?;
+        if let Some(mut signed_order) = SignedOrder::read(&locked)? {
             self.check_same_order(&signed_order, path)?;
             let (found, checkpoint) = states::order(self.session, &signed_order.id()).await?;
             if found.is_some() {
@@ -174,18 +174,18 @@ impl Job<'_> {
             // An order that expired without being recorded can never be recorded.
             if signed_order.envelope()?.not_after_ms >= checkpoint.header().timestamp_ms {
                 if self.approve(&mut signed_order).await? {
-                    signed_order.write(path, None)?;
+                    signed_order.write(&locked, None)?;
                 }
-                drop(lock);
+                drop(locked);
                 let since = Instant::now();
                 self.record(&signed_order).await?;
                 return Ok((signed_order, Some(since)));
             }
         }
         let mut signed_order = self.sign().await?;
-        signed_order.write(path, None)?;
+        signed_order.write(&locked, None)?;
         self.approve(&mut signed_order).await?;
-        drop(lock);
+        drop(locked);
         let since = Instant::now();
         self.record(&signed_order).await?;
         Ok((signed_order, Some(since)))
@@ -198,7 +198,8 @@ impl Job<'_> {
             return signed_order.approved_by(self.signers.approval.key(), self.session);
         };
         let file = path.display();
-        if path.exists() {
+        let exists = path.exists();
+        if exists {
             let signed = drafts::read(path)?;
             if signed.envelope != signed_order.entry.envelope {
                 return Err(Failure::Failed(format!(
@@ -211,7 +212,12 @@ impl Job<'_> {
         if awaited.is_empty() {
             return Ok(true);
         }
-        drafts::write(path, &signed_order.entry)?;
+        // An existing draft is never written back, because somebody may have signed it meanwhile.
+        if !exists {
+            let created = file::create(path, &entry::write_draft(&signed_order.entry));
+            let synced = created.and_then(|()| file::sync_folder(path));
+            synced.map_err(|error| Failure::Failed(format!("cannot write {file}: {error}")))?;
+        }
         let awaited = awaited.join("; ");
         let message = format!("the order needs the approval of {awaited}; the draft is {file}");
         Err(Failure::QuorumNotMet(message).because(cause::Cause::Awaited(path.clone())))
@@ -308,7 +314,7 @@ impl Job<'_> {
             .await;
         let status = decided.map_err(|failure| self.interrupted(failure, signed_order))?;
         if let (EntryState::Rejected, Some(path)) = (status.state(), &self.what.receipt) {
-            SignedOrder::discard(path)?;
+            signed_order.discard(&file::lock(path)?)?;
         }
         accepted(&status)
     }

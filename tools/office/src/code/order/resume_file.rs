@@ -10,6 +10,7 @@ use std::path::Path;
 
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
+use cairn_client::file::Locked;
 use cairn_client::session::{Session, parse_hash};
 use cairn_client::submit::entry_id;
 use cairn_ledger::canonical;
@@ -72,9 +73,9 @@ impl SignedOrder {
     }
 
     /// Reads a resume file. None if it does not exist.
-    pub fn read(path: &Path) -> Result<Option<SignedOrder>, Failure> {
-        let name = path.display();
-        let text = match fs::read(path) {
+    pub fn read(file: &Locked) -> Result<Option<SignedOrder>, Failure> {
+        let name = file.path().display();
+        let text = match fs::read(file.path()) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
             read => read.map_err(|error| Failure::Failed(format!("{name}: {error}")))?,
         };
@@ -113,7 +114,8 @@ impl SignedOrder {
     }
 
     /// Writes the file and syncs it to disk. Replaces an existing one.
-    pub fn write(&self, path: &Path, outcome: Option<&Outcome>) -> Result<(), Failure> {
+    pub fn write(&self, file: &Locked, outcome: Option<&Outcome>) -> Result<(), Failure> {
+        let path = file.path();
         let expected = |(code, expected): &Change| Expected {
             code: hex::encode(code),
             expected: *expected,
@@ -127,7 +129,7 @@ impl SignedOrder {
             changes: self.changes.iter().map(expected).collect(),
             outcome: outcome.cloned(),
         };
-        let written = private_file::write(path, |out| {
+        let written = private_file::update(file, |out| {
             serde_json::to_writer(&mut *out, &fields)?;
             writeln!(out)
         });
@@ -151,8 +153,13 @@ impl SignedOrder {
         Ok(self.entry.signatures != before)
     }
 
-    /// Deletes the resume file of an order that can never be recorded.
-    pub fn discard(path: &Path) -> Result<(), Failure> {
+    /// Deletes the resume file of an order that can never be recorded, unless another run has
+    /// deleted it, or has used it for a new order.
+    pub fn discard(&self, file: &Locked) -> Result<(), Failure> {
+        if SignedOrder::read(file)?.is_none_or(|found| found.id() != self.id()) {
+            return Ok(());
+        }
+        let path = file.path();
         fs::remove_file(path)
             .map_err(|error| Failure::Failed(format!("{}: {error}", path.display())))
     }

@@ -13,6 +13,7 @@ use std::panic::resume_unwind;
 use std::path::Path;
 use std::thread;
 
+use cairn_client::file::Locked;
 use cairn_client::system;
 use cairn_ledger::hash::Hash;
 use zeroize::Zeroizing;
@@ -72,7 +73,7 @@ pub fn openings<T>(
     meanwhile: impl FnOnce(&Openings) -> T,
 ) -> Result<(Openings, T), ReceiptsError> {
     // Two runs at once would otherwise create two sets of salts, and one replaces the other.
-    let _lock = private_file::lock_folder(path).map_err(|cause| io(path, cause))?;
+    let locked = Locked::wait(path).map_err(|cause| io(path, cause))?;
     let mut kept = Kept::default();
     if path.exists() {
         kept = read_openings(path, &about.lottery_id, cohort, office_keys)?;
@@ -113,7 +114,7 @@ pub fn openings<T>(
                 }
                 write(lines, before, cohort, &openings, &made)
             };
-            private_file::write(path, write).map_err(|cause| io(path, cause))
+            private_file::update(&locked, write).map_err(|cause| io(path, cause))
         });
         let done = meanwhile(&openings);
         (writing.join(), done)

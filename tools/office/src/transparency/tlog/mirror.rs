@@ -10,6 +10,7 @@ use std::path::Path;
 use bytes::Bytes;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::file::{self, Locked};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_client::text::count;
@@ -36,15 +37,18 @@ pub struct Mirrored {
     pub new_files: u64,
 }
 
-/// Updates the mirror in `folder`, or creates one.
+/// Updates the mirror in `folder`, or creates one. Waits for another program that updates it.
 pub async fn mirror(
     session: &Session,
     folder: &Path,
     progress: &dyn Progress,
 ) -> Result<Mirrored, Failure> {
+    let path = folder.join(CHECKPOINT);
+    fs::create_dir_all(folder).map_err(|error| write_error(folder, &error))?;
+    // Before the node is asked: after waiting, its answer could be older than the mirror.
+    let _locked = lock(&path).await?;
     let (head, note) = published(session).await?;
     let mirror = Mirror { session, folder };
-    let path = folder.join(CHECKPOINT);
     let known = match fs::read_to_string(&path) {
         Ok(held) => match tlog::read_note(&session.chain.id, &held) {
             Some((known, _)) if known.size == head.size && known.root != head.root => {
@@ -70,8 +74,6 @@ pub async fn mirror(
             "the mirror has {known} leaves, but {node} published only {size}; ask another node"
         )));
     }
-    // An empty log has a checkpoint but no tiles.
-    fs::create_dir_all(folder).map_err(|error| write_error(folder, &error))?;
     let tiles: Vec<Tile> = Tile::new_since(known, head.size).collect();
     let mut fetched = stream::iter(&tiles)
         .map(|tile| mirror.fetch(*tile))
@@ -99,6 +101,13 @@ pub async fn mirror(
         root: head.root,
         new_files: tiles.len() as u64,
     })
+}
+
+/// Waits on another thread, because the holder of the lock may be a task of this one.
+async fn lock(checkpoint: &Path) -> Result<Locked, Failure> {
+    let path = checkpoint.to_owned();
+    let locked = tokio::task::spawn_blocking(move || file::lock(&path)).await;
+    locked.map_err(|error| write_error(checkpoint, &error.into()))?
 }
 
 struct Mirror<'a> {
