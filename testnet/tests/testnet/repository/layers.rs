@@ -133,7 +133,7 @@ fn imports(krate: &str) -> BTreeSet<(Module, Module)> {
 
 /// The source without the items under `#[cfg(test)]`. In formatted code an item ends with the first line that
 /// is indented like its attribute and ends as items, fields and variants do.
-fn without_tests(source: &str) -> String {
+pub fn without_tests(source: &str) -> String {
     let indent = |line: &str| line.len() - line.trim_start().len();
     let mut code = String::new();
     let mut lines = source.lines();
