@@ -10,7 +10,7 @@ use cairn_keys::Purpose;
 use cairn_ledger::canonical;
 use cairn_office::entries;
 use cairn_office::members::{self, Change};
-use cairn_proto::v1::{self, EntryKind, Visibility};
+use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, html};
 use serde::Serialize;
 
@@ -138,7 +138,7 @@ pub async fn draft(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response 
             next_members: Some(next),
         });
         let kind = EntryKind::MembershipChange;
-        let entry = entries::compose(&session, kind, Visibility::Public, body, &signer).await?;
+        let entry = entries::propose(&session, kind, body, &signer).await?;
         entries::approvals(&session, &entry).await?;
         let draft = draft_store::save(
             &desk.folder,

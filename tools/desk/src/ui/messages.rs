@@ -257,6 +257,10 @@ messages! {
     any_entry_hint() "每种记录都有表格。填好后先成为草稿，读过以后再签名和提交。" "There is a form for each kind. It becomes a draft first, which you read again before it is submitted.";
     one_more() "再加一项" "One more";
     restricted() "内容只给审计人员看" "Show the content only to auditors";
+    stays_restricted() "内容不公开，只有成员机构和审计人员能看到。" "The content is not public: only members and auditors can read it.";
+    publish_instead() "改为公开" "Publish it instead";
+    publish_content() "我知道后果，仍要公开内容" "I know what follows, and publish the content";
+    becomes_public() "注意：任何人都能看到内容，而且无法收回。这种记录可能含有健康码或个人信息；知道健康码的人可以跟踪持码人的状态，并生成通行码。" "Warning: anybody can read the content, and that cannot be undone. Such entries can contain health codes or personal data. Whoever knows a code can follow its holder's status, and make a pass.";
     draft_entry() "起草" "Draft it";
     same_document() "本机有这份文件，内容一致" "you have this document, and it is the same";
     ask_for_document() "请向起草单位索取文件，拖到收件箱即可核对" "ask for the document, and drop it into the inbox to compare it";

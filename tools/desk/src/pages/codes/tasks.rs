@@ -12,13 +12,14 @@ use cairn_client::text::count;
 use cairn_client::{drafts, system};
 use cairn_keys::Purpose;
 use cairn_ledger::hash::{self, Hash};
+use cairn_ledger::kinds::default_visibility;
 use cairn_office::code::codes_file::{self, List};
 use cairn_office::code::issue::{Issue, People, issue};
 use cairn_office::code::order::{Approval, Order, Signers, order};
 use cairn_office::language::Both;
 use cairn_office::table::Table;
 use cairn_proto::schema::CODE_STATUS;
-use cairn_proto::v1::{self, CodeStatus, OrderMode, Role, Visibility};
+use cairn_proto::v1::{self, CodeStatus, EntryKind, OrderMode, Role};
 use csv::StringRecord;
 use maud::{Markup, html};
 use serde::{Deserialize, Serialize};
@@ -403,7 +404,7 @@ async fn run(
             people,
             valid_days: new.days,
             out: task.codes(&desk.folder),
-            visibility: Visibility::Restricted,
+            visibility: default_visibility(EntryKind::CodeIssue),
         };
         let codes = count(issue(&session, &signer, what, job).await?.codes);
         Both::of(
@@ -469,7 +470,7 @@ impl Task {
                 ..Default::default()
             },
             lapses_days: new.lapses_days,
-            visibility: Visibility::Restricted,
+            visibility: default_visibility(EntryKind::StatusChunk),
             receipt: Some(self.dir(folder).join("order.json")),
         }))
     }

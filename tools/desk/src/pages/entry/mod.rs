@@ -2,10 +2,12 @@
 //! that a new kind has them from its first day.
 //!
 //! `inputs` makes and reads the form, `body_view` shows an entry, and `fields` has what both need.
+//! `visibility` is the choice of who may read the content.
 
 pub mod body_view;
 pub mod fields;
 mod inputs;
+pub mod visibility;
 
 use std::sync::Arc;
 
@@ -18,7 +20,6 @@ use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds;
 use cairn_office::{entries, evidence};
-use cairn_proto::v1::Visibility;
 use maud::html;
 
 use crate::desk::{Desk, Reply};
@@ -90,10 +91,7 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -
                 p { (help(msg, &schema.label, schema.doc)) }
                 (widgets::form(&format!("/entry/{name}"), &html! {
                     (inputs.of(schema, BODY))
-                    label.box {
-                        input type="checkbox" name="restricted" value="yes" checked[kind.erasable];
-                        " " (msg.restricted())
-                    }
+                    (visibility::input(msg, kind))
                     @if own.len() > 1 {
                         (field(&msg.signing_key(), "", &html! {
                             select name="key" {
@@ -133,10 +131,7 @@ pub async fn draft(
             .next()
             .ok_or_else(|| keys::no_key(Purpose::Author))?;
         let signer = author.key.signer(&form.passphrases())?;
-        let visibility = match form.is_set("restricted") {
-            true => Visibility::Restricted,
-            false => Visibility::Public,
-        };
+        let visibility = visibility::read(&form, kind);
         let entry = entries::compose(&session, kind.kind, visibility, body.into(), &signer).await?;
         for document in &documents {
             evidence::before_hash(&session, &entry, document, &signer).await?;

@@ -22,6 +22,7 @@ use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::pages::entry::body_view::BodyView;
 use crate::pages::entry::fields::{help, kind_label, label};
+use crate::pages::entry::visibility;
 use crate::pages::lottery::files::Files;
 use crate::pages::lottery::rules::identity_rule;
 use crate::pages::members;
@@ -398,10 +399,13 @@ impl Explainer<'_> {
             return Err(unreadable());
         };
         let view = BodyView::of(msg, &self.desk.folder, self.session, schema, &fields).await?;
+        let mut consequences = vec![help(msg, &schema.label, schema.doc)];
+        let chosen = drafts::envelope(entry)?.visibility();
+        consequences.extend(visibility::consequence(msg, kind, chosen));
         Ok(Explanation {
             title: kind_label(msg, kind),
             facts: view.rows(schema, &fields),
-            consequences: vec![help(msg, &schema.label, schema.doc)],
+            consequences,
             lottery: None,
             blocker: None,
         })

@@ -15,7 +15,7 @@ use cairn_ledger::lottery::rules::MAX_LOTTERY_ROWS;
 use cairn_office::entries;
 use cairn_office::lottery::open::read_rules;
 use cairn_office::lottery::state::Proven;
-use cairn_proto::v1::{self, EntryKind, Role, Visibility};
+use cairn_proto::v1::{self, EntryKind, Role};
 use maud::{Markup, html};
 use serde::Serialize;
 
@@ -398,7 +398,7 @@ async fn sign(
         EntryKind::LotteryOpen,
         cairn_ledger::canonical::encode(&rules),
     );
-    let entry = entries::compose(session, kind, Visibility::Public, body, organiser).await?;
+    let entry = entries::propose(session, kind, body, organiser).await?;
     session.check(&entry).await?;
     let name = format!(
         "{}-{}.draft",

@@ -20,7 +20,7 @@ use cairn_office::lottery::correct::{self, Correction};
 use cairn_office::lottery::dice::{Digits, record_dice};
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::{choices_file, freeze, tag_files};
-use cairn_proto::v1::{EntryKind, Visibility};
+use cairn_proto::v1::EntryKind;
 
 use super::files::{Files, OPEN_RECEIPTS};
 use super::jobs::{self, JobKind, export_job_key, job_key};
@@ -251,7 +251,7 @@ async fn draft(desk: &Desk, id: &Hash, step: DraftStep, form: &Form) -> Result<H
         DraftStep::Freeze => {
             let (_, freeze) = freeze::proposal(&session, id).await?;
             let (kind, body) = (EntryKind::RosterFreeze, canonical::encode(&freeze));
-            let entry = entries::compose(&session, kind, Visibility::Public, body, &signer).await?;
+            let entry = entries::propose(&session, kind, body, &signer).await?;
             session.check(&entry).await?;
             drafts::write_new(&out, &entry)?;
             msg.lock_list()
