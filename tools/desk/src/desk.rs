@@ -75,10 +75,14 @@ impl Desk {
 
     /// Changes the settings, and connects anew.
     pub async fn update_settings(&self, change: impl FnOnce(&mut Settings)) -> Result<(), Failure> {
-        let mut settings = self.settings();
-        change(&mut settings);
-        self.folder.save_settings(&settings)?;
-        *lock(&self.settings) = settings;
+        {
+            // Held until the file is written, or a change at the same time would get lost.
+            let mut known = lock(&self.settings);
+            let mut settings = known.clone();
+            change(&mut settings);
+            self.folder.save_settings(&settings)?;
+            *known = settings;
+        }
         *self.session.lock().await = None;
         Ok(())
     }

@@ -29,6 +29,7 @@ mod server;
 mod store;
 mod ui;
 
+use std::fs::TryLockError;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -53,9 +54,13 @@ pub async fn run(options: Options, open: impl Fn(&Path) + Send + Sync) -> Result
         .truncate(false)
         .open(&lock)
         .map_err(|error| folder::file_error(&lock, &error))?;
-    if file.try_lock().is_err() {
-        open(&folder.path().join("open.html"));
-        return Ok(());
+    match file.try_lock() {
+        Ok(()) => {}
+        Err(TryLockError::WouldBlock) => {
+            open(&folder.path().join("open.html"));
+            return Ok(());
+        }
+        Err(TryLockError::Error(error)) => return Err(folder::file_error(&lock, &error)),
     }
     // Only now: a desk that runs already may be receiving a file.
     folder.clear_uploads();

@@ -1,20 +1,22 @@
 //! Drafts that the office keeps, from other offices and its own, as files in the office's folder.
 //!
 //! A draft is filed under its entry's id, which covers all that it says. If it comes again with more
-//! signatures, they are added.
+//! signatures, they are added. Requests run at the same time, so each change locks the file before it reads it.
 
 use std::fs;
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
 use cairn_client::session::parse_hash;
 use cairn_client::submit::entry_id;
-use cairn_client::{drafts, system};
+use cairn_client::{drafts, file, system};
 use cairn_ledger::hash::Hash;
+use cairn_office::private_file;
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 
-use crate::store::folder::{self, Folder, file_error};
+use crate::store::folder::{Folder, file_error};
 
 /// A draft in the inbox.
 #[derive(Debug, Clone)]
@@ -56,22 +58,37 @@ impl StoredDraft {
             );
             return Err(Failure::Failed(message));
         }
-        let meta = fs::read(meta_path(folder, id)).ok();
-        let meta = meta.and_then(|text| serde_json::from_slice(&text).ok());
         Ok(StoredDraft {
             id: *id,
             entry,
-            meta: meta.unwrap_or_default(),
+            meta: read_meta(&meta_path(folder, id)),
         })
     }
+}
 
-    /// Writes the draft and what is known about it.
-    pub fn write(&self, folder: &Folder) -> Result<(), Failure> {
-        drafts::write(&draft_path(folder, &self.id), &self.entry)?;
-        let path = meta_path(folder, &self.id);
-        let text = serde_json::to_vec(&self.meta).map_err(|error| file_error(&path, &error))?;
-        folder::write(&path, &text)
-    }
+fn read_meta(path: &Path) -> DraftMeta {
+    let text = fs::read(path).unwrap_or_default();
+    serde_json::from_slice(&text).unwrap_or_default()
+}
+
+/// Changes what is known about a draft.
+pub fn update_meta(
+    folder: &Folder,
+    id: &Hash,
+    change: impl FnOnce(&mut DraftMeta),
+) -> Result<(), Failure> {
+    let path = meta_path(folder, id);
+    let locked = file::lock(&path)?;
+    let mut meta = read_meta(&path);
+    change(&mut meta);
+    let text = serde_json::to_vec(&meta).map_err(|error| file_error(&path, &error))?;
+    let written = private_file::update(&locked, |out| out.write_all(&text));
+    written.map_err(|error| file_error(&path, &error))
+}
+
+/// Keeps a draft, with the signatures that its file has by now. Returns it with all of them.
+pub fn merge(folder: &Folder, entry: v1::SignedEntry) -> Result<v1::SignedEntry, Failure> {
+    drafts::merge(&draft_path(folder, &entry_id(&entry)), entry)
 }
 
 /// Files the draft in the file at `path`, which came as `name`. Returns its id.
@@ -94,23 +111,13 @@ pub fn save(
         return Err(Failure::Failed(message));
     }
     let id = entry_id(&entry);
-    let mut item = StoredDraft::read(folder, &id).unwrap_or(StoredDraft {
-        id,
-        entry: entry.clone(),
-        meta: DraftMeta {
-            file: name.to_owned(),
-            at_ms: system::now_ms(),
-            ..DraftMeta::default()
-        },
-    });
-    for signature in entry.signatures {
-        if !item.entry.signatures.contains(&signature) {
-            item.entry.signatures.push(signature);
+    merge(folder, entry)?;
+    update_meta(folder, &id, |meta| {
+        if meta.at_ms == 0 {
+            name.clone_into(&mut meta.file);
+            meta.at_ms = system::now_ms();
         }
-    }
-    let order = |signature: &v1::Signature| (signature.public_key.clone(), signature.purpose);
-    item.entry.signatures.sort_by_key(order);
-    item.write(folder)?;
+    })?;
     Ok(id)
 }
 
@@ -157,6 +164,37 @@ mod tests {
     use ed25519_dalek::SigningKey;
 
     use super::*;
+
+    #[test]
+    fn requests_at_the_same_time_lose_no_signature_and_no_change() {
+        let home = tempfile::tempdir().unwrap();
+        let folder = Folder::open(home.path()).unwrap();
+        let (chain, key) = (Hash([5; 32]), |n: u8| SigningKey::from_bytes(&[n; 32]));
+        let draft = entry::Draft {
+            kind: v1::EntryKind::LotteryVoid,
+            visibility: v1::Visibility::Public,
+            subject: Bytes::new(),
+            nonce: [1; 16],
+            not_after_ms: 1,
+            body: Bytes::from_static(b"\x10\x01"),
+        };
+        let first = entry::compose(&chain, draft, &key(1), &[]);
+        std::thread::scope(|scope| {
+            for n in 2..8 {
+                let (folder, mut signed) = (&folder, first.clone());
+                drafts::sign(&chain, &mut signed, &key(n)).unwrap();
+                scope.spawn(move || {
+                    let id = save(folder, &chain, signed, "a.draft").unwrap();
+                    update_meta(folder, &id, |meta| meta.refused.push('x')).unwrap();
+                });
+            }
+        });
+        let item = StoredDraft::read(&folder, &entry_id(&first)).unwrap();
+        assert_eq!(
+            (item.entry.signatures.len(), item.meta.refused.len()),
+            (7, 6)
+        );
+    }
 
     #[test]
     fn a_draft_that_comes_again_brings_signatures_and_cannot_change() {

@@ -367,6 +367,8 @@ fn job_key(task: &Task) -> String {
 
 /// Begins or continues a task.
 pub async fn start(desk: &Arc<Desk>, task: Task, form: &Form) -> Result<(), DeskError> {
+    // A running job writes the task, too.
+    desk.jobs.ensure_idle(&job_key(&task))?;
     task.write(&desk.folder)?;
     let (ours, passphrases) = (desk.clone(), form.passphrases());
     let title = match task.order {

@@ -79,7 +79,6 @@ pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
 
 /// Keeps what a recorded draft did, so that the list asks no node about it again.
 async fn cache_title(desk: &Desk, session: &Session, item: &StoredDraft) -> Result<(), DeskError> {
-    let mut item = item.clone();
     let title = async |language| -> Result<String, DeskError> {
         let explanation = explain(desk, Messages(language), session, &item.entry).await?;
         Ok(explanation.title)
@@ -88,9 +87,10 @@ async fn cache_title(desk: &Desk, session: &Session, item: &StoredDraft) -> Resu
         title(Language::Chinese).await?,
         title(Language::English).await?,
     );
-    item.meta.is_recorded = true;
-    item.meta.title = titles;
-    Ok(item.write(&desk.folder)?)
+    Ok(draft_store::update_meta(&desk.folder, &item.id, |meta| {
+        meta.is_recorded = true;
+        meta.title = titles;
+    })?)
 }
 
 /// One draft.
@@ -339,13 +339,11 @@ pub async fn act(
         match action.as_str() {
             "sign" => sign(&desk, &mut item, &form).await?,
             "submit" => submit(&desk, &item).await?,
-            "refuse" => {
-                item.meta.refused = form.text("reason").to_owned();
-                item.write(&desk.folder)?;
-            }
+            "refuse" => draft_store::update_meta(&desk.folder, &item.id, |meta| {
+                form.text("reason").clone_into(&mut meta.refused);
+            })?,
             "reconsider" => {
-                item.meta.refused.clear();
-                item.write(&desk.folder)?;
+                draft_store::update_meta(&desk.folder, &item.id, |meta| meta.refused.clear())?;
             }
             "remove" => {
                 draft_store::remove(&desk.folder, &item.id)?;
@@ -375,8 +373,9 @@ async fn sign(desk: &Desk, item: &mut StoredDraft, form: &Form) -> Result<(), De
         true => session.check(&entry).await?,
         false => Vec::new(),
     };
+    draft_store::merge(&desk.folder, entry.clone())?;
+    // What was checked is submitted, whatever else has arrived meanwhile.
     item.entry = entry;
-    item.write(&desk.folder)?;
     match awaited.is_empty() {
         true => submit(desk, item).await,
         false => Ok(()),

@@ -28,10 +28,9 @@ use super::list::List;
 use super::roles::Roles;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
-use crate::store::documents;
-use crate::store::draft_store::{self, StoredDraft};
 use crate::store::folder::file_name;
 use crate::store::keys::{self, no_key};
+use crate::store::{documents, draft_store};
 use crate::ui::form::Form;
 use crate::ui::widgets::Tab;
 
@@ -280,9 +279,7 @@ async fn draft(desk: &Desk, id: &Hash, step: DraftStep, form: &Form) -> Result<H
     let name = format!("{name}-{}.draft", file_name(&rules.title));
     let draft = draft_store::add(&desk.folder, &session.chain.id, &out, &name)?;
     if let Some(note) = note {
-        let mut item = StoredDraft::read(&desk.folder, &draft)?;
-        item.meta.note = (note.zh, note.en);
-        item.write(&desk.folder)?;
+        draft_store::update_meta(&desk.folder, &draft, |meta| meta.note = (note.zh, note.en))?;
     }
     Ok(draft)
 }
