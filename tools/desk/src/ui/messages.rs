@@ -347,7 +347,15 @@ messages! {
     list_is_public_until() "名单公示到" "The list is public until";
     then_seed() "其间可以更正，之后才能摇号。" "Until then, it can be corrected, and the draw cannot begin.";
     public_list() "公示名单" "List for the public";
-    columns_to_hide() "不公示的列" "Columns that are not for the public";
+    columns_to_publish() "公示哪些列" "Columns for the public";
+    columns_to_publish_hint() "名单上总有编号。其他列只有选了才公示。姓名、证件号码和电话号码会打码，例如 张*三、3205****5492。" "The list always has the numbers. Other columns are published only if you choose them. Names, document numbers and telephone numbers are masked, such as 3205****5492.";
+    not_published() "不公示" "Not published";
+    published_masked() "打码后公示" "Published masked";
+    published_whole() "完整公示" "Published in full";
+    show_preview() "预览" "Show a preview";
+    public_preview() "公示名单预览" "Preview of the list for the public";
+    preview_lines(lines, people) "共 {people} 人，这里是前 {lines} 行。请确认这些内容都可以公开。" "These are the first {lines} of {people} lines. Check that everybody may read all of this.";
+    masked_anyway() "这些列看起来含有姓名、证件号码或电话号码，所以仍然打码：" "These columns seem to have names, document numbers or telephone numbers, and are masked all the same:";
     make_public_list() "生成公示名单" "Make the list for the public";
     correct_list() "更正名单" "Correct the list";
     numbers_to_remove() "要移除的编号" "Numbers to remove";

@@ -5,8 +5,9 @@ use std::path::PathBuf;
 use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
 use cairn_office::lottery::cohort::ColumnNames;
-use cairn_office::lottery::public_list;
+use cairn_office::lottery::public_list::{self, Columns, Personal, PublicList};
 use clap::Args;
+use serde::Serialize;
 
 use super::facts::Facts;
 use super::register::Applicants;
@@ -14,6 +15,9 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::{self, List};
 use crate::{output, progress};
+
+/// Lines that a preview shows.
+const PREVIEW_LINES: usize = 10;
 
 /// Arguments of `cairn lottery roster`.
 #[derive(Debug, Args)]
@@ -36,17 +40,30 @@ pub struct Roster {
     /// Columns that are not for the public, such as identity numbers, separated by commas
     #[arg(long, value_name = "COLUMNS", value_parser = columns)]
     omit: Vec<List<String>>,
+    /// Publish only these columns, and those in --mask. Without this flag: all, also those that a workbook
+    /// hides
+    #[arg(long, value_name = "COLUMNS", value_parser = columns)]
+    columns: Vec<List<String>>,
+    /// Columns that are published masked, such as 3205****5492 for an ID number, separated by commas
+    #[arg(long, value_name = "COLUMNS", value_parser = columns)]
+    mask: Vec<List<String>>,
+    /// Also mask the identities, and all columns that look like names, or numbers of documents or telephones
+    #[arg(long)]
+    mask_personal: bool,
+    /// Show the first lines, and write nothing
+    #[arg(long)]
+    preview: bool,
     /// CSV file for the list: the number, the other columns of the office's list and, if the roster was
     /// corrected, which correction added a line
-    #[arg(long, value_name = "FILE")]
-    out: PathBuf,
+    #[arg(long, value_name = "FILE", required_unless_present = "preview")]
+    out: Option<PathBuf>,
 }
 
 fn columns(typed: &str) -> Result<List<String>, String> {
     list::names(typed, |name| Ok(name.to_owned()))
 }
 
-/// Writes the file.
+/// Writes the file, or shows its first lines.
 pub async fn run(global: &Global, args: Roster) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let list = args.list.with(ColumnNames {
@@ -54,26 +71,78 @@ pub async fn run(global: &Global, args: Roster) -> Result<(), Failure> {
         weight: args.weight_column,
         ..Default::default()
     });
-    let (id, receipts, out) = (&args.id, &args.receipts, &args.out);
-    let omitted = list::all(args.omit);
-    let bar = progress::bar(global, 0, "blocks");
-    let written = public_list::write(&session, id, receipts, &list, &omitted, out, &bar).await?;
-    bar.finish();
-    if let Some(column) = written.identities {
-        output::note(format_args!(
-            "warning: the file contains the identities of all applicants; to publish it, add --omit \
-             \"{column}\""
-        ));
+    let choice = match args.columns.is_empty() {
+        true => Columns::all(),
+        false => Columns::only(&list::all(args.columns)),
+    };
+    let choice = choice.without(&list::all(args.omit));
+    let mut choice = choice.and_masked(&list::all(args.mask));
+    if args.mask_personal {
+        choice = choice.masking_personal();
     }
+    let (id, receipts) = (&args.id, &args.receipts);
+    let bar = progress::bar(global, 0, "blocks");
+    let public = public_list::prepare(&session, id, receipts, &list, &choice, &bar).await?;
+    bar.finish();
+    let out = args.out.filter(|_| !args.preview);
+    if let Some(out) = &out {
+        public.write(out)?;
+    }
+    warn(&public);
     output::note_age("this list is", session.ledger_time_ms().await);
+    let Some(out) = out else {
+        preview(global, &public);
+        return Ok(());
+    };
+    let written = public.summary();
     let facts = Facts::default()
         .with("lottery_id", id.to_string())
         .with("people", written.people)
         .with("left_out", written.left_out);
     let facts = match written.left_out {
         0 => facts,
-        _ => facts.with("who_was_left_out", written.who_was_left_out),
+        _ => facts.with("who_was_left_out", written.who_was_left_out.as_str()),
     };
     facts.with("file", out.display().to_string()).print(global);
     Ok(())
+}
+
+/// Warns of columns with whole numbers of documents or telephones.
+fn warn(public: &PublicList) {
+    let identities = public.summary().identities.as_ref();
+    for column in public.columns().iter().filter(|column| !column.is_masked) {
+        let name = &column.name;
+        let what = match column.looks_like {
+            _ if identities == Some(name) => "the identities of all applicants",
+            Some(Personal::Documents) => "what looks like numbers of identity documents",
+            Some(Personal::Telephones) => "what looks like telephone numbers",
+            Some(Personal::Names) | None => continue,
+        };
+        output::note(format_args!(
+            "warning: the file contains {what}; to publish it, add --omit \"{name}\" or --mask \"{name}\""
+        ));
+    }
+}
+
+/// The beginning of the list, as it is printed.
+#[derive(Debug, Serialize)]
+struct PreviewView {
+    people: usize,
+    columns: Vec<String>,
+    lines: Vec<Vec<String>>,
+}
+
+fn preview(global: &Global, public: &PublicList) {
+    let view = PreviewView {
+        people: public.summary().people,
+        columns: public.header(),
+        lines: public.lines().take(PREVIEW_LINES).collect(),
+    };
+    output::print(global, &view, |view| {
+        let lines = [&view.columns].into_iter().chain(&view.lines);
+        let lines = lines.filter_map(|line| line.split_first());
+        let lines = lines.map(|(number, rest)| output::line(number, rest.join(", ")));
+        let people = output::line("people", output::count(view.people as u64));
+        lines.chain([people]).collect()
+    });
 }

@@ -24,6 +24,8 @@ pub const RECEIPTS: &str = "receipts.csv";
 pub const OPEN_RECEIPTS: &str = "open-receipts.csv";
 /// What the registrar publishes.
 pub const PUBLIC: &str = "public-list.csv";
+/// Its first lines, until the file is made.
+pub const PREVIEW: &str = "public-preview.json";
 /// The winners, with their lines of the office's list.
 pub const WINNERS: &str = "winners.csv";
 /// The report to print and seal.

@@ -17,6 +17,7 @@ use cairn_office::lottery::draw::draw;
 use cairn_office::lottery::fetch::fetch;
 use cairn_office::lottery::history::History;
 use cairn_office::lottery::issue::{Issuer, issue_all};
+use cairn_office::lottery::public_list::{self, PublicList};
 use cairn_office::lottery::publish::publish;
 use cairn_office::lottery::receipt_sheet::{Sheets, Stack, cells};
 use cairn_office::lottery::receipts::{self, Lines};
@@ -24,14 +25,15 @@ use cairn_office::lottery::record::Record;
 use cairn_office::lottery::register::{Registrar, Registration, Tags, register};
 use cairn_office::lottery::round::Source;
 use cairn_office::lottery::state::Proven;
-use cairn_office::lottery::{public_list, report, tag, winners};
+use cairn_office::lottery::{report, tag, winners};
 use serde::{Deserialize, Serialize};
 
 use super::files::{
-    Files, INNER, OPEN_RECEIPTS, OUTER, PUBLIC, RECEIPTS, RECEIVED, REPORT, RETURNED, SHEETS,
-    WINNERS,
+    Files, INNER, OPEN_RECEIPTS, OUTER, PREVIEW, PUBLIC, RECEIPTS, RECEIVED, REPORT, RETURNED,
+    SHEETS, WINNERS,
 };
 use super::list::List;
+use super::public_list::{Choice, Preview};
 use super::roles::Roles;
 use crate::desk::Desk;
 use crate::error::DeskError;
@@ -59,8 +61,12 @@ pub enum JobKind {
     Compare,
     /// The registrar writes everybody's receipt.
     Receipts,
-    /// The registrar writes the list for the public, without these columns.
-    PublicList(Vec<String>),
+    /// The registrar reads how the list for the public begins with these columns.
+    PublicPreview(Choice),
+    /// The registrar writes that list. A stored `public-list` names the columns to leave out, and is not
+    /// continued.
+    #[serde(rename = "chosen-public-list")]
+    PublicList(Choice),
     /// Any office fetches the beacon's round, which draws the lottery.
     Draw,
     /// The institute publishes the results.
@@ -78,7 +84,11 @@ impl JobKind {
     fn is_export(&self) -> bool {
         matches!(
             self,
-            JobKind::Receipts | JobKind::PublicList(_) | JobKind::Winners | JobKind::Report
+            JobKind::Receipts
+                | JobKind::PublicPreview(_)
+                | JobKind::PublicList(_)
+                | JobKind::Winners
+                | JobKind::Report
         )
     }
 
@@ -91,6 +101,7 @@ impl JobKind {
             JobKind::Register => Both::of("正在登记名单", "Registering the list"),
             JobKind::Compare => Both::of("正在逐行核对", "Comparing every row"),
             JobKind::Receipts => Both::of("正在生成凭证", "Writing the receipts"),
+            JobKind::PublicPreview(_) => Both::of("正在生成预览", "Making the preview"),
             JobKind::PublicList(_) => {
                 Both::of("正在生成公示名单", "Writing the list for the public")
             }
@@ -219,7 +230,8 @@ impl<'a> Context<'a> {
             JobKind::Register => self.register(&lottery).await,
             JobKind::Compare => self.compare(&lottery).await,
             JobKind::Receipts => self.receipts(&lottery).await,
-            JobKind::PublicList(omitted) => self.public_list(&omitted).await,
+            JobKind::PublicPreview(choice) => self.public_preview(choice).await,
+            JobKind::PublicList(choice) => self.public_list(&choice).await,
             JobKind::Draw => self.draw(&lottery).await,
             JobKind::Publish => self.publish(&lottery).await,
             JobKind::Certify(document) => self.certify(&lottery, &document).await,
@@ -380,26 +392,30 @@ impl<'a> Context<'a> {
         })
     }
 
-    async fn public_list(&self, omitted: &[String]) -> Result<Both, DeskError> {
+    async fn prepare_public(&self, choice: &Choice) -> Result<PublicList, DeskError> {
         let list = self.list()?.applicants(&self.files);
-        let (receipts, out) = (self.files.path(RECEIPTS), self.files.path(PUBLIC));
+        let (receipts, columns) = (self.files.path(RECEIPTS), choice.columns());
         let session = &self.session;
-        let written =
-            public_list::write(session, &self.id, &receipts, &list, omitted, &out, self.job);
-        let written = written.await?;
-        let people = count(written.people as u64);
-        Ok(match written.identities {
-            Some(column) => Both::of(
-                format!("名单已生成，共 {people} 人。注意：其中有“{column}”一列。"),
-                format!(
-                    "The list is ready: {people} people. Note that it shows the column \"{column}\"."
-                ),
-            ),
-            None => Both::of(
-                format!("名单已生成，共 {people} 人。"),
-                format!("The list is ready: {people} people."),
-            ),
-        })
+        Ok(public_list::prepare(session, &self.id, &receipts, &list, &columns, self.job).await?)
+    }
+
+    async fn public_preview(&self, choice: Choice) -> Result<Both, DeskError> {
+        self.files.remove(&[PREVIEW]);
+        let list = self.prepare_public(&choice).await?;
+        Preview::write(&self.files, choice, &list)?;
+        // The page shows it.
+        Ok(Both::of("", ""))
+    }
+
+    async fn public_list(&self, choice: &Choice) -> Result<Both, DeskError> {
+        let list = self.prepare_public(choice).await?;
+        list.write(&self.files.path(PUBLIC))?;
+        self.files.remove(&[PREVIEW]);
+        let people = count(list.summary().people as u64);
+        Ok(Both::of(
+            format!("名单已生成，共 {people} 人。"),
+            format!("The list is ready: {people} people."),
+        ))
     }
 
     async fn draw(&self, lottery: &Proven) -> Result<Both, DeskError> {

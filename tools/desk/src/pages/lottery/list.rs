@@ -15,7 +15,7 @@ use cairn_proto::v1;
 use csv::StringRecord;
 use serde::{Deserialize, Serialize};
 
-use super::files::{Files, INNER, RETURNED};
+use super::files::{Files, INNER, PREVIEW, RETURNED};
 use crate::error::DeskError;
 use crate::store::folder::{self, Upload, file_error};
 use crate::ui::form::Form;
@@ -142,7 +142,7 @@ impl List {
             ..List::default()
         };
         files.move_in(upload, LIST)?;
-        files.remove(&[INNER, RETURNED, PROBLEMS]);
+        files.remove(&[INNER, RETURNED, PROBLEMS, PREVIEW]);
         list.preview = list.columns(files)?;
         list.values = list.distinct_values(files);
         list.write(files)

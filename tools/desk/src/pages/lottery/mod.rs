@@ -7,12 +7,14 @@
 //! - `overview`, `panels`: the pages, and the forms that they offer at each stage.
 //! - `steps`, `jobs`: what a submitted form does, at once or in the background.
 //! - `files`, `list`, `roles`: the office's files of a lottery, its list of applicants, and its keys.
+//! - `public_list`: the columns that the public reads, and their preview.
 
 pub mod files;
 pub mod jobs;
 mod list;
 pub mod overview;
 mod panels;
+mod public_list;
 mod roles;
 pub mod rules;
 pub mod steps;

@@ -101,6 +101,7 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
                 }
                 (widgets::job(msg, "job", job.as_deref()))
                 @if may_stop { (widgets::form(&format!("/lottery/{id}/stop"), &html! { button.second { (msg.stop_waiting()) } })) }
+                (panels.public_preview())
                 @if !is_busy { (panels.next(&wait).await?) }
                 (progress_list(msg, &lottery.state, &wait))
                 (widgets::job(msg, "writing", writing.as_deref()))

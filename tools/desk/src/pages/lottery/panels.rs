@@ -15,6 +15,7 @@ use super::files::{
     Files, INNER, OPEN_RECEIPTS, OUTER, PUBLIC, RECEIVED, REPORT, RETURNED, WINNERS,
 };
 use super::list::{List, PROBLEMS, split_problem};
+use super::public_list::{self, Preview};
 use super::roles::Roles;
 use crate::error::DeskError;
 use crate::store::folder::Settings;
@@ -383,18 +384,13 @@ impl Panels<'_> {
         let Some(list) = List::read(&self.files) else {
             return html! {};
         };
-        form(
-            &self.address("public-list"),
-            &html! {
-                fieldset {
-                    legend { (msg.columns_to_hide()) }
-                    @for column in list.preview.columns.iter().filter(|name| !name.is_empty()) {
-                        label.box { input type="checkbox" name="omit" value=(column) checked[*column == list.identity]; " " (untrusted(column)) }
-                    }
-                }
-                button { (msg.make_public_list()) }
-            },
-        )
+        public_list::choose(msg, &self.files, &list, &self.address("public-preview"))
+    }
+
+    /// The preview of the list for the public, if one waits for its file.
+    pub fn public_preview(&self) -> Markup {
+        let preview = Preview::read(&self.files);
+        html! { @if let Some(preview) = preview { (preview.show(self.msg, &self.address("public-list"))) } }
     }
 
     fn digits(&self, notary: &Author) -> Result<Markup, DeskError> {

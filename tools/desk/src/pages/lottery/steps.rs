@@ -25,6 +25,7 @@ use cairn_proto::v1::EntryKind;
 use super::files::{Files, OPEN_RECEIPTS};
 use super::jobs::{self, JobKind, export_job_key, job_key};
 use super::list::List;
+use super::public_list::Choice;
 use super::roles::Roles;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
@@ -82,6 +83,7 @@ enum JobStep {
     Blind,
     Register,
     Receipts,
+    PublicPreview,
     PublicList,
     Draw,
     Publish,
@@ -109,6 +111,7 @@ impl FromStr for Step {
             "blind" => Step::Job(JobStep::Blind),
             "register" => Step::Job(JobStep::Register),
             "receipts" => Step::Job(JobStep::Receipts),
+            "public-preview" => Step::Job(JobStep::PublicPreview),
             "public-list" => Step::Job(JobStep::PublicList),
             "draw" => Step::Job(JobStep::Draw),
             "publish" => Step::Job(JobStep::Publish),
@@ -142,7 +145,9 @@ pub async fn handle_step(
                     start_job(&desk, id, kind, &form).await?;
                 }
             }
-            Step::Job(step) => start_job(&desk, id, job_kind(&desk, step, &form)?, &form).await?,
+            Step::Job(step) => {
+                start_job(&desk, id, job_kind(&desk, &id, step, &form)?, &form).await?;
+            }
             Step::Stop => desk.jobs.stop(&job_key(&id)),
         }
         Ok(Reply::Redirect(format!("/lottery/{id}")))
@@ -162,13 +167,14 @@ async fn start_job(
 }
 
 /// The job of a step, with what it needs from the form.
-fn job_kind(desk: &Desk, step: JobStep, form: &Form) -> Result<JobKind, DeskError> {
+fn job_kind(desk: &Desk, id: &Hash, step: JobStep, form: &Form) -> Result<JobKind, DeskError> {
     Ok(match step {
         JobStep::Tags => JobKind::Tags,
         JobStep::Blind => JobKind::Blind,
         JobStep::Register => JobKind::Register,
         JobStep::Receipts => JobKind::Receipts,
-        JobStep::PublicList => JobKind::PublicList(form.all("omit").to_vec()),
+        JobStep::PublicPreview => JobKind::PublicPreview(Choice::of(form)),
+        JobStep::PublicList => JobKind::PublicList(Choice::previewed(&Files::of(desk, id)?, form)?),
         JobStep::Draw => JobKind::Draw,
         JobStep::Publish => JobKind::Publish,
         JobStep::Certify => {

@@ -3,7 +3,9 @@
 //! The ledger has no names, and the office's list has no numbers. The file has the lines of all who take
 //! part, in the order of their numbers, without the columns that are not for the public. If a line is
 //! missing, or says another tier or number of tickets than the ledger, nothing is written, because
-//! applicants rely on the list.
+//! applicants rely on the list. `columns` decides which columns are published, and which are masked.
+
+mod columns;
 
 use std::collections::HashMap;
 use std::path::Path;
@@ -24,12 +26,16 @@ use csv::StringRecord;
 use super::compare_roster::{Findings, OnLedger, changed};
 use super::ledger_rows::LedgerRows;
 use crate::files::spreadsheet::push_text;
-use crate::files::table::{Table, TableError};
+use crate::files::table::Table;
 use crate::lottery::files::applicants::Applicants;
 use crate::lottery::files::cohort::Cohort;
 use crate::lottery::files::own_list;
 use crate::lottery::row_name::names;
 use crate::lottery::state::Proven;
+use crate::print::mask::mask;
+
+pub use crate::print::mask::Personal;
+pub use columns::{Column, Columns};
 
 /// Name of the last column, if the roster was corrected: the correction with which a line was added,
 /// counted from 1. It is empty for lines that were on the first list.
@@ -46,7 +52,7 @@ pub struct Written {
     pub left_out: usize,
     /// Who they are: by number or, if they have none, by line. Empty if nobody was left out.
     pub who_was_left_out: String,
-    /// The column with the identities, if it is in the file and has more than names.
+    /// The column with the identities, if it is in the file unmasked and has more than names.
     pub identities: Option<String>,
 }
 
@@ -61,6 +67,22 @@ pub async fn write(
     out: &Path,
     progress: &dyn Progress,
 ) -> Result<Written, Failure> {
+    let choice = Columns::all().without(omitted);
+    let public = prepare(session, lottery_id, receipts, list, &choice, progress).await?;
+    public.write(out)?;
+    Ok(public.summary)
+}
+
+/// Makes the list of those who take part, with this choice of columns, and writes nothing yet.
+/// `receipts` is the file that `register` wrote. Fails if the list contradicts the ledger.
+pub async fn prepare(
+    session: &Session,
+    lottery_id: &Hash,
+    receipts: &Path,
+    list: &Applicants,
+    choice: &Columns,
+    progress: &dyn Progress,
+) -> Result<PublicList, Failure> {
     let lottery = Proven::read(session, lottery_id).await?;
     let state = &lottery.state;
     if taking_part(state) == 0 {
@@ -70,7 +92,9 @@ pub async fn write(
     }
     let rule = lottery.identity_rule()?;
     let table = list.table()?;
-    let columns = public_columns(&table, omitted).map_err(|error| list.read_error(&error))?;
+    let mut columns = choice
+        .find(&table)
+        .map_err(|error| list.read_error(&error))?;
     // Also those of people whom corrections removed, to say who is left out. Somebody who was registered
     // again has the last one.
     let rows: HashMap<u64, u64> = (0..state.rows).map(|serial| (serial, serial)).collect();
@@ -85,20 +109,94 @@ pub async fn write(
         return Err(incomplete(state, joined.missing, list));
     }
     let lines = joined.lines.into_iter();
-    let (lines, removed): (Vec<Line>, Vec<Line>) =
+    let (mut lines, removed): (Vec<Line>, Vec<Line>) =
         lines.partition(|(serial, _)| takes_part(state, *serial));
-    let people = lines.len();
-    let written = write_lines(out, state, &table, &columns, lines);
-    written.map_err(|error| Failure::Failed(format!("{}: {error}", out.display())))?;
+    lines.sort_by_key(|(serial, _)| *serial);
     let removed: Vec<u64> = removed.into_iter().map(|(serial, _)| serial).collect();
     let identity = table.column(identity).ok();
-    let identity = identity.filter(|at| rule != IdentityRule::Name && columns.contains(at));
-    Ok(Written {
-        people,
+    choice.examine(&mut columns, identity, lines.iter().map(|(_, line)| line));
+    let mut whole = columns.iter().filter(|column| !column.is_masked);
+    let identities = whole.find(|column| rule != IdentityRule::Name && identity == Some(column.at));
+    let summary = Written {
+        people: lines.len(),
         left_out: removed.len() + joined.others.len(),
         who_was_left_out: left_out(state, removed, &joined.others),
-        identities: identity.and_then(|at| table.header().get(at).cloned()),
+        identities: identities.map(|column| column.name.clone()),
+    };
+    Ok(PublicList {
+        lottery: lottery.state,
+        columns,
+        lines,
+        summary,
     })
+}
+
+/// The list for the public. A preview and the file have the same lines.
+#[derive(Debug)]
+pub struct PublicList {
+    lottery: v1::LotteryState,
+    columns: Vec<Column>,
+    /// By number.
+    lines: Vec<Line>,
+    summary: Written,
+}
+
+impl PublicList {
+    /// Who is in it, and who is not.
+    pub fn summary(&self) -> &Written {
+        &self.summary
+    }
+
+    /// The columns from the office's list.
+    pub fn columns(&self) -> &[Column] {
+        &self.columns
+    }
+
+    /// The names of all columns.
+    pub fn header(&self) -> Vec<String> {
+        // People know the rows of older lotteries by their serials.
+        let number = [RowName::of(&self.lottery, 0).noun()].into_iter();
+        let names = number.chain(self.columns.iter().map(|column| column.name.as_str()));
+        let names = names.chain(self.is_corrected().then_some(ADDED_BY));
+        names.map(str::to_owned).collect()
+    }
+
+    /// The lines, as the public reads them.
+    pub fn lines(&self) -> impl Iterator<Item = Vec<String>> {
+        self.lines.iter().map(|line| self.values(line))
+    }
+
+    /// Writes the CSV file.
+    pub fn write(&self, out: &Path) -> Result<(), Failure> {
+        let header = self.header();
+        let header: Vec<&str> = header.iter().map(String::as_str).collect();
+        let written = own_list::write(out, &header, &self.lines, |record, line| {
+            for value in self.values(line) {
+                push_text(record, &value);
+            }
+        });
+        written.map_err(|error| Failure::Failed(format!("{}: {error}", out.display())))
+    }
+
+    fn is_corrected(&self) -> bool {
+        !self.lottery.corrections.is_empty()
+    }
+
+    fn values(&self, (serial, row): &Line) -> Vec<String> {
+        let mut values = vec![number_of(&self.lottery, *serial).to_string()];
+        for column in &self.columns {
+            let value = row.get(column.at).unwrap_or_default();
+            values.push(match column.is_masked {
+                true => mask(value),
+                false => value.to_owned(),
+            });
+        }
+        if self.is_corrected() {
+            let correction = added_by(&self.lottery, *serial);
+            values.push(correction.map(|it| it.to_string()).unwrap_or_default());
+        }
+        values
+    }
 }
 
 /// A person's serial and line.
@@ -183,42 +281,6 @@ fn left_out(lottery: &v1::LotteryState, mut removed: Vec<u64>, lines: &[u64]) ->
     parts.join("; ")
 }
 
-/// The columns that are not omitted. A column without a name cannot be omitted, so it is not shown.
-fn public_columns(table: &Table, omitted: &[String]) -> Result<Vec<usize>, TableError> {
-    let omitted = omitted.iter().map(|name| table.column(name));
-    let omitted: Vec<usize> = omitted.collect::<Result<_, _>>()?;
-    let named = table.header().iter().enumerate();
-    let named = named.filter(|(at, name)| !name.is_empty() && !omitted.contains(at));
-    Ok(named.map(|(at, _)| at).collect())
-}
-
-/// Writes the lines by number.
-fn write_lines(
-    out: &Path,
-    lottery: &v1::LotteryState,
-    table: &Table,
-    columns: &[usize],
-    mut lines: Vec<Line>,
-) -> std::io::Result<()> {
-    lines.sort_by_key(|(serial, _)| *serial);
-    let is_corrected = !lottery.corrections.is_empty();
-    let own = columns.iter().filter_map(|at| table.header().get(*at));
-    // People know the rows of older lotteries by their serials.
-    let header = [RowName::of(lottery, 0).noun()].into_iter();
-    let header = header.chain(own.map(String::as_str));
-    let header: Vec<&str> = header.chain(is_corrected.then_some(ADDED_BY)).collect();
-    own_list::write(out, &header, &lines, |record, (serial, row)| {
-        record.push_field(number_of(lottery, *serial).to_string().as_bytes());
-        for at in columns {
-            push_text(record, row.get(*at).unwrap_or_default());
-        }
-        if is_corrected {
-            let correction = added_by(lottery, *serial).map(|correction| correction.to_string());
-            record.push_field(correction.unwrap_or_default().as_bytes());
-        }
-    })
-}
-
 /// The correction after which a row was added, counted from 1. None if it is older than all of them.
 fn added_by(lottery: &v1::LotteryState, serial: u64) -> Option<usize> {
     let before = lottery.corrections.iter();
@@ -287,14 +349,25 @@ mod tests {
         let joined = own_list::join(&table, "id", IdentityRule::Text, people).unwrap();
         assert!(joined.missing.is_empty());
         assert_eq!(joined.others, [4]);
-        let columns = public_columns(&table, &["ID".to_owned()]).unwrap();
-        write_lines(&out, &corrected(), &table, &columns, joined.lines).unwrap();
+        let mut lines = joined.lines;
+        lines.sort_by_key(|(serial, _)| *serial);
+        let public = PublicList {
+            lottery: corrected(),
+            columns: Columns::all()
+                .without(&["ID".to_owned()])
+                .find(&table)
+                .unwrap(),
+            lines,
+            summary: Written {
+                people: 3,
+                left_out: 0,
+                who_was_left_out: String::new(),
+                identities: None,
+            },
+        };
+        public.write(&out).unwrap();
         let expected = "\u{feff}number,name,added_by_correction\n3,Dan,\n4,'=Cy,1\n5,Ann,3\n";
         assert_eq!(fs::read_to_string(&out).unwrap(), expected);
-
-        // A column that is misspelled would otherwise be published.
-        let error = public_columns(&table, &["identity".to_owned()]).unwrap_err();
-        assert!(error.to_string().contains("no column \"identity\""));
     }
 
     #[test]
