@@ -31,22 +31,26 @@ use crate::lottery::files::receipts::About;
 use crate::lottery::queries::check::Asked;
 use crate::lottery::queries::ledger_rows::LedgerRows;
 use crate::lottery::queries::listed::Listed;
+use crate::print::mask::end_of_number;
 use crate::print::paper::{self, Both, Sheet};
 use crate::print::qr::Qr;
 
 const TITLE: Both<'static> = ("登记凭证", "Receipt");
 const TEST_TITLE: Both<'static> = ("测试摇号（不作数）", "Test draw: not valid");
 
-/// Number of characters of an identity number that are shown.
-const SHOWN_END: usize = 4;
 /// Number of sheets in a file of a stack, which then has about 6 MB.
 const STACKED: usize = 100;
 
-const STEPS: [Both<'static>; 3] = [
-    (
-        "妥善保管。拿到此码的人可以查看结果，并可能冒领。",
-        "Keep it safe. Whoever has the code can see your result, and may fetch your prize.",
-    ),
+const KEEP_STEP: Both<'static> = (
+    "妥善保管。拿到此码的人可以查看结果，并可能冒领。",
+    "Keep it safe. Whoever has the code can see your result, and may fetch your prize.",
+);
+/// For a sheet that shows only the end of the identity. Only the whole one opens the applicant's row.
+const KEEP_NUMBER_STEP: Both<'static> = (
+    "妥善保管。二维码含完整证件号码，他人可凭它查结果、冒领。",
+    "Keep it safe. The QR code has your whole ID number, shows your result, and may fetch your prize.",
+);
+const STEPS: [Both<'static>; 2] = [
     (
         "摇号之后，用手机扫描此码。",
         "After the draw, scan the code with a phone.",
@@ -142,9 +146,15 @@ pub fn content(
     let number = count(lottery.map_or(serial, |lottery| number_of(lottery, serial)));
     let is_test = lottery.is_some_and(is_test_draw);
     let notice = lottery.and_then(|lottery| notice(lottery, about));
+    // The office has to know whose sheet it is, but others may see the paper.
+    let (applicant, keep) = match end_of_number(&file.receipt.identity) {
+        Some(end) => (end, KEEP_NUMBER_STEP),
+        None => (file.receipt.identity.clone(), KEEP_STEP),
+    };
     let steps = [
         is_test.then_some(TEST_STEP),
         notice.is_some().then_some(NOTICE_STEP),
+        Some(keep),
     ];
     let steps: Vec<Both<'_>> = steps.into_iter().flatten().chain(STEPS).collect();
     let (objections_to, objections_until) = notice.unwrap_or_default();
@@ -155,7 +165,7 @@ pub fn content(
     };
     // Lists of older versions lack title, office and date.
     let facts = [
-        (("申请人", "Applicant"), applicant(&file.receipt.identity)),
+        (("申请人", "Applicant"), applicant),
         (("组别", "Tier"), tier),
         (("签数", "Tickets"), tickets),
         (("摇号名称", "Title"), about.title.clone()),
@@ -243,18 +253,6 @@ impl<'a> Stack<'a> {
     }
 }
 
-/// Tells the office whose sheet it is: a name, or the end of a number, because others may see the
-/// paper.
-fn applicant(identity: &str) -> String {
-    let is_number = identity.bytes().all(|byte| byte.is_ascii_alphanumeric())
-        && identity.bytes().any(|byte| byte.is_ascii_digit());
-    let hidden = identity.len().saturating_sub(SHOWN_END);
-    match identity.get(hidden..) {
-        Some(end) if is_number && hidden > 0 => format!("…{end}"),
-        _ => identity.to_owned(),
-    }
-}
-
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
@@ -288,12 +286,16 @@ mod tests {
     }
 
     fn sheet_of(lottery: Option<&v1::LotteryState>, listed: Option<Listed>) -> String {
+        sheet_for("张三", lottery, listed)
+    }
+
+    fn sheet_for(who: &str, lottery: Option<&v1::LotteryState>, listed: Option<Listed>) -> String {
         let file = ReceiptFile {
             chain_id: Hash([1; 32]),
             lottery_id: Hash([2; 32]),
             receipt: Receipt {
                 serial: 17,
-                identity: "张三".to_owned(),
+                identity: who.to_owned(),
                 salt: [3; 32],
                 holder_key: Vec::new(),
                 holder_secret: None,
@@ -369,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sheet_shows_names_and_the_end_of_numbers() {
+    fn a_sheet_that_shows_the_end_of_a_number_says_that_its_code_has_all_of_it() {
         for (identity, shown) in [
             ("690202195804031000", "…1000"),
             ("H09000017", "…0017"),
@@ -377,7 +379,11 @@ mod tests {
             ("古丽买买提", "古丽买买提"),
             ("ANN SAMPLE", "ANN SAMPLE"),
         ] {
-            assert_eq!(applicant(identity), shown);
+            let sheet = sheet_for(identity, None, None);
+            assert!(sheet.contains(&format!("<td>{shown}</td>")), "{identity}");
+            for warning in ["二维码含完整证件号码", "has your whole ID number"] {
+                assert_eq!(sheet.contains(warning), shown != identity, "{identity}");
+            }
         }
     }
 }
