@@ -29,7 +29,10 @@ export type Options = {
 export type Recording = {
   /** Keys of those who approve the entry. */
   approvers?: Key[];
-  /** Whether anybody may read the body. By default true. */
+  /**
+   * Whether anybody may read the body. By default the kind decides: bodies that name people, such as health codes, are
+   * for auditors and the nodes' operators only, and others are public.
+   */
   public?: boolean;
 };
 
@@ -160,7 +163,9 @@ export class Ledger {
 
   #want(kind: string, fields: Fields, key: Key, options: Recording): Wanted {
     const approvers = (options.approvers ?? []).flatMap((approver) => [...approver.secret]);
-    const isPublic = options.public ?? true;
+    const isPublic = options.public;
+    // WebAssembly would read the text "false" as true, and publish the body.
+    if (typeof (isPublic ?? false) !== "boolean") throw new Usage("public must be true or false, or be left out");
     return checked(Usage, () =>
       this.#known.want(kind, JSON.stringify(fields), isPublic, Date.now(), key.secret, Uint8Array.from(approvers)),
     );

@@ -11,7 +11,7 @@ use cairn_client::submit::{draft, entry_id};
 use cairn_client::{drafts, entries, proofs, session, single};
 use cairn_json::{proof, read, words, write};
 use cairn_ledger::entry::Signer;
-use cairn_ledger::kinds::Kind;
+use cairn_ledger::kinds::{Kind, chosen_visibility};
 use cairn_ledger::{canonical, verify};
 use cairn_proto::schema::Described as _;
 use cairn_proto::v1;
@@ -71,13 +71,6 @@ fn proof_pair(proof: proofs::Proof) -> (Vec<u8>, String) {
     (file.to_vec(), proof.facts.to_string())
 }
 
-fn visibility(public: bool) -> v1::Visibility {
-    match public {
-        true => v1::Visibility::Public,
-        false => v1::Visibility::Restricted,
-    }
-}
-
 fn keys<'a>(approvers: &'a [PyRef<'_, Key>]) -> Vec<&'a dyn Signer> {
     approvers.iter().map(|key| &key.0 as &dyn Signer).collect()
 }
@@ -127,12 +120,13 @@ impl Session {
         py: Python<'_>,
         kind: &str,
         fields: &str,
-        public: bool,
+        public: Option<bool>,
         author: &Key,
         approvers: Vec<PyRef<'_, Key>>,
     ) -> PyResult<String> {
         let (kind, body) = body(py, kind, fields)?;
-        let draft = draft(&self.session.chain, kind.kind, visibility(public), body);
+        let visibility = chosen_visibility(kind.kind, public);
+        let draft = draft(&self.session.chain, kind.kind, visibility, body);
         let approvers = keys(&approvers);
         let done = self.wait(py, async {
             let single = single::sign(&self.session, draft, &author.0, &approvers, 0).await?;
@@ -147,11 +141,11 @@ impl Session {
         py: Python<'_>,
         kind: &str,
         fields: &str,
-        public: bool,
+        public: Option<bool>,
         author: &Key,
     ) -> PyResult<Vec<u8>> {
         let (kind, body) = body(py, kind, fields)?;
-        let visibility = visibility(public);
+        let visibility = chosen_visibility(kind.kind, public);
         let entry = drafts::compose(&self.session, kind.kind, visibility, body, &author.0);
         let entry = entry.map_err(|failure| raised(py, &failure))?;
         Ok(canonical::encode(&entry).to_vec())

@@ -12,7 +12,7 @@ use serde_json::{Map, Value};
 use crate::clock;
 use crate::failure::Failure;
 use crate::session::Session;
-use crate::submit::{draft, entry_id};
+use crate::submit::{entry_id, new_draft};
 
 /// A signed entry, and what a node knows about it.
 #[derive(Debug)]
@@ -78,8 +78,8 @@ async fn first_live_attempt(
     }
 }
 
-/// Records an entry with a public body, given by the name of its kind and its fields, as `cairn entry
-/// new` lists them. It is not recorded twice if this is called again soon.
+/// Records an entry, given by the name of its kind and its fields, as `cairn entry new` lists them. Its
+/// body has the visibility of its kind. It is not recorded twice if this is called again soon.
 pub async fn record_fields(
     session: &Session,
     kind: &str,
@@ -88,12 +88,7 @@ pub async fn record_fields(
 ) -> Result<v1::EntryStatus, Failure> {
     let kind = words::parse_kind(kind).map_err(Failure::Usage)?;
     let body = read::body(kind, fields).map_err(Failure::Usage)?;
-    let draft = draft(
-        &session.chain,
-        kind.kind,
-        v1::Visibility::Public,
-        body.into(),
-    );
+    let draft = new_draft(&session.chain, kind.kind, body.into());
     record(session, &sign(session, draft, author, &[], 0).await?).await
 }
 

@@ -34,7 +34,19 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// memory use.
 const IN_FLIGHT: usize = 32;
 
-/// Creates and signs an entry, with the settings of [`draft`].
+/// Creates and signs an entry, with the settings of [`new_draft`].
+pub fn sign_new(
+    chain: &Chain,
+    kind: v1::EntryKind,
+    body: Bytes,
+    author: &dyn Signer,
+    approvers: &[&dyn Signer],
+) -> Result<v1::SignedEntry, Failure> {
+    let visibility = kinds::default_visibility(kind);
+    sign_entry(chain, kind, visibility, body, author, approvers)
+}
+
+/// Like [`sign_new`], with a visibility that the user chose.
 pub fn sign_entry(
     chain: &Chain,
     kind: v1::EntryKind,
@@ -47,7 +59,13 @@ pub fn sign_entry(
     Ok(entry::compose_by(&chain.id, draft, author, approvers)?)
 }
 
-/// Prepares an entry for signing, with a random nonce and the default lifetime.
+/// Prepares an entry for signing, with a random nonce, the default lifetime, and the visibility of
+/// its kind.
+pub fn new_draft(chain: &Chain, kind: v1::EntryKind, body: Bytes) -> Draft {
+    draft(chain, kind, kinds::default_visibility(kind), body)
+}
+
+/// Like [`new_draft`], with a visibility that the user chose.
 pub fn draft(chain: &Chain, kind: v1::EntryKind, visibility: v1::Visibility, body: Bytes) -> Draft {
     let row = kinds::of(kind);
     Draft {

@@ -16,7 +16,7 @@ use cairn_ledger::entry;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::file::FileError;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::kinds::Kind;
+use cairn_ledger::kinds::{self, Kind};
 use cairn_proto::v1;
 
 /// Writes an empty form. An existing file is never replaced, because somebody may have filled it in.
@@ -50,7 +50,17 @@ pub struct Written {
     pub submitted_before: Option<v1::EntryStatus>,
 }
 
-/// Signs a new draft as its author.
+/// Signs a new draft as its author. Its body has the visibility of its kind.
+pub async fn propose(
+    session: &Session,
+    kind: v1::EntryKind,
+    body: Bytes,
+    author: &dyn Signer,
+) -> Result<v1::SignedEntry, Failure> {
+    compose(session, kind, kinds::default_visibility(kind), body, author).await
+}
+
+/// Like [`propose`], with a visibility that the user chose.
 pub async fn compose(
     session: &Session,
     kind: v1::EntryKind,
@@ -116,7 +126,7 @@ async fn submitted_before(
     Ok(submitted.then_some(status))
 }
 
-/// Adds an approval to a draft in a file.
+/// Adds an approval to a draft in a file. Approvals that others have added there meanwhile stay.
 pub fn approve(
     chain_id: &Hash,
     path: &Path,
@@ -124,8 +134,7 @@ pub fn approve(
     key: &dyn Signer,
 ) -> Result<v1::SignedEntry, Failure> {
     drafts::sign(chain_id, &mut entry, key)?;
-    drafts::write(path, &entry)?;
-    Ok(entry)
+    drafts::merge(path, entry)
 }
 
 /// Reads a signed entry: a draft, or the canonical bytes of a `SignedEntry`.

@@ -13,7 +13,7 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::{EntryKey, Session};
 use cairn_client::single;
-use cairn_client::submit::{draft, entry_id};
+use cairn_client::submit::{entry_id, new_draft};
 use cairn_client::text::ledger_time;
 use cairn_ledger::canonical;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
@@ -105,13 +105,8 @@ async fn submit(
     author: &dyn Signer,
     evidence: &v1::Evidence,
 ) -> Result<EntryKey, Failure> {
-    let (kind, visibility) = (v1::EntryKind::Evidence, v1::Visibility::Public);
-    let draft = draft(
-        &session.chain,
-        kind,
-        visibility,
-        canonical::encode(evidence),
-    );
+    let (kind, body) = (v1::EntryKind::Evidence, canonical::encode(evidence));
+    let draft = new_draft(&session.chain, kind, body);
     let entry = single::sign(session, draft, author, &[], 0).await?.entry;
     let id = entry_id(&entry);
     match session.submit(&entry, v1::WaitFor::Certified).await {

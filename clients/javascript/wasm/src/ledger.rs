@@ -5,6 +5,7 @@ use std::sync::Arc;
 use cairn_json::{proof, read, words};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::entry::{self, Draft, again};
+use cairn_ledger::kinds::chosen_visibility;
 use cairn_ledger::pinned::Pinned;
 use cairn_ledger::verify;
 use cairn_proto::v1;
@@ -89,12 +90,12 @@ impl Known {
     }
 
     /// Prepares an entry of this kind, with its fields as JSON. `approvers` are the secrets of those who
-    /// approve it, one after the other.
+    /// approve it, one after the other. Without `public`, the kind decides who may read the body.
     pub fn want(
         &self,
         kind: &str,
         fields: &str,
-        public: bool,
+        public: Option<bool>,
         now_ms: f64,
         author: &[u8],
         approvers: &[u8],
@@ -110,10 +111,7 @@ impl Known {
         Ok(Wanted {
             draft: Draft {
                 kind: kind.kind,
-                visibility: match public {
-                    true => v1::Visibility::Public,
-                    false => v1::Visibility::Restricted,
-                },
+                visibility: chosen_visibility(kind.kind, public),
                 subject: kind.subject(&body),
                 nonce: [0; 16],
                 not_after_ms: now_ms as u64 + lifetime_ms,

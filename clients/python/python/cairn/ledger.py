@@ -158,22 +158,24 @@ class Ledger:
         key: Key,
         *,
         approvers: Sequence[Key] = (),
-        public: bool = True,
+        public: bool | None = None,
     ) -> Status:
         """Signs an entry, submits it, and waits until it is certified.
 
-        `kind` and `fields` are those of `cairn entry new`. `approvers` are the keys of others who approve the entry. If it
-        is not `public`, only auditors and the nodes' operators can read its body.
+        `kind` and `fields` are those of `cairn entry new`. `approvers` are the keys of others who approve the entry.
+
+        Bodies that name people, such as health codes, are restricted: only auditors and the nodes' operators can read
+        them. Others are public. `public=True` publishes a body of any kind, and `public=False` restricts it.
 
         Whoever calls this again with the same arguments within five minutes, for example after an interruption, gets the
         result of the first call: nothing is recorded twice.
         """
         return _status(self._session.record(kind, _json(fields), public, key, list(approvers)))
 
-    def sign(self, kind: str, fields: Mapping[str, Any], key: Key, *, public: bool = True) -> Entry:
+    def sign(self, kind: str, fields: Mapping[str, Any], key: Key, *, public: bool | None = None) -> Entry:
         """Signs an entry as its author, without submitting it. Each call makes another entry.
 
-        It can be recorded until the time in `fields["envelope"]["not_after_ms"]`.
+        It can be recorded until the time in `fields["envelope"]["not_after_ms"]`. `public` is as for `record`.
         """
         return Entry(self._session.sign(kind, _json(fields), public, key))
 

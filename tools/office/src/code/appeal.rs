@@ -6,6 +6,8 @@
 
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_client::single;
+use cairn_client::submit::draft;
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_proto::v1::{self, EntryKind, Visibility};
@@ -20,7 +22,9 @@ pub async fn appeal(
     visibility: Visibility,
 ) -> Result<v1::EntryStatus, Failure> {
     let (kind, body) = (EntryKind::Appeal, canonical::encode(appeal));
-    record(session, kind, visibility, body, author, 0).await
+    let draft = draft(&session.chain, kind, visibility, body);
+    let entry = single::sign(session, draft, author, &[], 0).await?;
+    single::record(session, &entry).await
 }
 
 /// Records the decision about an appeal, by an institution that the region's rules name.
@@ -30,5 +34,5 @@ pub async fn decide(
     decision: &v1::Decision,
 ) -> Result<v1::EntryStatus, Failure> {
     let (kind, body) = (EntryKind::Decision, canonical::encode(decision));
-    record(session, kind, Visibility::Public, body, institution, 0).await
+    record(session, kind, body, institution, 0).await
 }

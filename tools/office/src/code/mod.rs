@@ -13,19 +13,14 @@ pub mod order;
 pub mod recognise;
 pub mod states;
 
-use std::fs::File;
-use std::path::Path;
-
 use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::single;
-use cairn_client::submit::draft;
+use cairn_client::submit::new_draft;
 use cairn_client::system;
 use cairn_ledger::entry::Signer;
-use cairn_proto::v1::{self, EntryKind, Visibility};
-
-use crate::files::private_file;
+use cairn_proto::v1::{self, EntryKind};
 
 /// Times in entries are multiples of this, so that a step that is run again soon makes equal ones.
 const STEP_MS: u64 = 300_000;
@@ -38,24 +33,16 @@ fn recent_times(step_ms: u64) -> [u64; 2] {
     [newest_ms.saturating_sub(step_ms), newest_ms]
 }
 
-/// Waits until no other program works with a file in the folder of `path`, and makes others wait until
-/// the result is dropped.
-fn lock(path: &Path) -> Result<File, Failure> {
-    private_file::lock_folder(path)
-        .map_err(|error| Failure::Failed(format!("{}: {error}", path.display())))
-}
-
 /// Signs and submits a statement, and waits until it is certified. The same one, submitted a short
 /// time ago and not below the leaf `since`, is not recorded again.
 async fn record(
     session: &Session,
     kind: EntryKind,
-    visibility: Visibility,
     body: Bytes,
     author: &dyn Signer,
     since: u64,
 ) -> Result<v1::EntryStatus, Failure> {
-    let draft = draft(&session.chain, kind, visibility, body);
+    let draft = new_draft(&session.chain, kind, body);
     let entry = single::sign(session, draft, author, &[], since).await?;
     single::record(session, &entry).await
 }

@@ -8,7 +8,7 @@ use cairn_client::session::Session;
 use cairn_ledger::canonical;
 use cairn_ledger::code::{RECOGNITION_NAMESPACE, recognition_key};
 use cairn_ledger::entry::Signer;
-use cairn_proto::v1::{self, EntryKind, Visibility};
+use cairn_proto::v1::{self, EntryKind};
 
 use super::record;
 
@@ -22,7 +22,7 @@ pub async fn recognise(
     sort(&mut recognition.statuses);
     let since = changed_at(session, &recognition.region, &recognition.genesis_hash).await?;
     let (kind, body) = (EntryKind::Recognition, canonical::encode(recognition));
-    record(session, kind, Visibility::Public, body, authority, since).await
+    record(session, kind, body, authority, since).await
 }
 
 /// Ends the recognition of another ledger now.
@@ -33,7 +33,7 @@ pub async fn revoke(
 ) -> Result<v1::EntryStatus, Failure> {
     let since = changed_at(session, &revoke.region, &revoke.genesis_hash).await?;
     let (kind, body) = (EntryKind::RecognitionRevoke, canonical::encode(revoke));
-    record(session, kind, Visibility::Public, body, authority, since).await
+    record(session, kind, body, authority, since).await
 }
 
 /// Records that a region does not recognise an order.
@@ -43,7 +43,7 @@ pub async fn reject_order(
     rejection: &v1::OrderRejection,
 ) -> Result<v1::EntryStatus, Failure> {
     let (kind, body) = (EntryKind::OrderRejection, canonical::encode(rejection));
-    record(session, kind, Visibility::Public, body, authority, 0).await
+    record(session, kind, body, authority, 0).await
 }
 
 /// The leaf of the newest entry about this recognition. Recognising again after a revocation is

@@ -10,12 +10,12 @@ use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_client::submit::{entry_id, sign_entry};
+use cairn_client::submit::{entry_id, sign_new};
 use cairn_ledger::canonical;
 use cairn_ledger::code::Cause;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::intake::{Fact, Said};
-use cairn_proto::v1::{self, EntryKind, EntryState, RejectReason, Visibility, WaitFor};
+use cairn_proto::v1::{self, EntryKind, EntryState, RejectReason, WaitFor};
 use ed25519_dalek::SigningKey;
 
 use super::{JournalFile, code_of, is_accepted};
@@ -192,14 +192,8 @@ async fn is_known(session: &Session, entry: &v1::SignedEntry) -> Result<bool, Fa
 }
 
 fn entry_of(session: &Session, fact: &Fact, key: &SigningKey) -> Result<v1::SignedEntry, Failure> {
-    sign_entry(
-        &session.chain,
-        fact.fact.kind(),
-        Visibility::Restricted,
-        fact.fact.body.clone(),
-        key,
-        &[],
-    )
+    let (kind, body) = (fact.fact.kind(), fact.fact.body.clone());
+    sign_new(&session.chain, kind, body, key, &[])
 }
 
 /// The submitted records that had no effect.

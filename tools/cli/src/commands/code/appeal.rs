@@ -11,7 +11,7 @@ use cairn_office::scanner::health_code;
 use cairn_proto::v1;
 use clap::{ArgGroup, Args};
 
-use super::values::BodyVisibility;
+use super::values::{BodyVisibility, visibility};
 use crate::commands::lottery::facts::Facts;
 use crate::exit::Failure;
 use crate::global::Global;
@@ -31,9 +31,9 @@ pub struct Appeal {
     /// The holder's written statement; only its hash is recorded
     #[arg(long, value_name = "DOC")]
     statement: PathBuf,
-    /// Who may read the body of the entry; that an appeal exists is public in any case
-    #[arg(long, value_enum, default_value = "restricted")]
-    visibility: BodyVisibility,
+    /// Who may read the body of the entry; that an appeal exists is public in any case (default: restricted)
+    #[arg(long, value_enum)]
+    visibility: Option<BodyVisibility>,
 }
 
 /// Arguments of `cairn code decide`.
@@ -70,7 +70,8 @@ pub async fn appeal(global: &Global, args: Appeal) -> Result<(), Failure> {
         code: args.code.to_bytes(),
         statement_commitment: statement.to_bytes(),
     };
-    let status = appeal::appeal(&session, &key, &appeal, args.visibility.into()).await?;
+    let visibility = visibility(v1::EntryKind::Appeal, args.visibility);
+    let status = appeal::appeal(&session, &key, &appeal, visibility).await?;
     Facts::default()
         .with_entry(&session, &status)
         .await?

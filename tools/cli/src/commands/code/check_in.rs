@@ -11,9 +11,10 @@ use cairn_office::code::check_in;
 use cairn_office::code::codes_file::List;
 use cairn_office::key_file;
 use cairn_office::scanner::health_code;
+use cairn_proto::v1::EntryKind;
 use clap::Args;
 
-use super::values::{BodyVisibility, parse_text};
+use super::values::{BodyVisibility, parse_text, visibility};
 use crate::commands::lottery::facts::Facts;
 use crate::exit::Failure;
 use crate::global::Global;
@@ -44,9 +45,9 @@ pub struct CheckIn {
     /// region, 2026-06-01 (default: now)
     #[arg(long, value_name = "TIME", value_parser = parse_moment)]
     observed_at: Option<Moment>,
-    /// Who may read the list of codes on the ledger
-    #[arg(long, value_enum, default_value = "restricted")]
-    visibility: BodyVisibility,
+    /// Who may read the list of codes on the ledger (default: restricted)
+    #[arg(long, value_enum)]
+    visibility: Option<BodyVisibility>,
 }
 
 /// Records check-ins.
@@ -57,7 +58,7 @@ pub async fn run(global: &Global, args: CheckIn) -> Result<(), Failure> {
         codes: listed(&args)?,
         region: args.region,
         observed_at: args.observed_at,
-        visibility: args.visibility.into(),
+        visibility: visibility(EntryKind::CheckIn, args.visibility),
     };
     let session = session::connect(&global.settings()?).await?;
     let bar = progress::bar(global, 0, "check-ins");

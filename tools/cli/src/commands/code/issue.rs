@@ -7,10 +7,11 @@ use cairn_client::session;
 use cairn_office::code::codes_file;
 use cairn_office::code::issue::{self, People};
 use cairn_office::key_file;
+use cairn_proto::v1::EntryKind;
 use clap::Args;
 use serde::Serialize;
 
-use super::values::BodyVisibility;
+use super::values::{BodyVisibility, visibility};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line};
@@ -46,9 +47,9 @@ pub struct Issue {
     /// File for the new codes; with --holders, in the order of that file
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
-    /// Who may read the list of codes on the ledger
-    #[arg(long, value_enum, default_value = "restricted")]
-    visibility: BodyVisibility,
+    /// Who may read the list of codes on the ledger (default: restricted)
+    #[arg(long, value_enum)]
+    visibility: Option<BodyVisibility>,
 }
 
 /// Issues codes.
@@ -60,7 +61,7 @@ pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
         region: args.region,
         valid_days: args.valid_days,
         out: args.out.clone(),
-        visibility: args.visibility.into(),
+        visibility: visibility(EntryKind::CodeIssue, args.visibility),
     };
     let session = session::connect(&global.settings()?).await?;
     let bar = progress::bar(global, 0, "codes");

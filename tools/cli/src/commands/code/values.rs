@@ -1,7 +1,8 @@
 //! Values that several `cairn code` commands parse or print.
 
 use cairn_ledger::code::rules::MAX_TEXT;
-use cairn_proto::v1::{CodeStatus, Visibility};
+use cairn_ledger::kinds;
+use cairn_proto::v1::{CodeStatus, EntryKind, Visibility};
 use clap::ValueEnum;
 
 /// Parses a text that will be recorded on the ledger.
@@ -49,11 +50,7 @@ pub(super) enum BodyVisibility {
     Restricted,
 }
 
-impl From<BodyVisibility> for Visibility {
-    fn from(visibility: BodyVisibility) -> Visibility {
-        match visibility {
-            BodyVisibility::Public => Visibility::Public,
-            BodyVisibility::Restricted => Visibility::Restricted,
-        }
-    }
+/// The visibility that `--visibility` chose; without the flag, that of the kind.
+pub(super) fn visibility(kind: EntryKind, flag: Option<BodyVisibility>) -> Visibility {
+    kinds::chosen_visibility(kind, flag.map(|flag| flag == BodyVisibility::Public))
 }

@@ -43,6 +43,9 @@ pub struct Draft {
     /// Show the body only to auditors and operators; envelope and proofs are always public
     #[arg(long)]
     restricted: bool,
+    /// Show the body to everybody, even if entries of its kind name people and are otherwise restricted
+    #[arg(long, conflicts_with = "restricted")]
+    public: bool,
     #[command(flatten)]
     draft: Proposal,
     #[command(flatten)]
@@ -237,10 +240,8 @@ pub async fn draft(global: &Global, draft: &Draft) -> Result<(), Failure> {
     let (kind, body) = entries::read_form(&draft.form)?;
     let key = key_file::author(&draft.draft.key)?;
     let session = session::connect(&global.settings()?).await?;
-    let visibility = match draft.restricted {
-        true => v1::Visibility::Restricted,
-        false => v1::Visibility::Public,
-    };
+    let public = (draft.public || draft.restricted).then_some(draft.public);
+    let visibility = kinds::chosen_visibility(kind.kind, public);
     let entry = entries::compose(&session, kind.kind, visibility, body, &key).await?;
     confirm(global, &entry, &draft.confirmation)?;
     write(global, &session, &entry, &draft.draft.out).await
@@ -255,7 +256,7 @@ pub async fn propose(
     draft: &Proposal,
 ) -> Result<(), Failure> {
     let key = key_file::author(&draft.key)?;
-    let entry = entries::compose(session, kind, v1::Visibility::Public, body, &key).await?;
+    let entry = entries::propose(session, kind, body, &key).await?;
     write(global, session, &entry, &draft.out).await
 }
 

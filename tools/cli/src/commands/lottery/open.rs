@@ -10,7 +10,7 @@
 use std::path::{Path, PathBuf};
 
 use cairn_client::session::{self, Session};
-use cairn_client::submit::{draft, entry_id};
+use cairn_client::submit::{entry_id, new_draft};
 use cairn_client::{drafts, system};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::entry::{self, Signer};
@@ -19,7 +19,7 @@ use cairn_ledger::{canonical, duration};
 use cairn_office::beacon::Beacon;
 use cairn_office::lottery::open;
 use cairn_office::{entries, key_file};
-use cairn_proto::v1::{self, EntryKind, SignaturePurpose, Visibility};
+use cairn_proto::v1::{self, EntryKind, SignaturePurpose};
 use clap::Args;
 use serde::Serialize;
 
@@ -145,7 +145,7 @@ async fn compose(
     let organiser = key_file::author(key)?;
     let rules = open::read_rules(session, path).await?;
     let (kind, body) = (EntryKind::LotteryOpen, canonical::encode(&rules));
-    let (chain, public) = (&session.chain, Visibility::Public);
+    let chain = &session.chain;
     if args.nonce.is_none() && args.not_after_ms.is_none() {
         let pending = pending_path(path);
         if let Some(entry) = args
@@ -155,14 +155,14 @@ async fn compose(
         {
             return Ok((entry, rules));
         }
-        let entry = entries::compose(session, kind, public, body, &organiser).await?;
+        let entry = entries::propose(session, kind, body, &organiser).await?;
         if args.notary_key.is_some() {
             // In a folder that is read-only, an interrupted command cannot be continued.
             let _ = drafts::write(&pending, &entry);
         }
         return Ok((entry, rules));
     }
-    let mut draft = draft(chain, kind, public, body);
+    let mut draft = new_draft(chain, kind, body);
     draft.nonce = args.nonce.unwrap_or(draft.nonce);
     draft.not_after_ms = args.not_after_ms.unwrap_or(draft.not_after_ms);
     Ok((entry::compose_by(&chain.id, draft, &organiser, &[])?, rules))

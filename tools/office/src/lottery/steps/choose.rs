@@ -16,7 +16,7 @@ use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::rounds::choice_tier;
 use cairn_ledger::lottery::rules::MAX_CHOICES;
-use cairn_proto::v1::{self, ChoiceResult, EntryKind, LotteryStage, Visibility};
+use cairn_proto::v1::{self, ChoiceResult, EntryKind, LotteryStage};
 
 use crate::entries::{self, Approvals};
 use crate::evidence::{self, document_hash};
@@ -72,8 +72,7 @@ pub async fn propose(
         choices: next.made,
         document_hash: document_hash.to_bytes(),
     });
-    let (kind, visibility) = (EntryKind::UnitChoices, Visibility::Public);
-    let draft = entries::compose(session, kind, visibility, body, notary).await?;
+    let draft = entries::propose(session, EntryKind::UnitChoices, body, notary).await?;
     evidence::before(session, &draft, &what.document, notary).await?;
     let written = entries::write_draft(session, &draft, out).await?;
     Ok(Drafted {

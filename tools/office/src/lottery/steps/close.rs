@@ -10,14 +10,14 @@ use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_client::submit::sign_entry;
+use cairn_client::submit::sign_new;
 use cairn_client::system;
 use cairn_client::text::timestamp;
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::lottery::close;
-use cairn_proto::v1::{self, EntryKind, LotteryStage, Visibility, WaitFor};
+use cairn_proto::v1::{self, EntryKind, LotteryStage, WaitFor};
 
 use crate::lottery::state::Proven;
 use crate::wait;
@@ -139,8 +139,7 @@ fn note(
         title: format!("contributions to lottery {id} closed"),
         custodian: String::new(),
     });
-    let (kind, visibility) = (EntryKind::Evidence, Visibility::Public);
-    sign_entry(&session.chain, kind, visibility, body, author, &[])
+    sign_new(&session.chain, EntryKind::Evidence, body, author, &[])
 }
 
 fn too_late(lottery: &Proven, latest: u64) -> Failure {

@@ -13,7 +13,7 @@ use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::rows::{RowName, takes_part};
-use cairn_proto::v1::{self, EntryKind, Visibility};
+use cairn_proto::v1::{self, EntryKind};
 
 use crate::entries;
 use crate::evidence::{self, document_hash};
@@ -58,8 +58,7 @@ pub async fn propose(
         removed: removed.clone(),
         document_hash: document_hash.to_bytes(),
     });
-    let (kind, visibility) = (EntryKind::RosterCorrection, Visibility::Public);
-    let draft = entries::compose(session, kind, visibility, body, notary).await?;
+    let draft = entries::propose(session, EntryKind::RosterCorrection, body, notary).await?;
     evidence::before(session, &draft, &what.document, notary).await?;
     drafts::write_new(out, &draft)?;
     Ok(Drafted {

@@ -6,10 +6,10 @@ use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::single;
-use cairn_client::submit::{draft, entry_id};
+use cairn_client::submit::{entry_id, new_draft};
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
-use cairn_proto::v1::{self, EntryKind, Visibility};
+use cairn_proto::v1::{self, EntryKind};
 
 use super::step::Recorded;
 use crate::lottery::files::rules_file;
@@ -44,7 +44,7 @@ pub async fn sign(
     organiser: &dyn Signer,
 ) -> Result<v1::SignedEntry, Failure> {
     let (kind, body) = (EntryKind::LotteryOpen, canonical::encode(rules));
-    let draft = draft(&session.chain, kind, Visibility::Public, body);
+    let draft = new_draft(&session.chain, kind, body);
     let entry = single::sign(session, draft, organiser, &[], 0).await?;
     Ok(entry.entry)
 }

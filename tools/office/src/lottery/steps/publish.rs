@@ -8,13 +8,13 @@ use cairn_client::failure::Failure;
 use cairn_client::in_order::{self, Sequence};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_client::submit::sign_entry;
+use cairn_client::submit::sign_new;
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::publication::public_ranks;
 use cairn_ledger::lottery::rounds::choice_tier;
-use cairn_proto::v1::{self, EntryKind, LotteryStage, Visibility};
+use cairn_proto::v1::{self, EntryKind, LotteryStage};
 
 use crate::lottery::state::{Proven, winners};
 
@@ -202,10 +202,9 @@ impl Sequence for Batches<'_> {
             batch: batch.number,
             serials: batch.serials.clone(),
         });
-        let entry = sign_entry(
+        let entry = sign_new(
             &self.session.chain,
             EntryKind::BatchResult,
-            Visibility::Public,
             body,
             self.institute,
             &[],

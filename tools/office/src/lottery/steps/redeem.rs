@@ -8,7 +8,7 @@ use cairn_client::authors;
 use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::session::{Patience, Session, rejected};
-use cairn_client::submit::sign_entry;
+use cairn_client::submit::sign_new;
 use cairn_client::system;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::check::Checked;
@@ -16,7 +16,7 @@ use cairn_ledger::lottery::redemption_code::RedemptionCode;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_ledger::lottery::{PLACE_NAMESPACE, place_key};
 use cairn_ledger::{canonical, verify};
-use cairn_proto::v1::{self, EntryKind, PlaceStatus, Role, Visibility, WaitFor};
+use cairn_proto::v1::{self, EntryKind, PlaceStatus, Role, WaitFor};
 use ed25519_dalek::SigningKey;
 
 use crate::lottery::queries::applicant;
@@ -122,10 +122,9 @@ impl Till {
     /// A prize is redeemed only once, so a repeated redemption needs no check for an earlier one.
     async fn submit(&self, redemption: v1::Redemption) -> Result<v1::EntryStatus, Failure> {
         let session = &self.session;
-        let entry = sign_entry(
+        let entry = sign_new(
             &session.chain,
             EntryKind::Redemption,
-            Visibility::Public,
             canonical::encode(&redemption),
             &self.shop,
             &[],

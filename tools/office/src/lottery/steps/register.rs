@@ -12,14 +12,14 @@ use cairn_client::failure::Failure;
 use cairn_client::in_order::{self, Sequence};
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_client::submit::sign_entry;
+use cairn_client::submit::sign_new;
 use cairn_client::system;
 use cairn_client::text::{count, date};
 use cairn_keys::Secret;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::roster::TagKey;
-use cairn_proto::v1::{self, EntryKind, LotteryStage, Visibility};
+use cairn_proto::v1::{self, EntryKind, LotteryStage};
 use ed25519_dalek::SigningKey;
 
 use super::reregister::{Corrected, match_lines};
@@ -325,10 +325,9 @@ impl Sequence for Chunks<'_> {
         }
         let (body, rows) = self.roster.chunk(&self.lottery_id, self.next);
         self.next += rows;
-        let entry = sign_entry(
+        let entry = sign_new(
             &self.session.chain,
             EntryKind::RosterChunk,
-            Visibility::Public,
             body,
             self.registrar,
             &[],

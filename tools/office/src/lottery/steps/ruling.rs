@@ -12,7 +12,7 @@ use cairn_client::single;
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_proto::v1::{self, EntryKind, RulingDecision, Visibility};
+use cairn_proto::v1::{self, EntryKind, RulingDecision};
 
 use super::objections::{Objection, read, wait_for};
 use super::step::Recorded;
@@ -61,8 +61,7 @@ pub async fn propose(
         decision: what.decision.into(),
         document_hash: document_hash.to_bytes(),
     });
-    let (kind, visibility) = (EntryKind::Ruling, Visibility::Public);
-    let draft = entries::compose(session, kind, visibility, body, notary).await?;
+    let draft = entries::propose(session, EntryKind::Ruling, body, notary).await?;
     evidence::before(session, &draft, &what.document, notary).await?;
     drafts::write_new(out, &draft)?;
     Ok(Drafted {

@@ -9,10 +9,10 @@ use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::single::{self, Single};
-use cairn_client::submit::draft;
+use cairn_client::submit::new_draft;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
-use cairn_proto::v1::{self, EntryKind, LotteryStage, Visibility, WaitFor};
+use cairn_proto::v1::{self, EntryKind, LotteryStage, WaitFor};
 
 use crate::evidence;
 use crate::lottery::state::Proven;
@@ -79,7 +79,7 @@ impl Step<'_> {
         author: &dyn Signer,
         approvers: &[&dyn Signer],
     ) -> Result<Single, Failure> {
-        let draft = draft(&session.chain, self.kind, Visibility::Public, self.body);
+        let draft = new_draft(&session.chain, self.kind, self.body);
         // An equal freeze from before a correction was undone by it.
         let corrected = self.lottery.state.corrections.last();
         let since = corrected.map_or(0, |corrected| corrected.leaf_index);

@@ -17,7 +17,7 @@ use cairn_office::key_file;
 use cairn_proto::v1::{self, CodeStatus, OrderMode};
 use clap::Args;
 
-use super::values::{BodyVisibility, Colour, parse_text};
+use super::values::{BodyVisibility, Colour, parse_text, visibility};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::{output, progress};
@@ -99,9 +99,9 @@ pub struct Order {
     /// Only check what would be rejected, and why; exit code 1 if anything would be
     #[arg(long, conflicts_with = "receipt")]
     dry_run: bool,
-    /// Who may read the order's body and its codes on the ledger
-    #[arg(long, value_enum, default_value = "restricted")]
-    visibility: BodyVisibility,
+    /// Who may read the order's body and its codes on the ledger (default: restricted)
+    #[arg(long, value_enum)]
+    visibility: Option<BodyVisibility>,
 }
 
 /// Submits an order with all of its changes, or the missing part of it.
@@ -164,7 +164,8 @@ impl Order {
             codes: self.select_codes(listed)?,
             order,
             lapses_days: self.lapses_days,
-            visibility: self.visibility.into(),
+            // One choice covers the order and its chunks, which have the codes.
+            visibility: visibility(v1::EntryKind::StatusChunk, self.visibility),
             receipt: self.receipt.clone(),
         })
     }
