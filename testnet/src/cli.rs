@@ -68,6 +68,9 @@ struct Up {
     /// How many members of a new cluster sign a mandate [default: 2]
     #[arg(long, value_name = "N")]
     granters: Option<u32>,
+    /// The edition of the rules with which a new cluster begins [default: the newest]
+    #[arg(long, value_name = "N")]
+    rules: Option<u32>,
 }
 
 #[derive(Debug, Args)]
@@ -123,7 +126,8 @@ async fn run(cli: Cli) -> anyhow::Result<()> {
             name,
             nodes,
             granters,
-        }) => manage::up(layout(&name)?, nodes, granters).await,
+            rules,
+        }) => manage::up(layout(&name)?, nodes, granters, rules).await,
         Command::Down(Down { name, delete }) => manage::down(layout(&name)?, delete).await,
         Command::Status(Status { name, json }) => manage::status(layout(&name)?, json).await,
     }

@@ -33,7 +33,12 @@ fn load_plan(layout: &Layout) -> anyhow::Result<ClusterPlan> {
 }
 
 /// Starts a cluster, and makes it first where there is none.
-pub async fn up(layout: Layout, nodes: Option<usize>, granters: Option<u32>) -> anyhow::Result<()> {
+pub async fn up(
+    layout: Layout,
+    nodes: Option<usize>,
+    granters: Option<u32>,
+    rules_version: Option<u32>,
+) -> anyhow::Result<()> {
     let began = Instant::now();
     let programs = Programs::find()?;
     let mut cluster = match ClusterPlan::load(&layout)? {
@@ -46,7 +51,7 @@ pub async fn up(layout: Layout, nodes: Option<usize>, granters: Option<u32>) -> 
                     name = layout.name(),
                 );
             }
-            if granters.is_some() {
+            if granters.is_some() || rules_version.is_some() {
                 bail!(
                     "the cluster \"{name}\" keeps its genesis; make another one, or delete it: \
                      testnet/down {name} --delete",
@@ -63,6 +68,7 @@ pub async fn up(layout: Layout, nodes: Option<usize>, granters: Option<u32>) -> 
             layout.create_root()?;
             let overrides = Overrides {
                 granters,
+                rules_version,
                 ..Overrides::default()
             };
             create_cluster(&layout, &programs, PortBlock::reserve(nodes)?, overrides).await?
