@@ -51,10 +51,20 @@ pub async fn before(
     document: &Path,
     author: &dyn Signer,
 ) -> Result<(), Failure> {
+    before_hash(session, entry, &document_hash(document)?, author).await
+}
+
+/// Like [`before`], with the hash that is in `entry`: the file may have changed since.
+pub async fn before_hash(
+    session: &Session,
+    entry: &v1::SignedEntry,
+    document: &Hash,
+    author: &dyn Signer,
+) -> Result<(), Failure> {
     let dry_run = session.dry_run(entry).await?;
     if dry_run.reason() == v1::RejectReason::DocumentNotRecorded {
         let evidence = v1::Evidence {
-            hash: document_hash(document)?.to_bytes(),
+            hash: document.to_bytes(),
             ..Default::default()
         };
         submit(session, author, &evidence).await?;

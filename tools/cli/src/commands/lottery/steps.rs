@@ -9,7 +9,7 @@ use cairn_ledger::lottery::rows::RowName;
 use cairn_ledger::lottery::schedule::notice_until;
 use cairn_ledger::{canonical, duration};
 use cairn_office::key_file;
-use cairn_office::lottery::certify::{self, wait_for_objections};
+use cairn_office::lottery::certify::{self, certify_after_objections};
 use cairn_office::lottery::dice::{self, Digits};
 use cairn_office::lottery::row_name::names;
 use cairn_office::lottery::{contribute, freeze};
@@ -206,12 +206,15 @@ pub async fn contribute(global: &Global, args: Contribute) -> Result<(), Failure
 pub async fn certify(global: &Global, args: Certify) -> Result<(), Failure> {
     let notary = key_file::author(&args.notary_key)?;
     let session = session::connect(&global.settings()?).await?;
-    if args.wait {
+    let (id, document) = (&args.id, &args.document);
+    let certified = if args.wait {
         let bar = progress::bar(global, 0, "seconds");
-        wait_for_objections(&session, &args.id, &bar).await?;
+        let certified = certify_after_objections(&session, id, &notary, document, &bar).await;
         bar.finish();
-    }
-    let certified = certify::certify(&session, &args.id, &notary, &args.document).await;
+        certified
+    } else {
+        certify::certify(&session, id, &notary, document).await
+    };
     let certified = certified.map_err(|failure| {
         let is_early = !args.wait && failure.refused_for() == Some("OBJECTIONS_OPEN");
         let advice = "to wait for the end of the period for objections, add --wait";

@@ -73,7 +73,7 @@ pub async fn propose(
         document_hash: document_hash.to_bytes(),
     });
     let draft = entries::propose(session, EntryKind::UnitChoices, body, notary).await?;
-    evidence::before(session, &draft, &what.document, notary).await?;
+    evidence::before_hash(session, &draft, &document_hash, notary).await?;
     let written = entries::write_draft(session, &draft, out).await?;
     Ok(Drafted {
         lottery,

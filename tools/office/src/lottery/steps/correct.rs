@@ -59,7 +59,7 @@ pub async fn propose(
         document_hash: document_hash.to_bytes(),
     });
     let draft = entries::propose(session, EntryKind::RosterCorrection, body, notary).await?;
-    evidence::before(session, &draft, &what.document, notary).await?;
+    evidence::before_hash(session, &draft, &document_hash, notary).await?;
     drafts::write_new(out, &draft)?;
     Ok(Drafted {
         lottery,

@@ -57,7 +57,7 @@ pub async fn record_dice(
         }),
     };
     let wanted = wanted(lottery.rules()?, taking_part(&lottery.state));
-    let submitted = step.submit_citing(session, notary, recording).await;
+    let submitted = step.submit_citing(session, notary, &document_hash).await;
     let status = submitted.map_err(|failure| {
         let out_of_range = reject_reason(RejectReason::FieldOutOfRange);
         match failure.refused_for() == Some(out_of_range) {

@@ -89,7 +89,7 @@ pub async fn object(
             document_hash: document_hash.to_bytes(),
         }),
     };
-    let status = step.submit_citing(session, notary, document).await?;
+    let status = step.submit_citing(session, notary, &document_hash).await?;
     let id = Hash::from_slice(&status.entry_id).unwrap_or_default();
     let state = wait_for(session, &id, "the objection", |_| true).await?;
     let lottery = Proven::read(session, lottery_id).await?;

@@ -3,8 +3,6 @@
 //!
 //! In the wrong stage, nothing is submitted, and the failure names the missing step.
 
-use std::path::Path;
-
 use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
@@ -64,11 +62,11 @@ impl Step<'_> {
         self,
         session: &Session,
         author: &dyn Signer,
-        document: &Path,
+        document: &Hash,
     ) -> Result<v1::EntryStatus, Failure> {
         let entry = self.sign(session, author, &[]).await?;
         if !entry.known {
-            evidence::before(session, &entry.entry, document, author).await?;
+            evidence::before_hash(session, &entry.entry, document, author).await?;
         }
         session.submit(&entry.entry, WaitFor::Certified).await
     }
