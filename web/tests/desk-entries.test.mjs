@@ -93,7 +93,9 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   await page.fill("[name='body.order_id']", id);
   await page.fill("[name='body.code']", code);
   await page.setInputFiles("[name='body.statement_commitment']", world.net.write("申诉.txt", "the test was negative"));
+  assert.deepEqual(await barriers(page), []);
   await authority.press("起草");
+  await page.locator(".follows").getByText("内容不公开").waitFor();
   await authority.press("提交");
   await page.getByText("已记入账本，第").waitFor();
 

@@ -226,6 +226,21 @@ test("a list is corrected in the notice period, and a draft can be refused", asy
   await registrar.press("登记 6 人");
   await lock(6);
 
+  // The public reads only what the registrar chooses, after a preview.
+  await registrar.go(path);
+  const columns = registrar.page.locator("section.next form[action$='/public-preview']");
+  const shown = columns.locator("[name=shown]");
+  assert.deepEqual(await shown.evaluateAll((all) => all.map((one) => one.value)), ["", "", ""]);
+  await shown.nth(0).selectOption("whole");
+  await shown.nth(1).selectOption("masked");
+  await registrar.press("预览", columns);
+  const masked = ["1", "家*1", `1101****${resident(1).slice(-4)}`];
+  await registrar.page.locator("#preview").waitFor();
+  assert.deepEqual(await registrar.page.locator("#preview tbody tr").first().locator("td").allTextContents(), masked);
+  assert.deepEqual(await barriers(registrar.page), []);
+  await registrar.press("生成公示名单");
+  assert.equal(readFileSync(await registrar.save("公示名单"), "utf8").split("\n")[1], masked.join(","));
+
   await notary.go(path);
   await notary.page.getByText("更正名单").click();
   await notary.page.fill("[name=remove]", "5");

@@ -1,0 +1,133 @@
+//! `cairn desk` as a process, with the requests that a browser sends. `web/tests` uses a real browser.
+
+mod documents;
+mod visibility;
+
+use std::fs;
+use std::io::{BufRead as _, BufReader, Read as _, Write as _};
+use std::net::TcpStream;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use crate::fake::dead_url;
+use crate::scene::Scene;
+
+/// After so long, a test gives up waiting.
+const TIME_LIMIT: Duration = Duration::from_secs(120);
+
+/// A running desk in English. It is killed when dropped.
+pub struct Desk {
+    program: Child,
+    host: String,
+    secret: String,
+}
+
+/// Makes the folder of the scene's desk, with copies of these key files.
+pub fn folder(scene: &Scene, keys: &[&str]) -> PathBuf {
+    let folder = PathBuf::from(scene.path("desk"));
+    fs::create_dir_all(folder.join("keys")).unwrap();
+    for key in keys {
+        let name = Path::new(key).file_name().unwrap();
+        fs::copy(key, folder.join("keys").join(name)).unwrap();
+    }
+    let settings = format!("language = \"en\"\nrelay = \"{}\"\n", dead_url());
+    fs::write(folder.join("desk.toml"), settings).unwrap();
+    folder
+}
+
+/// Waits until something is so.
+pub fn wait_until(what: &str, mut is_so: impl FnMut() -> bool) {
+    let began = Instant::now();
+    while !is_so() {
+        assert!(began.elapsed() < TIME_LIMIT, "waited in vain for {what}");
+        sleep(Duration::from_millis(50));
+    }
+}
+
+impl Desk {
+    /// Starts the desk in the scene's [`folder`], with this node and the scene's soft tokens.
+    pub fn start(scene: &Scene, node: &str) -> Desk {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_cairn"));
+        command.env_clear();
+        command.env("SOFTHSM2_CONF", scene.path("softhsm2.conf"));
+        command.args(["desk", "--no-browser", "--folder", &scene.path("desk")]);
+        command.args(["--node", node, "--genesis", &scene.path("genesis.bin")]);
+        let mut desk = Desk {
+            program: command.stdout(Stdio::piped()).spawn().unwrap(),
+            host: String::new(),
+            secret: String::new(),
+        };
+        let printed = BufReader::new(desk.program.stdout.take().unwrap());
+        let page = fs::read_to_string(printed.lines().next().unwrap().unwrap()).unwrap();
+        let part = |start: &str, end: char| {
+            let rest = page.split_once(start).unwrap().1;
+            rest.split(end).next().unwrap().to_owned()
+        };
+        (desk.host, desk.secret) = (part("http://", '/'), part("value=\"", '"'));
+        desk
+    }
+
+    /// The answer to a GET, with its head.
+    pub fn get(&self, path: &str) -> String {
+        self.send("GET", path, "")
+    }
+
+    /// A page, once no step runs on it.
+    pub fn settled(&self, path: &str) -> String {
+        let mut page = String::new();
+        wait_until("the end of a step", || {
+            page = self.get(path);
+            !page.contains("data-busy")
+        });
+        page
+    }
+
+    /// Sends a form with fields, and with files by field, name and content. Returns the address to which it
+    /// leads, or the page that refuses it.
+    pub fn post(
+        &self,
+        path: &str,
+        fields: &[(&str, &str)],
+        files: &[(&str, &str, &str)],
+    ) -> Result<String, String> {
+        let part = |names: String, content: &str| {
+            format!("--next\r\nContent-Disposition: form-data; {names}\r\n\r\n{content}\r\n")
+        };
+        let mut body = part("name=\"sent\"".to_owned(), "");
+        for (name, value) in fields {
+            body += &part(format!("name=\"{name}\""), value);
+        }
+        for (name, file, content) in files {
+            body += &part(format!("name=\"{name}\"; filename=\"{file}\""), content);
+        }
+        let answer = self.send("POST", path, &format!("{body}--next--\r\n"));
+        let mut head = answer.lines().take_while(|line| !line.is_empty());
+        let address = head.find_map(|line| line.strip_prefix("location: "));
+        address.map(str::to_owned).ok_or_else(|| answer.clone())
+    }
+
+    fn send(&self, method: &str, path: &str, body: &str) -> String {
+        let Desk { host, secret, .. } = self;
+        let (port, length) = (host.rsplit(':').next().unwrap(), body.len());
+        let request = format!(
+            "{method} {path} HTTP/1.1\r\nHost: {host}\r\nOrigin: http://{host}\r\n\
+             Cookie: cairn_desk={secret}\r\nContent-Type: multipart/form-data; boundary=next\r\n\
+             Content-Length: {length}\r\nConnection: close\r\n\r\n{body}"
+        );
+        let mut stream = TcpStream::connect(format!("127.0.0.1:{port}")).unwrap();
+        stream.set_read_timeout(Some(TIME_LIMIT)).unwrap();
+        stream.write_all(request.as_bytes()).unwrap();
+        let mut answer = String::new();
+        stream.read_to_string(&mut answer).unwrap();
+        answer
+    }
+}
+
+impl Drop for Desk {
+    fn drop(&mut self) {
+        let _ = self.program.kill();
+        let _ = self.program.wait();
+    }
+}
