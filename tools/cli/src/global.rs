@@ -71,7 +71,8 @@ pub struct Global {
     /// Output format
     #[arg(short, long, global = true, value_enum, default_value_t = Format::Table)]
     pub output: Format,
-    /// File whose first line is the passphrase of the keys, for scripts; otherwise it is asked for
+    /// File whose first line is the passphrase or PIN of the keys, for scripts; otherwise it is asked for. A
+    /// further line KEYFILE=PASSPHRASE is for that key alone
     #[arg(
         long,
         global = true,
