@@ -67,7 +67,7 @@ fn a_block_lists_what_it_left_out() {
     };
     let proposal = apply::Proposal::of(&ledger.chain, ledger.proposal(vec![entry]), &|_| false);
     let applied = apply::apply(&ledger.chain, &ledger.state, caches, &proposal, PLACE).unwrap();
-    let left_out: &[LeftOut] = &applied.dropped;
+    let left_out: &[LeftOut] = &applied.left_out;
     assert_eq!(left_out.len(), 1);
     assert_eq!(left_out[0].entry_id, entry_id);
 }
