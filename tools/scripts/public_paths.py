@@ -1,0 +1,171 @@
+"""Lists the public paths of Rust crates from rustdoc's JSON, and checks that released ones still exist.
+
+A path is what another crate can write, wherever the item is defined: re-exports, globs and type aliases are followed,
+though not into other crates. Signatures are not compared.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import Any
+
+Json = dict[str, Any]
+
+FORMAT_VERSION = 57  # of Rust 1.95
+# Derives add these, and no program can name them.
+UNSTABLE_TRAITS = {"StructuralPartialEq", "TrivialClone"}
+HEADER = """\
+# The public paths of all releases, written by `tools/api --record` and checked by tools/scripts/rustdoc.
+# Each line has a module, type, trait or variant, and its members: name() is a function, +Name an implemented trait.
+"""
+
+
+class Crate:
+    """The JSON of one crate, made without --document-private-items."""
+
+    def __init__(self, document: Json) -> None:
+        if document["format_version"] != FORMAT_VERSION:
+            sys.exit(f"rustdoc's JSON has format {document['format_version']}: adapt {__file__} to it")
+        self.index: dict[str, Json] = document["index"]
+        self.root = self.index[str(document["root"])]
+
+    def paths(self) -> set[str]:
+        return set(self.paths_below(self.root["name"], self.root, ()))
+
+    def paths_below(self, path: str, item: Json, ancestors: tuple[int, ...]) -> Iterator[str]:
+        # A module may re-export one that contains it.
+        if item["id"] in ancestors:
+            return
+        for name, member in self.members(item):
+            is_function = member is not None and "function" in member["inner"]
+            yield f"{path}::{name}{'()' if is_function else ''}"
+            if member is not None:
+                yield from self.paths_below(f"{path}::{name}", member, (*ancestors, item["id"]))
+
+    def members(self, item: Json) -> Iterator[tuple[str, Json | None]]:
+        """The names directly below an item, each with its definition if this crate has one."""
+        ((kind, inner),) = item["inner"].items()
+        if kind == "module":
+            yield from self.exports(item, set())
+        elif kind == "type_alias":
+            for target in self.items([inner["type"].get("resolved_path", {}).get("id")]):
+                yield from self.members(target)
+        elif kind == "trait":
+            yield from self.named(inner["items"])
+        elif kind == "variant":
+            yield from self.named(fields(inner["kind"]))
+        elif kind == "struct":
+            yield from self.named(fields(inner["kind"]))
+            yield from self.implemented(item["id"], inner["impls"])
+        elif kind == "enum":
+            yield from self.named(inner["variants"])
+            yield from self.implemented(item["id"], inner["impls"])
+
+    def exports(self, source: Json, visited: set[int]) -> Iterator[tuple[str, Json | None]]:
+        """What `use source::*` imports from a module or an enum."""
+        if source["id"] in visited:
+            return
+        visited.add(source["id"])
+        if "enum" in source["inner"]:
+            yield from self.named(source["inner"]["enum"]["variants"])
+            return
+        for item in self.items(source["inner"]["module"]["items"]):
+            if item["visibility"] != "public":
+                continue
+            use = item["inner"].get("use")
+            if use is None:
+                yield item["name"], item
+                continue
+            target = self.index.get(str(use["id"]))
+            if not use["is_glob"]:
+                yield use["name"], target
+            elif target is not None:
+                yield from self.exports(target, visited)
+
+    def implemented(self, type_id: int, ids: list[int]) -> Iterator[tuple[str, Json | None]]:
+        """A type's own methods and constants, and its traits except automatic and blanket ones."""
+        for item in self.items(ids):
+            impl = item["inner"]["impl"]
+            is_for_type = impl["for"].get("resolved_path", {}).get("id") == type_id
+            if impl["trait"] is None:
+                yield from self.named(impl["items"])
+            elif is_for_type and not impl["is_synthetic"] and impl["blanket_impl"] is None:
+                trait = impl["trait"]["path"].rpartition("::")[2]
+                if trait not in UNSTABLE_TRAITS:
+                    yield f"+{trait}", None
+
+    def named(self, ids: Iterable[int | None]) -> Iterator[tuple[str, Json]]:
+        return ((item["name"], item) for item in self.items(ids))
+
+    def items(self, ids: Iterable[int | None]) -> Iterator[Json]:
+        """Private items and those of other crates are not in the index."""
+        return (self.index[str(id_)] for id_ in ids if str(id_) in self.index)
+
+
+def fields(shape: Json | str) -> list[int | None]:
+    """The ids of a struct's or a variant's fields. Private fields of a tuple are None."""
+    if isinstance(shape, str):
+        return []
+    ((kind, inner),) = shape.items()
+    return list(inner if kind == "tuple" else inner["fields"])
+
+
+def read_paths(files: Iterable[Path]) -> set[str]:
+    return {path for file in files for path in Crate(json.loads(file.read_bytes())).paths()}
+
+
+def format_list(paths: set[str]) -> str:
+    members = defaultdict(list)
+    for path in paths:
+        parent, _, name = path.rpartition("::")
+        members[parent].append(name)
+    return HEADER + "".join(f"{parent}: {' '.join(sorted(names))}\n" for parent, names in sorted(members.items()))
+
+
+def parse_list(text: str) -> set[str]:
+    lines = (line.partition(": ") for line in text.splitlines() if not line.startswith("#"))
+    return {f"{parent}::{name}" for parent, _, names in lines for name in names.split()}
+
+
+def missing(released: set[str], current: set[str]) -> list[str]:
+    """The paths that are gone, without the members of those that are."""
+    gone = released - current
+    return sorted(path for path in gone if path.rpartition("::")[0] not in gone)
+
+
+def check(listing: Path, folder: Path) -> int:
+    released = parse_list(listing.read_text(encoding="utf-8"))
+    if not released:
+        sys.exit(f"{listing} has no paths: run tools/api --record")
+    crates = {path.partition("::")[0] for path in released}
+    gone = missing(released, read_paths(folder / f"{crate}.json" for crate in crates))
+    if gone:
+        print("These public paths were released and are gone:", *gone, sep="\n  ", file=sys.stderr)
+        print("Keep each of them with `pub use` or a #[deprecated] wrapper.", file=sys.stderr)
+        return 1
+    print(f"all {len(released)} released paths of {len(crates)} crates exist")
+    return 0
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    commands = parser.add_subparsers(dest="command", required=True)
+    command = commands.add_parser("list", help="print the paths that any of these files has")
+    command.add_argument("json", type=Path, nargs="+")
+    command = commands.add_parser("check", help="fail if a path of the list is gone")
+    command.add_argument("list", type=Path)
+    command.add_argument("folder", type=Path, help="has a JSON file for each crate")
+    options = parser.parse_args()
+    if options.command == "check":
+        return check(options.list, options.folder)
+    sys.stdout.write(format_list(read_paths(options.json)))
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
