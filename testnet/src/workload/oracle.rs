@@ -16,7 +16,8 @@ use cairn_ledger::log::TreeId;
 use cairn_ledger::{canonical, entry, log};
 use cairn_proto::v1;
 
-use crate::workload::client::Ledger;
+use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
+use tonic::transport::Channel;
 
 /// Most that one call lists or proves.
 const PAGE: u32 = 1_000;
@@ -116,7 +117,11 @@ impl Oracle {
 }
 
 /// Checks everything that one node shows against the promises. The hashes of its headers.
-pub async fn check(ledger: &mut Ledger, chain: &Chain, acks: &[Ack]) -> anyhow::Result<Vec<Hash>> {
+pub async fn check(
+    ledger: &mut LedgerServiceClient<Channel>,
+    chain: &Chain,
+    acks: &[Ack],
+) -> anyhow::Result<Vec<Hash>> {
     let request = v1::GetCheckpointRequest::default();
     let answer = ledger.get_checkpoint(request).await?.into_inner();
     let newest = certified(chain, answer.checkpoint.as_ref())?;
@@ -156,7 +161,7 @@ fn certified(
 }
 
 /// All entries that a node lists, without their bodies.
-pub async fn list(ledger: &mut Ledger) -> anyhow::Result<Vec<v1::Entry>> {
+pub async fn list(ledger: &mut LedgerServiceClient<Channel>) -> anyhow::Result<Vec<v1::Entry>> {
     let mut listed = Vec::new();
     let mut page_token = String::new();
     loop {
@@ -191,7 +196,7 @@ fn leaves(listed: &[v1::Entry]) -> Vec<Hash> {
 
 /// Asks for proofs of promises and verifies them.
 async fn prove(
-    ledger: &mut Ledger,
+    ledger: &mut LedgerServiceClient<Channel>,
     chain: &Chain,
     acks: &[Ack],
     leaves: &[Hash],
@@ -215,7 +220,10 @@ async fn prove(
 
 /// The hashes of a node's headers by height: each names its parent, and each certificate certifies
 /// its own.
-pub async fn headers(ledger: &mut Ledger, chain: &Chain) -> anyhow::Result<Vec<Hash>> {
+pub async fn headers(
+    ledger: &mut LedgerServiceClient<Channel>,
+    chain: &Chain,
+) -> anyhow::Result<Vec<Hash>> {
     let request = v1::StreamBlocksRequest::default();
     let mut blocks = ledger.stream_blocks(request).await?.into_inner();
     let mut hashes = Vec::new();

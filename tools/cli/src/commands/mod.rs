@@ -17,5 +17,6 @@ pub mod member;
 pub mod pass;
 pub mod proof;
 pub mod rules;
+mod status_label;
 pub mod tlog;
 pub mod trust;

@@ -11,7 +11,7 @@ use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;
 
-use crate::commands::code::values::label;
+use crate::commands::status_label::label;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, ledger_time, timestamp};

@@ -11,7 +11,7 @@ mod mandate;
 mod order;
 mod recognise;
 mod status;
-pub mod values;
+mod values;
 
 use clap::Subcommand;
 

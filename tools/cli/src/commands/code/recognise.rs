@@ -14,8 +14,9 @@ use cairn_office::key_file;
 use cairn_proto::v1::{self, CodeStatus};
 use clap::Args;
 
-use super::values::{Colour, label, parse_text};
+use super::values::{Colour, parse_text};
 use crate::commands::lottery::facts::Facts;
+use crate::commands::status_label::label;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::{self, List};

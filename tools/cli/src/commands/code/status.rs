@@ -15,10 +15,10 @@ use clap::Args;
 use prost::Message as _;
 use serde::Serialize;
 
-use super::values::label;
 use crate::age::{OTHER_NODE, as_of};
 use crate::certificate::Certificate;
 use crate::commands::proof;
+use crate::commands::status_label::label;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, ledger_time, line, timestamp};

@@ -30,16 +30,6 @@ impl From<Colour> for CodeStatus {
     }
 }
 
-/// The name of a status.
-pub fn label(status: CodeStatus) -> &'static str {
-    match status {
-        CodeStatus::Unspecified => "",
-        CodeStatus::Green => "green",
-        CodeStatus::Yellow => "yellow",
-        CodeStatus::Red => "red",
-    }
-}
-
 /// Who may read the body of an entry. Its envelope and proofs are always public.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(super) enum BodyVisibility {

@@ -9,7 +9,7 @@ use cairn_proto::v1;
 use serde::Serialize;
 
 use crate::certificate::{node_label, role_label};
-use crate::commands::code::values::label;
+use crate::commands::status_label::label;
 use crate::output::{count, line, spoken, timestamp};
 
 /// A genesis, as it is printed.

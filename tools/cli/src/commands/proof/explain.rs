@@ -25,8 +25,8 @@ use cairn_proto::v1;
 use serde::Serialize;
 
 use crate::certificate::{Certificate, NOT_PROVEN, list, role_label};
-use crate::commands::code::values::label;
 use crate::commands::entry::EntryView;
+use crate::commands::status_label::label;
 use crate::exit::Failure;
 use crate::output::{count, entries, ledger_time, line, timestamp};
 

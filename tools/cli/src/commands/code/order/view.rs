@@ -7,7 +7,8 @@ use cairn_office::code::order::{Ordered, Rejection};
 use cairn_proto::v1::CodeStatus;
 use serde::Serialize;
 
-use crate::commands::code::values::{Colour, label};
+use crate::commands::code::values::Colour;
+use crate::commands::status_label::label;
 use crate::output::{count, line};
 
 /// Maximum number of rejected codes in a table. JSON output and the resume file contain all.

@@ -1,0 +1,12 @@
+//! How all commands name the status of a health code.
+
+use cairn_proto::v1::CodeStatus;
+
+pub fn label(status: CodeStatus) -> &'static str {
+    match status {
+        CodeStatus::Unspecified => "",
+        CodeStatus::Green => "green",
+        CodeStatus::Yellow => "yellow",
+        CodeStatus::Red => "red",
+    }
+}
