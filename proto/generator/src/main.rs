@@ -8,6 +8,8 @@
 //!
 //! The generated files are in the repository: the compilers of Protocol Buffers would be a tenth of the first build.
 //! A test fails where the files are not what this program writes.
+//!
+//! `labels` reads `labels.toml`, `http` makes the table of HTTP addresses, and `openapi` describes them.
 
 mod http;
 mod labels;

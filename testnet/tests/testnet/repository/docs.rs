@@ -86,8 +86,8 @@ fn shape(document: &str) -> Vec<String> {
 fn the_manual_for_offices_is_complete_in_chinese() {
     for name in ["desk.md", "lotteries.md", "codes.md"] {
         let (en, zh) = (
-            read(&format!("docs/{name}")),
-            read(&format!("docs/zh/{name}")),
+            read(format!("docs/{name}")),
+            read(format!("docs/zh/{name}")),
         );
         let (en, zh) = (shape(&en), shape(&zh));
         for (at, (en, zh)) in en.iter().zip(&zh).enumerate() {
@@ -456,11 +456,9 @@ fn operations_list_every_setting_metric_and_reason() {
     let metrics = read("node/src/monitoring/metrics.rs");
     let names = fields_of(&metrics, "Metrics");
     assert!(names.len() >= 10);
+    // Wherever rustfmt breaks the lines.
+    let metrics: String = metrics.split_whitespace().collect();
     let gauges = between(&metrics, "gauge(\"", "\"");
-    let gauges = gauges
-        .union(&between(&metrics, "gauge(\n            \"", "\""))
-        .copied()
-        .collect::<Vec<_>>();
     // What has labels is registered by itself; a counter's name then ends with "total".
     let labelled = between(&metrics, "registry.register(\"", "\"");
     assert_eq!(
