@@ -4,6 +4,8 @@ mod docs;
 mod features;
 mod layers;
 mod layout;
+mod visibility;
+mod writes;
 
 use std::fs;
 use std::path::{Path, PathBuf};
