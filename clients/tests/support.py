@@ -39,20 +39,22 @@ class LedgerTest(LimitedTest):
     data: Path
     nodes: list[str]
     chain_id: str
+    #: For the first start of the testnet.
+    up_flags: tuple[str, ...] = ()
 
     @classmethod
     def setUpClass(cls) -> None:
         cls.data = Path(tempfile.mkdtemp(prefix="cairn-clients-"))
         cls.addClassCleanup(shutil.rmtree, cls.data, ignore_errors=True)
         cls.addClassCleanup(cls.cluster, "down")
-        cls.cluster("up")
+        cls.cluster("up", *cls.up_flags)
         known = json.loads((cls.data / "local/cluster.json").read_text())
         cls.nodes = [node["grpc"] for node in known["nodes"]]
         cls.chain_id = known["chain_id"]
 
     @classmethod
-    def cluster(cls, command: str) -> None:
-        command_line = [str(PROGRAMS / "cairn-testnet"), "--data", str(cls.data), command]
+    def cluster(cls, *command: str) -> None:
+        command_line = [str(PROGRAMS / "cairn-testnet"), "--data", str(cls.data), *command]
         subprocess.run(command_line, check=True, capture_output=True, timeout=120)
 
     @classmethod
