@@ -187,6 +187,8 @@ class Desk(FrontEnd):
         (self.folder / "entry.draft").write_text(self.get(f"{draft_page}/file"))
         return self.folder / "entry.draft"
 
-    def record(self, kind: str, fields: dict, approvers=()) -> str:
+    def record(self, kind: str, fields: dict, approvers=(), public=None) -> str:
         typed = {f"body.{name}": ",".join(map(str, it)) if isinstance(it, list) else it for name, it in fields.items()}
+        if public is not None:
+            typed["publish" if public else "restricted"] = "yes"
         return self.submit(self.download(self.post(f"/entry/{kind}", f"/entry/{kind}", typed)), approvers)

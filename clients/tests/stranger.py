@@ -211,10 +211,11 @@ class Stranger:
         fields = MESSAGES[method.request]
         numbers = [field for field in fields if field.type in ("uint32", "uint64", "bool")]
         if {"namespace", "key"} <= {field.name for field in fields}:
-            named = [{"namespace": name, "key": key} for name, parts in namespaces() for key in self.keys(parts)]
+            # One namespace after the other, because values name keys of later ones.
+            named = ({"namespace": name, "key": key} for name, parts in namespaces() for key in self.keys(parts))
         else:
-            named = [{field.name: value} for field in fields for value in self.candidates(field)]
-        for values in [{}, *named]:
+            named = ({field.name: value} for field in fields for value in self.candidates(field))
+        for values in itertools.chain([{}], named):
             exists = self.ask(method, values)
             if method.name in self.denied:
                 return
@@ -229,6 +230,7 @@ class Stranger:
                 # One of thousands of proofs of absence, whose file has all that gRPC would send.
                 return True
             self.filled.add(values["namespace"])
+            self.learn(fields["value"])
         return self.grpc(method, values) is not None
 
     def numbers(self, field: Field) -> Iterable[int]:

@@ -181,7 +181,7 @@ class NewestEdition(Scene):
         cls.draw_and_redeem()
         cls.submit_what_is_rejected()
         cls.published = {}
-        for front_end in (cls.python, cls.javascript, cls.command):
+        for front_end in (cls.python, cls.javascript, cls.command, cls.desk):
             issue = {"region": "lakeside", "codes": new_value(), "valid_until_ms": in_days(30)}
             cls.published[front_end.record("code-issue", issue, public=True)] = bytes.fromhex(issue["codes"])
         cls.stranger, cls.found = cls.search()
