@@ -42,7 +42,10 @@ fn write_synced(
     partial: &Path,
     fill: impl FnOnce(&mut BufWriter<File>) -> Result<()>,
 ) -> Result<()> {
+    remove_leftovers(path);
     write_as(path, partial, |buffer| {
+        // Tells `remove_leftovers` that this run lives. Without locks, it removes nothing.
+        let _ = buffer.get_ref().try_lock();
         fill(buffer)?;
         buffer.flush()?;
         buffer.get_ref().sync_all()
@@ -58,13 +61,38 @@ fn write_as(
     let file = cairn_platform::private_file().open(partial)?;
     let mut buffer = BufWriter::with_capacity(BUFFER, file);
     let filled = fill(&mut buffer).and_then(|()| buffer.flush());
-    drop(buffer);
     let written = filled.and_then(|()| fs::rename(partial, path));
+    drop(buffer);
     if written.is_err() {
         // The first error is the one to report.
         let _ = fs::remove_file(partial);
     }
     written
+}
+
+/// Removes the temporary files of killed runs, which may contain personal data. A failure does not
+/// keep the new file from being written.
+fn remove_leftovers(path: &Path) {
+    let name = path.file_name().unwrap_or_default().as_encoded_bytes();
+    let is_temporary = |found: &[u8]| {
+        let rest = found.strip_prefix(name);
+        match rest.and_then(|rest| rest.strip_suffix(b".partial")) {
+            Some([]) => true,
+            Some([b'.', own @ ..]) => own.len() == 8 && own.iter().all(u8::is_ascii_hexdigit),
+            _ => false,
+        }
+    };
+    let siblings = fs::read_dir(folder_of(path))
+        .into_iter()
+        .flatten()
+        .flatten();
+    for found in siblings.filter(|found| is_temporary(found.file_name().as_encoded_bytes())) {
+        // An empty one may belong to a run that is about to lock it.
+        let has_data = found.metadata().is_ok_and(|m| m.is_file() && m.len() > 0);
+        if has_data && File::open(found.path()).is_ok_and(|file| file.try_lock().is_ok()) {
+            let _ = fs::remove_file(found.path());
+        }
+    }
 }
 
 /// The temporary name of a locked file that is being written.
@@ -119,14 +147,30 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("a");
         write(&path, |out| {
+            out.write_all(b"who")?;
+            out.flush()?;
             let interrupted = write(&path, |other| {
                 other.write_all(b"half")?;
                 Err(std::io::Error::other("interrupted"))
             });
             assert!(interrupted.is_err());
-            out.write_all(b"whole")
+            out.write_all(b"le")
         })
         .unwrap();
         assert_eq!(fs::read(&path).unwrap(), b"whole");
+    }
+
+    #[test]
+    fn what_a_killed_run_left_is_removed_and_nothing_else() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("a");
+        let left = [partial_name(&path), own_partial_name(&path)];
+        let others = ["ab.partial", "a.csv.partial"].map(|name| folder.path().join(name));
+        for file in left.iter().chain(&others) {
+            fs::write(file, "salts").unwrap();
+        }
+        write(&path, |out| out.write_all(b"whole")).unwrap();
+        assert!(!left.iter().any(|file| file.exists()));
+        assert!(others.iter().all(|file| file.exists()));
     }
 }
