@@ -2,7 +2,7 @@
 //! they are dropped, so no other program changes the file in between.
 
 use std::fs::{self, File, OpenOptions};
-use std::io::{Error, Read as _, Result, Seek as _, SeekFrom, Write as _};
+use std::io::{Error, ErrorKind, Read as _, Result, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 
 use crate::{private_file, system};
@@ -21,7 +21,7 @@ pub fn lock_folder(folder: &Path) -> Result<File> {
 #[derive(Debug)]
 pub struct Locked {
     path: PathBuf,
-    _folder: File,
+    _folder: Option<File>,
 }
 
 impl Locked {
@@ -31,9 +31,14 @@ impl Locked {
         let target = path.is_symlink().then(|| fs::canonicalize(path).ok());
         let target = target.flatten().unwrap_or_else(|| path.to_owned());
         let folder = target.parent().filter(|p| !p.as_os_str().is_empty());
+        let lock = match lock_folder(folder.unwrap_or(Path::new("."))) {
+            // There the lock is a file, and one may be allowed to change files but not to add one.
+            Err(error) if cfg!(windows) && error.kind() == ErrorKind::PermissionDenied => None,
+            lock => Some(lock?),
+        };
         Ok(Locked {
             path: path.to_owned(),
-            _folder: lock_folder(folder.unwrap_or(Path::new(".")))?,
+            _folder: lock,
         })
     }
 
@@ -107,8 +112,6 @@ impl Appender {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use std::io::ErrorKind;
-
     use super::*;
 
     fn is_locked(folder: &Path) -> bool {

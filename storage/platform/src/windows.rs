@@ -2,12 +2,15 @@
 
 use std::fs::{self, File, OpenOptions};
 use std::io::Result;
+use std::os::windows::fs::OpenOptionsExt as _;
 use std::path::Path;
 
 use super::Access;
 
 /// The file in a folder that stands for its lock.
 const LOCK: &str = ".lock";
+/// `FILE_ATTRIBUTE_HIDDEN`.
+const HIDDEN: u32 = 2;
 
 pub(crate) fn restrict(_: &mut OpenOptions) {}
 
@@ -44,5 +47,5 @@ pub(crate) fn sync_disk(folder: &Path) -> Result<()> {
 pub(crate) fn open_lock(folder: &Path) -> Result<File> {
     let mut options = File::options();
     let options = options.write(true).create(true).truncate(false);
-    options.open(folder.join(LOCK))
+    options.attributes(HIDDEN).open(folder.join(LOCK))
 }
