@@ -8,7 +8,7 @@
 //! # Source layout
 //!
 //! Each folder is a layer, and uses only the layers listed before it. The folders are private:
-//! their modules are exported here, so `data/entry/` is `cairn_ledger::entry`.
+//! their public modules are exported here, so `data/entry/` is `cairn_ledger::entry`.
 //!
 //! | folder | purpose | modules |
 //! |---|---|---|
@@ -30,7 +30,7 @@
 //! 2. After Raft has ordered it, [`apply::apply`] runs the rule that [`kinds`] lists for it, appends
 //!    it to the [`log`] and updates the [`map`].
 //! 3. Members cosign the header of its block or a later one ([`checkpoint`]).
-//! 4. [`apply::prove_entry`] (in `data/records.rs`) proves that the log contains it, and [`verify`]
+//! 4. [`apply::prove_entry`] (in `data/records/prove.rs`) proves that the log contains it, and [`verify`]
 //!    checks the receipt.
 //!
 //! A lottery's seed is made in [`lottery::seed`]. [`lottery`] has a map of its own modules.

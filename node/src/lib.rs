@@ -17,7 +17,7 @@
 //! - `monitoring`: metrics for Prometheus, and the faults that are reported to the operator.
 //! - `transparency`: checkpoints for transparency-log tools (C2SP), and their witnesses.
 //!
-//! What these stand on:
+//! Infrastructure:
 //! - `tls`: the certificates of the node and of auditors.
 //! - `log`: the log, its filters, and all other output. Text from others is escaped there.
 //! - `config`: settings, keys and genesis.

@@ -10,7 +10,7 @@
 //!   nobody knows which pages are on the medium, and a later fsync can succeed without having
 //!   written them.
 //!
-//! Formats and checksums of records belong to `log_store` and `state_store`.
+//! Formats and checksums of records belong to `raft_log` and `state_store`.
 
 use std::borrow::Cow;
 use std::path::{Path, PathBuf};

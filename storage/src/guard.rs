@@ -12,11 +12,11 @@ use bytes::Bytes;
 use cairn_ledger::hash::Hash;
 
 use crate::disk::Durability;
-use crate::log_store::{LogError, LogStore, Slot};
+use crate::raft_log::{LogError, LogStore, Slot};
 
 /// A header that was cosigned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Guarded {
+pub struct LastSigned {
     /// Its epoch.
     pub epoch: u64,
     /// Its height.
@@ -28,7 +28,7 @@ pub struct Guarded {
 /// epoch ‖ height ‖ hash.
 const GUARDED_BYTES: usize = 8 + 8 + 32;
 
-impl Guarded {
+impl LastSigned {
     fn to_bytes(self) -> [u8; GUARDED_BYTES] {
         let mut bytes = [0; GUARDED_BYTES];
         bytes[..8].copy_from_slice(&self.epoch.to_be_bytes());
@@ -50,13 +50,13 @@ impl Guarded {
 
 /// Why a header must not be cosigned.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum GuardRejected {
+pub enum GuardError {
     /// Another header was cosigned at this height. Either a member lies, or this node computed two
     /// results. Raise an alarm and keep both headers.
     #[error("at height {} this node already cosigned {}, and is asked to cosign {asked}", held.height, held.hash)]
     Conflict {
         /// The header that was cosigned.
-        held: Guarded,
+        held: LastSigned,
         /// The other header.
         asked: Hash,
     },
@@ -64,7 +64,7 @@ pub enum GuardRejected {
     #[error("this node already cosigned height {} (epoch {}), above {height} (epoch {epoch})", held.height, held.epoch)]
     Below {
         /// The header that was cosigned.
-        held: Guarded,
+        held: LastSigned,
         /// The requested epoch.
         epoch: u64,
         /// The requested height.
@@ -74,7 +74,7 @@ pub enum GuardRejected {
     #[error("{asked} at height {height} does not descend from {} at height {}", held.hash, held.height)]
     NotDescendant {
         /// The header that was cosigned.
-        held: Guarded,
+        held: LastSigned,
         /// The requested height.
         height: u64,
         /// The requested header.
@@ -89,7 +89,7 @@ pub enum GuardRejected {
 #[derive(Debug)]
 pub struct SignGuard {
     store: Arc<LogStore>,
-    held: Mutex<Option<Guarded>>,
+    held: Mutex<Option<LastSigned>>,
 }
 
 impl SignGuard {
@@ -97,12 +97,14 @@ impl SignGuard {
     pub fn open(store: Arc<LogStore>) -> Result<Self, LogError> {
         let held = match store.get_meta(Slot::SignGuard)? {
             None => None,
-            Some(bytes) => Some(
-                Guarded::from_bytes(&bytes).ok_or_else(|| LogError::Damaged {
-                    place: "the sign guard".into(),
-                    detail: "not a guard's record",
-                })?,
-            ),
+            Some(bytes) => {
+                Some(
+                    LastSigned::from_bytes(&bytes).ok_or_else(|| LogError::Damaged {
+                        place: "the sign guard".into(),
+                        detail: "not a guard's record",
+                    })?,
+                )
+            }
         };
         Ok(Self {
             store,
@@ -116,7 +118,7 @@ impl SignGuard {
     }
 
     /// The header that was permitted last.
-    pub fn held(&self) -> Option<Guarded> {
+    pub fn held(&self) -> Option<LastSigned> {
         *self.held.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -128,9 +130,9 @@ impl SignGuard {
         epoch: u64,
         height: u64,
         hash: &Hash,
-        is_descendant: impl FnOnce(&Guarded) -> bool,
-    ) -> Result<(), GuardRejected> {
-        let asked = Guarded {
+        is_descendant: impl FnOnce(&LastSigned) -> bool,
+    ) -> Result<(), GuardError> {
+        let asked = LastSigned {
             epoch,
             height,
             hash: *hash,
@@ -143,17 +145,17 @@ impl SignGuard {
             }
             if height == held.height {
                 let asked = *hash;
-                return Err(GuardRejected::Conflict { held, asked });
+                return Err(GuardError::Conflict { held, asked });
             }
             if height < held.height || epoch < held.epoch {
-                return Err(GuardRejected::Below {
+                return Err(GuardError::Below {
                     held,
                     epoch,
                     height,
                 });
             }
             if !is_descendant(&held) {
-                return Err(GuardRejected::NotDescendant {
+                return Err(GuardError::NotDescendant {
                     held,
                     height,
                     asked: *hash,

@@ -15,7 +15,7 @@
 //!   `seal`: checksums of records.
 //! - **Implementations** of both interfaces. `rocks`: RocksDB, and what it loses in a power
 //!   failure. `sim`: in memory, with injected faults.
-//! - **The database `raft/`.** `log_store`: the Raft log and the vote. `guard`: the sign guard,
+//! - **The database `raft/` of a data folder.** `raft_log`: the Raft log and the vote. `guard`: the sign guard,
 //!   which permits one cosigned header per height.
 //! - **The database `ledger/`.** `state_store`: blocks, entries and certificates are stored here.
 //!   `evidence`: proofs of equivocation. `view`: a certified state, from which reads are answered.
@@ -29,7 +29,7 @@ pub mod database_versions;
 pub mod disk;
 pub mod evidence;
 pub mod guard;
-pub mod log_store;
+pub mod raft_log;
 pub mod rocks;
 pub mod seal;
 pub mod sim;
@@ -39,8 +39,8 @@ pub mod view;
 pub use database_versions::{DatabaseVersions, SnapshotFile};
 pub use disk::{Batch, DISK_FULL, Disk, DiskError, DiskRead, Durability, Limit};
 pub use evidence::EquivocationKey;
-pub use guard::{GuardRejected, Guarded, SignGuard};
-pub use log_store::{LogError, LogStore, Slot};
+pub use guard::{GuardError, LastSigned, SignGuard};
+pub use raft_log::{LogError, LogStore, Slot};
 pub use rocks::{Memory, Purpose, RocksDatabaseVersions, RocksDisk, wait_until_closed};
 pub use sim::{SimDatabaseVersions, SimDisk};
 pub use state_store::{StateSnapshot, StateStore, StoreError};

@@ -18,7 +18,7 @@ pub(crate) struct AttemptLog(Vec<Attempt>);
 #[derive(Debug)]
 struct Attempt {
     node: String,
-    weight: Weight,
+    weight: Priority,
     text: String,
     /// Why further attempts are useless.
     permanent: Option<Cause>,
@@ -26,7 +26,7 @@ struct Attempt {
 
 /// How informative an event is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Weight {
+enum Priority {
     Silence,
     Connection,
     Answer,
@@ -39,15 +39,15 @@ impl AttemptLog {
         let fault = faults::permanent_fault(node, status);
         let reason = status.get_details_error_info().map(|info| info.reason);
         let weight = match status.code() {
-            _ if reason.is_some() => Weight::Reason,
-            Code::Cancelled | Code::DeadlineExceeded => Weight::Silence,
-            _ if std::error::Error::source(status).is_some() => Weight::Connection,
-            _ => Weight::Answer,
+            _ if reason.is_some() => Priority::Reason,
+            Code::Cancelled | Code::DeadlineExceeded => Priority::Silence,
+            _ if std::error::Error::source(status).is_some() => Priority::Connection,
+            _ => Priority::Answer,
         };
         let text = match (&fault, reason) {
             (Some(fault), _) => fault.message.clone(),
             (None, Some(reason)) => format!("{} ({reason})", status.message()),
-            (None, None) if weight == Weight::Silence => "no answer in time".to_owned(),
+            (None, None) if weight == Priority::Silence => "no answer in time".to_owned(),
             (None, None) => error_message(status),
         };
         let new = Attempt {

@@ -151,7 +151,7 @@ impl FaultyDisk {
     }
 }
 
-/// Whether this is the key of a record in the Raft log. It must fit `storage/src/log_store.rs`.
+/// Whether this is the key of a record in the Raft log. It must fit `storage/src/raft_log.rs`.
 fn is_record(key: &[u8]) -> bool {
     key.first() == Some(&b'r') && key.len() == 9
 }

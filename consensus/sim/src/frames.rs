@@ -11,7 +11,7 @@ use prost::Message as _;
 pub use crate::raft_frames::LogId;
 use crate::raft_frames::{self, Append, Copying, Kind, Sent, Vote, Voted, WireVote, written};
 
-/// Keys of the Raft database. They must be those in `storage/src/log_store.rs`.
+/// Keys of the Raft database. They must be those in `storage/src/raft_log.rs`.
 pub const VOTE: &[u8] = b"mv";
 pub const GUARD: &[u8] = b"mg";
 pub const PURGED: &[u8] = b"mp";

@@ -33,25 +33,25 @@ pub enum Lag {
 
 /// Compares heights, as time goes on.
 #[derive(Debug)]
-struct Comparison {
+struct LagDetector {
     began: Instant,
     /// Whether the others were heard at the last comparison.
     heard: bool,
-    goal: Option<Goal>,
+    goal: Option<TargetHeight>,
 }
 
 /// A height that this node has not reached.
 #[derive(Debug)]
-struct Goal {
+struct TargetHeight {
     height: u64,
     set: Instant,
     /// From when on it counts.
     due: Instant,
 }
 
-impl Comparison {
-    fn new(now: Instant) -> Comparison {
-        Comparison {
+impl LagDetector {
+    fn new(now: Instant) -> LagDetector {
+        LagDetector {
             began: now,
             heard: false,
             goal: None,
@@ -76,7 +76,7 @@ impl Comparison {
         }
         if self.goal.is_none() && newest > tip {
             let due = if late { now } else { now + GRACE_PERIOD };
-            self.goal = Some(Goal {
+            self.goal = Some(TargetHeight {
                 height: newest,
                 set: now,
                 due,
@@ -91,7 +91,7 @@ impl Comparison {
 
 /// Compares this node's newest block with those of the others until the runtime ends.
 pub(crate) async fn follow(me: u64, cosigner: Arc<Cosigner>, lag: watch::Sender<Lag>) {
-    let mut comparison = Comparison::new(Instant::now());
+    let mut comparison = LagDetector::new(Instant::now());
     loop {
         let others: Vec<u64> = others(&cosigner.epochs().borrow(), me).collect();
         let now = Instant::now();
@@ -121,7 +121,7 @@ mod tests {
     #[test]
     fn steady_writes_are_no_lag_and_missing_blocks_are() {
         let start = Instant::now();
-        let mut comparison = Comparison::new(start);
+        let mut comparison = LagDetector::new(start);
         assert_eq!(comparison.lag(start, 10, None), Lag::Unknown);
         // It was down, so the first comparison counts at once.
         let now = start + SECOND;
@@ -143,7 +143,7 @@ mod tests {
     #[test]
     fn a_node_that_stays_behind_is_late_all_the_time() {
         let start = Instant::now();
-        let mut comparison = Comparison::new(start);
+        let mut comparison = LagDetector::new(start);
         assert_eq!(comparison.lag(start, 0, Some(0)), Lag::None);
         // It applies each block seven seconds after the others.
         for second in 1..60_u32 {
@@ -157,7 +157,7 @@ mod tests {
     #[test]
     fn without_other_members_nothing_newer_is_known() {
         let start = Instant::now();
-        let mut comparison = Comparison::new(start);
+        let mut comparison = LagDetector::new(start);
         assert_eq!(comparison.lag(start + SECOND, 7, None), Lag::Unknown);
         assert_eq!(comparison.lag(start + GRACE_PERIOD, 7, None), Lag::None);
         // It was cut off and is back.

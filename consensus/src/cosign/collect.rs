@@ -81,7 +81,7 @@ impl Cosigner {
             let inner = &mut *locked(&self.inner);
             let Some(candidate) = inner.candidates.get_mut(&notice.height) else {
                 self.keep_early(inner, member, notice);
-                return self.not_a_candidate(inner, member, notice);
+                return self.on_late_cosignature(inner, member, notice);
             };
             if candidate.hash.as_bytes()[..] != notice.header_hash[..] {
                 let key = &cosignature.public_key;
@@ -118,7 +118,7 @@ impl Cosigner {
 
     /// Handles a cosignature for a height that is no longer collected. If the block is known, it
     /// must be the same.
-    fn not_a_candidate(
+    fn on_late_cosignature(
         &self,
         inner: &mut Inner,
         member: u64,

@@ -2,7 +2,7 @@
 
 use cairn_ledger::hash::Hash;
 use cairn_ledger::state::StateError;
-use cairn_storage::{GuardRejected, LogError, StoreError};
+use cairn_storage::{GuardError, LogError, StoreError};
 
 /// Why a node must stop.
 #[derive(Debug, thiserror::Error)]
@@ -49,7 +49,7 @@ pub enum CosignError {
     Log(#[from] LogError),
     /// The sign guard rejected a header, or could not record it.
     #[error("the sign guard: {0}")]
-    Guard(#[from] GuardRejected),
+    Guard(#[from] GuardError),
     /// The state could not be read or written.
     #[error(transparent)]
     State(#[from] StateError),

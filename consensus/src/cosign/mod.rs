@@ -52,7 +52,7 @@ use cairn_ledger::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::tlog::TreeHead;
 use cairn_proto::v1;
-use cairn_storage::{Guarded, SignGuard, StateSnapshot, StateStore};
+use cairn_storage::{LastSigned, SignGuard, StateSnapshot, StateStore};
 use ed25519_dalek::SigningKey;
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -357,7 +357,7 @@ impl Cosigner {
         if !above || !self.cosigns_in(epoch) {
             return Ok(false);
         }
-        let descends = |held: &Guarded| {
+        let descends = |held: &LastSigned| {
             let ours = apply::header_at(&*self.store, held.height);
             matches!(ours, Ok(Some(ours)) if checkpoint::header_hash(&ours) == held.hash)
         };

@@ -68,7 +68,7 @@ pub(crate) async fn watch(
         let campaign = async {
             let turn = expire_lease(&raft, leader, term, checks.me).await?;
             // Over slow links, both times must be at least a round trip.
-            let round_trip = links.usual_round_trip();
+            let round_trip = links.median_round_trip();
             let wait = DETECTION_MARGIN.max(round_trip) + ELECTION_STAGGER.max(round_trip) * turn;
             tokio::time::sleep(wait).await;
             // Meanwhile, the leader may be back, or another member may have started an election.

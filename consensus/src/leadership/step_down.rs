@@ -91,10 +91,10 @@ impl LeaderMonitor {
 
     /// Returns when this node cannot lead. Its disk is no reason before `cooldown_end`.
     async fn fault(&self, cooldown_end: Instant) -> LeaderFault {
-        let mut answered = Unchanged::default();
+        let mut answered = StallTimer::default();
         let mut log = DiskLag::default();
-        let mut synced = Unchanged::default();
-        let mut recorded = Unchanged::default();
+        let mut synced = StallTimer::default();
+        let mut recorded = StallTimer::default();
         loop {
             tokio::time::sleep(CHECK_INTERVAL).await;
             let (acknowledged, committed, others) = {
@@ -110,7 +110,7 @@ impl LeaderMonitor {
                 if !self.majority_answers(&others).await {
                     return LeaderFault::NoMajority;
                 }
-                answered = Unchanged::default();
+                answered = StallTimer::default();
             }
             let next = self.durable.borrow().next;
             let syncing = synced.since((committed >= Some(next)).then_some(next));
@@ -185,13 +185,13 @@ impl DiskLag {
 
 /// Measures for how long a value has not changed.
 #[derive(Debug, Default)]
-struct Unchanged<T> {
+struct StallTimer<T> {
     seen: Option<T>,
     /// Counts checks instead of time: a process that was suspended could not notice a change.
     checks: u32,
 }
 
-impl<T: PartialEq> Unchanged<T> {
+impl<T: PartialEq> StallTimer<T> {
     /// Adds a check. `None`: there is no value that should change.
     fn since(&mut self, now: Option<T>) -> Duration {
         self.checks = match now.is_some() && now == self.seen {
@@ -237,7 +237,7 @@ mod tests {
 
     #[test]
     fn only_what_should_change_and_does_not_is_counted() {
-        let mut unchanged = Unchanged::default();
+        let mut unchanged = StallTimer::default();
         for checks in 0..5 {
             assert_eq!(unchanged.since(Some(7)), CHECK_INTERVAL * checks);
         }

@@ -14,7 +14,7 @@ use crate::locked;
 
 /// The fastest of this many newest answers counts. A busy processor delays some answers, a slow
 /// link all of them.
-const ANSWERS: usize = 4;
+const RTT_WINDOW: usize = 4;
 /// A member that has not answered for this time takes no part. A shorter silence is usual: a new
 /// connection, or a busy machine.
 const SILENT_AFTER: Duration = Duration::from_secs(3);
@@ -79,10 +79,10 @@ impl Links {
 
     fn measured(&self, member: u64, link: &mut Link, took: Duration) {
         link.newest.push_back(took);
-        if link.newest.len() > ANSWERS {
+        if link.newest.len() > RTT_WINDOW {
             link.newest.pop_front();
         }
-        let full = link.newest.len() == ANSWERS;
+        let full = link.newest.len() == RTT_WINDOW;
         let slow = link.round_trip().filter(|took| *took > self.longest);
         match slow {
             Some(took) if full && !link.slow => {
@@ -121,7 +121,7 @@ impl Links {
     }
 
     /// Why `member` takes no part although there is a connection to it.
-    pub(crate) fn takes_no_part(&self, member: u64) -> Option<String> {
+    pub(crate) fn unresponsive_reason(&self, member: u64) -> Option<String> {
         if !self.is_silent(member, true) {
             return None;
         }
@@ -136,7 +136,7 @@ impl Links {
 
     /// The median round trip. It is at most what the timing settings allow, so that no member can
     /// make others wait by answering late.
-    pub(crate) fn usual_round_trip(&self) -> Duration {
+    pub(crate) fn median_round_trip(&self) -> Duration {
         let links = locked(&self.links);
         let mut all: Vec<Duration> = links.values().filter_map(Link::round_trip).collect();
         all.sort_unstable();
@@ -164,7 +164,7 @@ mod tests {
         }
         assert_eq!(links.round_trip(2), Some(20 * MS));
         assert!(!locked(&links.links)[&2].slow);
-        for _ in 0..ANSWERS {
+        for _ in 0..RTT_WINDOW {
             links.answered(2, 600 * MS);
         }
         assert!(locked(&links.links)[&2].slow);
@@ -186,7 +186,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_member_takes_no_part_if_it_is_silent_or_rejects_for_some_seconds() {
         let links = Links::new(500 * MS);
-        let reason = |member| links.takes_no_part(member);
+        let reason = |member| links.unresponsive_reason(member);
         links.silent(2, None, Some("this node has stopped".to_owned()));
         links.silent(3, Some(MS), None);
         assert_eq!((reason(2), reason(3)), (None, None), "a moment is no sign");

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::foreign::{self, Checked};
 use cairn_ledger::{apply, checkpoint};
-use cairn_storage::{Disk, Guarded, LogStore, SignGuard, StateStore};
+use cairn_storage::{Disk, LastSigned, LogStore, SignGuard, StateStore};
 
 use crate::recovery::replay::{each_entry, position_of};
 use crate::secret;
@@ -24,7 +24,7 @@ pub struct RaftReport {
     /// The index of the first and of the last record.
     pub records: Option<RangeInclusive<u64>>,
     /// The last header that the node signed.
-    pub guard: Option<Guarded>,
+    pub guard: Option<LastSigned>,
     /// The index up to which the log was purged, because the state contains those entries.
     purged: Option<u64>,
 }

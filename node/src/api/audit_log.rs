@@ -77,7 +77,7 @@ impl RestrictedAccess {
         appended.map_err(|error| {
             tracing::error!(%error, "cannot write the audit log of restricted reads");
             let message =
-                "this read cannot be put on record, so nothing is shown; the node's log says why";
+                "this read cannot be written to the audit log, so nothing is shown; the node's log says why";
             Failure::new(Code::Unavailable, reason::READ_NOT_RECORDED, message).into()
         })
     }

@@ -1,3 +1,5 @@
+//! Tests of a node's settings.
+
 use std::path::Path;
 
 use super::testing::COMPLETE;

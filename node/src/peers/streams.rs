@@ -108,7 +108,7 @@ pub fn protocol(chain_prefix: &str, lane: Lane) -> StreamProtocol {
 /// What a frame is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
-pub enum Mark {
+pub enum FrameKind {
     Request = 0,
     Answer = 1,
     Rejection = 2,
@@ -118,7 +118,7 @@ pub enum Mark {
 #[derive(Debug, PartialEq, Eq)]
 pub struct Frame {
     id: u64,
-    mark: Mark,
+    mark: FrameKind,
     payload: Bytes,
 }
 
@@ -156,9 +156,9 @@ impl Decoder for FrameDecoder {
         let mut frame = src.split_to(length).freeze();
         let id = frame.get_u64();
         let mark = match frame.get_u8() {
-            0 => Mark::Request,
-            1 => Mark::Answer,
-            2 => Mark::Rejection,
+            0 => FrameKind::Request,
+            1 => FrameKind::Answer,
+            2 => FrameKind::Rejection,
             other => return Err(malformed(format!("unknown mark {other}"))),
         };
         Ok(Some(Frame {
@@ -318,7 +318,7 @@ pub async fn exchange(
                 if !outgoing.reply.is_closed() {
                     let payload = outgoing.request.clone();
                     locked(&outstanding).push_back((id, Instant::now(), outgoing));
-                    let mark = Mark::Request;
+                    let mark = FrameKind::Request;
                     let request = Frame { id, mark, payload };
                     if let Err(e) = request.write_to(&mut requests).await {
                         return Some(e.to_string());
@@ -345,10 +345,10 @@ pub async fn exchange(
             let Some((id, _, outgoing)) = oldest else {
                 return Some("an answer to no request".to_owned());
             };
-            if id != frame.id || frame.mark == Mark::Request {
+            if id != frame.id || frame.mark == FrameKind::Request {
                 return Some(format!("answer {} where {id} was due", frame.id));
             }
-            let answer = if frame.mark == Mark::Answer {
+            let answer = if frame.mark == FrameKind::Answer {
                 Ok(frame.payload)
             } else {
                 Err(String::from_utf8_lossy(&frame.payload).into_owned())
@@ -408,7 +408,7 @@ pub async fn serve(
             frame = frames.next(), if room => {
                 let Some(frame) = frame else { return Ok(()) };
                 let Frame { id, mark, payload } = frame?;
-                if mark != Mark::Request {
+                if mark != FrameKind::Request {
                     return Err(malformed("an answer where a request was due".to_owned()));
                 }
                 on_frame();
@@ -437,14 +437,14 @@ fn answer_frame(id: u64, answer: Result<Bytes, String>, limit: usize) -> Frame {
         payload.truncate(MAX_REJECTION);
         Frame {
             id,
-            mark: Mark::Rejection,
+            mark: FrameKind::Rejection,
             payload,
         }
     };
     match answer {
         Ok(payload) if payload.len() <= limit => Frame {
             id,
-            mark: Mark::Answer,
+            mark: FrameKind::Answer,
             payload,
         },
         Ok(payload) => rejection(format!(

@@ -520,7 +520,7 @@ async fn follow_members(core: Core, peers: Arc<Peers>, data: PathBuf) {
         let members = reachable.borrow_and_update().clone();
         if !members.members.is_empty() {
             if let Err(error) = peers.update(&members).await {
-                tracing::error!(%error, "the members' peer ids are unusable: the old ones stay");
+                tracing::error!(%error, "the members' peer ids are unusable; keeping the previous ones");
             }
             // On another thread, because Raft's heartbeats must not wait for the disk.
             let data = data.clone();

@@ -103,7 +103,7 @@ impl Reloader {
                 tracing::warn!("settings were changed that apply after a restart of this node");
             }
             Some(false) => {
-                tracing::info!("all other settings are those in use again: no restart is needed");
+                tracing::info!("no changed setting needs a restart any more");
             }
             None => {}
         }

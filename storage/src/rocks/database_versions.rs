@@ -125,7 +125,7 @@ impl RocksDatabaseVersions {
             }
             let removed = remove_folder(&folder);
             if let Err(error) = &removed {
-                tracing::warn!(%error, "a state that nobody uses could not be removed yet");
+                tracing::warn!(%error, "an unused database version could not be removed yet");
             }
             removed.is_err()
         });

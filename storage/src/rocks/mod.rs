@@ -13,7 +13,7 @@
 //! lack a page in its middle. RocksDB would skip some of these gaps; `wal_gaps` makes it stop
 //! there. The databases differ in what they may lose:
 //! - [`Purpose::RaftLog`] holds promises (votes, acknowledged entries, the sign guard), so it must not lose
-//!   what was synced. `log_store` compares what is left with the tail marker, which says how far the log was
+//!   what was synced. `raft_log` compares what is left with the tail marker, which says how far the log was
 //!   synced, and rejects a database that is older. Closed write-ahead logs are also tracked in the manifest, so
 //!   that one that is missing or shorter makes opening fail.
 //! - [`Purpose::Ledger`] can be computed again from the Raft log.

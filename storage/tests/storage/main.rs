@@ -4,6 +4,6 @@
 
 mod database_versions;
 mod disk;
-mod log_store;
+mod raft_log;
 mod state_store;
 mod torn_log;

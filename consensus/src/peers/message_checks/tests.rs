@@ -1,3 +1,5 @@
+//! Tests of the checks of other members' messages.
+
 use openraft::type_config::alias::CommittedLeaderIdOf;
 
 use super::*;

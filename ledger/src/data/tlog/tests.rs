@@ -1,3 +1,5 @@
+//! Tests of the log in the formats of C2SP.
+
 #![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeMap;

@@ -1,3 +1,5 @@
+//! Tests of the canonical encoding.
+
 #![allow(clippy::unwrap_used)]
 
 use cairn_proto::v1;

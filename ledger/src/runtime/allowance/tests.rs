@@ -1,3 +1,5 @@
+//! Tests of authors' quotas.
+
 #![allow(clippy::unwrap_used)]
 
 use cairn_proto::v1::{self, EntryKind, RejectReason};

@@ -244,7 +244,7 @@ impl ConnectionSlots {
             .last_wait_timeout
             .is_some_and(|at| at.elapsed() < FREE_SLOT_BACKOFF);
         let at_limit = !proxy && open.is_at_limit(&address);
-        let next = longest_unused(open.connections.values().flatten());
+        let next = least_recently_used(open.connections.values().flatten());
         !backing_off && !at_limit && next.is_some_and(|next| next.is_used())
     }
 
@@ -262,10 +262,10 @@ impl ConnectionSlots {
         let at_limit = !proxy && open.is_at_limit(&address);
         let neighbours = open.connections.get(&address);
         let evicted = if at_limit {
-            let evicted = longest_unused(neighbours.into_iter().flatten());
+            let evicted = least_recently_used(neighbours.into_iter().flatten());
             Some(evicted.filter(|evicted| !evicted.is_used())?)
         } else if self.taken.get() >= MAX_CONNECTIONS {
-            longest_unused(open.connections.values().flatten())
+            least_recently_used(open.connections.values().flatten())
         } else {
             None
         };
@@ -305,7 +305,7 @@ impl ConnectionSlots {
     }
 }
 
-fn longest_unused<'a>(all: impl Iterator<Item = &'a Connection>) -> Option<Connection> {
+fn least_recently_used<'a>(all: impl Iterator<Item = &'a Connection>) -> Option<Connection> {
     all.min_by_key(|connection| connection.last_used()).cloned()
 }
 

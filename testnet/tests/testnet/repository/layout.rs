@@ -42,7 +42,7 @@ fn each_crate_has_a_map_of_its_modules() {
     assert!(missing.is_empty(), "not in their crate's map: {missing:#?}");
 }
 
-/// Each program is linked apart, and compiles the helpers that it shares again.
+/// Each program is linked separately, and compiles the helpers that it shares again.
 #[test]
 fn a_crate_has_at_most_one_program_of_integration_tests() {
     for krate in crates() {

@@ -1,3 +1,5 @@
+//! Tests of consecutive rounds and the order of choice.
+
 #![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeSet;

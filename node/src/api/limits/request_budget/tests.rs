@@ -1,3 +1,5 @@
+//! Tests of the memory budget for requests.
+
 use std::collections::VecDeque;
 use std::future::poll_fn;
 

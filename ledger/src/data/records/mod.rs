@@ -1,5 +1,9 @@
-//! The records that blocks write into the state, and functions to read them: tip, blocks, entries,
-//! outcomes, and the inclusion proofs of entries.
+//! The records that blocks write into the state, and functions to read them: tip, blocks, entries
+//! and outcomes. `prove` makes the inclusion proofs of entries.
+
+mod prove;
+
+pub use prove::{prove_entries, prove_entry};
 
 use std::ops::Range;
 
@@ -9,7 +13,6 @@ use prost::{DecodeError, Message};
 
 use crate::crypto::hash::Hash;
 use crate::data::chain::Chain;
-use crate::data::log::{self, LogError, TileCache};
 use crate::data::state::{Overlay, StateError, StateRead};
 use crate::data::{checkpoint, entry, keyspace};
 use crate::encoding::canonical;
@@ -244,42 +247,6 @@ fn leaf_records(
     records
         .map(|(index, record)| record.map(|r| LeafRecord::read(*index, &r)).transpose())
         .collect()
-}
-
-/// Proves that the entries of these leaves are in the log of the first `size` leaves. `kept` is the
-/// cache of the log's tiles.
-pub fn prove_entries(
-    state: &dyn StateRead,
-    kept: &TileCache,
-    leaf_indexes: &[u64],
-    size: u64,
-) -> Result<Vec<v1::InclusionProof>, LogError> {
-    let paths = log::inclusion_paths(state, kept, leaf_indexes, size)?;
-    let records = leaf_records(state, leaf_indexes)?;
-    let prove = |((index, path), record): ((&u64, Vec<Bytes>), Option<LeafRecord>)| {
-        let record = record.ok_or_else(|| corrupt(&format!("leaf {index}"), "missing"))?;
-        Ok(v1::InclusionProof {
-            leaf_index: *index,
-            path,
-            parent_hash: record.parent_hash.to_bytes(),
-        })
-    };
-    leaf_indexes
-        .iter()
-        .zip(paths)
-        .zip(records)
-        .map(prove)
-        .collect()
-}
-
-/// Like [`prove_entries`] for one leaf, without a cache.
-pub fn prove_entry(
-    state: &dyn StateRead,
-    leaf_index: u64,
-    size: u64,
-) -> Result<v1::InclusionProof, LogError> {
-    let mut proofs = prove_entries(state, &TileCache::default(), &[leaf_index], size)?;
-    Ok(proofs.swap_remove(0))
 }
 
 /// The data of these consecutive leaves, which must exist.

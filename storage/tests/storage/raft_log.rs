@@ -9,7 +9,7 @@ use bytes::Bytes;
 use cairn_ledger::hash::{Hash, plain};
 use cairn_storage::seal::Unsealed;
 use cairn_storage::{
-    Disk, DiskError, Durability, GuardRejected, LogError, LogStore, Memory, Purpose, RocksDisk,
+    Disk, DiskError, Durability, GuardError, LogError, LogStore, Memory, Purpose, RocksDisk,
     SignGuard, SimDisk, Slot,
 };
 use proptest::collection::vec;
@@ -428,7 +428,7 @@ proptest! {
                     prop_assert!(height >= highest);
                     highest = height;
                 }
-                Err(GuardRejected::Log(_)) => {
+                Err(GuardError::Log(_)) => {
                     // The node stops; whoever starts it finds any part of what was written.
                     disk = disk.crash(|unsynced| unsynced * u64::from(n % 2));
                     guard = guard_on(&disk);
@@ -453,14 +453,14 @@ fn the_guard_tells_why_it_rejects() {
     let held = guard.held().unwrap();
     assert_eq!(
         rejected(1, 5, 2, true),
-        GuardRejected::Conflict {
+        GuardError::Conflict {
             held,
             asked: hash(2)
         }
     );
     assert_eq!(
         rejected(1, 4, 2, true),
-        GuardRejected::Below {
+        GuardError::Below {
             held,
             epoch: 1,
             height: 4
@@ -468,7 +468,7 @@ fn the_guard_tells_why_it_rejects() {
     );
     assert_eq!(
         rejected(0, 6, 2, true),
-        GuardRejected::Below {
+        GuardError::Below {
             held,
             epoch: 0,
             height: 6
@@ -476,7 +476,7 @@ fn the_guard_tells_why_it_rejects() {
     );
     assert_eq!(
         rejected(1, 6, 2, false),
-        GuardRejected::NotDescendant {
+        GuardError::NotDescendant {
             held,
             height: 6,
             asked: hash(2)
