@@ -4,7 +4,7 @@
 
 mod database_versions;
 mod disk;
-mod log_store;
 mod lost_flush;
+mod raft_log;
 mod state_store;
 mod torn_log;
