@@ -39,9 +39,9 @@ def new_value() -> str:
     return os.urandom(32).hex()
 
 
-def new_identity() -> str:
+def new_identity(number: int) -> str:
     """A valid number of a resident's ID card."""
-    digits = f"{110101 + os.urandom(1)[0] % 2}19{50 + os.urandom(1)[0] % 50}0307{100 + os.urandom(1)[0]}"
+    digits = f"{110101 + number}19{50 + os.urandom(1)[0] % 50}0307{100 + os.urandom(1)[0]}"
     return digits + "10X98765432"[sum(int(digit) * 2 ** (17 - at) for at, digit in enumerate(digits)) % 11]
 
 
@@ -90,7 +90,7 @@ class Scene(LedgerTest):
 
     @classmethod
     def people(cls) -> Path:
-        identities = sorted({new_identity() for _ in range(3)})
+        identities = [new_identity(number) for number in range(3)]
         cls.secrets.update(dict.fromkeys(map(str.encode, identities), "identity"))
         return cls.file("\n".join(["id_card", *identities, ""]), "csv")
 
@@ -248,9 +248,15 @@ class NewestEdition(Scene):
         command(f"lottery contribute {lottery} --seed-key @seed-{number} --author-key @author-{number}")
         command(f"lottery publish {lottery} --institute-key @author-{number}")
         command(f"lottery certify {lottery} --notary-key @author-1 --document", cls.file(new_value()))
-        command(f"lottery receipt {lottery} --receipts receipts.csv --serial 0 --out receipt.json")
-        shown = command(f"lottery present receipt.json --shop {command.key('shop').public_key}")
-        command(f"lottery redeem {lottery} --shop-key @shop --code", shown["code"])
+        cls.lottery = lottery
+        cls.redeem(0)
+
+    @classmethod
+    def redeem(cls, serial: int, *flags: str) -> str:
+        command = cls.command
+        command(f"lottery receipt {cls.lottery} --receipts receipts.csv --serial {serial} --out {serial}.json")
+        shown = command(f"lottery present {serial}.json --shop {command.key('shop').public_key}")
+        return command(f"lottery redeem {cls.lottery} --shop-key @shop --code", shown["code"], *flags)["entry_id"]
 
     @classmethod
     def submit_what_is_rejected(cls) -> None:
@@ -319,6 +325,9 @@ class NewestEdition(Scene):
     def test_the_command_restricts_a_public_kind_if_asked(self) -> None:
         entry = self.command.record("evidence", {"hash": new_value()}, public=False)
         self.assertEqual(self.ledger.receipt(entry)["envelope"]["visibility"], "restricted")
+
+    def test_the_command_publishes_a_redemption_if_asked(self) -> None:
+        self.assertIn("holder_key", self.ledger.receipt(self.redeem(1, "--public"))["body"])
 
 
 class Edition4(Scene):

@@ -5,11 +5,13 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
+use cairn_ledger::kinds::chosen_visibility;
 use cairn_ledger::lottery::redemption_code::RedemptionCode;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_office::key_file;
 use cairn_office::lottery::redeem::{Redeemed, Till, open_till, redeem};
 use cairn_office::scanner::{self, Scans, redemption_code};
+use cairn_proto::v1::EntryKind;
 use clap::{ArgGroup, Args};
 use serde::Serialize;
 
@@ -35,6 +37,9 @@ pub struct Redeem {
     /// the command
     #[arg(long, value_name = "FILE", group = "shown")]
     scan: Option<PathBuf>,
+    /// Show the winner's holder key and signature to everybody, not only to auditors and operators
+    #[arg(long)]
+    public: bool,
 }
 
 /// Redeems one code, or all from a scanner.
@@ -42,6 +47,8 @@ pub async fn run(global: &Global, args: Redeem) -> Result<(), Failure> {
     let shop = key_file::signing_key(&args.shop_key)?;
     let session = session::connect(&global.settings()?).await?;
     let till = open_till(session, &args.id, shop).await?;
+    let visibility = chosen_visibility(EntryKind::Redemption, args.public.then_some(true));
+    let till = till.with_visibility(visibility);
     match (&args.code, &args.scan) {
         (Some(code), _) => {
             let done = redeem(&till, &redemption_code(code)).await?;

@@ -8,14 +8,14 @@ use cairn_client::authors;
 use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::session::{Patience, Session, rejected};
-use cairn_client::submit::sign_new;
+use cairn_client::submit::sign_entry;
 use cairn_client::system;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::check::Checked;
 use cairn_ledger::lottery::redemption_code::RedemptionCode;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_ledger::lottery::{PLACE_NAMESPACE, place_key};
-use cairn_ledger::{canonical, verify};
+use cairn_ledger::{canonical, kinds, verify};
 use cairn_proto::v1::{self, EntryKind, PlaceStatus, Role, WaitFor};
 use ed25519_dalek::SigningKey;
 
@@ -33,6 +33,7 @@ pub struct Till {
     session: Session,
     shop: SigningKey,
     counter: Counter,
+    visibility: v1::Visibility,
 }
 
 /// A certified redemption: the goods can be handed over.
@@ -74,6 +75,7 @@ pub async fn open_till(
         session,
         shop,
         counter,
+        visibility: kinds::default_visibility(EntryKind::Redemption),
     })
 }
 
@@ -99,6 +101,11 @@ pub async fn redeem(till: &Till, code: &str) -> Result<Redeemed, Failure> {
 }
 
 impl Till {
+    /// The same till, whose redemptions have a visibility that the user chose.
+    pub fn with_visibility(self, visibility: v1::Visibility) -> Till {
+        Till { visibility, ..self }
+    }
+
     async fn verify(
         &self,
         text: &str,
@@ -122,9 +129,10 @@ impl Till {
     /// A prize is redeemed only once, so a repeated redemption needs no check for an earlier one.
     async fn submit(&self, redemption: v1::Redemption) -> Result<v1::EntryStatus, Failure> {
         let session = &self.session;
-        let entry = sign_new(
+        let entry = sign_entry(
             &session.chain,
             EntryKind::Redemption,
+            self.visibility,
             canonical::encode(&redemption),
             &self.shop,
             &[],
