@@ -64,11 +64,21 @@ fn read(path: &Path, key: &Path) -> Result<Zeroizing<String>, Failure> {
     Ok(Zeroizing::new(line_for(&text, key).to_owned()))
 }
 
-/// The passphrase of a key among the lines of a file. They name it by its path, or by the end of that.
+/// The passphrase of a key among the lines of a file. They name it by any path to its file, or by the end
+/// of its path. `KEYFILE = PASSPHRASE` counts, too.
 fn line_for<'a>(text: &'a str, key: &Path) -> &'a str {
-    let named = text.lines().filter_map(|line| line.split_once('='));
-    let own = named.filter(|(name, _)| !name.is_empty() && key.ends_with(name));
-    match own.max_by_key(|(name, _)| name.len()) {
+    let file = key.canonicalize().ok();
+    let is_same_file = |name: &str| file.is_some() && Path::new(name).canonicalize().ok() == file;
+    let named = text.lines().filter_map(|line| {
+        let (name, passphrase) = line.split_once('=')?;
+        Some(match name.ends_with(' ') {
+            true => (name.trim(), passphrase.trim_start()),
+            false => (name.trim(), passphrase),
+        })
+    });
+    let own =
+        named.filter(|(name, _)| !name.is_empty() && (key.ends_with(name) || is_same_file(name)));
+    match own.max_by_key(|(name, _)| (is_same_file(name), name.len())) {
         Some((_, passphrase)) => passphrase,
         None => text.lines().next().unwrap_or_default(),
     }
@@ -101,5 +111,11 @@ mod tests {
             assert_eq!(line_for(text, Path::new(key)), expected, "{key}");
         }
         assert_eq!(line_for("", Path::new("tag.key")), "");
+        // A file that exists in the tests' working directory.
+        let absolute = concat!(env!("CARGO_MANIFEST_DIR"), "/Cargo.toml=33");
+        for line in ["./Cargo.toml=33", " Cargo.toml = 33", absolute] {
+            let text = format!("first\n{line}\n");
+            assert_eq!(line_for(&text, Path::new("Cargo.toml")), "33", "{line}");
+        }
     }
 }
