@@ -59,7 +59,8 @@ impl Desk {
             host: String::new(),
             secret: String::new(),
         };
-        let printed = BufReader::new(desk.program.stdout.take().unwrap());
+        // The pipe stays open: the program ends if it cannot print.
+        let printed = BufReader::new(desk.program.stdout.as_mut().unwrap());
         let page = fs::read_to_string(printed.lines().next().unwrap().unwrap()).unwrap();
         let part = |start: &str, end: char| {
             let rest = page.split_once(start).unwrap().1;
