@@ -300,7 +300,7 @@ impl Core {
             cosigned_height: shared.cosigner.seen(raft_id),
             clock_ahead_ms: clock_ahead_ms.get(&raft_id).map(|ms| ms.saturating_neg()),
             round_trip: shared.links.round_trip(raft_id),
-            unresponsive_reason: shared.links.unresponsive_reason(raft_id),
+            takes_no_part: shared.links.takes_no_part(raft_id),
         });
         let quorum = *shared.quorum.borrow();
         let lost = quorum.is_some_and(|quorum| quorum.is_lost());

@@ -21,7 +21,7 @@ pub struct PeerView {
     /// The round trip to it, if it ever answered.
     pub round_trip: Option<Duration>,
     /// Why it takes no part although there is a connection to it.
-    pub unresponsive_reason: Option<String>,
+    pub takes_no_part: Option<String>,
 }
 
 /// A node's status.

@@ -121,7 +121,7 @@ impl Links {
     }
 
     /// Why `member` takes no part although there is a connection to it.
-    pub(crate) fn unresponsive_reason(&self, member: u64) -> Option<String> {
+    pub(crate) fn takes_no_part(&self, member: u64) -> Option<String> {
         if !self.is_silent(member, true) {
             return None;
         }
@@ -186,7 +186,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_member_takes_no_part_if_it_is_silent_or_rejects_for_some_seconds() {
         let links = Links::new(500 * MS);
-        let reason = |member| links.unresponsive_reason(member);
+        let reason = |member| links.takes_no_part(member);
         links.silent(2, None, Some("this node has stopped".to_owned()));
         links.silent(3, Some(MS), None);
         assert_eq!((reason(2), reason(3)), (None, None), "a moment is no sign");

@@ -131,11 +131,7 @@ fn table(peers: &[v1::PeerStatus]) -> Vec<String> {
 }
 
 fn connection(peer: &v1::PeerStatus) -> String {
-    match (
-        peer.connected,
-        &peer.trouble[..],
-        &peer.unresponsive_reason[..],
-    ) {
+    match (peer.connected, &peer.trouble[..], &peer.takes_no_part[..]) {
         (true, _, out) if !out.is_empty() => format!("connected, but takes no part: {out}"),
         (true, "", _) => "connected".to_owned(),
         (true, trouble, _) => format!("connected; a moment ago: {trouble}"),
@@ -181,11 +177,11 @@ mod tests {
 
     #[test]
     fn a_member_that_is_away_says_why() {
-        let peer = |connected, trouble: &str, unresponsive_reason: &str| v1::PeerStatus {
+        let peer = |connected, trouble: &str, takes_no_part: &str| v1::PeerStatus {
             raft_id: 2,
             connected,
             trouble: trouble.to_owned(),
-            unresponsive_reason: unresponsive_reason.to_owned(),
+            takes_no_part: takes_no_part.to_owned(),
             clock_ahead_ms: Some(1_250),
             ..v1::PeerStatus::default()
         };

@@ -51,11 +51,7 @@ pub fn of_peer(peer: &v1::PeerStatus, status: &v1::GetNodeStatusResponse) -> Opt
 
 /// Why a member is not connected, or takes no part.
 fn absent_peer(peer: &v1::PeerStatus) -> Option<Fault> {
-    let (zh, reason) = match (
-        peer.connected,
-        &peer.trouble[..],
-        &peer.unresponsive_reason[..],
-    ) {
+    let (zh, reason) = match (peer.connected, &peer.trouble[..], &peer.takes_no_part[..]) {
         (true, _, "") => return None,
         (true, _, out) => ("连得上，但没有参与", out),
         (false, "", _) => ("还没有连上", "it has not been heard yet"),

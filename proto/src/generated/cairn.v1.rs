@@ -1883,7 +1883,7 @@ pub struct PeerStatus {
     /// Why it takes no part in the ledger although there is a connection to its node, in words. Empty: it takes part, as
     /// far as this node knows.
     #[prost(string, tag = "9")]
-    pub unresponsive_reason: ::prost::alloc::string::String,
+    pub takes_no_part: ::prost::alloc::string::String,
 }
 /// Something that is wrong, and what to do.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

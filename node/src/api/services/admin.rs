@@ -58,7 +58,7 @@ impl AdminService for AdminApi {
                 trouble: link.problem,
                 clock_ahead_ms: peer.clock_ahead_ms,
                 round_trip_ms: peer.round_trip.map(|took| ms(Some(took))),
-                unresponsive_reason: peer.unresponsive_reason.clone().unwrap_or_default(),
+                takes_no_part: peer.takes_no_part.clone().unwrap_or_default(),
             }
         });
         let members = |part: fn(&Quorum) -> usize| {

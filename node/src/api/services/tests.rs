@@ -178,7 +178,7 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("PeerStatus.institution", Bytes(200)),
     ("PeerStatus.address", Bytes(300)),
     ("PeerStatus.trouble", Bytes(1_000)),
-    ("PeerStatus.unresponsive_reason", Bytes(1_000)),
+    ("PeerStatus.takes_no_part", Bytes(1_000)),
     ("SetLogLevelsResponse.before", Bytes(MAX_REQUEST)),
 ];
 

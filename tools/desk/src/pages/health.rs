@@ -84,7 +84,7 @@ fn table(msg: Messages, status: &GetNodeStatusResponse) -> Markup {
                 tbody { @for peer in &status.peers { tr {
                     td { (untrusted(&peer.institution)) }
                     td { (untrusted(&peer.address)) }
-                    td { @if peer.connected && peer.unresponsive_reason.is_empty() { "✓" } @else { (msg.interrupted_link()) } }
+                    td { @if peer.connected && peer.takes_no_part.is_empty() { "✓" } @else { (msg.interrupted_link()) } }
                     td { @match peer.clock_ahead_ms { Some(ms) => { (msg.seconds_ahead(format!("{:+.1}", ms as f64 / 1e3))) }, None => "?" } }
                     td { (count(peer.cosigned_height)) }
                 } } }
