@@ -13,6 +13,7 @@
 //!   result as a table and as JSON. `cli` lists the subjects.
 //! - Input: `global` has the flags of every command, and `profile` reads defaults for flags from a file.
 //!   `drafts` and `list` are flags that several commands share. `passphrase` asks for passphrases.
+//!   `overwrite` refuses an `--out` that names an input.
 //! - Output: only `output` writes to the terminal, and it shows text from others safely. `progress` draws
 //!   bars, `certificate` formats certificates, and `age` warns of old answers.
 //! - Failures: `exit` has the exit codes, and the advice for each cause.
@@ -26,6 +27,7 @@ mod exit;
 mod global;
 mod list;
 mod output;
+mod overwrite;
 mod passphrase;
 mod profile;
 mod progress;
@@ -48,7 +50,8 @@ fn main() -> ExitCode {
         let kind = clap::error::ErrorKind::ValueValidation;
         command.error(kind, error).exit()
     });
-    let cli = Cli::from_arg_matches(&command.get_matches_from(args));
+    let matches = command.get_matches_from(args);
+    let cli = Cli::from_arg_matches(&matches);
     let Cli {
         mut global,
         subject,
@@ -63,6 +66,7 @@ fn main() -> ExitCode {
         .enable_all()
         .build()
         .map_err(|error| Failure::Failed(format!("cannot start: {error}")));
+    let runtime = overwrite::check(&matches).and(runtime);
     match runtime.and_then(|runtime| runtime.block_on(subject.run(&global))) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {

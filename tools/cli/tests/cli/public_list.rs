@@ -52,6 +52,7 @@ fn the_command_warns_of_whole_numbers_and_masks_what_it_is_told_to() {
     let (line, notes) = written(&["--omit", "id"]);
     assert_eq!(line, "0,张小0,320502199001015490,13812345670,street 0");
     for warning in [
+        "full names; to publish it, add --omit \"姓名\"",
         "identity documents; to publish it, add --omit \"card\"",
         "telephone numbers; to publish it, add --omit \"contact\"",
     ] {
@@ -60,6 +61,31 @@ fn the_command_warns_of_whole_numbers_and_masks_what_it_is_told_to() {
     let (line, notes) = written(&["--columns", "姓名,card,contact", "--mask-personal"]);
     assert_eq!(line, FIRST_LINE);
     assert!(!notes.contains("warning"), "{notes}");
+}
+
+#[test]
+fn a_result_never_overwrites_the_list_or_the_receipts() {
+    let office = Office::of(&frozen());
+    let (list, receipts) = (
+        office.write("list.csv", list()),
+        office.path("receipts.csv"),
+    );
+    let read = [
+        "--csv",
+        &list,
+        "--identity-column",
+        "id",
+        "--receipts",
+        &receipts,
+    ];
+    for command in ["roster", "winners"] {
+        for out in [list.clone(), office.path("./receipts.csv")] {
+            let before = fs::read(&out).unwrap();
+            let error = office.fails(command, &[&read[..], &["--out", &out]].concat(), 2);
+            assert!(error.contains("--out would overwrite"), "{error}");
+            assert_eq!(fs::read(&out).unwrap(), before);
+        }
+    }
 }
 
 #[test]

@@ -166,7 +166,7 @@ lottery correct), and the seed cannot begin.")]
     #[command(after_help = "\
 Example:
   cairn lottery roster ID --csv applicants.csv --identity-column id --tier-column tier \\
-    --receipts receipts.csv --omit id,phone --out list.csv
+    --receipts receipts.csv --columns tier --mask name,id --out list.csv
 
 The ledger has no names. This command finds everybody's number on this machine, and sends no names. The
 file has all who take part, in the order of their numbers. If a line says another tier than the ledger, or

@@ -107,7 +107,7 @@ pub async fn run(global: &Global, args: Roster) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Warns of columns with whole numbers of documents or telephones.
+/// Warns of columns with full names, or whole numbers of documents or telephones.
 fn warn(public: &PublicList) {
     let identities = public.summary().identities.as_ref();
     for column in public.columns().iter().filter(|column| !column.is_masked) {
@@ -116,7 +116,8 @@ fn warn(public: &PublicList) {
             _ if identities == Some(name) => "the identities of all applicants",
             Some(Personal::Documents) => "what looks like numbers of identity documents",
             Some(Personal::Telephones) => "what looks like telephone numbers",
-            Some(Personal::Names) | None => continue,
+            Some(Personal::Names) => "what looks like full names",
+            None => continue,
         };
         output::note(format_args!(
             "warning: the file contains {what}; to publish it, add --omit \"{name}\" or --mask \"{name}\""
