@@ -12,7 +12,7 @@ from cairn_crypto import domain_parts
 from cairn_ledger import Certified
 from cairn_lottery import Standing, check_applicant, check_receipt, find_ticket, spellings, u32, u64
 from cairn_messages import InvalidProof, Message, decode, open_file, walk
-from test_support import Map, changed, encode, proof_in_tree, unwrap, vectors
+from test_support import Map, build, changed, proof_in_tree, unwrap, vectors
 
 LOTTERY_ID, CHAIN_ID, SALT, HOLDER_KEY = (bytes([n]) * 32 for n in (6, 5, 1, 2))
 FROZEN, BEGAN, DRAWN, DAY = 1_800_000_000_000, 1_800_259_200_000, 1_800_260_000_000, 86_400_000
@@ -35,47 +35,57 @@ class Housing:
 
     def __init__(
         self,
-        state: dict[int, Any] | None = None,
-        rules: dict[int, Any] | None = None,
-        places: dict[int, dict[int, Any]] | None = None,
-        results: dict[int, dict[int, Any]] | None = None,
+        state: dict[str, Any] | None = None,
+        rules: dict[str, Any] | None = None,
+        places: dict[int, dict[str, Any]] | None = None,
+        results: dict[int, dict[str, Any]] | None = None,
     ) -> None:
         self.draw = vectors("lottery.json")["rounds"]
         self.rows = [row(serial, r["tier"], r["weight"]) for serial, r in enumerate(self.draw["rows"])]
         tiers = [
-            encode({1: name, 2: tier["quota"], 3: 0 if tier["then"] else 2, 4: tier["then"]})
+            build("Tier", name=name, waiting_list=0 if tier["then"] else 2, quota=tier["quota"], then=tier["then"])
             for name, tier in zip(("no home", "all"), self.draw["tiers"])
         ]
-        terms = {1: "Homes", 2: tiers, 3: 10, 8: 60_000, 12: 2, 13: "text: family", 22: 1, 26: 1, **(rules or {})}
-        correction = encode({1: 4, 2: FROZEN - DAY, 3: FROZEN - 2 * DAY, 4: 9, 5: len(self.draw["removed"]), 6: SALT})
-        drawn = [encode({**self.result(tier), **(results or {}).get(tier, {})}) for tier in range(3)]
-        fields = {
-            1: 7, 2: 1, 4: len(self.rows), 5: proof_in_tree(self.rows, 0)[0], 7: bytes([0, 9]), 8: BEGAN + 60_000,
-            12: bytes.fromhex(self.draw["seed"]), 13: drawn, 14: SALT, 15: encode(terms), 19: DRAWN, 20: DRAWN + DAY,
-            25: 4, 26: FROZEN, 28: [correction], 29: [2, 0], **(state or {}),
+        terms = {
+            "title": "Homes", "tiers": tiers, "rows_per_batch": 10, "contribution_window_ms": 60_000,
+            "max_attempts": 2, "identity_rule": "text: family", "order_of_choice": 1, "first_number": 1,
+            **(rules or {}),
         }  # fmt: skip
-        self.is_corrected = fields[28] != []
-        removed = {serial: encode({1: 4, 2: FROZEN - DAY}) for serial in self.draw["removed"]}
+        correction = build(
+            "RosterCorrected", leaf_index=4, at_ms=FROZEN - DAY, frozen_at_ms=FROZEN - 2 * DAY, rows=9,
+            removed=len(self.draw["removed"]), document_hash=SALT,
+        )  # fmt: skip
+        drawn = [build("TierResult", **{**self.result(tier), **(results or {}).get(tier, {})}) for tier in range(3)]
+        fields = {
+            "stage": 7, "attempt": 1, "rows": len(self.rows), "roster_root": proof_in_tree(self.rows, 0)[0],
+            "dice": bytes([0, 9]), "contributions_close_ms": BEGAN + 60_000, "seed": bytes.fromhex(self.draw["seed"]),
+            "results": drawn, "document_hash": SALT, "rules": build("LotteryOpen", **terms), "completed_at_ms": DRAWN,
+            "certified_at_ms": DRAWN + DAY, "rules_version": 4, "frozen_at_ms": FROZEN, "corrections": [correction],
+            "callers": [2, 0], **(state or {}),
+        }  # fmt: skip
+        self.is_corrected = fields["corrections"] != []
+        removed = build("RemovedRow", leaf_index=4, at_ms=FROZEN - DAY)
         self.map = Map(
             {
-                ("lottery in brief", LOTTERY_ID): encode(fields),
+                ("lottery in brief", LOTTERY_ID): build("LotteryState", **fields),
                 ("another", b""): b"value",
-                **{("removed row", LOTTERY_ID + u64(serial)): value for serial, value in removed.items()},
+                **{("removed row", LOTTERY_ID + u64(serial)): removed for serial in self.draw["removed"]},
                 **{
-                    ("place", LOTTERY_ID + u32(1) + u64(serial)): encode(place)
+                    ("place", LOTTERY_ID + u32(1) + u64(serial)): build("PlaceState", **place)
                     for serial, place in (places or {}).items()
                 },
             }
         )
 
-    def result(self, tier: int) -> dict[int, Any]:
+    def result(self, tier: int) -> dict[str, Any]:
         """The TierResult, whose cut-off is the last winner's."""
         serials, winners = self.draw["rankings"][tier], self.draw["winners"][tier]
         last = serials[winners - 1]
         weight = 1 if tier == 2 else self.draw["rows"][last]["weight"]
         ticket = find_ticket(bytes.fromhex(self.draw["seed"]), tier, last, weight)
         root, _ = proof_in_tree([u64(serial) for serial in serials], 0)
-        return {1: len(serials), 2: root, 3: ticket, 4: last, 5: 1, 6: winners}
+        cut_off = {"cutoff_ticket": ticket, "cutoff_serial": last}
+        return {"entrants": len(serials), "ranking_root": root, "batches_published": 1, "winners": winners, **cut_off}
 
     def rank(self, tier: int, serial: int) -> tuple[int, Message | None]:
         serials = self.draw["rankings"][tier]
@@ -137,7 +147,7 @@ class WayTest(unittest.TestCase):
         self.assertEqual([verdicts[serial] for serial in second], ["won"] * 3 + ["waiting"] * 2 + ["not won"] * 2)
 
     def test_changed_parts_are_rejected(self) -> None:
-        housing = Housing(places={6: {1: HELD["renounced"]}})
+        housing = Housing(places={6: {"status": HELD["renounced"]}})
         winner, waiting, removed = 8, 1, 4
         other = housing.prove(9)
         other_place = housing.map.prove("place", LOTTERY_ID + u32(1) + u64(6))
@@ -178,10 +188,11 @@ class WayTest(unittest.TestCase):
         seed = bytes.fromhex(vectors("lottery.json")["rounds"]["seed"])
         last_winner, first_loser = 9, 8
         self.assertEqual(Housing().check(first_loser).verdict, "won")
-        earlier = {1: {3: find_ticket(seed, 1, last_winner, 2), 4: last_winner}}
+        earlier = {1: {"cutoff_ticket": find_ticket(seed, 1, last_winner, 2), "cutoff_serial": last_winner}}
         with self.assertRaisesRegex(InvalidProof, "section 14.9: ticket and rank"):
             Housing(results=earlier).check(first_loser)
-        for rules, reason in (({2: [encode({1: "a", 2: 2, 4: 1})] * 2}, "leads back"), ({2: []}, "no result")):
+        loop = build("Tier", name="a", quota=2, then=1)
+        for rules, reason in (({"tiers": [loop] * 2}, "leads back"), ({"tiers": []}, "no result")):
             with self.subTest(reason=reason), self.assertRaisesRegex(InvalidProof, f"14.8: .*{reason}"):
                 Housing(rules=rules).check(2)
 
@@ -204,8 +215,8 @@ class WayTest(unittest.TestCase):
             (4, None, 4, "waiting"),
         ):
             serial = vectors("lottery.json")["rounds"]["rankings"][1][rank]
-            places = {serial: {1: HELD[status], 2: DRAWN}} if status else {}
-            housing = Housing(places=places, results={1: {7: promoted_through}})
+            places = {serial: {"status": HELD[status], "since_ms": DRAWN}} if status else {}
+            housing = Housing(places=places, results={1: {"promoted_through": promoted_through}})
             with self.subTest(rank=rank, status=status, promoted_through=promoted_through):
                 if verdict:
                     self.assertEqual(housing.check(serial).verdict, verdict)
@@ -214,13 +225,17 @@ class WayTest(unittest.TestCase):
                         housing.check(serial)
 
     def test_a_draw_that_does_not_count_gives_nothing_to_anybody(self) -> None:
-        for state, verdict in (({1: 8}, "voided"), ({23: 1}, "annulled"), ({1: 8, 23: 1}, "voided")):
+        for state, verdict in (
+            ({"stage": 8}, "voided"),
+            ({"tainted": 1}, "annulled"),
+            ({"stage": 8, "tainted": 1}, "voided"),
+        ):
             housing = Housing(state=state)
             self.assertEqual(housing.check(6).verdict, verdict)
             self.assertEqual(housing.check(4).verdict, "removed")
 
     def test_before_the_draw_nobody_has_a_rank(self) -> None:
-        housing = Housing(state={1: 3, 12: b"", 13: []})
+        housing = Housing(state={"stage": 3, "seed": b"", "results": []})
         nothing = {"rank": 0, "ranking_inclusion": None, "place": None, "choice_rank": 0, "choice_inclusion": None}
         self.assertEqual(housing.check(6, **nothing).verdict, "not drawn yet")
         with self.assertRaisesRegex(InvalidProof, "section 14.7"):
@@ -267,8 +282,8 @@ class WordsTest(unittest.TestCase):
 
     def test_the_whole_way_of_a_family(self) -> None:
         """Number 10 of the list: not drawn in the first round, and drawn in the second one."""
-        places = {9: {3: 20, 7: "3-1201"}}
-        housing = Housing(places=places, results={2: {8: 4}})
+        places = {9: {"leaf_index": 20, "unit": "3-1201"}}
+        housing = Housing(places=places, results={2: {"chosen_through": 4}})
         expected = f"""
 The lottery is "Homes", with the id {LOTTERY_ID.hex()}. This is attempt 1.
 This is number 10 of the list, entered in "no home" with 2 tickets.
@@ -297,41 +312,59 @@ This proof does not show:
 
     def test_a_test_draw_says_so_first(self) -> None:
         for serial in (4, 6):
-            self.assertIn("TEST DRAW", Housing(rules={25: 1}).tell(serial)[0])
+            self.assertIn("TEST DRAW", Housing(rules={"test_draw": 1}).tell(serial)[0])
             self.assertNotIn("TEST DRAW", "".join(Housing().tell(serial)))
 
     def test_each_result_is_told(self) -> None:
         second = vectors("lottery.json")["rounds"]["rankings"][1]
-        contested = {5: 1, 6: DRAWN}
+        contested = {"objections_open": 1, "contested_since_ms": DRAWN}
         for housing, serial, words in (
             (Housing(), 4, "removed this row at 2027-01-14"),
-            (Housing(state={28: []}), 6, "The list has 10 rows.\nIt was public from 2027-01-15"),
-            (Housing(state={26: 0}), 6, "The list has 10 rows, of which 9 take part.\nApplicants called"),
+            (Housing(state={"corrections": []}), 6, "The list has 10 rows.\nIt was public from 2027-01-15"),
+            (Housing(state={"frozen_at_ms": 0}), 6, "The list has 10 rows, of which 9 take part.\nApplicants called"),
             (
-                Housing(state={8: 0}, rules={24: DAY}),
+                Housing(state={"contributions_close_ms": 0}, rules={"notice_ms": DAY}),
                 6,
                 "since 2027-01-15 08:00:00.000 UTC. The draw begins at 2027-01-16",
             ),
-            (Housing(state={8: DRAWN + DAY}, rules={24: DAY}), 6, "The draw begins at 2027-01-16"),
+            (
+                Housing(state={"contributions_close_ms": DRAWN + DAY}, rules={"notice_ms": DAY}),
+                6,
+                "The draw begins at 2027-01-16",
+            ),
             (Housing(), second[3], "It is number 1 on the waiting list."),
             (Housing(), second[6], "It is not on the waiting list."),
             (Housing(), second[0], "It has not chosen yet. 0 of 5 have had their turn."),
-            (Housing(places={6: {8: DRAWN}}), 6, "It did not come to choose"),
-            (Housing(places={6: {1: 5, 2: DRAWN}}), 6, "It gave up its prize in writing"),
-            (Housing(places={6: {1: 2, 2: DRAWN}}), 6, "It was struck"),
-            (Housing(places={6: {1: 3, 2: DRAWN}}), 6, "its prize went to the waiting list"),
-            (Housing(places={6: {1: 4, 2: DRAWN, 4: SALT}}), 6, f"by the point of sale {SALT.hex()}"),
-            (Housing(places={2: {1: 1, 2: DRAWN}}, results={1: {7: 5}}), 2, "It chooses after all who won"),
-            (Housing(places={6: contested}, rules={18: DAY}), 6, "loses nothing before 2027-01-19"),
-            (Housing(places={6: contested}, rules={18: DAY}, state={1: 5, 19: 0}), 6, "before all results are"),
-            (Housing(rules={19: DAY}), 6, "has to be redeemed by 2027-01-20"),
-            (Housing(state={1: 8}), 6, "The last attempt was voided"),
-            (Housing(state={23: 1}), 6, "Another attempt follows."),
-            (Housing(state={23: 1}, rules={12: 1}), 6, "There is no further attempt."),
-            (Housing(state={1: 6, 20: 0}), 6, "The notary has not certified the result yet."),
-            (Housing(state={29: []}), 6, "The notary threw the dice 0 and 9."),
-            (Housing(rules={17: 1}), 6, "contributed last knew the result first"),
-            (Housing(rules={1: "\x1b[2J"}), 6, '"[U+001B][2J"'),
+            (Housing(places={6: {"absent_at_ms": DRAWN}}), 6, "It did not come to choose"),
+            (Housing(places={6: {"status": 5, "since_ms": DRAWN}}), 6, "It gave up its prize in writing"),
+            (Housing(places={6: {"status": 2, "since_ms": DRAWN}}), 6, "It was struck"),
+            (Housing(places={6: {"status": 3, "since_ms": DRAWN}}), 6, "its prize went to the waiting list"),
+            (
+                Housing(places={6: {"status": 4, "since_ms": DRAWN, "shop": SALT}}),
+                6,
+                f"by the point of sale {SALT.hex()}",
+            ),
+            (
+                Housing(places={2: {"status": 1, "since_ms": DRAWN}}, results={1: {"promoted_through": 5}}),
+                2,
+                "It chooses after all who won",
+            ),
+            (Housing(places={6: contested}, rules={"objection_window_ms": DAY}), 6, "loses nothing before 2027-01-19"),
+            (
+                Housing(
+                    places={6: contested}, rules={"objection_window_ms": DAY}, state={"stage": 5, "completed_at_ms": 0}
+                ),
+                6,
+                "before all results are",
+            ),
+            (Housing(rules={"redemption_window_ms": DAY}), 6, "has to be redeemed by 2027-01-20"),
+            (Housing(state={"stage": 8}), 6, "The last attempt was voided"),
+            (Housing(state={"tainted": 1}), 6, "Another attempt follows."),
+            (Housing(state={"tainted": 1}, rules={"max_attempts": 1}), 6, "There is no further attempt."),
+            (Housing(state={"stage": 6, "certified_at_ms": 0}), 6, "The notary has not certified the result yet."),
+            (Housing(state={"callers": []}), 6, "The notary threw the dice 0 and 9."),
+            (Housing(rules={"seed_profile": 1}), 6, "contributed last knew the result first"),
+            (Housing(rules={"title": "\x1b[2J"}), 6, '"[U+001B][2J"'),
         ):
             with self.subTest(words=words):
                 self.assertIn(words, "\n".join(housing.tell(serial)))

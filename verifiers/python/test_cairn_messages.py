@@ -4,8 +4,38 @@ from __future__ import annotations
 
 import unittest
 
-from cairn_messages import InvalidProof, decode, open_file, visible
-from test_support import VECTORS, unwrap
+import cairn_messages
+from cairn_messages import KINDS, STAGES, InvalidProof, decode, open_file, visible
+from test_support import ENUMS, MESSAGES, VECTORS, Declared, unwrap
+
+
+class SchemaTest(unittest.TestCase):
+    """The program has its own copy of the messages that it reads."""
+
+    def test_every_field_is_that_of_the_proto_files(self) -> None:
+        for message, fields in cairn_messages._SCHEMAS.items():
+            own = {f.name: Declared(number, f.type, f.label == "repeated") for number, f in fields.items()}
+            declared = MESSAGES[message]
+            if message in cairn_messages._OPEN_MESSAGES:
+                declared = {name: field for name, field in declared.items() if name in own}
+            with self.subTest(message=message):
+                self.assertEqual(own, declared)
+
+    def test_every_field_in_the_text_of_the_schema_is_read(self) -> None:
+        """One with a typing error, or with the number of another, would be left out silently."""
+        read = sum(map(len, cairn_messages._SCHEMAS.values()))
+        self.assertEqual(read, cairn_messages._SCHEMA_TEXT.count("="))
+
+    def test_every_enum_has_the_values_of_the_proto_files(self) -> None:
+        for name in cairn_messages._NUMBERS.keys() - {"bool", "uint32", "uint64"}:
+            with self.subTest(enum=name):
+                self.assertEqual({n for n in range(1000) if n in cairn_messages._NUMBERS[name]}, set(ENUMS[name]))
+
+    def test_values_have_the_names_of_the_proto_files(self) -> None:
+        for enum, prefix, names in (("EntryKind", "ENTRY_KIND_", KINDS), ("LotteryStage", "LOTTERY_STAGE_", STAGES)):
+            own = {number: prefix + name.upper() for number, name in names.items()}
+            with self.subTest(enum=enum):
+                self.assertEqual({0: prefix + "UNSPECIFIED", **own}, ENUMS[enum])
 
 
 class CanonicalEncodingTest(unittest.TestCase):

@@ -5,8 +5,9 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
+import re
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any, Callable, NamedTuple
 
 import cairn_crypto
 from cairn_crypto import blake3, domain, domain_parts
@@ -17,6 +18,37 @@ VECTORS = Path(__file__).parents[2] / "ledger" / "vectors"
 
 def vectors(name: str) -> Any:
     return json.loads((VECTORS / name).read_text(encoding="utf-8"))
+
+
+# --- The .proto files --------------------------------------------------------
+
+
+class Declared(NamedTuple):
+    """A field of a message in the .proto files."""
+
+    number: int
+    type: str
+    is_repeated: bool
+
+
+def declarations(keyword: str) -> list[tuple[str, str]]:
+    """Name and body of each message or enum."""
+    files = sorted((VECTORS.parents[1] / "proto" / "cairn" / "v1").glob("*.proto"))
+    text = re.sub("//.*", "", "\n".join(file.read_text(encoding="utf-8") for file in files))
+    return re.findall(rf"(?ms)^{keyword} (\w+) {{(}}|.*?^}})", text)
+
+
+MESSAGES = {
+    name: {
+        field: Declared(int(number), kind, bool(repeated))
+        for repeated, kind, field, number in re.findall(r"(repeated )?([\w.]+) (\w+) = (\d+)", body)
+    }
+    for name, body in declarations("message")
+}
+ENUMS = {
+    name: {int(number): value for value, number in re.findall(r"(\w+) = (\d+)", body)}
+    for name, body in declarations("enum")
+}
 
 
 # --- Messages ----------------------------------------------------------------
@@ -51,6 +83,11 @@ def encode(fields: dict[int, Any]) -> bytes:
         for item in value if isinstance(value, list) else filter(None, [value]):
             encoded += varint(number << 3 | 2) + varint(len(item)) + item
     return encoded
+
+
+def build(message: str, /, **fields: Any) -> bytes:
+    """A canonical message with the numbers of the .proto files, so that no test repeats a wrong one."""
+    return encode({MESSAGES[message][name].number: value for name, value in fields.items()})
 
 
 def changed(message: Message, **fields: Any) -> Message:
