@@ -51,6 +51,12 @@ impl Labels {
         }
     }
 
+    /// The names of an enum's values, each with its label in English and in Chinese.
+    pub fn values(&self, of: &str) -> impl Iterator<Item = (&str, [String; 2])> {
+        let labels = self.0.get(of).into_iter().flatten();
+        labels.map(|(name, [en, zh, _])| (name.as_str(), [en.clone(), zh.clone()]))
+    }
+
     /// The label as `schema.rs` has it. What is in no entry has none.
     pub fn row(&self, of: &str, name: &str) -> String {
         match self.0.get(of).and_then(|labels| labels.get(name)) {

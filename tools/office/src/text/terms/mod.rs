@@ -1,0 +1,154 @@
+//! The names of stages, roles, results and reasons, which are the same in every front end.
+//!
+//! They come from `proto/cairn/v1/terms.toml` and `labels.toml`, as do those of the page for browsers.
+//!
+//! ```
+//! use cairn_office::terms;
+//! use cairn_proto::v1::LotteryStage;
+//!
+//! assert_eq!(terms::stage(LotteryStage::Frozen).zh, "名单已锁定");
+//! assert_eq!(terms::VERDICT.name("not-won").zh, "没有中签");
+//! ```
+
+use cairn_proto::v1::{
+    ChoiceResult, CodeStatus, EntryKind, LotteryStage, RejectReason, Role, RulingDecision,
+};
+
+use super::language::{Both, Text};
+
+include!("generated.rs");
+
+/// Texts of one kind, by their keys.
+#[derive(Debug)]
+pub struct Group(&'static [(&'static str, Text)]);
+
+impl Group {
+    /// The text with this key. `not-won`, `not won` and `NOT_WON` are the same key.
+    pub fn get(&self, key: &str) -> Option<Text> {
+        let key = key.to_lowercase().replace(['_', ' '], "-");
+        let row = self.0.iter().find(|(known, _)| *known == key);
+        row.map(|(_, text)| *text)
+    }
+
+    /// The text with this key, or the key itself if the table does not have it.
+    pub fn name(&self, key: &str) -> Both {
+        self.get(key).map_or_else(|| Both::of(key, key), Both::from)
+    }
+
+    /// As [`name`](Group::name), with each word in braces replaced by the value of that name.
+    pub fn fill(&self, key: &str, values: &[(&str, Both)]) -> Both {
+        // In one pass, because a value may contain braces.
+        let fill = |text: &str, language: fn(&Both) -> &str| {
+            let mut parts = text.split('{');
+            let mut filled = parts.next().unwrap_or_default().to_owned();
+            for part in parts {
+                let (name, rest) = part.split_once('}').unwrap_or((part, ""));
+                let value = values.iter().find(|(known, _)| *known == name);
+                filled.push_str(value.map_or("?", |(_, value)| language(value)));
+                filled.push_str(rest);
+            }
+            filled
+        };
+        let Both { zh, en } = self.name(key);
+        Both::of(fill(&zh, |both| &both.zh), fill(&en, |both| &both.en))
+    }
+
+    /// The text for a value of an enum. The generator ensures that the table has it.
+    fn of_value(&self, prefix: &str, name: &'static str) -> Text {
+        let text = self.get(name.strip_prefix(prefix).unwrap_or(name));
+        text.unwrap_or(Text { zh: name, en: name })
+    }
+}
+
+/// The stage of a lottery.
+pub fn stage(stage: LotteryStage) -> Text {
+    STAGE.of_value("LOTTERY_STAGE_", stage.as_str_name())
+}
+
+/// The role of an author or a member.
+pub fn role(role: Role) -> Text {
+    ROLE.of_value("ROLE_", role.as_str_name())
+}
+
+/// A kind of entry.
+pub fn kind(kind: EntryKind) -> Text {
+    KIND.of_value("ENTRY_KIND_", kind.as_str_name())
+}
+
+/// The colour of a health code. [`STATUS`] also has the statuses that follow from time.
+pub fn code_status(status: CodeStatus) -> Text {
+    STATUS.of_value("CODE_STATUS_", status.as_str_name())
+}
+
+/// The decision about an objection.
+pub fn decision(decision: RulingDecision) -> Text {
+    DECISION.of_value("RULING_DECISION_", decision.as_str_name())
+}
+
+/// What a winner did when it was their turn to choose.
+pub fn choice(result: ChoiceResult) -> Text {
+    CHOICE.of_value("CHOICE_RESULT_", result.as_str_name())
+}
+
+/// Why an entry was rejected.
+pub fn reject_reason(reason: RejectReason) -> Text {
+    REJECT_REASON.of_value("REJECT_REASON_", reason.as_str_name())
+}
+
+#[cfg(test)]
+mod tests {
+    use cairn_ledger::facts::not_shown::{self, NotShown};
+    use cairn_ledger::lottery::caveat::Caveat;
+
+    use super::*;
+
+    fn all<T: TryFrom<i32>>(name: fn(T) -> Text) -> Vec<Text> {
+        let values = (0..1000).filter_map(|number| T::try_from(number).ok());
+        values.map(name).collect()
+    }
+
+    #[test]
+    fn every_value_has_a_chinese_name() {
+        let groups = [
+            all(stage),
+            all(role),
+            all(kind),
+            all(code_status),
+            all(decision),
+            all(choice),
+            all(reject_reason),
+        ];
+        for text in groups.concat() {
+            assert!(!text.zh.is_ascii(), "{text:?}");
+        }
+    }
+
+    #[test]
+    fn every_caveat_has_a_chinese_text() {
+        let of_lotteries = Caveat::ALL.iter().map(|caveat| caveat.key());
+        let of_proofs = not_shown::of_entry(false).into_iter();
+        let of_proofs = of_proofs.chain([NotShown::Holder, NotShown::RowOwner]);
+        for key in of_lotteries.chain(of_proofs.map(NotShown::key)) {
+            assert!(CAVEAT.get(key).is_some(), "{key}");
+        }
+    }
+
+    #[test]
+    fn a_key_is_found_in_each_of_its_spellings() {
+        for key in ["not-won", "not won", "NOT_WON"] {
+            assert_eq!(VERDICT.name(key).zh, "没有中签");
+        }
+        assert_eq!(VERDICT.name("newer"), Both::of("newer", "newer"));
+    }
+
+    #[test]
+    fn values_are_filled_in_as_they_are() {
+        const TEXT: Text = Text {
+            zh: "{b}和{a}",
+            en: "{a} and {b}",
+        };
+        let values = [("a", Both::of("甲{b}", "A{b}")), ("b", Both::of("乙", "B"))];
+        let filled = Group(&[("both", TEXT)]).fill("both", &values);
+        assert_eq!(filled, Both::of("乙和甲{b}", "A{b} and B"));
+    }
+}
