@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use cairn_client::failure::Failure;
+
 /// A language in which people are told something.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Language {
@@ -19,6 +21,16 @@ pub struct Text {
     pub zh: &'static str,
     /// In English.
     pub en: &'static str,
+}
+
+impl Text {
+    /// The text in one language.
+    pub fn in_language(self, language: Language) -> &'static str {
+        match language {
+            Language::Chinese => self.zh,
+            Language::English => self.en,
+        }
+    }
 }
 
 impl fmt::Display for Text {
@@ -53,6 +65,12 @@ impl Both {
             Language::Chinese => &self.zh,
             Language::English => &self.en,
         }
+    }
+
+    /// A failure of this `kind`, such as `Failure::Usage`. Its message is the English text, and
+    /// [`Failure::chinese`] returns the Chinese one.
+    pub fn into_failure(self, kind: impl FnOnce(String) -> Failure) -> Failure {
+        kind(self.en).in_chinese(self.zh)
     }
 }
 
