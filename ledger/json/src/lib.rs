@@ -8,14 +8,28 @@
 //! There is no network here, and no clock: the same functions run in nodes, in Python and in browsers.
 //!
 //! - Messages: [`read`] encodes them from JSON, [`write`](mod@write) shows them as JSON.
-//! - Proofs: [`proof`] verifies a proof file and shows what it proves.
+//! - Proofs: [`proof`] verifies a proof file and shows what it proves, with the facts of a [`code`] or
+//!   a [`lottery`], and values of the `map` as their messages. [`newer`] tells a later version from an
+//!   invalid proof.
+//! - Entries: [`mentions`] finds the authors that a body names.
+//! - Settings that the command and the packages share: [`lottery_rules`], [`gate_policy`].
+//! - Passes: [`pass`] makes them and shows a gate's verdict; [`scanned`] reads what scanners type.
 //! - Single values: [`words`] for enums and kinds of entries, [`duration`] for times, [`peer_id`] for
 //!   peer ids.
 
+pub mod code;
 pub mod duration;
+pub mod gate_policy;
+pub mod lottery;
+pub mod lottery_rules;
+mod map;
+pub mod mentions;
+pub mod newer;
+pub mod pass;
 pub mod peer_id;
 pub mod proof;
 pub mod read;
+pub mod scanned;
 pub mod words;
 pub mod write;
 
@@ -28,3 +42,11 @@ const PEER_ID: &str = "peer_id";
 /// Wire types of protobuf.
 const VARINT: u64 = 0;
 const DELIMITED: u64 = 2;
+
+/// An object with the keys of both.
+fn joined(mut one: serde_json::Value, other: serde_json::Value) -> serde_json::Value {
+    if let (Some(one), serde_json::Value::Object(other)) = (one.as_object_mut(), other) {
+        one.extend(other);
+    }
+    one
+}

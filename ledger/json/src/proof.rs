@@ -1,19 +1,24 @@
 //! Verifies proof files, and shows what they prove as JSON.
+//!
+//! The packages, the HTTP interface and the command all show these objects. `cairn_ledger::facts` works
+//! out what is in them.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::facts::{self, CodeFacts, NotShown, PrizeFacts, not_shown};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::check::{Checked, Opening, Verdict};
+use cairn_ledger::lottery::check::{Checked, Opening};
+use cairn_ledger::lottery::facts::ApplicantFacts;
 use cairn_ledger::verify::{self, ProofFileError, VerifiedEntry, VerifiedValue, VerifyError};
-use cairn_ledger::{allowance, code, evidence, lottery, members, signers, upgrade};
-use cairn_proto::schema::{Described, Schema};
+use cairn_proto::schema::Described;
 use cairn_proto::v1::{self, SignaturePurpose};
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 
-use crate::{words, write};
+use crate::map::schema_of;
+use crate::{code, joined, lottery, newer, words, write};
 
 /// How many chains are kept.
 const MAX_CACHED_CHAINS: usize = 8;
@@ -29,8 +34,25 @@ pub enum Unproven {
     NoRow,
 }
 
+impl Unproven {
+    /// Whether the proof may be valid for a later version, which knows what this one does not.
+    pub fn is_newer(&self) -> bool {
+        match self {
+            Unproven::File(error) => newer::of_file(error),
+            Unproven::Proof(error) => newer::of_proof(error),
+            Unproven::NoRow => false,
+        }
+    }
+}
+
 impl std::fmt::Display for Unproven {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        if self.is_newer() {
+            f.write_str(
+                "the proof is newer than this package: update it. If there is no later version, the \
+                 proof is damaged: ",
+            )?;
+        }
         match self {
             Unproven::File(error) => error.fmt(f),
             Unproven::Proof(error) => error.fmt(f),
@@ -44,23 +66,31 @@ impl std::fmt::Display for Unproven {
 impl std::error::Error for Unproven {}
 
 /// Verifies a proof file of the ledger `pinned`, offline. With an `opening`, also whose row an
-/// applicant's proof is about.
-pub fn verify(
+/// applicant's proof is about. What depends on the time, such as a code's status, is for `now_ms`.
+pub fn verify_at(
     pinned: &Hash,
     file: &[u8],
     opening: Option<&Opening<'_>>,
+    now_ms: u64,
 ) -> Result<Value, Unproven> {
     let file = verify::open_file(pinned, file).map_err(Unproven::File)?;
     let chain = chain_of(&file.genesis)?;
     let proven = if let Some(proof) = &file.applicant {
         let (checked, checkpoint) =
             verify::applicant(&chain, proof, opening).map_err(Unproven::Proof)?;
-        applicant(proof, &checked, &checkpoint)
+        applicant_at(
+            &chain,
+            proof,
+            &checked,
+            &checkpoint,
+            opening.is_some(),
+            now_ms,
+        )
     } else if opening.is_some() {
         return Err(Unproven::NoRow);
     } else if let Some(receipt) = &file.map_receipt {
         let value = verify::map_receipt(&chain, receipt).map_err(Unproven::Proof)?;
-        map_value(&value)
+        map_value_at(&chain, &value, now_ms)
     } else {
         let receipt = file.receipt.unwrap_or_default();
         let shown = (!file.body.is_empty()).then_some(&file.body[..]);
@@ -68,6 +98,16 @@ pub fn verify(
         entry(&verified, &file.body)
     };
     Ok(on_ledger(&chain, proven))
+}
+
+/// Like [`verify_at`], for the time as of which the proof is the latest.
+#[deprecated(note = "use `verify_at`: a code may have expired since the proof was made")]
+pub fn verify(
+    pinned: &Hash,
+    file: &[u8],
+    opening: Option<&Opening<'_>>,
+) -> Result<Value, Unproven> {
+    verify_at(pinned, file, opening, 0)
 }
 
 /// Adds the ledger to what was proven.
@@ -95,6 +135,12 @@ fn chain_of(genesis: &Bytes) -> Result<Arc<Chain>, Unproven> {
 
 /// A verified entry. `body` is empty if it is not known.
 pub fn entry(entry: &VerifiedEntry, body: &Bytes) -> Value {
+    let has_body = body.len() as u64 == entry.envelope.body_len;
+    joined(content(entry, body), limits(&not_shown::of_entry(has_body)))
+}
+
+/// What an entry says, and who signed it.
+fn content(entry: &VerifiedEntry, body: &Bytes) -> Value {
     let signer = |(key, purpose): &(Bytes, SignaturePurpose)| {
         let purpose = match purpose {
             SignaturePurpose::Approval => "approval",
@@ -109,6 +155,7 @@ pub fn entry(entry: &VerifiedEntry, body: &Bytes) -> Value {
         "kind": "entry",
         "entry_id": entry.id.to_string(),
         "leaf_index": entry.leaf_index,
+        "entry_kind": words::kind_word(entry.envelope.kind()),
         "envelope": to_json(&entry.envelope),
         "signers": signers,
         "body": kind.and_then(|kind| write::message((kind.body)(), body)),
@@ -120,14 +167,41 @@ pub fn entry(entry: &VerifiedEntry, body: &Bytes) -> Value {
 pub fn listed(listed: &v1::Entry, verified: &VerifiedEntry) -> Value {
     let signed = listed.entry.as_ref();
     let body = signed.map(|signed| signed.body.clone()).unwrap_or_default();
-    let mut shown = entry(verified, &body);
+    let mut shown = content(verified, &body);
     shown["height"] = listed.height.into();
     shown["timestamp_ms"] = listed.timestamp_ms.into();
     shown
 }
 
-/// A verified value of the map, or its absence.
+/// A verified value of the map, or its absence, and what it means at `now_ms`.
+pub fn map_value_at(chain: &Chain, value: &VerifiedValue, now_ms: u64) -> Value {
+    joined(stored(value), map_facts(chain, value, now_ms))
+}
+
+/// What a verified value of the map means at `now_ms`, without the value itself.
+pub fn map_facts(chain: &Chain, value: &VerifiedValue, now_ms: u64) -> Value {
+    let mut shown = json!({ "certificate": certificate(&value.checkpoint) });
+    if let Some(facts) = facts::lottery(chain, value) {
+        let limits = limits(&not_shown::of_lottery(&facts));
+        return joined(joined(shown, lottery::facts(&facts)), limits);
+    }
+    if value.namespace == cairn_ledger::code::NAMESPACE {
+        let status = match CodeFacts::of(value, now_ms) {
+            Ok(facts) => code::status(&value.key, facts.as_ref()),
+            Err(_) => code::unknown(&value.key),
+        };
+        shown = joined(shown, status);
+    }
+    joined(shown, limits(&not_shown::of_value(value)))
+}
+
+/// A verified value of the map as it is stored, or its absence.
+#[deprecated(note = "use `map_value_at`: a stored status may have lapsed or expired")]
 pub fn map_value(value: &VerifiedValue) -> Value {
+    stored(value)
+}
+
+fn stored(value: &VerifiedValue) -> Value {
     let found = value.value.as_ref();
     json!({
         "kind": "map",
@@ -145,39 +219,40 @@ pub fn map_message(namespace: &str, key: &[u8], value: &[u8]) -> Value {
     shown.unwrap_or_else(|| hex::encode(value).into())
 }
 
-/// An applicant's verified result. Ranks and batches are counted from 0, as in the messages.
+/// An applicant's verified result for a reader at `now_ms`. `is_opened`: it was also verified whose row
+/// it is.
+pub fn applicant_at(
+    chain: &Chain,
+    proof: &v1::ApplicantProof,
+    checked: &Checked,
+    checkpoint: &CertifiedCheckpoint,
+    is_opened: bool,
+    now_ms: u64,
+) -> Value {
+    let facts = ApplicantFacts::of(chain, proof, checked);
+    let prize = PrizeFacts::of(checked, checkpoint, now_ms);
+    let mut shown = row(proof, checked, checkpoint);
+    shown["result"] = lottery::result(checked, &facts, prize);
+    let limits = limits(&not_shown::of_applicant(&facts, is_opened));
+    joined(joined(shown, lottery::facts(&facts.lottery)), limits)
+}
+
+/// An applicant's verified verdict.
+#[deprecated(note = "use `applicant_at`, which also has voided attempts and replaced units")]
 pub fn applicant(
     proof: &v1::ApplicantProof,
     checked: &Checked,
     checkpoint: &CertifiedCheckpoint,
 ) -> Value {
-    let mut result = Map::new();
-    result.insert("verdict".to_owned(), verdict_name(&checked.verdict).into());
-    if let Some(rank) = checked.verdict.rank() {
-        result.insert("rank".to_owned(), rank.into());
-    }
-    let more = match checked.verdict {
-        Verdict::NotDrawnYet { .. } => None,
-        Verdict::Won {
-            batch, published, ..
-        } => {
-            result.insert("batch".to_owned(), batch.into());
-            Some(("published", published.into()))
-        }
-        Verdict::Waiting { place, .. } => Some(("place_on_waiting_list", place.into())),
-        Verdict::Removed { at_ms } => Some(("removed_at_ms", at_ms.into())),
-        Verdict::Annulled { is_last } => Some(("is_last_attempt", is_last.into())),
-        _ => None,
-    };
-    result.extend(more.map(|(name, value)| (name.to_owned(), value)));
-    if let Some(rank) = checked.choice_rank {
-        result.insert("choice_rank".to_owned(), rank.into());
-    }
+    row(proof, checked, checkpoint)
+}
+
+fn row(proof: &v1::ApplicantProof, checked: &Checked, checkpoint: &CertifiedCheckpoint) -> Value {
     json!({
         "kind": "applicant",
         "lottery_id": hex::encode(&proof.lottery_id),
         "serial": proof.serial,
-        "result": result,
+        "result": lottery::verdict(checked),
         "tiers": checked.tiers,
         "place": to_json(&checked.place),
         "lottery": to_json(&checked.lottery),
@@ -185,20 +260,14 @@ pub fn applicant(
     })
 }
 
-fn verdict_name(verdict: &Verdict) -> &'static str {
-    match verdict {
-        Verdict::NotDrawnYet { .. } => "not-drawn-yet",
-        Verdict::Won { .. } => "won",
-        Verdict::Promoted { .. } => "promoted",
-        Verdict::Waiting { .. } => "waiting",
-        Verdict::NotWon { .. } => "not-won",
-        Verdict::Struck { .. } => "struck",
-        Verdict::Vacated { .. } => "vacated",
-        Verdict::Renounced { .. } => "renounced",
-        Verdict::Removed { .. } => "removed",
-        Verdict::Annulled { .. } => "annulled",
-        Verdict::Voided => "voided",
-    }
+/// What a proof does not show, each with its key and its text.
+pub fn not_shown(all: &[NotShown]) -> Value {
+    let one = |one: &NotShown| json!({ "key": one.key(), "text": one.to_string() });
+    all.iter().map(one).collect()
+}
+
+fn limits(all: &[NotShown]) -> Value {
+    json!({ "not_shown": not_shown(all) })
 }
 
 /// The certificate of a result.
@@ -229,69 +298,4 @@ pub fn certificate(checkpoint: &CertifiedCheckpoint) -> Value {
 
 fn to_json<M: prost::Message + Described>(message: &M) -> Value {
     write::message(M::schema(), &message.encode_to_vec()).unwrap_or_default()
-}
-
-/// The message that the map holds under a key, as the table in `docs/formats.md` says; `None` for
-/// values that are none.
-fn schema_of(namespace: &str, key: &[u8]) -> Option<&'static Schema> {
-    Some(match namespace {
-        signers::NAMESPACE => v1::Author::schema(),
-        signers::KEY_NAMESPACE => v1::AuthorKey::schema(),
-        members::NAMESPACE if key.is_empty() => v1::MembershipState::schema(),
-        members::NAMESPACE => v1::MemberSet::schema(),
-        upgrade::NAMESPACE => v1::RulesChange::schema(),
-        allowance::NAMESPACE => v1::AuthorHour::schema(),
-        evidence::NAMESPACE => v1::EvidenceState::schema(),
-        code::ERASED_NAMESPACE => v1::ErasedState::schema(),
-        lottery::NAMESPACE | lottery::BRIEF_NAMESPACE | lottery::ATTEMPT_NAMESPACE => {
-            v1::LotteryState::schema()
-        }
-        lottery::CONTRIBUTING_NAMESPACE => v1::ContributingLotteries::schema(),
-        lottery::OBJECTION_NAMESPACE => v1::ObjectionState::schema(),
-        lottery::STANDING_NAMESPACE => v1::StandingObjections::schema(),
-        lottery::PLACE_NAMESPACE => v1::PlaceState::schema(),
-        lottery::REMOVED_NAMESPACE => v1::RemovedRow::schema(),
-        lottery::UNIT_NAMESPACE => v1::UnitState::schema(),
-        code::MANDATE_NAMESPACE => v1::MandateState::schema(),
-        code::REGION_RULE_NAMESPACE => v1::RegionRuleState::schema(),
-        code::NAMESPACE => v1::CodeState::schema(),
-        code::ORDER_NAMESPACE => v1::OrderState::schema(),
-        code::ACTS_OF_NAMESPACE => v1::AuthorityLog::schema(),
-        code::COUNTER_NAMESPACE => v1::OrderCounter::schema(),
-        code::APPEAL_NAMESPACE => v1::AppealState::schema(),
-        code::RECOGNITION_NAMESPACE => v1::RecognitionState::schema(),
-        code::ORDER_REJECTION_NAMESPACE => v1::OrderRejectionState::schema(),
-        _ => return None,
-    })
-}
-
-#[cfg(test)]
-#[allow(clippy::unwrap_used)]
-mod tests {
-    use super::*;
-
-    /// The table of `docs/formats.md`.
-    #[test]
-    fn every_namespace_has_the_message_that_the_formats_name() {
-        let formats = include_str!("../../../docs/formats.md");
-        let (_, table) = formats
-            .split_once("| namespace | raw key | value |")
-            .unwrap();
-        let rows = table
-            .lines()
-            .skip(2)
-            .take_while(|line| line.starts_with('|'));
-        let mut seen = 0;
-        for row in rows {
-            let cells: Vec<&str> = row.split('|').map(str::trim).collect();
-            let namespace = cells[1].trim_matches('`');
-            let named = cells[3].split('`').skip(1).step_by(2).next();
-            let named =
-                named.filter(|name| !cells[3].contains("not a message") && !name.is_empty());
-            let found = schema_of(namespace, b"").map(|schema| schema.name);
-            assert_eq!(found, named, "{row}");
-            seen += 1;
-        }
-        assert!(seen > 20);
-    }
 }

@@ -12,10 +12,14 @@ pub fn word(name: &str) -> String {
     name.to_lowercase().replace('_', "-")
 }
 
+/// The spelling of a value's full name, such as `CODE_STATUS_GREEN`, without its enum's `prefix`.
+pub fn bare(name: &str, prefix: &str) -> String {
+    word(name.strip_prefix(prefix).unwrap_or(name))
+}
+
 /// The spelling of an entry's kind.
 pub fn kind_word(kind: EntryKind) -> String {
-    let name = kind.as_str_name();
-    word(name.strip_prefix("ENTRY_KIND_").unwrap_or(name))
+    bare(kind.as_str_name(), "ENTRY_KIND_")
 }
 
 /// Finds an entry's kind by its spelling.

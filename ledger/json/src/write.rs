@@ -36,24 +36,43 @@ pub fn limited(
     most: usize,
     instead: Instead<'_>,
 ) -> Result<Value, Unshown> {
-    let writer = Writer {
-        instead,
-        left: Cell::new(Some(most)),
-    };
-    let shown = writer.message(schema, bytes);
-    match writer.left.get() {
-        Some(_) => shown.ok_or(Unshown::Invalid),
-        None => Err(Unshown::TooManyValues),
-    }
+    Writer::new(most, instead, true).whole(schema, bytes)
+}
+
+/// Like [`limited`], with the bodies of entries as hex digits, each of which is one value.
+pub fn with_hex_bodies(
+    schema: &Schema,
+    bytes: &[u8],
+    most: usize,
+    instead: Instead<'_>,
+) -> Result<Value, Unshown> {
+    Writer::new(most, instead, false).whole(schema, bytes)
 }
 
 struct Writer<'a> {
     instead: Instead<'a>,
+    decodes_bodies: bool,
     /// How many values there may still be. `None`: there were too many.
     left: Cell<Option<usize>>,
 }
 
-impl Writer<'_> {
+impl<'a> Writer<'a> {
+    fn new(most: usize, instead: Instead<'a>, decodes_bodies: bool) -> Self {
+        Writer {
+            instead,
+            decodes_bodies,
+            left: Cell::new(Some(most)),
+        }
+    }
+
+    fn whole(&self, schema: &Schema, bytes: &[u8]) -> Result<Value, Unshown> {
+        let shown = self.message(schema, bytes);
+        match self.left.get() {
+            Some(_) => shown.ok_or(Unshown::Invalid),
+            None => Err(Unshown::TooManyValues),
+        }
+    }
+
     /// Counts values.
     fn count(&self, values: usize) -> Option<()> {
         let left = self.left.get().and_then(|left| left.checked_sub(values));
@@ -93,7 +112,7 @@ impl Writer<'_> {
                 _ => fields.extend(shown.into_iter().map(|one| (field.name.to_owned(), one))),
             }
         }
-        if std::ptr::eq(schema, v1::SignedEntry::schema()) {
+        if self.decodes_bodies && std::ptr::eq(schema, v1::SignedEntry::schema()) {
             self.show_body(&mut fields);
         }
         Some(fields.into())
