@@ -1,47 +1,31 @@
-//! Methods over HTTP with JSON, for programs without gRPC.
-//!
-//! A request is converted into the gRPC call that `cairn_proto::http` names for its address, and the
-//! answer into JSON (`cairn_json`). Proofs become complete proof files, which anybody can verify
-//! offline. `/api/v1/openapi.json` describes all addresses.
+//! Converts a request into the gRPC call that `cairn_proto::http` names for its address.
 
-use std::sync::Arc;
+use std::sync::OnceLock;
 
 use bytes::{BufMut as _, Bytes, BytesMut};
-use cairn_consensus::Core;
-use cairn_json::write::Unshown;
-use cairn_json::{proof, read, write};
-use cairn_ledger::apply::{self, Bodies};
-use cairn_ledger::chain::Chain;
-use cairn_ledger::{entry, verify};
+use cairn_json::read;
+use cairn_ledger::entry;
 use cairn_proto::http::{OPENAPI, ROUTES, Route};
-use cairn_proto::schema::{Described as _, Field, Kind, Schema};
-use cairn_proto::v1;
+use cairn_proto::schema::{Field, Kind, Schema};
 use http_body_util::{BodyExt as _, Collected, Full, Limited};
-use prost::Message as _;
-use serde_json::{Map, Value, json};
+use serde_json::{Map, Value};
 use tonic::body::Body;
-use tonic::codegen::http::header::{
-    ACCEPT, ACCESS_CONTROL_ALLOW_ORIGIN, ACCESS_CONTROL_EXPOSE_HEADERS, ALLOW, CACHE_CONTROL,
-    CONTENT_TYPE, RETRY_AFTER,
-};
-use tonic::codegen::http::{HeaderMap, HeaderValue, Method, Request, Response, StatusCode};
+use tonic::codegen::http::header::CONTENT_TYPE;
+use tonic::codegen::http::{HeaderValue, Method, Request, Response, StatusCode};
 use tonic::{Code, Status};
-use tonic_types::StatusExt as _;
 
-use crate::api::errors::{Failure, invalid, reason, unreadable};
+use super::accept;
+use super::response::{DESCRIPTION, error_response, response, unknown};
+use crate::api::errors::{Failure, invalid, reason};
 
 /// All addresses begin so.
 const ROOT: &str = "/api/";
-const DESCRIPTION: &str = "/api/v1/openapi.json";
 /// A signed entry may come as a file, as `cairn entry draft` writes it.
 const DRAFT: &[u8] = b"-----BEGIN CAIRN DRAFT-----";
-const TEXT: &str = "text/plain";
 /// The longest body of JSON. Its values take up to a hundred times as much memory as their text.
 const MAX_JSON: usize = 256 << 10;
-/// The most values of an answer in JSON: more than a page of the longest entries has.
-const MAX_VALUES: usize = 300_000;
 /// A flag and the length come before a gRPC message.
-const FRAME_HEAD: usize = 5;
+pub(super) const FRAME_HEAD: usize = 5;
 
 /// Whether this is a call over HTTP with JSON.
 pub fn is_call<B>(request: &Request<B>) -> bool {
@@ -50,12 +34,14 @@ pub fn is_call<B>(request: &Request<B>) -> bool {
 
 /// A request whose address is known.
 pub struct RoutedRequest {
-    route: &'static Route,
+    pub(super) route: &'static Route,
     /// The fields in the address.
     fields: Map<String, Value>,
     /// Whether a proof is wanted as a file, and not within JSON.
-    wants_file: bool,
+    pub(super) wants_file: bool,
     timeout: Option<HeaderValue>,
+    /// The message of the call, once the body has been read.
+    message: OnceLock<Bytes>,
 }
 
 impl RoutedRequest {
@@ -69,8 +55,11 @@ impl RoutedRequest {
         if path == DESCRIPTION && verb == "GET" {
             return Err(response(StatusCode::OK, "application/json", OPENAPI.into()).into());
         }
+        // `/entries/check` is an address of its own, and no entry with a malformed id.
+        let is_literal = ROUTES.iter().any(|route| route.path == path);
         let mut matching = ROUTES
             .iter()
+            .filter(|route| !is_literal || route.path == path)
             .filter_map(|route| Some((route, fields(route, path)?)));
         let mut others = Vec::new();
         let found = matching.find(|(route, _)| {
@@ -84,19 +73,23 @@ impl RoutedRequest {
         let query = request.uri().query().unwrap_or_default();
         add_query(route.request, query, &mut fields).map_err(|status| error_response(&status))?;
         let headers = request.headers();
-        let accepts = headers.get(ACCEPT).and_then(|accept| accept.to_str().ok());
-        let accepts = accepts.unwrap_or_default().to_ascii_lowercase();
         Ok(RoutedRequest {
             route,
             fields,
-            wants_file: accepts.contains(TEXT) && !accepts.contains("json"),
+            wants_file: accept::prefers_text(headers),
             timeout: headers.get("grpc-timeout").cloned(),
+            message: OnceLock::new(),
         })
     }
 
     /// The method, as gRPC calls it.
     pub fn method(&self) -> &'static str {
         self.route.method
+    }
+
+    /// The message of the call; empty before [`RoutedRequest::request`].
+    pub(super) fn message(&self) -> &[u8] {
+        self.message.get().map_or(&[], |message| message)
     }
 
     /// The gRPC call, with the fields of the address and of `body`. An entry has at most `largest_entry`
@@ -118,7 +111,9 @@ impl RoutedRequest {
         framed.put_u8(0);
         framed.put_u32(u32::try_from(message.len()).unwrap_or(u32::MAX));
         framed.extend_from_slice(&message);
-        let mut request = Request::new(Body::new(Full::new(framed.freeze())));
+        let framed = framed.freeze();
+        self.message.get_or_init(|| framed.slice(FRAME_HEAD..));
+        let mut request = Request::new(Body::new(Full::new(framed)));
         *request.method_mut() = Method::POST;
         *request.uri_mut() = tonic::codegen::http::Uri::from_static(self.route.method);
         let headers = request.headers_mut();
@@ -265,212 +260,13 @@ fn body_fields(body: &Bytes) -> Result<Map<String, Value>, Status> {
     }
 }
 
-/// What answers need besides the message.
-#[derive(Clone)]
-pub struct HttpApi {
-    core: Core,
-    chain: Arc<Chain>,
-}
-
-impl HttpApi {
-    /// Completes proofs from `core`.
-    pub fn new(core: Core, chain: Arc<Chain>) -> Self {
-        Self { core, chain }
-    }
-
-    /// The most bytes of an entry on this ledger.
-    pub fn largest_entry(&self) -> usize {
-        self.chain.limits().max_entry_bytes as usize
-    }
-
-    /// The gRPC answer as JSON.
-    pub async fn answer(&self, routed: &RoutedRequest, answer: Response<Body>) -> Response<Bytes> {
-        match self.message(routed, answer).await {
-            Ok((kind, text)) => response(StatusCode::OK, kind, text.into()),
-            Err(status) => error_response(&status),
-        }
-    }
-
-    async fn message(
-        &self,
-        routed: &RoutedRequest,
-        answer: Response<Body>,
-    ) -> Result<(&'static str, String), Status> {
-        let ended = |headers: &HeaderMap| {
-            let status = Status::from_header_map(headers);
-            status.filter(|status| status.code() != Code::Ok)
-        };
-        if let Some(status) = ended(answer.headers()) {
-            return Err(status);
-        }
-        let collected = answer.into_body().collect().await?;
-        if let Some(status) = collected.trailers().and_then(ended) {
-            return Err(status);
-        }
-        let message = collected.to_bytes();
-        let message = message.get(FRAME_HEAD..).unwrap_or_default();
-        let instead = |schema: &Schema, bytes: &[u8]| self.proof_file(schema, bytes);
-        let value = write::limited(routed.route.answer, message, MAX_VALUES, &instead);
-        let value = value.map_err(|unshown| match unshown {
-            Unshown::Invalid => unreadable(&"an answer that is not valid"),
-            Unshown::TooManyValues => {
-                let detail = "this answer has too many values for JSON; ask for less, or over gRPC";
-                Failure::new(Code::OutOfRange, reason::REQUEST_REJECTED, detail).into()
-            }
-        })?;
-        let value = with_value(routed, message, value);
-        if routed.wants_file {
-            let texts = value.as_object().into_iter().flat_map(Map::values);
-            let mut files = texts
-                .filter_map(Value::as_str)
-                .filter(|text| text.contains("-----BEGIN"));
-            if let Some(file) = files.next() {
-                return Ok((TEXT, file.to_owned()));
-            }
-        }
-        Ok(("application/json", value.to_string()))
-    }
-
-    /// The text of a proof file, if this message is a proof.
-    fn proof_file(&self, schema: &Schema, bytes: &[u8]) -> Option<Value> {
-        let is = |proof: &Schema| std::ptr::eq(schema, proof);
-        let epochs = self.core.epochs().borrow().clone();
-        let file = if is(v1::Receipt::schema()) {
-            let mut receipt = v1::Receipt::decode(bytes).ok()?;
-            epochs.complete(&mut receipt.epoch_changes, receipt.checkpoint.as_ref());
-            let body = self.body_of(&receipt);
-            verify::entry_file(&self.chain, receipt, body.unwrap_or_default())
-        } else if is(v1::MapReceipt::schema()) {
-            let mut receipt = v1::MapReceipt::decode(bytes).ok()?;
-            epochs.complete(&mut receipt.epoch_changes, receipt.checkpoint.as_ref());
-            verify::map_file(&self.chain, receipt)
-        } else if is(v1::ApplicantProof::schema()) {
-            let mut proof = v1::ApplicantProof::decode(bytes).ok()?;
-            epochs.complete(&mut proof.epoch_changes, proof.checkpoint.as_ref());
-            verify::applicant_file(&self.chain, proof)
-        } else {
-            return None;
-        };
-        let text = verify::write_file(&file).to_vec();
-        String::from_utf8(text).ok().map(Value::from)
-    }
-
-    /// The body of a proven entry, if anybody may read it.
-    fn body_of(&self, receipt: &v1::Receipt) -> Option<Bytes> {
-        let leaf = receipt.inclusion.as_ref()?.leaf_index;
-        let view = self.core.view()?;
-        let entry = apply::read_entry(&*view, leaf, Bodies::Public).ok()??;
-        Some(entry.entry?.body)
-    }
-}
-
-/// Adds the value to the proof of a map's value. Otherwise a program without a package would have to
-/// decode the proof to learn even whether there is one.
-fn with_value(routed: &RoutedRequest, message: &[u8], mut json: Value) -> Value {
-    if !std::ptr::eq(routed.route.answer, v1::GetMapProofResponse::schema()) {
-        return json;
-    }
-    let answer = v1::GetMapProofResponse::decode(message).unwrap_or_default();
-    let receipt = answer.receipt.unwrap_or_default();
-    let value = receipt.proof.unwrap_or_default().value;
-    json["value"] = match value.is_empty() {
-        true => Value::Null,
-        false => proof::map_message(&receipt.namespace, &receipt.key, &value),
-    };
-    json
-}
-
-fn response(code: StatusCode, kind: &'static str, body: Bytes) -> Response<Bytes> {
-    let mut answer = Response::new(body);
-    *answer.status_mut() = code;
-    let headers = answer.headers_mut();
-    headers.insert(CONTENT_TYPE, HeaderValue::from_static(kind));
-    // A status that a proxy kept would be old.
-    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-cache"));
-    // Any page may read what is public.
-    headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
-    let exposed = HeaderValue::from_static("retry-after");
-    headers.insert(ACCESS_CONTROL_EXPOSE_HEADERS, exposed);
-    answer
-}
-
-/// An error, with the same reason and message as over gRPC.
-pub fn error_response(status: &Status) -> Response<Bytes> {
-    let details = status.get_error_details();
-    let reason = details.error_info().map_or("", |info| info.reason.as_str());
-    let error = json!({
-        "code": name(status.code()),
-        "reason": reason,
-        "message": status.message(),
-    });
-    let mut answer = response(
-        http_code(status.code()),
-        "application/json",
-        error.to_string().into(),
-    );
-    let retry = details.retry_info().and_then(|info| info.retry_delay);
-    if let Some(delay) = retry {
-        let seconds = delay.as_secs().max(1);
-        answer.headers_mut().insert(RETRY_AFTER, seconds.into());
-    }
-    answer
-}
-
-fn unknown(verb: &str, others: &[&'static str]) -> Response<Bytes> {
-    let message = match others {
-        [] => format!("there is no such address; {DESCRIPTION} describes all"),
-        _ => format!(
-            "this address is not for {verb}, but for {}",
-            others.join(" and ")
-        ),
-    };
-    let failure = Failure::new(Code::Unimplemented, reason::METHOD_UNKNOWN, message);
-    let mut answer = error_response(&failure.into());
-    *answer.status_mut() = match others {
-        [] => StatusCode::NOT_FOUND,
-        _ => StatusCode::METHOD_NOT_ALLOWED,
-    };
-    if let Ok(allowed) = HeaderValue::from_str(&others.join(", "))
-        && !others.is_empty()
-    {
-        answer.headers_mut().insert(ALLOW, allowed);
-    }
-    answer
-}
-
-/// `NotFound` as `NOT_FOUND`, as other languages write it.
-fn name(code: Code) -> String {
-    let mut name = String::new();
-    for letter in format!("{code:?}").chars() {
-        if letter.is_ascii_uppercase() && !name.is_empty() {
-            name.push('_');
-        }
-        name.push(letter.to_ascii_uppercase());
-    }
-    name
-}
-
-/// As gRPC's own gateways translate them.
-fn http_code(code: Code) -> StatusCode {
-    match code {
-        Code::Ok => StatusCode::OK,
-        Code::InvalidArgument | Code::FailedPrecondition => StatusCode::BAD_REQUEST,
-        Code::OutOfRange => StatusCode::PAYLOAD_TOO_LARGE,
-        Code::Unauthenticated => StatusCode::UNAUTHORIZED,
-        Code::PermissionDenied => StatusCode::FORBIDDEN,
-        Code::NotFound => StatusCode::NOT_FOUND,
-        Code::AlreadyExists | Code::Aborted => StatusCode::CONFLICT,
-        Code::ResourceExhausted => StatusCode::TOO_MANY_REQUESTS,
-        Code::Unimplemented => StatusCode::NOT_IMPLEMENTED,
-        Code::Unavailable => StatusCode::SERVICE_UNAVAILABLE,
-        Code::Cancelled | Code::DeadlineExceeded => StatusCode::GATEWAY_TIMEOUT,
-        Code::Unknown | Code::Internal | Code::DataLoss => StatusCode::INTERNAL_SERVER_ERROR,
-    }
-}
-
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use prost::Message as _;
+    use serde_json::json;
+
+    use super::super::response::http_code;
     use super::*;
 
     fn routed(verb: &str, address: &str) -> Result<RoutedRequest, StatusCode> {
@@ -526,6 +322,8 @@ mod tests {
         );
         let bad = status("DELETE", "/api/v1/entries");
         assert_eq!(bad, Some(StatusCode::METHOD_NOT_ALLOWED));
+        let bad = status("GET", "/api/v1/entries/check");
+        assert_eq!(bad, Some(StatusCode::METHOD_NOT_ALLOWED));
         for bad in [
             "/api/v1/entries?leaf=1",
             "/api/v1/entries/0?leaf_index=1",
@@ -569,15 +367,5 @@ mod tests {
                 assert_eq!(offered, public && !is_stream, "{path}");
             }
         }
-    }
-
-    #[test]
-    fn codes_have_the_names_that_grpc_gives_them() {
-        assert_eq!(name(Code::NotFound), "NOT_FOUND");
-        assert_eq!(name(Code::Ok), "OK");
-        assert_eq!(
-            http_code(Code::ResourceExhausted),
-            StatusCode::TOO_MANY_REQUESTS
-        );
     }
 }

@@ -1,0 +1,165 @@
+//! Adds to an answer what its proof means, with the keys that the packages and `cairn proof verify` have.
+//!
+//! A program without a package would otherwise have to decode the proof, and to work out for itself
+//! whether a code has expired. For such a program the facts are the node's claim.
+
+use bytes::Bytes;
+use cairn_consensus::Core;
+use cairn_json::{code, proof};
+use cairn_ledger::chain::Chain;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::facts::CodeFacts;
+use cairn_ledger::lottery::check::check_applicant;
+use cairn_ledger::verify::VerifiedValue;
+use cairn_ledger::{map, signers};
+use cairn_proto::schema::{Described, Schema};
+use cairn_proto::v1;
+use prost::Message;
+use serde_json::{Value, json};
+use tonic::Status;
+
+use super::request::RoutedRequest;
+use crate::api::errors::unreadable;
+
+/// Works out the facts of this node's own answers, at its time.
+pub(super) struct Facts<'a> {
+    core: &'a Core,
+    chain: &'a Chain,
+    now_ms: u64,
+}
+
+impl<'a> Facts<'a> {
+    pub(super) fn new(core: &'a Core, chain: &'a Chain) -> Self {
+        let now_ms = core.now_ms();
+        Self {
+            core,
+            chain,
+            now_ms,
+        }
+    }
+
+    /// Adds the facts of `message` to its JSON. Fields of the message keep their values.
+    pub(super) fn add(
+        &self,
+        routed: &RoutedRequest,
+        message: &[u8],
+        json: &mut Value,
+    ) -> Result<(), Status> {
+        if let (Value::Object(facts), Some(json)) =
+            (self.of(routed, message)?, json.as_object_mut())
+        {
+            for (name, fact) in facts {
+                json.entry(name).or_insert(fact);
+            }
+        }
+        Ok(())
+    }
+
+    fn of(&self, routed: &RoutedRequest, message: &[u8]) -> Result<Value, Status> {
+        let schema = routed.route.answer;
+        if let Some(answer) = read::<v1::GetMapProofResponse>(schema, message) {
+            Ok(self.value(&self.proven(answer.receipt)?))
+        } else if let Some(answer) = read::<v1::GetStatusResponse>(schema, message) {
+            Ok(self.value(&self.proven(answer.receipt)?))
+        } else if let Some(answer) = read::<v1::GetLotteryResponse>(schema, message) {
+            // The state is in the answer already, and may be long.
+            let value = self.proven(answer.receipt)?;
+            Ok(proof::map_facts(self.chain, &value, self.now_ms))
+        } else if let Some(answer) = read::<v1::BatchGetStatusResponse>(schema, message) {
+            let request = v1::BatchGetStatusRequest::decode(routed.message());
+            self.codes(&request.unwrap_or_default().codes, answer)
+        } else if let Some(answer) = read::<v1::GetApplicantProofResponse>(schema, message) {
+            self.applicant(&answer.proof.unwrap_or_default())
+        } else if let Some(answer) = read::<v1::ListOrdersResponse>(schema, message) {
+            self.authority(&self.proven(answer.log)?)
+        } else {
+            Ok(Value::Null)
+        }
+    }
+
+    /// The checkpoint of an answer. It is nearly always that of the view, whose signatures were verified.
+    fn certified(
+        &self,
+        checkpoint: Option<&v1::Checkpoint>,
+    ) -> Result<CertifiedCheckpoint, Status> {
+        let checkpoint = checkpoint.ok_or_else(|| unreadable(&"an answer without a checkpoint"))?;
+        let newest = self.core.view().map(|view| view.checkpoint().clone());
+        if let Some(newest) = newest.filter(|newest| newest.to_proto() == *checkpoint) {
+            return Ok(newest);
+        }
+        let epochs = self.core.epochs().borrow().clone();
+        epochs
+            .certify(checkpoint)
+            .map_err(|error| unreadable(&error))
+    }
+
+    fn proven(&self, receipt: Option<v1::MapReceipt>) -> Result<VerifiedValue, Status> {
+        let receipt = receipt.unwrap_or_default();
+        Ok(VerifiedValue {
+            checkpoint: self.certified(receipt.checkpoint.as_ref())?,
+            namespace: receipt.namespace,
+            key: receipt.key,
+            value: found(receipt.proof.unwrap_or_default()),
+        })
+    }
+
+    fn value(&self, value: &VerifiedValue) -> Value {
+        proof::map_value_at(self.chain, value, self.now_ms)
+    }
+
+    fn codes(&self, codes: &[Bytes], answer: v1::BatchGetStatusResponse) -> Result<Value, Status> {
+        let mut value = VerifiedValue {
+            namespace: cairn_ledger::code::NAMESPACE.to_owned(),
+            key: Bytes::new(),
+            value: None,
+            checkpoint: self.certified(answer.checkpoint.as_ref())?,
+        };
+        let mut all = Vec::new();
+        for (key, proof) in codes.iter().zip(answer.proofs) {
+            (value.key, value.value) = (key.clone(), found(proof));
+            let facts = CodeFacts::of(&value, self.now_ms).map_err(|error| unreadable(&error))?;
+            all.push(code::status(key, facts.as_ref()));
+        }
+        Ok(json!({ "codes": all, "certificate": proof::certificate(&value.checkpoint) }))
+    }
+
+    fn applicant(&self, applicant: &v1::ApplicantProof) -> Result<Value, Status> {
+        let checkpoint = self.certified(applicant.checkpoint.as_ref())?;
+        let checked = check_applicant(checkpoint.map_root(), applicant, None);
+        let checked = checked.map_err(|error| unreadable(&error))?;
+        let (chain, now_ms) = (self.chain, self.now_ms);
+        Ok(proof::applicant_at(
+            chain,
+            applicant,
+            &checked,
+            &checkpoint,
+            false,
+            now_ms,
+        ))
+    }
+
+    /// Whether an empty list of acts is that of an authority at all.
+    fn authority(&self, log: &VerifiedValue) -> Result<Value, Status> {
+        let view = self
+            .core
+            .view()
+            .ok_or_else(|| unreadable(&"the certified view"))?;
+        let author = map::message::<v1::Author>(&*view, signers::NAMESPACE, &log.key);
+        let author = author.map_err(|error| unreadable(&error))?;
+        let has_role = author.is_some_and(|author| author.role() == v1::Role::Authority);
+        Ok(json!({
+            "is_authority": has_role || log.value.is_some(),
+            "certificate": proof::certificate(&log.checkpoint),
+        }))
+    }
+}
+
+/// The message, if the schema is that of an `M`.
+fn read<M: Message + Default + Described>(schema: &Schema, message: &[u8]) -> Option<M> {
+    std::ptr::eq(schema, M::schema()).then(|| M::decode(message).unwrap_or_default())
+}
+
+/// The value in a proof. The map has no empty values.
+fn found(proof: v1::MapProof) -> Option<Bytes> {
+    Some(proof.value).filter(|value| !value.is_empty())
+}

@@ -1,0 +1,18 @@
+//! Methods over HTTP with JSON, for programs without gRPC.
+//!
+//! A request becomes a gRPC call, and its answer JSON (`cairn_json`). Proofs become complete proof
+//! files, which anybody can verify offline. `/api/v1/openapi.json` describes all addresses.
+//!
+//! - `request`: addresses, parameters and bodies; `accept`: the format that a client prefers.
+//! - `answer`: messages and proof files; `facts`: what the proofs mean.
+//! - `response`: status codes, headers and errors.
+
+mod accept;
+mod answer;
+mod facts;
+mod request;
+mod response;
+
+pub use answer::HttpApi;
+pub use request::{RoutedRequest, is_call};
+pub use response::{error_response, without_content};

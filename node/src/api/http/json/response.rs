@@ -1,0 +1,133 @@
+//! Status codes, headers and errors of answers in JSON.
+
+use bytes::Bytes;
+use serde_json::json;
+use tonic::body::Body;
+use tonic::codegen::http::header::{
+    ACCESS_CONTROL_ALLOW_ORIGIN, ACCESS_CONTROL_EXPOSE_HEADERS, ALLOW, CACHE_CONTROL, CONTENT_TYPE,
+    RETRY_AFTER, VARY,
+};
+use tonic::codegen::http::{HeaderValue, Response, StatusCode};
+use tonic::{Code, Status};
+use tonic_types::StatusExt as _;
+
+use crate::api::errors::{Failure, reason};
+
+/// Where the description of all addresses is.
+pub(super) const DESCRIPTION: &str = "/api/v1/openapi.json";
+
+pub(super) fn response(code: StatusCode, kind: &'static str, body: Bytes) -> Response<Bytes> {
+    let mut answer = Response::new(body);
+    *answer.status_mut() = code;
+    let headers = answer.headers_mut();
+    headers.insert(CONTENT_TYPE, HeaderValue::from_static(kind));
+    // A status that a proxy kept would be old.
+    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-cache"));
+    headers.insert(VARY, HeaderValue::from_static("accept"));
+    // Any page may read what is public.
+    headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
+    let exposed = HeaderValue::from_static("retry-after");
+    headers.insert(ACCESS_CONTROL_EXPOSE_HEADERS, exposed);
+    answer
+}
+
+/// An error, with the same reason and message as over gRPC.
+pub fn error_response(status: &Status) -> Response<Bytes> {
+    let details = status.get_error_details();
+    let reason = details.error_info().map_or("", |info| info.reason.as_str());
+    let error = json!({
+        "code": name(status.code()),
+        "reason": reason,
+        "message": status.message(),
+    });
+    let mut answer = response(
+        http_code(status.code()),
+        "application/json",
+        error.to_string().into(),
+    );
+    let retry = details.retry_info().and_then(|info| info.retry_delay);
+    if let Some(delay) = retry {
+        let seconds = delay.as_secs().max(1);
+        answer.headers_mut().insert(RETRY_AFTER, seconds.into());
+    }
+    answer
+}
+
+pub(super) fn unknown(verb: &str, others: &[&'static str]) -> Response<Bytes> {
+    let message = match others {
+        [] => format!("there is no such address; {DESCRIPTION} describes all"),
+        _ => format!(
+            "this address is not for {verb}, but for {}",
+            others.join(" and ")
+        ),
+    };
+    let failure = Failure::new(Code::Unimplemented, reason::METHOD_UNKNOWN, message);
+    let mut answer = error_response(&failure.into());
+    *answer.status_mut() = match others {
+        [] => StatusCode::NOT_FOUND,
+        _ => StatusCode::METHOD_NOT_ALLOWED,
+    };
+    if let Ok(allowed) = HeaderValue::from_str(&allowed(others))
+        && !others.is_empty()
+    {
+        answer.headers_mut().insert(ALLOW, allowed);
+    }
+    answer
+}
+
+/// The value of `Allow`: what answers GET also answers HEAD.
+fn allowed(verbs: &[&str]) -> String {
+    let head = verbs.contains(&"GET").then_some(&"HEAD");
+    let all: Vec<&str> = verbs.iter().chain(head).copied().collect();
+    all.join(", ")
+}
+
+/// The answer to HEAD: that to GET without its content. hyper removes it only in HTTP/1.
+pub fn without_content(answer: Response<Body>) -> Response<Body> {
+    answer.map(|_| Body::empty())
+}
+
+/// `NotFound` as `NOT_FOUND`, as other languages write it.
+fn name(code: Code) -> String {
+    let mut name = String::new();
+    for letter in format!("{code:?}").chars() {
+        if letter.is_ascii_uppercase() && !name.is_empty() {
+            name.push('_');
+        }
+        name.push(letter.to_ascii_uppercase());
+    }
+    name
+}
+
+/// As gRPC's own gateways translate them.
+pub(super) fn http_code(code: Code) -> StatusCode {
+    match code {
+        Code::Ok => StatusCode::OK,
+        Code::InvalidArgument | Code::FailedPrecondition => StatusCode::BAD_REQUEST,
+        Code::OutOfRange => StatusCode::PAYLOAD_TOO_LARGE,
+        Code::Unauthenticated => StatusCode::UNAUTHORIZED,
+        Code::PermissionDenied => StatusCode::FORBIDDEN,
+        Code::NotFound => StatusCode::NOT_FOUND,
+        Code::AlreadyExists | Code::Aborted => StatusCode::CONFLICT,
+        Code::ResourceExhausted => StatusCode::TOO_MANY_REQUESTS,
+        Code::Unimplemented => StatusCode::NOT_IMPLEMENTED,
+        Code::Unavailable => StatusCode::SERVICE_UNAVAILABLE,
+        Code::Cancelled | Code::DeadlineExceeded => StatusCode::GATEWAY_TIMEOUT,
+        Code::Unknown | Code::Internal | Code::DataLoss => StatusCode::INTERNAL_SERVER_ERROR,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn codes_have_the_names_that_grpc_gives_them() {
+        assert_eq!(name(Code::NotFound), "NOT_FOUND");
+        assert_eq!(name(Code::Ok), "OK");
+        assert_eq!(
+            http_code(Code::ResourceExhausted),
+            StatusCode::TOO_MANY_REQUESTS
+        );
+    }
+}
