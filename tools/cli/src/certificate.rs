@@ -6,14 +6,6 @@ use serde::Serialize;
 
 use crate::output::{count, line, timestamp};
 
-/// What no checkpoint proves.
-pub const NOT_PROVEN: [&str; 4] = [
-    "that recorded statements are true, only that they were recorded in this form, and by when",
-    "that a ledger time is right: the leader sets it, and it may be behind",
-    "that no submitted entry was left out: check the status of your own entries",
-    "changes after the time in latest as of",
-];
-
 /// The meaning of [`CertifiedCheckpoint::detect_only`].
 pub const DETECT_ONLY: &str = "this ledger's policy only detects forks: a single institution could get \
                            another checkpoint certified at this height";
@@ -41,6 +33,8 @@ pub struct Certificate {
     pub epoch: u64,
     /// Time by which this block and all before it existed, according to the cosigners' clocks.
     pub certified_by: String,
+    /// `certified_by` in milliseconds since 1970.
+    pub certified_by_ms: u64,
     /// Latest time at which this was still the newest checkpoint.
     pub latest_as_of: String,
     /// `latest_as_of` in milliseconds since 1970.
@@ -64,6 +58,8 @@ pub struct Cosigner {
     pub role: &'static str,
     /// Time of the cosignature, by the member's clock.
     pub cosigned_at: String,
+    /// `cosigned_at` in milliseconds since 1970.
+    pub cosigned_at_ms: u64,
 }
 
 impl Certificate {
@@ -79,6 +75,7 @@ impl Certificate {
             map_root: checkpoint.map_root().to_string(),
             epoch: header.epoch,
             certified_by: timestamp(checkpoint.certified_by_ms()),
+            certified_by_ms: checkpoint.certified_by_ms(),
             latest_as_of: timestamp(checkpoint.latest_as_of_ms()),
             latest_as_of_ms: checkpoint.latest_as_of_ms(),
             detect_only: checkpoint.detect_only(),
@@ -123,6 +120,7 @@ impl Certificate {
                 institution,
                 role,
                 cosigned_at,
+                ..
             } = cosigner;
             format!("{institution} ({role}) at {cosigned_at}")
         });
@@ -138,6 +136,7 @@ fn cosigners(checkpoint: &CertifiedCheckpoint) -> Vec<Cosigner> {
         institution: member.institution.clone(),
         role: role_label(member.role()),
         cosigned_at: timestamp(cosignature.cosigned_at_ms),
+        cosigned_at_ms: cosignature.cosigned_at_ms,
     });
     cosigners.collect()
 }
@@ -166,7 +165,7 @@ pub fn node_label(peer_id: &str, address: &str) -> String {
 }
 
 /// Formats sentences as a list, one per line.
-pub fn list(sentences: &[impl AsRef<str>]) -> String {
-    let lines = sentences.iter().map(|line| format!("- {}", line.as_ref()));
+pub fn list(sentences: &[impl std::fmt::Display]) -> String {
+    let lines = sentences.iter().map(|line| format!("- {line}"));
     lines.collect::<Vec<_>>().join("\n")
 }

@@ -16,6 +16,7 @@ use cairn_ledger::visible;
 use cairn_office::qr::Qr;
 use console::Term;
 use serde::Serialize;
+use serde_json::Value;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::age;
@@ -43,6 +44,37 @@ pub fn print<T: Serialize>(
     match global.output {
         Format::Json => json(value),
         Format::Table => emit(&pairs(&table(value))),
+    }
+}
+
+/// A view, and beside its keys in JSON those that `cairn-json` has for the same question. Where both
+/// have a key, the view's counts, so released keys keep their values.
+#[derive(Debug, Serialize)]
+pub struct WithFacts<T> {
+    #[serde(flatten)]
+    view: T,
+    #[serde(flatten)]
+    facts: serde_json::Map<String, Value>,
+}
+
+impl<T: Serialize> WithFacts<T> {
+    /// Adds the keys of the object `facts` to the view.
+    pub fn new(view: T, facts: Value) -> Self {
+        let own = serde_json::to_value(&view).unwrap_or_default();
+        let mut facts = match facts {
+            Value::Object(facts) => facts,
+            _ => serde_json::Map::new(),
+        };
+        facts.retain(|name, _| own.get(name).is_none());
+        WithFacts { view, facts }
+    }
+}
+
+impl<T> std::ops::Deref for WithFacts<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.view
     }
 }
 
@@ -170,11 +202,7 @@ pub fn line(name: &str, value: impl ToString) -> (String, String) {
 pub fn failure(global: &Global, failure: &Failure) {
     match global.output {
         Format::Table => note(format_args!("error: {}", exit::message(failure))),
-        Format::Json => {
-            let (reason, message) = (failure.reason(), exit::message(failure));
-            let error = serde_json::json!({"error": {"reason": reason, "message": message}});
-            eprintln!("{}", json_text(&error));
-        }
+        Format::Json => eprintln!("{}", json_text(&exit::json(failure))),
     }
 }
 

@@ -6,6 +6,7 @@
 use std::path::Path;
 
 use bytes::Bytes;
+use cairn_client::authors::{self, Names};
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
@@ -28,7 +29,23 @@ pub fn write_form(kind: &Kind, out: &Path) -> Result<(), Failure> {
 /// Reads a filled form: the kind of the entry, and its body.
 pub fn read_form(path: &Path) -> Result<(&'static Kind, Bytes), Failure> {
     let name = path.display();
-    form::read(&file::read_text(path)?).map_err(|error| Failure::Failed(format!("{name}: {error}")))
+    form::read(&file::read_toml(path)?).map_err(|error| Failure::Failed(format!("{name}: {error}")))
+}
+
+/// The ids of the authors that a draft's body names, each with the name of its field.
+pub fn mentioned(entry: &v1::SignedEntry) -> Result<Vec<(&'static str, Bytes)>, Failure> {
+    let kind = kinds::of(drafts::envelope(entry)?.kind());
+    let found = kind.map(|kind| cairn_client::json::mentions::authors(kind, &entry.body));
+    Ok(found.unwrap_or_default())
+}
+
+/// The proven names of those who signed a draft and of the authors that it names, also if they were
+/// registered after the genesis.
+pub async fn names(session: &Session, entry: &v1::SignedEntry) -> Result<Names, Failure> {
+    let signers = entry.signatures.iter().map(|one| one.public_key.clone());
+    let mentioned = mentioned(entry)?.into_iter().map(|(_, id)| id);
+    let keys: Vec<Bytes> = signers.chain(mentioned).collect();
+    Names::of(&session.chain, &authors::receipts(session, keys).await?)
 }
 
 /// Whose approval an entry still lacks.

@@ -1,5 +1,6 @@
 //! How all commands name the status of a health code.
 
+use cairn_ledger::facts::EffectiveStatus;
 use cairn_proto::v1::CodeStatus;
 
 pub fn label(status: CodeStatus) -> &'static str {
@@ -9,4 +10,9 @@ pub fn label(status: CodeStatus) -> &'static str {
         CodeStatus::Yellow => "yellow",
         CodeStatus::Red => "red",
     }
+}
+
+/// The status that a code shows, as words.
+pub fn effective_label(status: EffectiveStatus) -> String {
+    status.key().replace('-', " ")
 }

@@ -5,7 +5,7 @@ use std::fs;
 use cairn_proto::v1::{self, EntryState};
 use serde_json::Value;
 
-use crate::command::{cairn, fails, json, stderr_of};
+use crate::command::{cairn, fails, json, stderr_of, stdout_of};
 use crate::fake::genesis::{OFFICES, public};
 use crate::fake::{Ledger, Node};
 use crate::scene::Scene;
@@ -130,4 +130,36 @@ fn a_notary_is_shown_the_rules_of_a_lottery_before_they_are_signed() {
     for expected in ["Homes in the north", "everybody: 1 prize", "membership"] {
         assert!(shown.contains(expected), "{expected}: {shown}");
     }
+}
+
+#[test]
+fn a_draft_names_an_author_that_was_registered_after_the_genesis() {
+    let mut ledger = Ledger::current();
+    let author = v1::Author {
+        public_key: public(77),
+        name: "Department of Civil Affairs".to_owned(),
+        role: v1::Role::Registrar.into(),
+        ..Default::default()
+    };
+    let kind = v1::EntryKind::AuthorRegister;
+    ledger.submit(kind, &OFFICES, &author.public_key, &author);
+    let rules = v1::LotteryOpen {
+        registrar: public(77),
+        ..Default::default()
+    };
+    let draft = ledger.draft(v1::EntryKind::LotteryOpen, &[], &rules);
+    let draft = cairn_ledger::entry::write_draft(&ledger.sign(draft, &[OFFICES[0]]));
+    let scene = Scene::of(ledger);
+    let (draft, node) = (scene.write("open.draft", draft), scene.node());
+
+    let show = ["entry", "show", &draft];
+    let online = json(&node.args(&show));
+    assert_eq!(online["names"][0]["field"], "registrar");
+    assert_eq!(online["names"][0]["name"], author.name);
+    let table = stdout_of(&cairn(&node.args(&show)).assert().success());
+    assert!(table.contains(&author.name), "{table}");
+
+    let offline = stdout_of(&cairn(&show).assert().success());
+    assert!(offline.contains("name unknown here"), "{offline}");
+    assert!(offline.contains("no node was asked"), "{offline}");
 }

@@ -1,16 +1,15 @@
 //! Entries of any kind: a form becomes a draft, which all required parties sign.
 //!
 //! A draft is shown in words before it is signed. Keys stay on their own machines, and neither
-//! showing nor signing needs a node. The rules decide who must sign; `cairn entry check` asks a
+//! showing nor signing needs a node: `context` has what one adds. The rules decide who must sign; `cairn entry check` asks a
 //! node.
 
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
-use cairn_client::authors::Names;
 use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::submit::{entry_id, state_label};
-use cairn_client::{drafts, form};
+use cairn_client::{clock, drafts, form};
 use cairn_ledger::kinds::{self, Kind};
 use cairn_office::entries::{self, Approvals};
 use cairn_office::key_file;
@@ -18,6 +17,7 @@ use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;
 
+use super::context::Context;
 use crate::drafts::{Approve, Proposal};
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
@@ -75,8 +75,14 @@ struct DraftView {
     /// To compare the draft by telephone.
     digits: String,
     kind: String,
+    /// The same, under the key that other commands and the packages have.
+    entry_kind: String,
     /// The content in the format of a form.
     form: String,
+    /// The authors that the form names by their ids.
+    names: Vec<Named>,
+    /// What to consider before signing.
+    warnings: Vec<String>,
     /// How the rows in the form are numbered. None if it names no rows.
     #[serde(skip)]
     rows: Option<String>,
@@ -89,17 +95,36 @@ struct DraftView {
     awaits: Option<Option<Vec<String>>>,
 }
 
+/// An author that a form names.
+#[derive(Debug, Serialize)]
+struct Named {
+    field: &'static str,
+    id: String,
+    /// None if it is not known.
+    name: Option<String>,
+    #[serde(skip)]
+    label: String,
+}
+
 impl DraftView {
-    /// Describes a draft. Signers are named if the genesis file is available.
-    fn of(global: &Global, entry: &v1::SignedEntry) -> Result<DraftView, Failure> {
+    /// Describes a draft.
+    fn of(context: &Context, entry: &v1::SignedEntry) -> Result<DraftView, Failure> {
         let envelope = drafts::envelope(entry)?;
         let unknown =
             || Failure::Failed("the draft is of a kind that this program does not know".to_owned());
         let kind = kinds::of(envelope.kind()).ok_or_else(unknown)?;
         let unreadable = |error| Failure::Failed(format!("the draft's body: {error}"));
-        let chain = global.genesis.as_deref().map(read_genesis).transpose()?;
-        let names = chain.map(|chain| Names::of(&chain, &[])).transpose()?;
-        let names = names.unwrap_or_default();
+        let names = &context.names;
+        let named = |(field, id): (&'static str, Bytes)| {
+            let name = Some(names.get(&id)).filter(|name| !name.is_empty());
+            let (id, shown) = (hex::encode(id), name.unwrap_or(context.unnamed));
+            Named {
+                field,
+                label: format!("{field} {}…: {shown}", &id[..16]),
+                id,
+                name: name.map(str::to_owned),
+            }
+        };
         let signer = |signature: &v1::Signature| {
             let how = match signature.purpose() {
                 v1::SignaturePurpose::Approval => "approves",
@@ -113,6 +138,9 @@ impl DraftView {
             entry_id: entry_id(entry).to_string(),
             digits: drafts::digits(entry),
             kind: form::kind_word(kind.kind),
+            entry_kind: form::kind_word(kind.kind),
+            names: entries::mentioned(entry)?.into_iter().map(named).collect(),
+            warnings: context.warnings.clone(),
             form: form::filled(kind, &entry.body).map_err(unreadable)?,
             rows: first_serial(entry, kind.kind)?.map(rows_label),
             visibility: match envelope.visibility() {
@@ -134,6 +162,11 @@ impl DraftView {
             line("signed by", self.signed_by.join("\n")),
             line("by telephone", &self.digits),
         ];
+        if !self.names.is_empty() {
+            let names: Vec<&str> = self.names.iter().map(|named| &*named.label).collect();
+            lines.insert(2, line("names", names.join("\n")));
+        }
+        lines.extend(self.warnings.iter().map(|warning| line("warning", warning)));
         if let Some(rows) = &self.rows {
             lines.insert(2, line("rows", rows));
         }
@@ -189,6 +222,7 @@ fn rows_label(serial: u64) -> String {
 /// Shows the draft and asks for confirmation, unless --yes is given.
 fn confirm(
     global: &Global,
+    context: &Context,
     entry: &v1::SignedEntry,
     confirmation: &Confirmation,
 ) -> Result<(), Failure> {
@@ -200,7 +234,7 @@ fn confirm(
              entry show, and add --yes";
         return Err(Failure::Usage(message.to_owned()));
     }
-    output::print(global, &DraftView::of(global, entry)?, DraftView::table);
+    print_draft(global, context, entry)?;
     match output::ask("Sign this?") {
         true => Ok(()),
         false => Err(Failure::Failed("not signed".to_owned())),
@@ -243,8 +277,9 @@ pub async fn draft(global: &Global, draft: &Draft) -> Result<(), Failure> {
     let public = (draft.public || draft.restricted).then_some(draft.public);
     let visibility = kinds::chosen_visibility(kind.kind, public);
     let entry = entries::compose(&session, kind.kind, visibility, body, &key).await?;
-    confirm(global, &entry, &draft.confirmation)?;
-    write(global, &session, &entry, &draft.draft.out).await
+    let context = Context::proven(&session, &entry).await?;
+    confirm(global, &context, &entry, &draft.confirmation)?;
+    write(global, &session, &context, &entry, &draft.draft.out).await
 }
 
 /// Signs a prepared entry as its author, and writes the draft for the others who must sign.
@@ -257,13 +292,15 @@ pub async fn propose(
 ) -> Result<(), Failure> {
     let key = key_file::author(&draft.key)?;
     let entry = entries::propose(session, kind, body, &key).await?;
-    write(global, session, &entry, &draft.out).await
+    let context = Context::proven(session, &entry).await?;
+    write(global, session, &context, &entry, &draft.out).await
 }
 
 /// Writes a new draft, and shows it.
 async fn write(
     global: &Global,
     session: &Session,
+    context: &Context,
     entry: &v1::SignedEntry,
     out: &Path,
 ) -> Result<(), Failure> {
@@ -278,32 +315,35 @@ async fn write(
     }
     let view = DraftView {
         awaits: Some(missing(written.approvals)),
-        ..DraftView::of(global, entry)?
+        ..DraftView::of(context, entry)?
     };
     output::print(global, &view, DraftView::table);
     Ok(())
 }
 
 /// Shows a draft.
-pub fn show(global: &Global, path: &Path) -> Result<(), Failure> {
-    print_draft(global, &drafts::read(path)?)
+pub async fn show(global: &Global, path: &Path) -> Result<(), Failure> {
+    let entry = drafts::read(path)?;
+    print_draft(global, &Context::available(global, &entry).await?, &entry)
 }
 
-fn print_draft(global: &Global, entry: &v1::SignedEntry) -> Result<(), Failure> {
-    output::print(global, &DraftView::of(global, entry)?, DraftView::table);
+fn print_draft(global: &Global, context: &Context, entry: &v1::SignedEntry) -> Result<(), Failure> {
+    output::print(global, &DraftView::of(context, entry)?, DraftView::table);
     Ok(())
 }
 
 /// Adds an approval to a draft.
-pub fn sign(global: &Global, sign: &Sign) -> Result<(), Failure> {
+pub async fn sign(global: &Global, sign: &Sign) -> Result<(), Failure> {
     let chain_id = pinned_chain_id(global)?;
+    if let Some(path) = &global.genesis {
+        clock::now_after(read_genesis(path)?.genesis.created_at_ms, "the genesis")?;
+    }
     let entry = drafts::read(&sign.approve.draft)?;
     let key = key_file::author(&sign.approve.key)?;
-    confirm(global, &entry, &sign.confirmation)?;
-    print_draft(
-        global,
-        &entries::approve(&chain_id, &sign.approve.draft, entry, &key)?,
-    )
+    let context = Context::available(global, &entry).await?;
+    confirm(global, &context, &entry, &sign.confirmation)?;
+    let signed = entries::approve(&chain_id, &sign.approve.draft, entry, &key)?;
+    print_draft(global, &context, &signed)
 }
 
 /// Asks a node whether the rules would accept the draft now.
@@ -312,7 +352,7 @@ pub async fn check(global: &Global, path: &Path) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let view = DraftView {
         awaits: Some(missing(entries::approvals(&session, &entry).await?)),
-        ..DraftView::of(global, &entry)?
+        ..DraftView::of(&Context::proven(&session, &entry).await?, &entry)?
     };
     output::print(global, &view, DraftView::table);
     Ok(())

@@ -3,6 +3,7 @@
 //! A recorded entry is proven to be in the log before it is shown. Values that only a node claims,
 //! such as the state of an entry, are marked.
 
+mod context;
 mod draft;
 mod list;
 mod show;
@@ -37,7 +38,7 @@ pub enum Command {
         #[arg(value_name = "ID", value_parser = parse_hash)]
         id: Hash,
     },
-    /// Show a recorded entry, and verify that it is in the log
+    /// Show what a recorded entry says, and verify that it is in the log
     #[command(
         after_help = "Examples:\n  cairn entry get 0 --genesis genesis.bin\n  \
                       cairn entry get 7be1…04 --body-out body.bin --genesis genesis.bin"
@@ -133,8 +134,8 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
     match command {
         Command::New(new) => draft::new(&new),
         Command::Draft(draft) => draft::draft(global, &draft).await,
-        Command::Show { draft } => draft::show(global, &draft),
-        Command::Sign(sign) => draft::sign(global, &sign),
+        Command::Show { draft } => draft::show(global, &draft).await,
+        Command::Sign(sign) => draft::sign(global, &sign).await,
         Command::Check { draft } => draft::check(global, &draft).await,
         Command::Status { id } => status(global, &session().await?, &id).await,
         Command::Get { entry, body_out } => {

@@ -5,7 +5,7 @@ use std::path::Path;
 use bytes::Bytes;
 use cairn_client::authors::{self, Names};
 use cairn_client::session::{EntryKey, Session, rejected};
-use cairn_client::{entries, file};
+use cairn_client::{entries, file, json};
 use cairn_ledger::verify::{self, VerifiedEntry};
 use cairn_office::missing::Missing;
 use cairn_proto::v1;
@@ -13,8 +13,9 @@ use serde::Serialize;
 
 use crate::certificate::Certificate;
 use crate::exit::{self, Failure};
+use crate::fields;
 use crate::global::Global;
-use crate::output::{self, count, line, timestamp};
+use crate::output::{self, WithFacts, count, line, timestamp};
 
 /// A verified entry, as it is printed.
 #[derive(Debug, Serialize)]
@@ -25,6 +26,8 @@ pub struct EntryView {
     pub leaf_index: u64,
     /// The kind of the entry.
     pub kind: String,
+    /// The kind as forms, HTTP and the packages spell it.
+    pub entry_kind: String,
     /// The subject in hex, or an empty string.
     pub subject: String,
     /// Who may read the body.
@@ -37,6 +40,9 @@ pub struct EntryView {
     pub not_after: String,
     /// The author and the co-signers.
     pub signers: Vec<Signer>,
+    /// The fields of the body, for a table. JSON has them under `body`.
+    #[serde(skip)]
+    says: Option<String>,
 }
 
 /// A verified signature.
@@ -51,8 +57,8 @@ pub struct Signer {
 }
 
 impl EntryView {
-    /// Converts a verified entry.
-    pub fn of(names: &Names, entry: &VerifiedEntry) -> EntryView {
+    /// Converts a verified entry. `body` is its verified body, or empty.
+    pub fn of(names: &Names, entry: &VerifiedEntry, body: &[u8]) -> EntryView {
         let envelope = &entry.envelope;
         let signer = |(key, purpose): &(Bytes, v1::SignaturePurpose)| Signer {
             purpose: match purpose {
@@ -66,6 +72,7 @@ impl EntryView {
             entry_id: entry.id.to_string(),
             leaf_index: entry.leaf_index,
             kind: kind_label(envelope.kind()),
+            entry_kind: json::words::kind_word(envelope.kind()),
             subject: hex::encode(&envelope.subject),
             visibility: match envelope.visibility() {
                 v1::Visibility::Public => "public",
@@ -75,6 +82,7 @@ impl EntryView {
             body_hash: hex::encode(&envelope.body_hash),
             not_after: timestamp(envelope.not_after_ms),
             signers: entry.signers.iter().map(signer).collect(),
+            says: fields::of_body(envelope, body),
         }
     }
 
@@ -88,6 +96,7 @@ impl EntryView {
         if !self.subject.is_empty() {
             lines.push(line("about", &self.subject));
         }
+        lines.extend(self.says.as_ref().map(|says| line("says", says)));
         let (len, visibility) = (count(self.body_len), self.visibility);
         let body = format!("{len} bytes, {visibility}, BLAKE3 {}", self.body_hash);
         lines.push(line("body", body));
@@ -100,9 +109,7 @@ impl EntryView {
 
 /// Formats a kind such as `ENTRY_KIND_ROSTER_CHUNK` as `roster chunk`.
 pub fn kind_label(kind: v1::EntryKind) -> String {
-    let name = kind.as_str_name();
-    let name = name.strip_prefix("ENTRY_KIND_").unwrap_or(name);
-    name.to_lowercase().replace('_', " ")
+    json::words::kind_word(kind).replace('-', " ")
 }
 
 #[derive(Debug, Serialize)]
@@ -158,7 +165,7 @@ pub async fn get(
     let keys = verified.signers.iter().map(|(key, _)| key.clone());
     let names = Names::of(&session.chain, &authors::receipts(session, keys).await?)?;
     let view = RecordedEntryView {
-        entry: EntryView::of(&names, &verified),
+        entry: EntryView::of(&names, &verified, &signed.body),
         body_shown,
         erased_by_leaf: missing.and_then(Missing::erased_by),
         missing,
@@ -166,7 +173,8 @@ pub async fn get(
         ledger_time: timestamp(found.timestamp_ms),
         certificate: Certificate::of(&verified.checkpoint),
     };
-    output::print(global, &view, RecordedEntryView::table);
+    let view = WithFacts::new(view, json::proof::entry(&verified, &signed.body));
+    output::print(global, &view, |view| view.table());
     Ok(())
 }
 

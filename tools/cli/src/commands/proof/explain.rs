@@ -1,34 +1,42 @@
 //! Explains a verified proof: what is proven, as of when, who certified it, and what it does not
 //! prove.
 //!
-//! Nothing is explained before `cairn_ledger::verify` has accepted the proof.
+//! Nothing is explained before `cairn_ledger::verify` has accepted the proof. What it means comes from
+//! `cairn_ledger::facts`; only the sentences are made here.
 
 use std::path::Path;
 
 use bytes::Bytes;
 use cairn_client::authors::Names;
+use cairn_client::json::proof;
 use cairn_client::session::rejected;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::facts::{self, CodeFacts, NotShown, PrizeFacts, SetBy, not_shown};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery;
-use cairn_ledger::lottery::check::{self, Checked, Verdict};
-use cairn_ledger::lottery::journey::is_test_draw;
-use cairn_ledger::lottery::rows::RowName;
+use cairn_ledger::lottery::check;
+use cairn_ledger::lottery::facts::ApplicantFacts;
 use cairn_ledger::verify::{self, Step, VerifiedValue};
-use cairn_ledger::{canonical, code, evidence, signers};
+use cairn_ledger::{canonical, code, evidence, lottery, signers};
 use cairn_office::beacon::Beacon;
 use cairn_office::evidence::document_hash;
 use cairn_office::lottery::applicant::find;
 use cairn_proto::schema::Described;
 use cairn_proto::v1;
 use serde::Serialize;
+use serde_json::Value;
 
-use crate::certificate::{Certificate, NOT_PROVEN, list, role_label};
+use super::applicant as sentences;
+use crate::certificate::{Certificate, list, role_label};
 use crate::commands::entry::EntryView;
-use crate::commands::status_label::label;
+use crate::commands::status_label::{effective_label, label};
 use crate::exit::Failure;
-use crate::output::{count, entries, ledger_time, line, timestamp};
+use crate::fields;
+use crate::output::{WithFacts, count, entries, ledger_time, line, timestamp};
+
+/// How the command verifies whose row it is.
+const HOW_TO_OPEN: &str = "to open the row, add --receipts CSV, or --salt HEX --identity TEXT, and \
+                           --holder-key HEX if it has one";
 
 /// The explanation of a verified proof.
 #[derive(Debug, Serialize)]
@@ -45,6 +53,9 @@ pub struct Explanation {
     /// The steps of a verifier, if requested.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<Step>,
+    /// The facts, as every front end has them.
+    #[serde(skip)]
+    facts: Value,
 }
 
 impl Explanation {
@@ -53,23 +64,31 @@ impl Explanation {
         chain: &Chain,
         checkpoint: &CertifiedCheckpoint,
         proven: Vec<String>,
+        not_shown: &[NotShown],
+        facts: Value,
     ) -> Explanation {
+        let sentence = |one: &NotShown| match one {
+            NotShown::RowOwner => format!("{one}: {HOW_TO_OPEN}"),
+            one => one.to_string(),
+        };
         Explanation {
             ok: true,
             kind,
             chain_id: chain.id.to_string(),
             ledger: chain.genesis.name.clone(),
             proven,
-            not_proven: NOT_PROVEN.map(str::to_owned).to_vec(),
+            not_proven: not_shown.iter().map(sentence).collect(),
             entry: None,
             certificate: Certificate::of(checkpoint),
             steps: Vec::new(),
+            facts,
         }
     }
 
-    fn without(mut self, what: impl Into<String>) -> Explanation {
-        self.not_proven.push(what.into());
-        self
+    /// The explanation with the keys of its facts, as JSON has it.
+    pub fn with_facts(self) -> WithFacts<Explanation> {
+        let facts = self.facts.clone();
+        WithFacts::new(self, facts)
     }
 
     /// Checks that the proof, which was verified, is of recorded evidence of this document.
@@ -101,6 +120,8 @@ impl Explanation {
             line("it proves", list(&self.proven)),
         ];
         lines.extend(self.entry.iter().flat_map(EntryView::table));
+        let value = Some(&self.facts["value"]).filter(|value| value.is_object());
+        lines.extend(value.map(|value| line("stored value", fields::of_value(value))));
         let (height, size) = (self.certificate.height, self.certificate.tree_size);
         let state = format!("block {} with {}", count(height), entries(size));
         lines.push(line("under", state));
@@ -139,22 +160,44 @@ pub fn entry(chain: &Chain, receipt: &v1::Receipt, body: &Bytes) -> Result<Expla
         "the signers below signed it, and it was not changed since".to_owned(),
     ];
     proven.extend(included_body.map(|_| "the body in this file was signed".to_owned()));
-    let mut explanation = Explanation::new("entry", chain, &verified.checkpoint, proven);
-    explanation.entry = Some(EntryView::of(&Names::of(chain, &[])?, &verified));
-    Ok(match included_body {
-        Some(_) => explanation,
-        None => explanation.without("the content of the body, which is not in this file"),
+    let not_shown = not_shown::of_entry(body.len() as u64 == verified.envelope.body_len);
+    let facts = proof::entry(&verified, body);
+    Ok(Explanation {
+        entry: Some(EntryView::of(&Names::of(chain, &[])?, &verified, body)),
+        ..Explanation::new(
+            "entry",
+            chain,
+            &verified.checkpoint,
+            proven,
+            &not_shown,
+            facts,
+        )
     })
 }
 
-/// Explains a map receipt.
-pub fn map(chain: &Chain, receipt: &v1::MapReceipt) -> Result<Explanation, Failure> {
+/// Explains a map receipt to a reader at `now_ms`.
+pub fn map(chain: &Chain, receipt: &v1::MapReceipt, now_ms: u64) -> Result<Explanation, Failure> {
     let verified = verify::map_receipt(chain, receipt).map_err(rejected)?;
-    let proven = match &verified.value {
+    let facts = proof::map_value_at(chain, &verified, now_ms);
+    let mut proven = match &verified.value {
         None => vec![absence(&verified)],
-        Some(value) => presence(chain, &verified, value)?,
+        Some(value) => presence(chain, &verified, value, &facts["value"], now_ms)?,
     };
-    Ok(Explanation::new("map", chain, &verified.checkpoint, proven))
+    let not_shown = match facts::lottery(chain, &verified) {
+        Some(lottery) => {
+            proven.extend(sentences::lottery(&verified.key, &lottery));
+            not_shown::of_lottery(&lottery)
+        }
+        None => not_shown::of_value(&verified),
+    };
+    Ok(Explanation::new(
+        "map",
+        chain,
+        &verified.checkpoint,
+        proven,
+        &not_shown,
+        facts,
+    ))
 }
 
 fn absence(verified: &VerifiedValue) -> String {
@@ -174,12 +217,14 @@ fn presence(
     chain: &Chain,
     verified: &VerifiedValue,
     value: &Bytes,
+    decoded: &Value,
+    now_ms: u64,
 ) -> Result<Vec<String>, Failure> {
     let key = hex::encode(&verified.key);
     Ok(match verified.namespace.as_str() {
         code::NAMESPACE => {
             let as_of = verified.checkpoint.latest_as_of_ms();
-            code_label(&key, &decode(value)?, as_of)
+            code_label(&key, &decode(value)?, as_of, now_ms)
         }
         evidence::NAMESPACE => {
             let state: v1::EvidenceState = decode(value)?;
@@ -217,6 +262,11 @@ fn presence(
                 "the body of entry {key} was erased, by leaf {leaf}"
             )]
         }
+        namespace if decoded.is_object() => {
+            vec![format!(
+                "the map holds the value below under ({namespace}, {key})"
+            )]
+        }
         namespace => {
             let value = hex::encode(value);
             vec![format!("the map holds under ({namespace}, {key}): {value}")]
@@ -229,33 +279,39 @@ fn decode<M: prost::Message + Default + Described>(value: &Bytes) -> Result<M, F
     decoded.map_err(|error| Failure::InvalidProof(format!("the map's value: {error}")))
 }
 
-fn code_label(code: &str, state: &v1::CodeState, as_of_ms: u64) -> Vec<String> {
-    let as_of = timestamp(as_of_ms);
-    let effective = code::effective_status(state, as_of_ms);
-    let status = effective.map_or("not valid", label);
-    let (region, until) = (&state.region, timestamp(state.valid_until_ms));
-    let sequence = state.sequence;
-    let mut facts = vec![
-        format!("code {code} of {region} was {status} at {as_of} (state number {sequence})"),
-        format!("it is valid until {until}"),
-    ];
-    match code::Cause::of(state) {
-        code::Cause::Issue => {}
-        code::Cause::Order(order) => {
-            let order = hex::encode(order);
-            facts.push(format!("the status was set by order {order}"));
-        }
-        code::Cause::CheckIn {
-            leaf_index,
-            order_id,
-        } => {
-            let order = hex::encode(order_id);
-            facts.push(format!(
-                "check-ins released it from order {order}, the last at leaf {leaf_index}"
-            ));
-        }
+/// The status when the proof was the latest, and at `now_ms` if the time has changed it since.
+fn code_label(code: &str, state: &v1::CodeState, as_of_ms: u64, now_ms: u64) -> Vec<String> {
+    let (then, now) = (
+        CodeFacts::at(state, as_of_ms),
+        CodeFacts::at(state, now_ms.max(as_of_ms)),
+    );
+    let (as_of, status) = (timestamp(as_of_ms), effective_label(then.status));
+    let (region, sequence) = (&state.region, state.sequence);
+    let mut said = vec![format!(
+        "code {code} of {region} was {status} at {as_of} (state number {sequence})"
+    )];
+    if now.status != then.status {
+        let status = effective_label(now.status);
+        said.push(format!("it is {status} now, unless it was changed since"));
     }
-    facts
+    said.push(format!(
+        "it is valid until {}",
+        timestamp(state.valid_until_ms)
+    ));
+    let order = hex::encode(&state.order_id);
+    said.extend(match now.set_by {
+        SetBy::Issue => None,
+        SetBy::Order(_) => Some(format!("the status was set by order {order}")),
+        SetBy::Lapse { at_ms, .. } => Some(format!(
+            "order {order} made it {}, and lapsed at {}",
+            label(now.recorded),
+            timestamp(at_ms)
+        )),
+        SetBy::CheckIns { leaf_index, .. } => Some(format!(
+            "check-ins released it from order {order}, the last at leaf {leaf_index}"
+        )),
+    });
+    said
 }
 
 fn lottery_label(
@@ -324,106 +380,26 @@ pub fn applicant(
     chain: &Chain,
     proof: &v1::ApplicantProof,
     opening: Option<&Opening>,
+    now_ms: u64,
 ) -> Result<Explanation, Failure> {
     let borrowed = opening.map(Opening::borrowed);
     let verified = verify::applicant(chain, proof, borrowed.as_ref());
     let (checked, checkpoint) = verified.map_err(rejected)?;
-    let mut proven = standing(proof, &checked);
+    let facts = ApplicantFacts::of(chain, proof, &checked);
+    let prize = PrizeFacts::of(&checked, &checkpoint, now_ms);
+    let mut proven = sentences::row(proof, &checked, &facts, prize);
     proven.push(drawn_by(chain, &checked.lottery)?);
+    proven.extend(sentences::lottery(&proof.lottery_id, &facts.lottery));
     proven.extend(opening.map(|_| "the row is that of the identity that you gave".to_owned()));
-    let explanation = Explanation::new("applicant", chain, &checkpoint, proven)
-        .without("that the roster contains the right people");
-    Ok(match opening {
-        Some(_) => explanation,
-        None => explanation.without(
-            "whose row it is: to open the row, add --receipts CSV, or --salt HEX --identity TEXT, \
-             and --holder-key HEX if it has one",
-        ),
-    })
-}
-
-fn standing(proof: &v1::ApplicantProof, checked: &Checked) -> Vec<String> {
-    let lottery = hex::encode(&proof.lottery_id);
-    let row = RowName::of(&checked.lottery, proof.serial);
-    let is_test = is_test_draw(&checked.lottery);
-    let roster = match checked.lottery.stage() {
-        v1::LotteryStage::Open => "roster so far",
-        _ => "frozen roster",
-    };
-    let row = format!("{row} is in the {roster} of lottery {lottery}");
-    let test = is_test.then(|| "it is a test draw, which gives nobody a prize".to_owned());
-    let verdict = match &checked.verdict {
-        Verdict::NotDrawnYet { .. } => "the lottery is not drawn yet".to_owned(),
-        Verdict::Won {
-            rank,
-            batch,
-            published,
-        } => {
-            let published = if *published {
-                "published"
-            } else {
-                "not yet published"
-            };
-            let (rank, batch) = (count(rank + 1), batch + 1);
-            let won = if is_test { "it was drawn" } else { "it won" };
-            format!("{won}: rank {rank} of the draw, batch {batch}, {published}")
-        }
-        Verdict::Annulled { .. } => {
-            "this draw does not count: an objection against it was upheld, and members void it"
-                .to_owned()
-        }
-        Verdict::Voided => "the lottery was voided: nobody won".to_owned(),
-        Verdict::Promoted { rank } => {
-            let rank = count(rank + 1);
-            let got = if is_test { "moved up" } else { "got a prize" };
-            format!("it {got} from the waiting list: rank {rank} of the draw")
-        }
-        Verdict::Waiting { rank, place } => {
-            let (rank, place) = (count(rank + 1), count(*place));
-            format!("it did not win: rank {rank} of the draw, number {place} on the waiting list")
-        }
-        Verdict::NotWon { rank } => {
-            let rank = count(rank + 1);
-            format!("it did not win: rank {rank} of the draw, behind the waiting list")
-        }
-        Verdict::Struck { rank } => {
-            let rank = count(rank + 1);
-            format!("it was struck, because an objection was upheld: rank {rank} of the draw")
-        }
-        Verdict::Vacated { rank } => {
-            let rank = count(rank + 1);
-            format!(
-                "its prize was struck, renounced or not redeemed in time: rank {rank} of the draw"
-            )
-        }
-        Verdict::Renounced { rank } => {
-            let rank = count(rank + 1);
-            format!("its winner gave up the prize in writing: rank {rank} of the draw")
-        }
-        Verdict::Removed { at_ms } => {
-            let at = ledger_time(*at_ms);
-            format!("a correction removed it from the roster at {at}, so it is not drawn")
-        }
-    };
-    let contested = checked.is_contested().then(|| {
-        let since = ledger_time(checked.place.contested_since_ms);
-        let until = match checked.contested_until() {
-            Some(until) => ledger_time(until),
-            None => "all results are published and the time to respond is over".to_owned(),
-        };
-        format!(
-            "it is contested since {since}: an objection waits for a ruling, and the prize cannot \
-             be struck before {until}"
-        )
-    });
-    let redeemed = (checked.place.status() == v1::PlaceStatus::Redeemed).then(|| {
-        let (since, shop) = (
-            ledger_time(checked.place.since_ms),
-            hex::encode(&checked.place.shop),
-        );
-        format!("the prize was redeemed at {since}, at the point of sale {shop}")
-    });
-    let more = contested.into_iter().chain(redeemed);
-    let first = [row].into_iter().chain(test);
-    first.chain([verdict]).chain(more).collect()
+    let is_opened = opening.is_some();
+    let not_shown = not_shown::of_applicant(&facts, is_opened);
+    let facts = proof::applicant_at(chain, proof, &checked, &checkpoint, is_opened, now_ms);
+    Ok(Explanation::new(
+        "applicant",
+        chain,
+        &checkpoint,
+        proven,
+        &not_shown,
+        facts,
+    ))
 }

@@ -1,20 +1,20 @@
 //! `cairn proof`: fetches proofs as files, and verifies them offline.
 //!
 //! A proof is verified before it is written. A file contains the genesis, so a verifier needs only
-//! the chain id. The explanations are in `explain`.
+//! the chain id. The explanations are in `explain`, and those of lotteries in `applicant`.
 
+mod applicant;
 mod explain;
 
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
 use cairn_client::session::{self, EntryKey, Session, parse_hash, rejected};
-use cairn_client::{entries, file};
+use cairn_client::{entries, file, json, system};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::verify::{self, VerifiedEntry};
 use cairn_ledger::{code, epochs};
-use cairn_office::lottery::applicant;
 use cairn_office::missing::Missing;
 use cairn_office::scanner::health_code;
 use cairn_proto::v1;
@@ -132,6 +132,9 @@ pub struct Verify {
     /// For an applicant: the holder key in hex, if the row has one
     #[arg(long, value_name = "HEX", value_parser = parse_hex, requires = "salt")]
     holder_key: Option<Bytes>,
+    /// Explain a health code or a prize for this time, in milliseconds since 1970 (default: now)
+    #[arg(long, value_name = "MS")]
+    now_ms: Option<u64>,
 }
 
 fn parse_hex(text: &str) -> Result<Bytes, String> {
@@ -235,7 +238,7 @@ pub async fn applicant(
     lottery: &Hash,
     serial: u64,
 ) -> Result<v1::ApplicantProof, Failure> {
-    let proof = applicant::fetch(session, lottery, serial).await?;
+    let proof = cairn_office::lottery::applicant::fetch(session, lottery, serial).await?;
     verify::applicant(&session.chain, &proof, None).map_err(rejected)?;
     Ok(proof)
 }
@@ -252,10 +255,16 @@ impl Verify {
         let pinned = pinned_chain_id(global)?;
         let name = self.file.display().to_string();
         let read = verify::read_file(&pinned, &file::read(&self.file)?);
-        let (chain, file) =
-            read.map_err(|error| Failure::InvalidProof(format!("{name}: {error}")))?;
+        let (chain, file) = read.map_err(|error| {
+            let newer = match json::newer::of_file(&error) {
+                true => "; or it is newer than this program: try a later version",
+                false => "",
+            };
+            Failure::InvalidProof(format!("{name}: {error}{newer}"))
+        })?;
         let opening = self.opening(file.applicant.as_ref())?;
-        let explanation = explain_file(&chain, &file, opening.as_ref());
+        let now_ms = self.now_ms.unwrap_or_else(system::now_ms);
+        let explanation = explain_file(&chain, &file, opening.as_ref(), now_ms);
         let mut explanation = explanation.map_err(|failure| failure.during(&name))?;
         if let Some(document) = &self.document {
             explanation.match_document(&file, document)?;
@@ -267,7 +276,7 @@ impl Verify {
             let steps = verify::steps(&chain, receipt);
             explanation.steps = steps.map_err(|error| Failure::InvalidProof(error.to_string()))?;
         }
-        output::print(global, &explanation, Explanation::table);
+        output::print(global, &explanation.with_facts(), |all| all.table());
         note_restarts(&file);
         Ok(())
     }
@@ -318,11 +327,12 @@ fn explain_file(
     chain: &Chain,
     file: &v1::ProofFile,
     opening: Option<&Opening>,
+    now_ms: u64,
 ) -> Result<Explanation, Failure> {
     match (&file.receipt, &file.map_receipt, &file.applicant) {
         (Some(receipt), None, None) => explain::entry(chain, receipt, &file.body),
-        (None, Some(receipt), None) => explain::map(chain, receipt),
-        (None, None, Some(proof)) => explain::applicant(chain, proof, opening),
+        (None, Some(receipt), None) => explain::map(chain, receipt, now_ms),
+        (None, None, Some(proof)) => explain::applicant(chain, proof, opening, now_ms),
         _ => {
             let message = "does not contain exactly one proof";
             Err(Failure::InvalidProof(message.to_owned()))

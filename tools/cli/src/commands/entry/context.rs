@@ -1,0 +1,91 @@
+//! What a draft does not say itself: the names behind its ids, and warnings about a lottery's rules.
+//!
+//! The genesis names only the first authors. A node proves the names of later ones, and is asked only if
+//! the user named one, because drafts are also read and signed without a network.
+
+use std::time::Duration;
+
+use cairn_client::authors::Names;
+use cairn_client::drafts;
+use cairn_client::session::{self, Session, read_genesis};
+use cairn_office::entries;
+use cairn_office::lottery::open;
+use cairn_proto::v1::{self, EntryKind};
+
+use crate::exit::Failure;
+use crate::global::{DEFAULT_NODE, Global};
+use crate::output;
+
+/// How long a command that needs no node waits for one.
+const PATIENCE: Duration = Duration::from_secs(5);
+
+/// What is known about a draft besides its content.
+#[derive(Debug)]
+pub struct Context {
+    /// The authors.
+    pub names: Names,
+    /// What stands in place of a name that is not known.
+    pub unnamed: &'static str,
+    /// What to consider before signing.
+    pub warnings: Vec<String>,
+}
+
+impl Context {
+    /// The context that a node proves.
+    pub async fn proven(session: &Session, entry: &v1::SignedEntry) -> Result<Context, Failure> {
+        let mut warnings = Vec::new();
+        if opens_lottery(entry)? {
+            warnings = match open::review(session, entry).await {
+                Ok(review) => review.warnings.into_iter().map(|one| one.en).collect(),
+                // A draft with such rules must still be readable.
+                Err(failure) => vec![failure.to_string()],
+            };
+        }
+        Ok(Context {
+            names: entries::names(session, entry).await?,
+            unnamed: "no registered author",
+            warnings,
+        })
+    }
+
+    /// The context that the genesis gives, and a node, if one is named and can add to it.
+    pub async fn available(global: &Global, entry: &v1::SignedEntry) -> Result<Context, Failure> {
+        let chain = global.genesis.as_deref().map(read_genesis).transpose()?;
+        let names = chain.map(|chain| Names::of(&chain, &[])).transpose()?;
+        let mut offline = Context {
+            names: names.unwrap_or_default(),
+            unnamed: "name unknown here; before you sign, look it up with: cairn entry check",
+            warnings: Vec::new(),
+        };
+        let mentioned = entries::mentioned(entry)?;
+        let signers = entry.signatures.iter().map(|one| &one.public_key);
+        let mut all = signers.chain(mentioned.iter().map(|(_, id)| id));
+        let is_lottery = opens_lottery(entry)?;
+        let needs_node = is_lottery || all.any(|id| offline.names.get(id).is_empty());
+        let is_pinned = global.genesis.is_some() || global.chain_id.is_some();
+        if needs_node && is_pinned && global.nodes != [DEFAULT_NODE] {
+            match Context::asked(global, entry).await {
+                Ok(proven) => return Ok(proven),
+                Err(failure) => output::note(format_args!(
+                    "note: the draft is shown without what a node knows: {failure}"
+                )),
+            }
+        }
+        if is_lottery {
+            let warning = "no node was asked who could choose this lottery's result, and whether \
+                           its organiser has other draws: cairn entry check shows both";
+            offline.warnings.push(warning.to_owned());
+        }
+        Ok(offline)
+    }
+
+    async fn asked(global: &Global, entry: &v1::SignedEntry) -> Result<Context, Failure> {
+        let mut settings = global.settings()?;
+        settings.timeout = settings.timeout.min(PATIENCE);
+        Context::proven(&session::connect(&settings).await?, entry).await
+    }
+}
+
+fn opens_lottery(entry: &v1::SignedEntry) -> Result<bool, Failure> {
+    Ok(drafts::envelope(entry)?.kind() == EntryKind::LotteryOpen)
+}
