@@ -3,10 +3,12 @@
 use cairn_client::failure::Failure;
 use cairn_client::session::{Session, code_client, rejected};
 use cairn_client::text::{ledger_time, timestamp};
+use cairn_client::{age, system};
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::code::ACTS_OF_NAMESPACE;
 use cairn_ledger::code::acts::{self, WindowError};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::{canonical, verify};
+use cairn_ledger::{canonical, signers, verify};
 use cairn_proto::v1;
 
 /// An authority and a period, in milliseconds since 1970.
@@ -17,7 +19,7 @@ pub struct Asked {
     pub authority: Hash,
     /// Start of the period.
     pub from_ms: u64,
-    /// End of the period. None: the newest checkpoint.
+    /// End of the period, which is not part of it. None: the newest checkpoint.
     pub to_ms: Option<u64>,
 }
 
@@ -26,7 +28,8 @@ pub struct Asked {
 pub struct Acts {
     /// The acts, oldest first.
     pub acts: Vec<v1::AuthorityAct>,
-    /// End of the covered period (excluded), in milliseconds since 1970.
+    /// End of the covered period (excluded), in milliseconds since 1970. It is earlier than the one
+    /// that was asked for if the newest block is.
     pub to_ms: u64,
     /// Height of the newest checkpoint that was used.
     pub height: u64,
@@ -34,20 +37,83 @@ pub struct Acts {
     pub as_of_ms: u64,
 }
 
-/// Fetches all acts of the period.
+/// Fetches all acts of the period, up to the newest block. Fails if the period is empty, or the id is no
+/// authority's: an empty list would then be taken for the answer.
 pub async fn all(session: &Session, asked: &Asked) -> Result<Acts, Failure> {
+    Ok(proven(session, asked).await?.0)
+}
+
+/// Like [`all`], with the checkpoint that proves the end of the list.
+pub async fn proven(
+    session: &Session,
+    asked: &Asked,
+) -> Result<(Acts, CertifiedCheckpoint), Failure> {
+    check_period(asked)?;
     let mut found = Acts {
         acts: Vec::new(),
         to_ms: asked.from_ms,
         height: 0,
         as_of_ms: 0,
     };
-    while part(session, asked, &mut found).await? {}
-    Ok(found)
+    loop {
+        if let Some(checkpoint) = part(session, asked, &mut found).await? {
+            if found.acts.is_empty() {
+                check_authority(session, &asked.authority).await?;
+            }
+            return Ok((found, checkpoint));
+        }
+    }
 }
 
-/// Fetches the next part and adds it. Returns whether there is more.
-async fn part(session: &Session, asked: &Asked, found: &mut Acts) -> Result<bool, Failure> {
+fn check_period(asked: &Asked) -> Result<(), Failure> {
+    match asked.to_ms.filter(|to_ms| *to_ms <= asked.from_ms) {
+        None => Ok(()),
+        Some(to_ms) => Err(Failure::Usage(format!(
+            "the period from {} to {} is empty, because its end is not part of it",
+            timestamp(asked.from_ms),
+            timestamp(to_ms)
+        ))),
+    }
+}
+
+/// Checks that the id is an authority's. One whose key was revoked still is.
+async fn check_authority(session: &Session, id: &Hash) -> Result<(), Failure> {
+    let author = session.proven_message::<v1::Author>(signers::NAMESPACE, id.as_bytes());
+    let (author, checkpoint) = author.await?;
+    let (english, chinese) = match author {
+        Some(author) if author.role() == v1::Role::Authority => return Ok(()),
+        Some(v1::Author { name, .. }) => (
+            format!(
+                "{id} is {name}, which is no authority that issues health codes, so it has no list of \
+                 acts; cairn entry list shows the author of every entry"
+            ),
+            format!("{name}不是发码部门，没有发码和赋码的记录。"),
+        ),
+        None => {
+            let key = session.map_message::<v1::AuthorKey>(signers::KEY_NAMESPACE, id.as_bytes());
+            let english = match key.await? {
+                Some(key) => format!(
+                    "{id} is a later key of the author {}; name the author by that id",
+                    hex::encode(key.author)
+                ),
+                None => {
+                    format!("{id} is the id of no author; check it, or give the authority's name")
+                }
+            };
+            (english, format!("{id} 不是任何发码部门的 ID，请核对。"))
+        }
+    };
+    Err(Failure::NotFound(english)
+        .as_of(&checkpoint)
+        .in_chinese(chinese))
+}
+
+/// Fetches the next part and adds it. Returns its checkpoint if it was the last.
+async fn part(
+    session: &Session,
+    asked: &Asked,
+    found: &mut Acts,
+) -> Result<Option<CertifiedCheckpoint>, Failure> {
     let from_ms = found.to_ms;
     let request = v1::ListOrdersRequest {
         authority: asked.authority.to_bytes(),
@@ -78,15 +144,18 @@ async fn part(session: &Session, asked: &Asked, found: &mut Acts) -> Result<bool
     // The checkpoint covers everything up to and including its own block.
     let whole_ms = header.timestamp_ms.saturating_add(1);
     let end_ms = asked.to_ms.unwrap_or(whole_ms);
-    if end_ms > whole_ms {
+    // A quiet ledger makes no blocks, but its members renew the certificate of the newest one.
+    let latest_ms = value.checkpoint.latest_as_of_ms();
+    if end_ms > whole_ms.max(latest_ms) && age::is_old(latest_ms, system::now_ms()) {
         return Err(Failure::NotFound(format!(
             "the newest certified block of {} is of {}: it cannot prove yet what happened until \
-             {}; name an earlier end",
+             {}; name an earlier end, or ask another node",
             session.node(),
             ledger_time(header.timestamp_ms),
             timestamp(end_ms)
         )));
     }
+    let end_ms = end_ms.min(whole_ms);
     let range = answer.range.unwrap_or_default();
     let to_ms = acts::shown_until(&log, end_ms, &range);
     if to_ms <= from_ms && from_ms < end_ms {
@@ -98,6 +167,6 @@ async fn part(session: &Session, asked: &Asked, found: &mut Acts) -> Result<bool
     let whole = acts::verify_window(&log, found.as_of_ms, from_ms, to_ms, &range);
     let whole = whole.map_err(|error: WindowError| Failure::InvalidProof(error.to_string()))?;
     found.acts.extend_from_slice(whole);
-    found.to_ms = to_ms.max(from_ms);
-    Ok(found.to_ms < end_ms)
+    found.to_ms = to_ms;
+    Ok((to_ms >= end_ms).then_some(value.checkpoint))
 }

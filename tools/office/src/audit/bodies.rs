@@ -58,7 +58,7 @@ impl Bodies {
         };
         let path = folder.join(id.to_string());
         let name = path.display();
-        let body = match std::fs::read(&path) {
+        let body = match cairn_client::file::own_file::read(&path) {
             Ok(body) => body,
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
             Err(error) => return Err(Failure::Failed(format!("cannot read {name}: {error}"))),

@@ -4,6 +4,7 @@
 pub mod acts;
 mod bodies;
 pub mod history;
+pub mod orders;
 pub mod replay;
 pub mod spikes;
 

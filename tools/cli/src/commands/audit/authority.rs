@@ -1,15 +1,18 @@
 //! `cairn audit authority`: lists all acts of an authority in a period.
 
+use cairn_client::json::words;
 use cairn_client::session;
 use cairn_client::text::many;
-use cairn_office::audit::acts::{self, Acts};
+use cairn_office::audit::orders::{self, Ordered};
 use cairn_proto::v1::{self, ActKind};
 use clap::Args;
 use serde::Serialize;
 
 use super::period::{DAYS, Period};
+use crate::certificate::Certificate;
+use crate::commands::status_label::label;
 use crate::exit::Failure;
-use crate::global::Global;
+use crate::global::{Format, Global};
 use crate::output::{self, count, ledger_time, timestamp};
 
 /// `cairn audit authority`
@@ -17,6 +20,10 @@ use crate::output::{self, count, ledger_time, timestamp};
 pub struct Authority {
     #[command(flatten)]
     period: Period,
+    /// With -o json: print one object with the list of acts and the period that it covers, instead of
+    /// one line for each act
+    #[arg(long)]
+    as_object: bool,
 }
 
 /// One act, as it is printed; with -o json, one per line.
@@ -24,7 +31,9 @@ pub struct Authority {
 struct Act {
     ledger_time: String,
     timestamp_ms: u64,
-    act: &'static str,
+    act: String,
+    /// The act as HTTP spells it.
+    act_kind: String,
     leaf_index: u64,
     height: u64,
     region: String,
@@ -34,25 +43,87 @@ struct Act {
     rejected: u32,
     /// Whose days the dates in the command are.
     days_of: String,
+    /// What the order says, if the act belongs to one.
+    #[serde(flatten)]
+    details: Option<OrderView>,
 }
 
-/// The name of a kind of act.
-fn name(kind: ActKind) -> &'static str {
-    match kind {
-        ActKind::Unspecified => "unknown",
-        ActKind::Ordered => "ordered",
-        ActKind::TookEffect => "took effect",
-        ActKind::CodesIssued => "codes issued",
-        ActKind::MandateGranted => "mandate granted",
-        ActKind::MandateRevoked => "mandate revoked",
+/// An order, as it is printed.
+#[derive(Debug, Serialize)]
+struct OrderView {
+    status: &'static str,
+    /// 0: the status holds until the code expires.
+    lapses_at_ms: u64,
+    on_lapse: &'static str,
+    legal_basis: String,
+    operator: String,
+    rule_version: String,
+    corrects: Option<String>,
+    approvers: Vec<ApproverView>,
+}
+
+#[derive(Debug, Serialize)]
+struct ApproverView {
+    name: String,
+    public_key: String,
+}
+
+impl OrderView {
+    fn of(ordered: &Ordered) -> OrderView {
+        let order = &ordered.order;
+        let approvers = ordered.approvers.iter().map(|approver| ApproverView {
+            name: approver.name.clone(),
+            public_key: hex::encode(&approver.public_key),
+        });
+        OrderView {
+            status: label(order.status()),
+            lapses_at_ms: order.lapses_at_ms,
+            on_lapse: label(order.on_lapse()),
+            legal_basis: order.legal_basis.clone(),
+            operator: order.operator.clone(),
+            rule_version: order.rule_version.clone(),
+            corrects: (!order.corrects.is_empty()).then(|| hex::encode(&order.corrects)),
+            approvers: approvers.collect(),
+        }
+    }
+
+    fn text(&self) -> String {
+        let mut status = self.status.to_owned();
+        if self.lapses_at_ms > 0 {
+            status += &format!(" until {}", timestamp(self.lapses_at_ms));
+        }
+        let names: Vec<&str> = self.approvers.iter().map(|one| &*one.name).collect();
+        let approved = match &names[..] {
+            [] => "no approver".to_owned(),
+            names => format!("approved by {}", names.join(", ")),
+        };
+        format!("  {status}; legal basis: {}; {approved}", self.legal_basis)
     }
 }
 
-fn view(act: &v1::AuthorityAct) -> Act {
+/// All acts, and what the list covers.
+#[derive(Debug, Serialize)]
+struct ActsView {
+    authority: String,
+    from_ms: u64,
+    /// End of the covered period, which is not part of it.
+    to_ms: u64,
+    /// Whether the period that was asked for goes on after the newest block.
+    ends_early: bool,
+    acts: Vec<Act>,
+    certificate: Certificate,
+}
+
+fn view(act: &v1::AuthorityAct, ordered: Option<&Ordered>) -> Act {
+    let act_kind = match act.kind() {
+        ActKind::Unspecified => "unknown".to_owned(),
+        kind => words::bare(kind.as_str_name(), "ACT_KIND_"),
+    };
     Act {
         ledger_time: timestamp(act.timestamp_ms),
         timestamp_ms: act.timestamp_ms,
-        act: name(act.kind()),
+        act: act_kind.replace('-', " "),
+        act_kind,
         leaf_index: act.leaf_index,
         height: act.height,
         region: act.region.clone(),
@@ -61,6 +132,7 @@ fn view(act: &v1::AuthorityAct) -> Act {
         codes: act.codes,
         rejected: act.rejected,
         days_of: DAYS.label(act.timestamp_ms),
+        details: ordered.map(OrderView::of),
     }
 }
 
@@ -73,6 +145,8 @@ fn line(act: &Act) -> String {
         0 => String::new(),
         codes => format!("  {}{rejected}", many(codes.into(), "code")),
     };
+    let details = act.details.as_ref().map(OrderView::text);
+    let details = details.unwrap_or_default();
     let Act {
         ledger_time: at,
         act,
@@ -83,31 +157,43 @@ fn line(act: &Act) -> String {
         ..
     } = act;
     let order = order.get(..16).unwrap_or_default();
-    format!("{at} (ledger time)  {act:<15} leaf {leaf_index}  {region}  {order}  {reason}{codes}")
+    format!(
+        "{at} (ledger time)  {act:<15} leaf {leaf_index}  {region}  {order}  {reason}{codes}{details}"
+    )
 }
 
 impl Authority {
     /// Lists the acts, and the period for which the list is complete.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         let session = session::connect(&global.settings()?).await?;
-        let query = self.period.to_query(&session).await?;
-        let Acts {
-            acts,
-            to_ms,
-            height,
-            as_of_ms,
-        } = acts::all(&session, &query).await?;
-        for act in &acts {
-            output::event(global, &view(act), line);
+        let listed = self.period.list(&session).await?;
+        let (asked, all) = (&listed.asked, &listed.acts);
+        let orders = orders::of_acts(&session, &all.acts).await?;
+        let acts = all.acts.iter();
+        let acts = acts.map(|act| view(act, orders.get(&act.order_id)));
+        if self.as_object && global.output == Format::Json {
+            let whole = ActsView {
+                authority: asked.authority.to_string(),
+                from_ms: asked.from_ms,
+                to_ms: all.to_ms,
+                ends_early: listed.ends_early(),
+                acts: acts.collect(),
+                certificate: Certificate::of(&listed.checkpoint),
+            };
+            output::print(global, &whole, |_| Vec::new());
+        } else {
+            acts.for_each(|act| output::event(global, &act, line));
         }
         output::note(format_args!(
-            "{} from {} to {}: all of them, by the checkpoint of block {height} of {}; days of {}",
-            many(acts.len() as u64, "act"),
-            timestamp(query.from_ms),
-            ledger_time(to_ms),
-            ledger_time(as_of_ms),
-            DAYS.label(to_ms)
+            "{} from {} to before {}: all of them, by the checkpoint of block {} of {}; days of {}",
+            many(all.acts.len() as u64, "act"),
+            timestamp(asked.from_ms),
+            ledger_time(all.to_ms),
+            all.height,
+            ledger_time(all.as_of_ms),
+            DAYS.label(all.to_ms)
         ));
+        self.period.note_ends(&listed);
         Ok(())
     }
 }

@@ -36,7 +36,7 @@ pub enum Command {
     },
     /// List all acts of an authority in a period, with a proof that the list is complete
     #[command(
-        after_help = "Examples:\n  cairn audit authority 3f07…c2 --from 2026-06-01 --to 2026-07-01\n  \
+        after_help = "Examples:\n  cairn audit authority 3f07…c2 --from 2026-06-01 --through 2026-06-30\n  \
                       cairn audit authority 3f07…c2 -o json > orders.jsonl"
     )]
     Authority(authority::Authority),

@@ -3,7 +3,6 @@
 use cairn_client::session;
 use cairn_client::text::{date, many};
 use cairn_ledger::code::DAY_MS;
-use cairn_office::audit::acts;
 use cairn_office::audit::spikes::{self, Unusual};
 use clap::Args;
 use serde::Serialize;
@@ -63,13 +62,13 @@ impl Spikes {
     /// Prints the unusual days.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         let session = session::connect(&global.settings()?).await?;
-        let query = self.period.to_query(&session).await?;
-        let acts = acts::all(&session, &query).await?;
+        let listed = self.period.list(&session).await?;
+        let (acts, from_ms) = (&listed.acts, listed.asked.from_ms);
         let unusual = Unusual {
             times: self.times,
             least: self.least,
         };
-        let spikes::Spikes { found, days } = spikes::spikes(&acts, query.from_ms, &DAYS, unusual);
+        let spikes::Spikes { found, days } = spikes::spikes(acts, from_ms, &DAYS, unusual);
         let found: Vec<SpikeView> = found.iter().map(SpikeView::of).collect();
         let header = [
             "day",
@@ -97,6 +96,7 @@ impl Spikes {
             ledger_time(acts.to_ms),
             DAYS.label(acts.to_ms)
         ));
+        self.period.note_ends(&listed);
         Ok(())
     }
 }
