@@ -5,11 +5,13 @@
 //! - `rejection`: how a rule rejects an entry.
 //! - `signers`: which author a key belongs to.
 //! - `allowance`: the hourly quotas of authors.
+//! - `idempotency`: keys under which an entry is recorded at most once.
 //! - `roster_tags`: finds duplicates in rosters. Only lotteries use it, but `ctx` holds its cache.
 
 #[doc(alias("quota"))]
 pub mod allowance;
 pub(crate) mod ctx;
+pub mod idempotency;
 pub(crate) mod rejection;
 pub(crate) mod roster_tags;
 pub(crate) mod rule;

@@ -390,6 +390,9 @@ pub enum RejectReason {
     SignerUnknown = 10,
     /// The ledger's rules do not know this kind of entry yet: its members have to change to a later edition first.
     EditionTooEarly = 11,
+    /// The author has recorded an entry with this idempotency key before.
+    /// Since edition 5.
+    IdempotencyKeyUsed = 12,
     /// A lottery with this id exists.
     LotteryExists = 20,
     /// No lottery has this id.
@@ -564,6 +567,13 @@ pub enum RejectReason {
     ChoiceOutOfTurn = 113,
     /// The row has no prize, or has chosen already.
     ChoiceNotPossible = 114,
+    /// The unit is not on the list to which the lottery committed.
+    /// Since edition 5.
+    UnitUnknown = 115,
+    /// Another winner has chosen since. The row can lose its unit only after an objection against it, and the period in
+    /// which it can answer.
+    /// Since edition 5.
+    HearingRequired = 116,
 }
 impl RejectReason {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -584,6 +594,7 @@ impl RejectReason {
             Self::AllowanceSpent => "REJECT_REASON_ALLOWANCE_SPENT",
             Self::SignerUnknown => "REJECT_REASON_SIGNER_UNKNOWN",
             Self::EditionTooEarly => "REJECT_REASON_EDITION_TOO_EARLY",
+            Self::IdempotencyKeyUsed => "REJECT_REASON_IDEMPOTENCY_KEY_USED",
             Self::LotteryExists => "REJECT_REASON_LOTTERY_EXISTS",
             Self::LotteryUnknown => "REJECT_REASON_LOTTERY_UNKNOWN",
             Self::LotteryWrongStage => "REJECT_REASON_LOTTERY_WRONG_STAGE",
@@ -670,6 +681,8 @@ impl RejectReason {
             Self::UnitTaken => "REJECT_REASON_UNIT_TAKEN",
             Self::ChoiceOutOfTurn => "REJECT_REASON_CHOICE_OUT_OF_TURN",
             Self::ChoiceNotPossible => "REJECT_REASON_CHOICE_NOT_POSSIBLE",
+            Self::UnitUnknown => "REJECT_REASON_UNIT_UNKNOWN",
+            Self::HearingRequired => "REJECT_REASON_HEARING_REQUIRED",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -687,6 +700,7 @@ impl RejectReason {
             "REJECT_REASON_ALLOWANCE_SPENT" => Some(Self::AllowanceSpent),
             "REJECT_REASON_SIGNER_UNKNOWN" => Some(Self::SignerUnknown),
             "REJECT_REASON_EDITION_TOO_EARLY" => Some(Self::EditionTooEarly),
+            "REJECT_REASON_IDEMPOTENCY_KEY_USED" => Some(Self::IdempotencyKeyUsed),
             "REJECT_REASON_LOTTERY_EXISTS" => Some(Self::LotteryExists),
             "REJECT_REASON_LOTTERY_UNKNOWN" => Some(Self::LotteryUnknown),
             "REJECT_REASON_LOTTERY_WRONG_STAGE" => Some(Self::LotteryWrongStage),
@@ -777,6 +791,8 @@ impl RejectReason {
             "REJECT_REASON_UNIT_TAKEN" => Some(Self::UnitTaken),
             "REJECT_REASON_CHOICE_OUT_OF_TURN" => Some(Self::ChoiceOutOfTurn),
             "REJECT_REASON_CHOICE_NOT_POSSIBLE" => Some(Self::ChoiceNotPossible),
+            "REJECT_REASON_UNIT_UNKNOWN" => Some(Self::UnitUnknown),
+            "REJECT_REASON_HEARING_REQUIRED" => Some(Self::HearingRequired),
             _ => None,
         }
     }
@@ -1042,7 +1058,7 @@ pub struct OrderState {
     /// Number of codes in the chunks so far.
     #[prost(uint32, tag = "3")]
     pub received: u32,
-    /// 32 bytes: the last code of the newest chunk.
+    /// 32 bytes: the last code of the newest chunk. Absent from edition 5 on, in which the map contains no code.
     #[prost(bytes = "bytes", tag = "4")]
     pub last_code: ::prost::bytes::Bytes,
     /// Indexes in the log of the chunks, in order.
@@ -1182,7 +1198,7 @@ pub struct Decision {
 /// The map's value under ("appeal", entry id of the appeal).
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AppealState {
-    /// The appeal.
+    /// The appeal. From edition 5 on without its code: the map contains none.
     #[prost(message, optional, tag = "1")]
     pub appeal: ::core::option::Option<Appeal>,
     /// Index in the log of the Appeal.
@@ -2033,6 +2049,7 @@ pub mod admin_service_client {
         missing_docs,
         clippy::wildcard_imports,
         clippy::let_unit_value,
+        clippy::double_must_use,
     )]
     use tonic::codegen::*;
     use tonic::codegen::http::Uri;
@@ -2229,6 +2246,7 @@ pub mod admin_service_server {
         missing_docs,
         clippy::wildcard_imports,
         clippy::let_unit_value,
+        clippy::double_must_use,
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with AdminServiceServer.
@@ -2821,8 +2839,8 @@ pub struct ApplicantProof {
     /// The row's PlaceState in the map, or its absence. Absent like the rank.
     #[prost(message, optional, tag = "13")]
     pub place: ::core::option::Option<MapProof>,
-    /// The value of ("lottery", lottery id) in the map. Present only if the attempt is tainted and the lottery was opened
-    /// before edition 3: then the value in brief does not say so.
+    /// The value of ("lottery", lottery id) in the map. Nodes add it if the attempt is tainted and the lottery was opened
+    /// before edition 3: then the value in brief does not say so. Verifiers accept it in any proof, and check it.
     #[prost(message, optional, tag = "14")]
     pub whole_lottery: ::core::option::Option<MapProof>,
     /// The row's RemovedRow in the map, or its absence. Present only if corrections have removed rows from the roster.
@@ -2834,6 +2852,11 @@ pub struct ApplicantProof {
     /// The serial at this rank. Present only if the row won and the lottery has an order of choice.
     #[prost(message, optional, tag = "17")]
     pub choice_inclusion: ::core::option::Option<InclusionProof>,
+    /// The organiser's UncertifiedDraws in the map, or their absence. Present exactly if the lottery was opened in
+    /// edition 5 or later.
+    /// Since edition 5.
+    #[prost(message, optional, tag = "18")]
+    pub uncertified: ::core::option::Option<MapProof>,
 }
 /// A proof with the genesis that it starts from: a verifier needs only the chain id. `cairn proof get` writes it as
 /// text (RFC 7468) with the label CAIRN PROOF.
@@ -2886,9 +2909,15 @@ pub struct LotteryFile {
     #[prost(message, repeated, tag = "4")]
     pub pages: ::prost::alloc::vec::Vec<LotteryPage>,
     /// The AuthorKey and the Author in the map of each signer, and of each author in the lottery's rules, that the
-    /// genesis does not name.
+    /// genesis does not name. If the lottery was opened before edition 5, the states of the organiser's other draws that
+    /// are not certified may follow.
     #[prost(message, repeated, tag = "5")]
     pub authors: ::prost::alloc::vec::Vec<MapReceipt>,
+    /// The organiser's UncertifiedDraws in the map, or their absence, under a checkpoint that is not older than that of
+    /// the state. Present exactly if the lottery was opened in edition 5 or later.
+    /// Since edition 5.
+    #[prost(message, optional, tag = "6")]
+    pub uncertified: ::core::option::Option<MapReceipt>,
 }
 /// Entries of a lottery with proofs under one checkpoint.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2923,7 +2952,7 @@ pub struct GetStatusRequest {
 /// The answer of GetStatus.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct GetStatusResponse {
-    /// The code's state. Absent: the code was never issued.
+    /// The code's stored state, whose status may have lapsed or expired. Absent: the code was never issued.
     #[prost(message, optional, tag = "1")]
     pub state: ::core::option::Option<CodeState>,
     /// The proof of the state, or of its absence.
@@ -3006,6 +3035,7 @@ pub mod code_status_service_client {
         missing_docs,
         clippy::wildcard_imports,
         clippy::let_unit_value,
+        clippy::double_must_use,
     )]
     use tonic::codegen::*;
     use tonic::codegen::http::Uri;
@@ -3204,6 +3234,7 @@ pub mod code_status_service_server {
         missing_docs,
         clippy::wildcard_imports,
         clippy::let_unit_value,
+        clippy::double_must_use,
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with CodeStatusServiceServer.
@@ -3726,6 +3757,10 @@ pub struct GetEntryStatusResponse {
     /// The entry's state.
     #[prost(message, optional, tag = "1")]
     pub status: ::core::option::Option<EntryStatus>,
+    /// If the entry is committed and not certified: the other members whose cosignature of its block this node lacks,
+    /// in words. Nodes of older versions name none.
+    #[prost(string, repeated, tag = "2")]
+    pub awaited_cosigners: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The request of GetGenesis.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3994,7 +4029,8 @@ pub struct GetBlockResponse {
 /// The request of StreamBlocks.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct StreamBlocksRequest {
-    /// Height of the first block.
+    /// Height of the first block: at most last_height (FIELD_INVALID). Without last_height, at most one more than the
+    /// newest height (SIZE_NOT_REACHED).
     #[prost(uint64, tag = "1")]
     pub first_height: u64,
     /// Height of the last block. 0: that of the newest certified checkpoint.
@@ -4119,6 +4155,7 @@ pub mod ledger_service_client {
         missing_docs,
         clippy::wildcard_imports,
         clippy::let_unit_value,
+        clippy::double_must_use,
     )]
     use tonic::codegen::*;
     use tonic::codegen::http::Uri;
@@ -4414,7 +4451,8 @@ pub mod ledger_service_client {
                 .insert(GrpcMethod::new("cairn.v1.LedgerService", "ListEquivocations"));
             self.inner.unary(req, path, codec).await
         }
-        /// Returns every certified checkpoint from now on.
+        /// Returns every certified checkpoint from now on. The stream never ends with OK. It ends with UNAVAILABLE when the
+        /// node stops (NODE_STOPPING), or has had no new or renewed certificate for 20 s (NODE_BEHIND): ask another node.
         pub async fn watch_checkpoints(
             &mut self,
             request: impl tonic::IntoRequest<super::WatchCheckpointsRequest>,
@@ -4625,7 +4663,8 @@ pub mod ledger_service_client {
                 .insert(GrpcMethod::new("cairn.v1.LedgerService", "GetBlock"));
             self.inner.unary(req, path, codec).await
         }
-        /// Returns blocks in order, for replay.
+        /// Returns blocks in order, for replay. The stream ends with OK only after the last block, and with UNAVAILABLE
+        /// (NODE_STOPPING) if the node stops before.
         pub async fn stream_blocks(
             &mut self,
             request: impl tonic::IntoRequest<super::StreamBlocksRequest>,
@@ -4687,6 +4726,7 @@ pub mod ledger_service_server {
         missing_docs,
         clippy::wildcard_imports,
         clippy::let_unit_value,
+        clippy::double_must_use,
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with LedgerServiceServer.
@@ -4780,7 +4820,8 @@ pub mod ledger_service_server {
             >
             + std::marker::Send
             + 'static;
-        /// Returns every certified checkpoint from now on.
+        /// Returns every certified checkpoint from now on. The stream never ends with OK. It ends with UNAVAILABLE when the
+        /// node stops (NODE_STOPPING), or has had no new or renewed certificate for 20 s (NODE_BEHIND): ask another node.
         async fn watch_checkpoints(
             &self,
             request: tonic::Request<super::WatchCheckpointsRequest>,
@@ -4857,7 +4898,8 @@ pub mod ledger_service_server {
             >
             + std::marker::Send
             + 'static;
-        /// Returns blocks in order, for replay.
+        /// Returns blocks in order, for replay. The stream ends with OK only after the last block, and with UNAVAILABLE
+        /// (NODE_STOPPING) if the node stops before.
         async fn stream_blocks(
             &self,
             request: tonic::Request<super::StreamBlocksRequest>,
@@ -5870,7 +5912,8 @@ pub struct LotteryOpen {
     /// 32 bytes: id of the author who publishes the results.
     #[prost(bytes = "bytes", tag = "6")]
     pub institute: ::prost::bytes::Bytes,
-    /// The parties that contribute to the seed. At least one is a member that is neither organiser nor notary.
+    /// The parties that contribute to the seed. At least one is a member that is neither organiser nor notary. From
+    /// edition 5 on, a closed lottery needs two institutions, one of which is neither the organiser's nor the registrar's.
     #[prost(message, repeated, tag = "7")]
     pub contributors: ::prost::alloc::vec::Vec<Contributor>,
     /// Whether the notary rolls dice between the freeze and the contributions.
@@ -5941,6 +5984,10 @@ pub struct LotteryOpen {
     /// Since edition 4.
     #[prost(uint32, tag = "26")]
     pub first_number: u32,
+    /// The units that winners can choose, such as the numbers of flats, each once. None: the lottery commits to no list.
+    /// Since edition 5.
+    #[prost(string, repeated, tag = "27")]
+    pub units: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Adds rows to the roster. Submitted by the registrar. Fields are columns: row i has serial first_serial + i.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6147,7 +6194,7 @@ pub struct Promotion {
     /// Index of the tier.
     #[prost(uint32, tag = "3")]
     pub tier: u32,
-    /// Ascending: serials whose prizes are free, because the row was struck or did not redeem in time.
+    /// Ascending: serials whose prizes are free, because the row was struck, renounced or did not redeem in time.
     #[prost(uint64, repeated, tag = "4")]
     pub vacated: ::prost::alloc::vec::Vec<u64>,
     /// Serials that get the prizes, in order of rank: the next ones of the waiting list that were not struck.
@@ -6237,7 +6284,8 @@ pub struct Contribution {
 /// The result of one tier.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TierResult {
-    /// Number of the tier's rows.
+    /// Number of rows in the ranking: those that take part and were registered in the tier or came from an earlier one.
+    /// In the order of choice: the winners of all tiers.
     #[prost(uint64, tag = "1")]
     pub entrants: u64,
     /// 32 bytes: root over the serials in order of rank.
@@ -6252,7 +6300,7 @@ pub struct TierResult {
     /// Number of batches that are published.
     #[prost(uint32, tag = "5")]
     pub batches_published: u32,
-    /// Number of winners: the smaller one of quota and entrants.
+    /// Number of winners: the quota with the prizes that earlier tiers left to this one, but at most the entrants.
     #[prost(uint64, tag = "6")]
     pub winners: u64,
     /// Promotions have reached all ranks below this one. 0: there was none.
@@ -6343,13 +6391,13 @@ pub struct LotteryState {
     /// 32 bytes. Absent before the draw.
     #[prost(bytes = "bytes", tag = "12")]
     pub seed: ::prost::bytes::Bytes,
-    /// One for each tier. None before the draw.
+    /// One for each tier, and then one for the order of choice, if the rules have it. None before the draw.
     #[prost(message, repeated, tag = "13")]
     pub results: ::prost::alloc::vec::Vec<TierResult>,
     /// 32 bytes: hash of the notarial document that certifies the result.
     #[prost(bytes = "bytes", tag = "14")]
     pub document_hash: ::prost::bytes::Bytes,
-    /// The rules, as in the LotteryOpen.
+    /// The rules, as in the LotteryOpen, but without the list of units.
     #[prost(message, optional, tag = "15")]
     pub rules: ::core::option::Option<LotteryOpen>,
     /// The chain carries a certificate which shows that contributions closed before the pinned round was public.
@@ -6399,6 +6447,119 @@ pub struct LotteryState {
     /// Number of rows in the newest voided attempt whose ranking could be computed. Corrections cannot remove them.
     #[prost(uint64, tag = "30")]
     pub seen_rows: u64,
+    /// The names of the institutions that have a part in the seed. Absent if the lottery was opened before edition 5,
+    /// like all fields after this one.
+    /// Since edition 5.
+    #[prost(message, optional, tag = "31")]
+    pub institutions: ::core::option::Option<LotteryInstitutions>,
+    /// Number of units in the LotteryOpen's list. 0: it has none.
+    /// Since edition 5.
+    #[prost(uint32, tag = "32")]
+    pub listed_units: u32,
+    /// Number of winners who have chosen a unit in this attempt, including those who lost it later.
+    /// Since edition 5.
+    #[prost(uint64, tag = "33")]
+    pub choosers: u64,
+    /// Number of UnitChoices entries in this attempt. A record with fewer is incomplete.
+    /// Since edition 5.
+    #[prost(uint64, tag = "34")]
+    pub choice_entries: u64,
+    /// Number of Promotion entries in this attempt. A record with fewer is incomplete.
+    /// Since edition 5.
+    #[prost(uint64, tag = "35")]
+    pub promotion_entries: u64,
+    /// Timestamp of the block with which the stage became Contributing. 0 before that.
+    /// Since edition 5.
+    #[prost(uint64, tag = "36")]
+    pub contributing_since_ms: u64,
+    /// The postponements of all attempts, oldest first.
+    /// Since edition 5.
+    #[prost(message, repeated, tag = "37")]
+    pub postponements: ::prost::alloc::vec::Vec<Postponement>,
+    /// Somebody can have computed a ranking of this lottery, in this attempt or an earlier one.
+    /// Since edition 5.
+    #[prost(bool, tag = "38")]
+    pub seen: bool,
+}
+/// The institutions that have a part in a lottery's seed, by their registered names.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LotteryInstitutions {
+    /// That of the author who opened the lottery.
+    #[prost(string, tag = "1")]
+    pub organiser: ::prost::alloc::string::String,
+    /// That of the notary.
+    #[prost(string, tag = "2")]
+    pub notary: ::prost::alloc::string::String,
+    /// That of the registrar.
+    #[prost(string, tag = "3")]
+    pub registrar: ::prost::alloc::string::String,
+    /// Those whose contributions are in the seed of this attempt, each once, in the order of the rules. In the closed
+    /// profile: all that were not dropped. With a beacon: those that have contributed.
+    #[prost(string, repeated, tag = "4")]
+    pub contributors: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Says that a block began a period of the lottery, and was certified much later than its timestamp. A period that
+/// begins at a timestamp from from_ms on and before until_ms counts from until_ms.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Postponement {
+    /// Timestamp of the block.
+    #[prost(uint64, tag = "1")]
+    pub from_ms: u64,
+    /// By when it was certified.
+    #[prost(uint64, tag = "2")]
+    pub until_ms: u64,
+    /// Size of the log before the block that carried the certificate.
+    #[prost(uint64, tag = "3")]
+    pub tree_size: u64,
+}
+/// A block that began a period of a lottery.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PeriodBegun {
+    /// 32 bytes.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub lottery_id: ::prost::bytes::Bytes,
+    /// Timestamp of the block.
+    #[prost(uint64, tag = "2")]
+    pub from_ms: u64,
+    /// A certificate of this height or a greater one confirms it.
+    #[prost(uint64, tag = "3")]
+    pub height: u64,
+}
+/// The map's value under ("periods unconfirmed", no key): beginnings of periods that wait for a certificate.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct UnconfirmedPeriods {
+    /// Number of changes of this list. So the value is never empty.
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    /// Oldest first.
+    #[prost(message, repeated, tag = "2")]
+    pub periods: ::prost::alloc::vec::Vec<PeriodBegun>,
+}
+/// A lottery that is no test, whose ranking somebody can have computed, and that is not certified.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UncertifiedDraw {
+    /// 32 bytes.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub lottery_id: ::prost::bytes::Bytes,
+    /// The lottery's title.
+    #[prost(string, tag = "2")]
+    pub title: ::prost::alloc::string::String,
+    /// The ledger has drawn one of its attempts. Otherwise only the last part of its seed is missing.
+    #[prost(bool, tag = "3")]
+    pub drawn: bool,
+}
+/// The map's value under ("draws uncertified", name of the organiser's institution in UTF-8). Absent: there has been none.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct UncertifiedDraws {
+    /// Number of changes of this list. So the value is never empty.
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    /// How many there are.
+    #[prost(uint64, tag = "2")]
+    pub count: u64,
+    /// At most 8 of them, in the order in which they were added. A new one displaces the first.
+    #[prost(message, repeated, tag = "3")]
+    pub draws: ::prost::alloc::vec::Vec<UncertifiedDraw>,
 }
 /// The map's value under ("objection", entry id of the objection).
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6427,7 +6588,7 @@ pub struct ObjectionState {
 }
 /// The map's value under ("place", lottery id ‖ attempt ‖ serial): the state of a row's prize. Absent: nothing has
 /// happened to it.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PlaceState {
     /// What has happened.
     #[prost(enumeration = "PlaceStatus", tag = "1")]
@@ -6453,6 +6614,37 @@ pub struct PlaceState {
     /// Timestamp of the block that recorded that the winner did not come to choose. 0: there is none.
     #[prost(uint64, tag = "8")]
     pub absent_at_ms: u64,
+    /// Everything that UnitChoices entries recorded for the row, oldest first. It stays when the row loses its prize.
+    /// None if the lottery was opened before edition 5.
+    /// Since edition 5.
+    #[prost(message, repeated, tag = "9")]
+    pub choices: ::prost::alloc::vec::Vec<RecordedChoice>,
+    /// LotteryState.choosers after the row's first choice of a unit: 1 if it chose before all others. 0: it has not.
+    /// Since edition 5.
+    #[prost(uint64, tag = "10")]
+    pub chose_as: u64,
+}
+/// What two institutions recorded for a row. Each unit after the first one replaces the one before.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordedChoice {
+    /// As in the UnitChoice.
+    #[prost(enumeration = "ChoiceResult", tag = "1")]
+    pub result: i32,
+    /// As in the UnitChoice.
+    #[prost(string, tag = "2")]
+    pub unit: ::prost::alloc::string::String,
+    /// Timestamp of the block.
+    #[prost(uint64, tag = "3")]
+    pub at_ms: u64,
+    /// Index in the log of the UnitChoices.
+    #[prost(uint64, tag = "4")]
+    pub leaf_index: u64,
+    /// As in the UnitChoices.
+    #[prost(bytes = "bytes", tag = "5")]
+    pub document_hash: ::prost::bytes::Bytes,
+    /// It took a unit from the row after another winner had chosen, and so needed a hearing.
+    #[prost(bool, tag = "6")]
+    pub after_hearing: bool,
 }
 /// The map's value under ("removed row", lottery id ‖ serial). Absent: the row takes part.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6803,6 +6995,7 @@ pub mod lottery_service_client {
         missing_docs,
         clippy::wildcard_imports,
         clippy::let_unit_value,
+        clippy::double_must_use,
     )]
     use tonic::codegen::*;
     use tonic::codegen::http::Uri;
@@ -7002,6 +7195,7 @@ pub mod lottery_service_server {
         missing_docs,
         clippy::wildcard_imports,
         clippy::let_unit_value,
+        clippy::double_must_use,
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with LotteryServiceServer.

@@ -5,21 +5,21 @@ pub static ENTRY_KIND: Enum = Enum { values: &[
     Value { number: 2, name: "ROSTER_CHUNK", doc: doc!("Body: RosterChunk."), label: label!("Registration of applicants", "登记申请人", ""), since: 1 },
     Value { number: 3, name: "ROSTER_FREEZE", doc: doc!("Body: RosterFreeze."), label: label!("Lock of the list", "锁定名单", ""), since: 1 },
     Value { number: 4, name: "DICE_ROLL", doc: doc!("Body: DiceRoll."), label: label!("Dice or called digits", "报数字", ""), since: 1 },
-    Value { number: 5, name: "SEED_CONTRIBUTION", doc: doc!("Body: SeedContribution."), label: label!("Contribution", "各单位参与", ""), since: 1 },
+    Value { number: 5, name: "SEED_CONTRIBUTION", doc: doc!("Body: SeedContribution."), label: label!("Contribution", "提交随机数", ""), since: 1 },
     Value { number: 6, name: "BEACON_ROUND", doc: doc!("Body: BeaconRound."), label: label!("Public random number", "公共随机数", ""), since: 1 },
     Value { number: 7, name: "BATCH_RESULT", doc: doc!("Body: BatchResult."), label: label!("Publication of results", "公布结果", ""), since: 1 },
     Value { number: 8, name: "LOTTERY_CERTIFY", doc: doc!("Body: LotteryCertify."), label: label!("Certificate of the result", "公证处确认", ""), since: 1 },
     Value { number: 9, name: "LOTTERY_VOID", doc: doc!("Body: LotteryVoid."), label: label!("Voiding of an attempt", "摇号作废", ""), since: 1 },
     Value { number: 10, name: "OBJECTION", doc: doc!("Body: Objection."), label: label!("Objection", "异议", ""), since: 1 },
-    Value { number: 11, name: "RULING", doc: doc!("Body: Ruling."), label: label!("Ruling on an objection", "裁定异议", ""), since: 1 },
+    Value { number: 11, name: "RULING", doc: doc!("Body: Ruling."), label: label!("Ruling on an objection", "异议处理决定", ""), since: 1 },
     Value { number: 12, name: "PROMOTION", doc: doc!("Body: Promotion."), label: label!("Promotion from the waiting list", "候补递补", ""), since: 1 },
     Value { number: 13, name: "REDEMPTION", doc: doc!("Body: Redemption."), label: label!("Redemption of a prize", "领取名额", ""), since: 1 },
     Value { number: 14, name: "ROSTER_CORRECTION", doc: doc!("Body: RosterCorrection. Since edition 4."), label: label!("Correction of the list", "更正名单", ""), since: 4 },
-    Value { number: 15, name: "UNIT_CHOICES", doc: doc!("Body: UnitChoices. Since edition 4."), label: label!("Choices of winners", "依次选择", ""), since: 4 },
+    Value { number: 15, name: "UNIT_CHOICES", doc: doc!("Body: UnitChoices. Since edition 4."), label: label!("Choices of winners", "选房", ""), since: 4 },
     Value { number: 20, name: "EVIDENCE", doc: doc!("Body: Evidence."), label: label!("Record of a document", "文件存证", ""), since: 1 },
     Value { number: 30, name: "CODE_ISSUE", doc: doc!("Body: CodeIssue."), label: label!("Issue of health codes", "发放健康码", ""), since: 1 },
-    Value { number: 31, name: "STATUS_ORDER", doc: doc!("Body: StatusOrder."), label: label!("Order", "命令", ""), since: 1 },
-    Value { number: 32, name: "STATUS_CHUNK", doc: doc!("Body: StatusChunk."), label: label!("Codes of an order", "命令所列的健康码", ""), since: 1 },
+    Value { number: 31, name: "STATUS_ORDER", doc: doc!("Body: StatusOrder."), label: label!("Order", "赋码决定", ""), since: 1 },
+    Value { number: 32, name: "STATUS_CHUNK", doc: doc!("Body: StatusChunk."), label: label!("Codes of an order", "赋码决定所列的健康码", ""), since: 1 },
     Value { number: 33, name: "MANDATE_GRANT", doc: doc!("Body: Mandate."), label: label!("Mandate", "授权", ""), since: 1 },
     Value { number: 34, name: "MANDATE_REVOKE", doc: doc!("Body: MandateRevoke."), label: label!("Revocation of a mandate", "撤销授权", ""), since: 1 },
     Value { number: 35, name: "REGION_RULE", doc: doc!("Body: RegionRule."), label: label!("Rules of a region", "地区规则", ""), since: 1 },
@@ -35,7 +35,7 @@ pub static ENTRY_KIND: Enum = Enum { values: &[
     Value { number: 45, name: "RULES_CHANGE", doc: doc!("Body: RulesChange."), label: label!("Change of the rules", "升级规则", ""), since: 1 },
     Value { number: 50, name: "RECOGNITION", doc: doc!("Body: Recognition."), label: label!("Recognition of another ledger", "承认其他账本", ""), since: 1 },
     Value { number: 51, name: "RECOGNITION_REVOKE", doc: doc!("Body: RecognitionRevoke."), label: label!("End of a recognition", "撤销承认", ""), since: 1 },
-    Value { number: 52, name: "ORDER_REJECTION", doc: doc!("Body: OrderRejection."), label: label!("Rejection of an order", "拒绝命令", ""), since: 1 },
+    Value { number: 52, name: "ORDER_REJECTION", doc: doc!("Body: OrderRejection."), label: label!("Rejection of an order", "拒绝赋码决定", ""), since: 1 },
 ] };
 /// `Visibility`
 pub static VISIBILITY: Enum = Enum { values: &[
@@ -51,14 +51,14 @@ pub static SIGNATURE_PURPOSE: Enum = Enum { values: &[
 ] };
 /// `Role`
 pub static ROLE: Enum = Enum { values: &[
-    Value { number: 0, name: "UNSPECIFIED", doc: doc!("Not valid."), label: label!("Not chosen", "未选择", "单位和成员机构必须有角色。授权中不选，表示命令不需要批准；地区规则中不选，表示不能申诉。"), since: 1 },
+    Value { number: 0, name: "UNSPECIFIED", doc: doc!("Not valid."), label: label!("Not chosen", "未选择", "单位和成员机构必须有角色。授权中不选，表示赋码决定不需要批准；地区规则中不选，表示不能申诉。"), since: 1 },
     Value { number: 1, name: "NOTARY", doc: doc!("Supervises lotteries."), label: label!("Notary", "公证处", "监督摇号。"), since: 1 },
     Value { number: 2, name: "GOVERNMENT", doc: doc!("A government department."), label: label!("Government department", "政府部门", ""), since: 1 },
     Value { number: 3, name: "INSTITUTE", doc: doc!("Publishes the results of lotteries."), label: label!("Institute", "研究机构", "可以公布摇号结果。"), since: 1 },
     Value { number: 4, name: "ORGANISER", doc: doc!("Opens lotteries."), label: label!("Organiser", "主办方", "开设摇号。"), since: 1 },
     Value { number: 5, name: "REGISTRAR", doc: doc!("Registers applicants."), label: label!("Registrar", "登记单位", "登记申请人。"), since: 1 },
-    Value { number: 6, name: "AUTHORITY", doc: doc!("Issues health codes and orders their status."), label: label!("Issuing authority", "发码部门", "发放健康码，并下达改变其状态的命令。"), since: 1 },
-    Value { number: 7, name: "HEALTH", doc: doc!("Approves status orders."), label: label!("Health authority", "卫生部门", "批准改变健康码状态的命令。"), since: 1 },
+    Value { number: 6, name: "AUTHORITY", doc: doc!("Issues health codes and orders their status."), label: label!("Issuing authority", "发码部门", "发放健康码，并作出改变其状态的赋码决定。"), since: 1 },
+    Value { number: 7, name: "HEALTH", doc: doc!("Approves status orders."), label: label!("Health authority", "卫生部门", "批准改变健康码状态的赋码决定。"), since: 1 },
     Value { number: 8, name: "POINT_OF_SALE", doc: doc!("Hands out prizes: a pharmacy, a shop."), label: label!("Point of sale", "销售点", "向中签者交付奖品，例如药店或商店。"), since: 1 },
 ] };
 /// `RejectReason`
@@ -75,6 +75,7 @@ pub static REJECT_REASON: Enum = Enum { values: &[
     Value { number: 9, name: "ALLOWANCE_SPENT", doc: doc!("The author's hourly quota of recorded or rejected entries is used up."), label: NO_LABEL, since: 1 },
     Value { number: 10, name: "SIGNER_UNKNOWN", doc: doc!("A signer's key belongs to no author, or was replaced or revoked."), label: NO_LABEL, since: 1 },
     Value { number: 11, name: "EDITION_TOO_EARLY", doc: doc!("The ledger's rules do not know this kind of entry yet: its members have to change to a later edition first."), label: NO_LABEL, since: 1 },
+    Value { number: 12, name: "IDEMPOTENCY_KEY_USED", doc: doc!("The author has recorded an entry with this idempotency key before. Since edition 5."), label: NO_LABEL, since: 5 },
     Value { number: 20, name: "LOTTERY_EXISTS", doc: doc!("A lottery with this id exists."), label: NO_LABEL, since: 1 },
     Value { number: 21, name: "LOTTERY_UNKNOWN", doc: doc!("No lottery has this id."), label: NO_LABEL, since: 1 },
     Value { number: 22, name: "LOTTERY_WRONG_STAGE", doc: doc!("The lottery's stage does not allow this entry."), label: NO_LABEL, since: 1 },
@@ -161,6 +162,8 @@ pub static REJECT_REASON: Enum = Enum { values: &[
     Value { number: 112, name: "UNIT_TAKEN", doc: doc!("Another winner has chosen this unit."), label: NO_LABEL, since: 1 },
     Value { number: 113, name: "CHOICE_OUT_OF_TURN", doc: doc!("It is another winner's turn to choose."), label: NO_LABEL, since: 1 },
     Value { number: 114, name: "CHOICE_NOT_POSSIBLE", doc: doc!("The row has no prize, or has chosen already."), label: NO_LABEL, since: 1 },
+    Value { number: 115, name: "UNIT_UNKNOWN", doc: doc!("The unit is not on the list to which the lottery committed. Since edition 5."), label: NO_LABEL, since: 5 },
+    Value { number: 116, name: "HEARING_REQUIRED", doc: doc!("Another winner has chosen since. The row can lose its unit only after an objection against it, and the period in which it can answer. Since edition 5."), label: NO_LABEL, since: 5 },
 ] };
 pub(crate) static ENVELOPE: Schema = Schema { name: "Envelope", doc: doc!("The part of an entry that is signed. Its plain BLAKE3 is the entry id."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "chain_id", doc: doc!("32 bytes: chain id of the ledger that the entry is for."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -194,15 +197,15 @@ pub(crate) static LOG_LEAF: Schema = Schema { name: "LogLeaf", doc: doc!("The da
 impl Described for crate::v1::LogLeaf { fn schema() -> &'static Schema { &LOG_LEAF } }
 /// `CodeStatus`
 pub static CODE_STATUS: Enum = Enum { values: &[
-    Value { number: 0, name: "UNSPECIFIED", doc: doc!("Not valid in an order. In on_lapse: the order does not lapse."), label: label!("Not chosen", "未选择", "命令的新状态必须选择。“到期后的状态”不选，表示命令不会到期。"), since: 1 },
+    Value { number: 0, name: "UNSPECIFIED", doc: doc!("Not valid in an order. In on_lapse: the order does not lapse."), label: label!("Not chosen", "未选择", "赋码决定的新状态必须选择。“到期后的状态”不选，表示赋码决定不会到期。"), since: 1 },
     Value { number: 1, name: "GREEN", doc: doc!("No restriction."), label: label!("Green", "绿码", "没有限制。"), since: 1 },
     Value { number: 2, name: "YELLOW", doc: doc!("Restricted."), label: label!("Yellow", "黄码", "受到限制。"), since: 1 },
     Value { number: 3, name: "RED", doc: doc!("Not admitted."), label: label!("Red", "红码", "不予放行。"), since: 1 },
 ] };
 /// `OrderMode`
 pub static ORDER_MODE: Enum = Enum { values: &[
-    Value { number: 0, name: "UNSPECIFIED", doc: doc!("Not valid."), label: label!("Not chosen", "未选择", "下达命令时必须选择。"), since: 1 },
-    Value { number: 1, name: "ALL_OR_NOTHING", doc: doc!("The order changes no code."), label: label!("Change no code", "一个也不改变", "只要有一个码不能改变，整道命令就不生效。"), since: 1 },
+    Value { number: 0, name: "UNSPECIFIED", doc: doc!("Not valid."), label: label!("Not chosen", "未选择", "作出赋码决定时必须选择。"), since: 1 },
+    Value { number: 1, name: "ALL_OR_NOTHING", doc: doc!("The order changes no code."), label: label!("Change no code", "一个也不改变", "只要有一个码不能改变，整项赋码决定就不生效。"), since: 1 },
     Value { number: 2, name: "CODE_BY_CODE", doc: doc!("The order changes the other codes, and counts this one as rejected."), label: label!("Change the other codes", "改变其他的码", "不能改变的码记为被拒绝。"), since: 1 },
 ] };
 /// `ActKind`
@@ -219,16 +222,16 @@ pub(crate) static MANDATE_POLICY: Schema = Schema { name: "MandatePolicy", doc: 
     Field { tag: 2, name: "required", doc: doc!("Number of granters that must sign, the author included."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::MandatePolicy { fn schema() -> &'static Schema { &MANDATE_POLICY } }
-pub(crate) static MANDATE: Schema = Schema { name: "Mandate", doc: doc!("What an issuing authority may order in a region. In the genesis, or granted by an entry that granters sign. A later mandate of the same authority and region replaces the previous one."), label: label!("Mandate", "授权", "规定一个发码部门在一个地区可以下达哪些命令，由授权单位签名。它取代该部门在该地区以前的授权。"), fields: &[
+pub(crate) static MANDATE: Schema = Schema { name: "Mandate", doc: doc!("What an issuing authority may order in a region. In the genesis, or granted by an entry that granters sign. A later mandate of the same authority and region replaces the previous one."), label: label!("Mandate", "授权", "规定一个发码部门在一个地区可以作出哪些赋码决定，由授权单位签名。它取代该部门在该地区以前的授权。"), fields: &[
     Field { tag: 1, name: "authority", doc: doc!("32 bytes: the id of an author with the role authority."), label: label!("Issuing authority", "发码部门", "获得授权的部门。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "region", doc: doc!("The region's name."), label: label!("Region", "地区", "授权所适用的地区的名称。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 3, name: "reasons", doc: doc!("Ascending: the reasons that an order may give."), label: label!("Reasons", "理由", "命令只能使用这里列明的理由。"), kind: Kind::String, repeated: true, ascending: true, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "statuses", doc: doc!("Ascending: the statuses that an order may set."), label: label!("Statuses", "状态", "命令只能设定这里列明的状态。"), kind: Kind::Enum(&CODE_STATUS), repeated: true, ascending: true, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "reasons", doc: doc!("Ascending: the reasons that an order may give."), label: label!("Reasons", "理由", "赋码决定只能使用这里列明的理由。"), kind: Kind::String, repeated: true, ascending: true, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "statuses", doc: doc!("Ascending: the statuses that an order may set."), label: label!("Statuses", "状态", "赋码决定只能设定这里列明的状态。"), kind: Kind::Enum(&CODE_STATUS), repeated: true, ascending: true, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "max_duration_ms", doc: doc!("How long an order may hold if its status is not green, in milliseconds. 0: no limit."), label: label!("Longest duration", "最长期限", "黄码或红码最多可以持续多久。0 表示不限。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 6, name: "approver_role", doc: doc!("The role of the author that must approve each order. Any role but authority. Unspecified: nobody approves."), label: label!("Who approves", "由谁批准", "每道命令须由一家这种角色的单位批准，不能是发码部门。不选表示不需要批准。"), kind: Kind::Enum(&ROLE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "approver_role", doc: doc!("The role of the author that must approve each order. Any role but authority. Unspecified: nobody approves."), label: label!("Who approves", "由谁批准", "每项赋码决定须由一家这种角色的单位批准，不能是发码部门。不选表示不需要批准。"), kind: Kind::Enum(&ROLE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Mandate { fn schema() -> &'static Schema { &MANDATE } }
-pub(crate) static MANDATE_REVOKE: Schema = Schema { name: "MandateRevoke", doc: doc!("Ends a mandate. Signed by granters. Orders in effect stay; orders whose chunks are incomplete never take effect."), label: label!("Revocation of a mandate", "撤销授权", "由授权单位签名。已生效的命令继续有效，还不完整的命令不再生效。"), fields: &[
+pub(crate) static MANDATE_REVOKE: Schema = Schema { name: "MandateRevoke", doc: doc!("Ends a mandate. Signed by granters. Orders in effect stay; orders whose chunks are incomplete never take effect."), label: label!("Revocation of a mandate", "撤销授权", "由授权单位签名。已生效的赋码决定继续有效，还不完整的赋码决定不再生效。"), fields: &[
     Field { tag: 1, name: "authority", doc: doc!("32 bytes: the authority's id."), label: label!("Issuing authority", "发码部门", "被撤销授权的部门。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "region", doc: doc!("The region's name."), label: label!("Region", "地区", "在哪个地区撤销授权。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
@@ -264,28 +267,28 @@ pub(crate) static CODE_ISSUE: Schema = Schema { name: "CodeIssue", doc: doc!("Is
     Field { tag: 4, name: "holders", doc: doc!("32 bytes for each code: commitment to the number of the holder's identity document. Absent: none has one."), label: label!("Identity documents of the holders", "持码人的证件", "与每个码绑定的证件号码，账本上只有由它算出的承诺。不填表示都不绑定证件。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::CodeIssue { fn schema() -> &'static Schema { &CODE_ISSUE } }
-pub(crate) static STATUS_ORDER: Schema = Schema { name: "StatusOrder", doc: doc!("Orders a status for health codes, which follow in chunks. Submitted by an authority, approved as its mandate requires. The entry id is the order's id. The order takes effect with its last chunk."), label: label!("Order", "命令", "改变一批健康码的状态。由发码部门提交，按授权的规定批准，列齐全部健康码后生效。"), fields: &[
-    Field { tag: 1, name: "region", doc: doc!("The region's name."), label: label!("Region", "地区", "命令所适用的地区的名称。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+pub(crate) static STATUS_ORDER: Schema = Schema { name: "StatusOrder", doc: doc!("Orders a status for health codes, which follow in chunks. Submitted by an authority, approved as its mandate requires. The entry id is the order's id. The order takes effect with its last chunk."), label: label!("Order", "赋码决定", "改变一批健康码的状态。由发码部门提交，按授权的规定批准，列齐全部健康码后生效。"), fields: &[
+    Field { tag: 1, name: "region", doc: doc!("The region's name."), label: label!("Region", "地区", "赋码决定所适用的地区的名称。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "reason", doc: doc!("One of the reasons in the mandate."), label: label!("Reason", "理由", "必须是授权中列明的理由，所有人都能看到。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "legal_basis", doc: doc!("The legal basis."), label: label!("Legal basis", "法律依据", "例如文件的名称、编号和条款。所有人都能看到。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "status", doc: doc!("The new status."), label: label!("New status", "新的状态", "必须是授权中列明的状态。"), kind: Kind::Enum(&CODE_STATUS), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "lapses_at_ms", doc: doc!("Milliseconds since 1970: when on_lapse replaces the status. 0: the status holds until the code expires."), label: label!("Holds until", "状态到期时间", "到时变为“到期后的状态”。不填表示一直保持到码过期。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 6, name: "on_lapse", doc: doc!("The status after lapses_at_ms."), label: label!("Status afterwards", "到期后的状态", "填写了到期时间的，必须选择；没有填写的，不选。"), kind: Kind::Enum(&CODE_STATUS), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 7, name: "evidence_commitment", doc: doc!("32 bytes: commitment to the evidence."), label: label!("Evidence", "证据", "命令所依据的证据。账本上只有由它算出的承诺，看不到内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 7, name: "evidence_commitment", doc: doc!("32 bytes: commitment to the evidence."), label: label!("Evidence", "证据", "赋码决定所依据的证据。账本上只有由它算出的承诺，看不到内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 8, name: "appeal_contact", doc: doc!("Where holders can appeal."), label: label!("Where to appeal", "申诉方式", "持码人可以向谁申诉：电话、地址或网址。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 9, name: "count", doc: doc!("Number of codes in all chunks."), label: label!("Number of codes", "码的数量", "命令一共列出多少个健康码。"), kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 10, name: "changes_root", doc: doc!("32 bytes: root over the changes of all chunks."), label: label!("Fingerprint of all changes", "全部改变的指纹", "由命令列出的全部健康码算出，必须与之后提交的一致。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 9, name: "count", doc: doc!("Number of codes in all chunks."), label: label!("Number of codes", "码的数量", "赋码决定一共列出多少个健康码。"), kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 10, name: "changes_root", doc: doc!("32 bytes: root over the changes of all chunks."), label: label!("Fingerprint of all changes", "全部改变的指纹", "由赋码决定列出的全部健康码算出，必须与之后提交的一致。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 11, name: "mode", doc: doc!("What happens if a code cannot be changed."), label: label!("If a code cannot be changed", "有码不能改变时", "例如某个码在此期间已经改变。"), kind: Kind::Enum(&ORDER_MODE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 12, name: "operator", doc: doc!("Who at the authority gave the order: a number or a pseudonym, not a name. It is public."), label: label!("Who gave the order", "经办人代号", "请填写工号或代号，不要填写姓名：所有人都能看到。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 13, name: "rule_version", doc: doc!("Version of the authority's own rules that the order follows."), label: label!("Version of the authority's rules", "部门规则的版本", "命令按发码部门自己的哪一版规则下达。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 14, name: "corrects", doc: doc!("32 bytes: id of the order of the same region that this one corrects. Absent: it corrects none."), label: label!("Order that this one corrects", "所更正的命令", "同一地区以前的一道命令，它本身不会因此改变。不填表示不更正任何命令。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 13, name: "rule_version", doc: doc!("Version of the authority's own rules that the order follows."), label: label!("Version of the authority's rules", "部门规则的版本", "赋码决定按发码部门自己的哪一版规则作出。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 14, name: "corrects", doc: doc!("32 bytes: id of the order of the same region that this one corrects. Absent: it corrects none."), label: label!("Order that this one corrects", "所更正的赋码决定", "同一地区以前的一项赋码决定，它本身不会因此改变。不填表示不更正任何赋码决定。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::StatusOrder { fn schema() -> &'static Schema { &STATUS_ORDER } }
-pub(crate) static STATUS_CHUNK: Schema = Schema { name: "StatusChunk", doc: doc!("Lists codes of an order. Submitted by the order's authority."), label: label!("Codes of an order", "命令所列的健康码", "列出一道命令要改变的码，可以分几部分提交。由下达命令的发码部门提交。"), fields: &[
-    Field { tag: 1, name: "order_id", doc: doc!("32 bytes: the order's id."), label: label!("Order", "命令", "这些码属于哪道命令。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+pub(crate) static STATUS_CHUNK: Schema = Schema { name: "StatusChunk", doc: doc!("Lists codes of an order. Submitted by the order's authority."), label: label!("Codes of an order", "赋码决定所列的健康码", "列出一项赋码决定要改变的码，可以分几部分提交。由作出赋码决定的发码部门提交。"), fields: &[
+    Field { tag: 1, name: "order_id", doc: doc!("32 bytes: the order's id."), label: label!("Order", "赋码决定", "这些码属于哪项赋码决定。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "first_change", doc: doc!("Number of codes in the chunks before this one."), label: label!("Codes listed before", "此前已列出的数量", "以前各部分一共列出了多少个码。"), kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "codes", doc: doc!("32 bytes each, ascending, also from chunk to chunk."), label: label!("Health codes", "健康码", "要改变的码，接着上一部分按顺序排列。一次最多 4,096 个。"), kind: Kind::Bytes, repeated: false, ascending: true, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "expected_sequences", doc: doc!("For each code the sequence that it has before the order."), label: label!("Sequences before the order", "应有的状态序号", "每个码在命令之前的状态序号。如果码在此期间已经改变，就不能再由这道命令改变。"), kind: Kind::Uint64, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "expected_sequences", doc: doc!("For each code the sequence that it has before the order."), label: label!("Sequences before the order", "应有的状态序号", "每个码在赋码决定之前的状态序号。如果码在此期间已经改变，就不能再由这项赋码决定改变。"), kind: Kind::Uint64, repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "blind", doc: doc!("32 random bytes. They hide in CodeState.previous which state a code had before."), label: label!("Random number for secrecy", "保密用的随机数", "防止别人推算出码以前的状态。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::StatusChunk { fn schema() -> &'static Schema { &STATUS_CHUNK } }
@@ -320,7 +323,7 @@ pub(crate) static ORDER_STATE: Schema = Schema { name: "OrderState", doc: doc!("
     Field { tag: 1, name: "order", doc: doc!("The order."), label: NO_LABEL, kind: Kind::Message(&STATUS_ORDER), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "authority", doc: doc!("32 bytes: id of its authority."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "received", doc: doc!("Number of codes in the chunks so far."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "last_code", doc: doc!("32 bytes: the last code of the newest chunk."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "last_code", doc: doc!("32 bytes: the last code of the newest chunk. Absent from edition 5 on, in which the map contains no code."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "chunk_leaves", doc: doc!("Indexes in the log of the chunks, in order."), label: NO_LABEL, kind: Kind::Uint64, repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 6, name: "applied", doc: doc!("Whether the order has taken effect."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 7, name: "leaf_index", doc: doc!("Index in the log of the StatusOrder."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -365,21 +368,21 @@ pub(crate) static ORDER_COUNTER: Schema = Schema { name: "OrderCounter", doc: do
     Field { tag: 3, name: "rejected", doc: doc!("Number of codes that these orders could not change."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::OrderCounter { fn schema() -> &'static Schema { &ORDER_COUNTER } }
-pub(crate) static APPEAL: Schema = Schema { name: "Appeal", doc: doc!("Appeals against an order in effect, for the holder of a code. Any author can submit it."), label: label!("Appeal", "申诉", "代持码人对一道已生效的命令提出申诉，任何已登记的单位都可以提交。"), fields: &[
-    Field { tag: 1, name: "order_id", doc: doc!("32 bytes: the order's id."), label: label!("Order", "命令", "申诉针对哪道命令。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+pub(crate) static APPEAL: Schema = Schema { name: "Appeal", doc: doc!("Appeals against an order in effect, for the holder of a code. Any author can submit it."), label: label!("Appeal", "申诉", "代持码人对一项已生效的赋码决定提出申诉，任何已登记的单位都可以提交。"), fields: &[
+    Field { tag: 1, name: "order_id", doc: doc!("32 bytes: the order's id."), label: label!("Order", "赋码决定", "申诉针对哪项赋码决定。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "code", doc: doc!("32 bytes."), label: label!("Health code", "健康码", "持码人的健康码。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "statement_commitment", doc: doc!("32 bytes: commitment to the holder's statement."), label: label!("Holder's statement", "持码人的陈述", "账本上只有由它算出的承诺，看不到内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Appeal { fn schema() -> &'static Schema { &APPEAL } }
-pub(crate) static DECISION: Schema = Schema { name: "Decision", doc: doc!("Decides an appeal. Submitted by an author with the role that the region's rule names for appeals. It changes no code."), label: label!("Decision about an appeal", "处理申诉", "由地区规则指定的单位提交。它不改变任何码：申诉成立的，由发码部门用新的命令更正。"), fields: &[
+pub(crate) static DECISION: Schema = Schema { name: "Decision", doc: doc!("Decides an appeal. Submitted by an author with the role that the region's rule names for appeals. It changes no code."), label: label!("Decision about an appeal", "处理申诉", "由地区规则指定的单位提交。它不改变任何码：申诉成立的，由发码部门用新的赋码决定更正。"), fields: &[
     Field { tag: 1, name: "appeal_id", doc: doc!("32 bytes: entry id of the appeal."), label: label!("Appeal", "申诉", "处理的是哪项申诉。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "granted", doc: doc!("Whether the appeal is granted."), label: label!("The appeal is granted", "申诉成立", "选“否”表示驳回申诉。"), kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "reasons_commitment", doc: doc!("32 bytes: commitment to the reasons."), label: label!("Reasons", "理由", "账本上只有由它算出的承诺，看不到内容。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "correcting_order_id", doc: doc!("32 bytes: id of an order that corrects the one appealed against, if the appeal is granted and there is one. Otherwise absent."), label: label!("Correcting order", "用来更正的命令", "申诉成立并且已有更正的命令时填写，否则不填。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "correcting_order_id", doc: doc!("32 bytes: id of an order that corrects the one appealed against, if the appeal is granted and there is one. Otherwise absent."), label: label!("Correcting order", "用来更正的赋码决定", "申诉成立并且已有更正的赋码决定时填写，否则不填。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Decision { fn schema() -> &'static Schema { &DECISION } }
 pub(crate) static APPEAL_STATE: Schema = Schema { name: "AppealState", doc: doc!("The map's value under (\"appeal\", entry id of the appeal)."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "appeal", doc: doc!("The appeal."), label: NO_LABEL, kind: Kind::Message(&APPEAL), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 1, name: "appeal", doc: doc!("The appeal. From edition 5 on without its code: the map contains none."), label: NO_LABEL, kind: Kind::Message(&APPEAL), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "leaf_index", doc: doc!("Index in the log of the Appeal."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "decision", doc: doc!("The decision. Absent while the appeal is open."), label: NO_LABEL, kind: Kind::Message(&DECISION), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "decision_leaf_index", doc: doc!("Index in the log of the Decision."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -405,11 +408,11 @@ pub(crate) static RECOGNITION_STATE: Schema = Schema { name: "RecognitionState",
     Field { tag: 4, name: "leaf_index", doc: doc!("Index in the log of that entry."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::RecognitionState { fn schema() -> &'static Schema { &RECOGNITION_STATE } }
-pub(crate) static ORDER_REJECTION: Schema = Schema { name: "OrderRejection", doc: doc!("States that a region does not recognise an order of another region or ledger. Submitted by an authority with a mandate for the region. The order itself does not change."), label: label!("Rejection of an order", "拒绝命令", "声明本地区不承认其他地区或其他账本的一道命令，由在该地区有授权的发码部门提交。命令本身不变。"), fields: &[
-    Field { tag: 1, name: "region", doc: doc!("The region that does not recognise the order."), label: label!("Region that rejects the order", "拒绝命令的地区", "本账本中的地区的名称。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "genesis_hash", doc: doc!("32 bytes: chain id of the order's ledger, which can be this one."), label: label!("Number of the order's ledger", "命令所在账本的编号", "可以是本账本，也可以是另一个账本。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 3, name: "order_id", doc: doc!("32 bytes: the order's id."), label: label!("Order", "命令", "不承认的是哪道命令。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "reason", doc: doc!("Why the region does not recognise it."), label: label!("Reason", "理由", "为什么不承认这道命令。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+pub(crate) static ORDER_REJECTION: Schema = Schema { name: "OrderRejection", doc: doc!("States that a region does not recognise an order of another region or ledger. Submitted by an authority with a mandate for the region. The order itself does not change."), label: label!("Rejection of an order", "拒绝赋码决定", "声明本地区不承认其他地区或其他账本的一项赋码决定，由在该地区有授权的发码部门提交。赋码决定本身不变。"), fields: &[
+    Field { tag: 1, name: "region", doc: doc!("The region that does not recognise the order."), label: label!("Region that rejects the order", "拒绝赋码决定的地区", "本账本中的地区的名称。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "genesis_hash", doc: doc!("32 bytes: chain id of the order's ledger, which can be this one."), label: label!("Number of the order's ledger", "赋码决定所在账本的编号", "可以是本账本，也可以是另一个账本。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "order_id", doc: doc!("32 bytes: the order's id."), label: label!("Order", "赋码决定", "不承认的是哪项赋码决定。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "reason", doc: doc!("Why the region does not recognise it."), label: label!("Reason", "理由", "为什么不承认这项赋码决定。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::OrderRejection { fn schema() -> &'static Schema { &ORDER_REJECTION } }
 pub(crate) static ORDER_REJECTION_STATE: Schema = Schema { name: "OrderRejectionState", doc: doc!("The map's value under (\"order rejection\", chain id of the order's ledger ‖ order id ‖ region)."), label: NO_LABEL, fields: &[
@@ -732,10 +735,11 @@ pub(crate) static APPLICANT_PROOF: Schema = Schema { name: "ApplicantProof", doc
     Field { tag: 11, name: "checkpoint", doc: doc!("A certified checkpoint."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 12, name: "epoch_changes", doc: doc!("As in Receipt."), label: NO_LABEL, kind: Kind::Message(&EPOCH_CHANGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 13, name: "place", doc: doc!("The row's PlaceState in the map, or its absence. Absent like the rank."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 14, name: "whole_lottery", doc: doc!("The value of (\"lottery\", lottery id) in the map. Present only if the attempt is tainted and the lottery was opened before edition 3: then the value in brief does not say so."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 14, name: "whole_lottery", doc: doc!("The value of (\"lottery\", lottery id) in the map. Nodes add it if the attempt is tainted and the lottery was opened before edition 3: then the value in brief does not say so. Verifiers accept it in any proof, and check it."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 15, name: "removed", doc: doc!("The row's RemovedRow in the map, or its absence. Present only if corrections have removed rows from the roster."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 16, name: "choice_rank", doc: doc!("The row's rank in the order of choice, from 0."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 17, name: "choice_inclusion", doc: doc!("The serial at this rank. Present only if the row won and the lottery has an order of choice."), label: NO_LABEL, kind: Kind::Message(&INCLUSION_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 18, name: "uncertified", doc: doc!("The organiser's UncertifiedDraws in the map, or their absence. Present exactly if the lottery was opened in edition 5 or later. Since edition 5."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 5, choice: false, holds: None },
 ] };
 impl Described for crate::v1::ApplicantProof { fn schema() -> &'static Schema { &APPLICANT_PROOF } }
 pub(crate) static PROOF_FILE: Schema = Schema { name: "ProofFile", doc: doc!("A proof with the genesis that it starts from: a verifier needs only the chain id. `cairn proof get` writes it as text (RFC 7468) with the label CAIRN PROOF."), label: NO_LABEL, fields: &[
@@ -757,7 +761,8 @@ pub(crate) static LOTTERY_FILE: Schema = Schema { name: "LotteryFile", doc: doc!
     Field { tag: 2, name: "lottery", doc: doc!("The LotteryState in the map."), label: NO_LABEL, kind: Kind::Message(&MAP_RECEIPT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "attempts", doc: doc!("The states of the voided attempts in the map, oldest first."), label: NO_LABEL, kind: Kind::Message(&MAP_RECEIPT), repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "pages", doc: doc!("All entries of the lottery except redemptions, in the order of the log."), label: NO_LABEL, kind: Kind::Message(&LOTTERY_PAGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 5, name: "authors", doc: doc!("The AuthorKey and the Author in the map of each signer, and of each author in the lottery's rules, that the genesis does not name."), label: NO_LABEL, kind: Kind::Message(&MAP_RECEIPT), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "authors", doc: doc!("The AuthorKey and the Author in the map of each signer, and of each author in the lottery's rules, that the genesis does not name. If the lottery was opened before edition 5, the states of the organiser's other draws that are not certified may follow."), label: NO_LABEL, kind: Kind::Message(&MAP_RECEIPT), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "uncertified", doc: doc!("The organiser's UncertifiedDraws in the map, or their absence, under a checkpoint that is not older than that of the state. Present exactly if the lottery was opened in edition 5 or later. Since edition 5."), label: NO_LABEL, kind: Kind::Message(&MAP_RECEIPT), repeated: false, ascending: false, since: 5, choice: false, holds: None },
 ] };
 impl Described for crate::v1::LotteryFile { fn schema() -> &'static Schema { &LOTTERY_FILE } }
 pub(crate) static LOTTERY_PAGE: Schema = Schema { name: "LotteryPage", doc: doc!("Entries of a lottery with proofs under one checkpoint."), label: NO_LABEL, fields: &[
@@ -776,7 +781,7 @@ pub(crate) static GET_STATUS_REQUEST: Schema = Schema { name: "GetStatusRequest"
 ] };
 impl Described for crate::v1::GetStatusRequest { fn schema() -> &'static Schema { &GET_STATUS_REQUEST } }
 pub(crate) static GET_STATUS_RESPONSE: Schema = Schema { name: "GetStatusResponse", doc: doc!("The answer of GetStatus."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "state", doc: doc!("The code's state. Absent: the code was never issued."), label: NO_LABEL, kind: Kind::Message(&CODE_STATE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 1, name: "state", doc: doc!("The code's stored state, whose status may have lapsed or expired. Absent: the code was never issued."), label: NO_LABEL, kind: Kind::Message(&CODE_STATE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "receipt", doc: doc!("The proof of the state, or of its absence."), label: NO_LABEL, kind: Kind::Message(&MAP_RECEIPT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::GetStatusResponse { fn schema() -> &'static Schema { &GET_STATUS_RESPONSE } }
@@ -911,6 +916,7 @@ pub(crate) static GET_ENTRY_STATUS_REQUEST: Schema = Schema { name: "GetEntrySta
 impl Described for crate::v1::GetEntryStatusRequest { fn schema() -> &'static Schema { &GET_ENTRY_STATUS_REQUEST } }
 pub(crate) static GET_ENTRY_STATUS_RESPONSE: Schema = Schema { name: "GetEntryStatusResponse", doc: doc!("The answer of GetEntryStatus."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "status", doc: doc!("The entry's state."), label: NO_LABEL, kind: Kind::Message(&ENTRY_STATUS), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "awaited_cosigners", doc: doc!("If the entry is committed and not certified: the other members whose cosignature of its block this node lacks, in words. Nodes of older versions name none."), label: NO_LABEL, kind: Kind::String, repeated: true, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::GetEntryStatusResponse { fn schema() -> &'static Schema { &GET_ENTRY_STATUS_RESPONSE } }
 pub(crate) static GET_GENESIS_REQUEST: Schema = Schema { name: "GetGenesisRequest", doc: doc!("The request of GetGenesis."), label: NO_LABEL, fields: &[
@@ -1034,7 +1040,7 @@ pub(crate) static GET_BLOCK_RESPONSE: Schema = Schema { name: "GetBlockResponse"
 ] };
 impl Described for crate::v1::GetBlockResponse { fn schema() -> &'static Schema { &GET_BLOCK_RESPONSE } }
 pub(crate) static STREAM_BLOCKS_REQUEST: Schema = Schema { name: "StreamBlocksRequest", doc: doc!("The request of StreamBlocks."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "first_height", doc: doc!("Height of the first block."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 1, name: "first_height", doc: doc!("Height of the first block: at most last_height (FIELD_INVALID). Without last_height, at most one more than the newest height (SIZE_NOT_REACHED)."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "last_height", doc: doc!("Height of the last block. 0: that of the newest certified checkpoint."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::StreamBlocksRequest { fn schema() -> &'static Schema { &STREAM_BLOCKS_REQUEST } }
@@ -1060,7 +1066,7 @@ pub static SEED_PROFILE: Enum = Enum { values: &[
 ] };
 /// `RulingDecision`
 pub static RULING_DECISION: Enum = Enum { values: &[
-    Value { number: 0, name: "UNSPECIFIED", doc: doc!("Not decided."), label: label!("Not decided", "未裁定", "裁定时必须选择。"), since: 1 },
+    Value { number: 0, name: "UNSPECIFIED", doc: doc!("Not decided."), label: label!("Not decided", "未处理", "处理异议时必须选择。"), since: 1 },
     Value { number: 1, name: "DISMISSED", doc: doc!("The objection has no effect."), label: label!("Dismissed", "驳回", "名额不变。"), since: 1 },
     Value { number: 2, name: "UPHELD", doc: doc!("The rows lose their prizes. If the objection names no rows, the attempt can only be voided."), label: label!("Upheld", "成立", "异议涉及的人失去名额。针对整次摇号的，这一次只能作废。"), since: 1 },
 ] };
@@ -1107,12 +1113,12 @@ pub(crate) static LOTTERY_OPEN: Schema = Schema { name: "LotteryOpen", doc: doc!
     Field { tag: 1, name: "title", doc: doc!("The lottery's title."), label: label!("Title", "名称", "这次摇号的名称，所有人都能看到。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "tiers", doc: doc!("Each tier is drawn separately. Rows name them by index, from 0."), label: label!("Tiers and prizes", "组别和名额", "每个组别单独摇号。"), kind: Kind::Message(&TIER), repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "rows_per_batch", doc: doc!("Ranks that one BatchResult publishes."), label: label!("Ranks in a batch", "每批公布的名次数", "公布单位一次公布多少个名次，最多 10,000 个。"), kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "notary", doc: doc!("32 bytes: id of the author who rolls dice, records objections, rules on them and certifies the result."), label: label!("Notary", "公证处", "负责掷骰子或记录所报的数字，记录并裁定异议，确认结果。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "notary", doc: doc!("32 bytes: id of the author who rolls dice, records objections, rules on them and certifies the result."), label: label!("Notary", "公证处", "负责掷骰子或记录所报的数字，记录并处理异议，确认结果。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "registrar", doc: doc!("32 bytes: id of the author who fills and freezes the roster."), label: label!("Registrar", "登记单位", "负责登记申请人，并锁定名单。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 6, name: "institute", doc: doc!("32 bytes: id of the author who publishes the results."), label: label!("Institute", "公布单位", "负责公布结果。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 7, name: "contributors", doc: doc!("The parties that contribute to the seed. At least one is a member that is neither organiser nor notary."), label: label!("Contributors", "参与单位", "各提供一部分随机数。至少有一家是成员机构，并且不是主办方或公证处。"), kind: Kind::Message(&CONTRIBUTOR), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 7, name: "contributors", doc: doc!("The parties that contribute to the seed. At least one is a member that is neither organiser nor notary. From edition 5 on, a closed lottery needs two institutions, one of which is neither the organiser's nor the registrar's."), label: label!("Contributors", "参与单位", "各提供一部分随机数。至少有一家是成员机构，并且不是主办方或公证处。"), kind: Kind::Message(&CONTRIBUTOR), repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 8, name: "with_dice", doc: doc!("Whether the notary rolls dice between the freeze and the contributions."), label: label!("Dice or called digits", "掷骰子或报数字", "选“是”表示名单锁定后先有这一步，各单位再参与。"), kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 9, name: "contribution_window_ms", doc: doc!("Milliseconds of block time from the start of contributions to their close."), label: label!("Time for contributions", "各单位参与的时间", "从开始参与到截止有多长时间，最长 30 天。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 9, name: "contribution_window_ms", doc: doc!("Milliseconds of block time from the start of contributions to their close."), label: label!("Time for contributions", "提交随机数的时间", "从开始参与到截止有多长时间，最长 30 天。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 10, name: "beacon_margin_ms", doc: doc!("Least time from the close of contributions to the pinned beacon round, in milliseconds. Absent in the closed profile."), label: label!("Time from the close to the public random number", "截止后等待公共随机数的时间", "参与截止后，至少过多久才公布所用的公共随机数，最长一天。封闭式摇号不填。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 11, name: "beacon", doc: doc!("32 bytes: chain hash of a beacon in the genesis. Absent in the closed profile."), label: label!("Source of the public random number", "公共随机数的来源", "必须是创世文件列出的来源。封闭式摇号不填。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 12, name: "max_attempts", doc: doc!("How many attempts there can be, the first one included."), label: label!("Most attempts", "最多摇号次数", "包括第一次在内，最多 16 次。只有作废后才会再摇。"), kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -1128,8 +1134,9 @@ pub(crate) static LOTTERY_OPEN: Schema = Schema { name: "LotteryOpen", doc: doc!
     Field { tag: 22, name: "order_of_choice", doc: doc!("Whether the winners of all tiers are ranked once more. In this order, they choose their prizes after the notary's certificate. The ranking has the index after the last tier. Since edition 4."), label: label!("Winners choose in an order that is drawn", "中签者按摇出的顺序选择", "例如选房，在公证处确认结果后进行。必须设异议期，不能设领取期限。"), kind: Kind::Bool, repeated: false, ascending: false, since: 4, choice: false, holds: None },
     Field { tag: 23, name: "representatives", doc: doc!("How many applicants call a digit from 0 to 9 each, instead of dice. 0: the notary throws dice. Since edition 4."), label: label!("Applicants who call a digit each", "当众报数字的申请人数", "每人报一个 0 到 9 的数字，代替掷骰子，最多 32 人。0 表示由公证员掷骰子。"), kind: Kind::Uint32, repeated: false, ascending: false, since: 4, choice: false, holds: None },
     Field { tag: 24, name: "notice_ms", doc: doc!("Milliseconds of block time for which the frozen roster is public before the seed can begin. Until then, the roster can be corrected. 0: neither. Since edition 4."), label: label!("Notice period", "公示期", "锁定后的名单公示多久，最长 30 天。其间可以更正，期满才能摇号。0 表示不公示，也不能更正。"), kind: Kind::Uint64, repeated: false, ascending: false, since: 4, choice: false, holds: None },
-    Field { tag: 25, name: "test_draw", doc: doc!("Whether this is a test draw, which is never certified. Since edition 4."), label: label!("Test draw", "测试摇号", "步骤相同，但结果不作数，没有人因此获得名额。"), kind: Kind::Bool, repeated: false, ascending: false, since: 4, choice: false, holds: None },
+    Field { tag: 25, name: "test_draw", doc: doc!("Whether this is a test draw, which is never certified. Since edition 4."), label: label!("Test draw", "测试摇号", "步骤相同，但结果无效，没有人因此获得名额。"), kind: Kind::Bool, repeated: false, ascending: false, since: 4, choice: false, holds: None },
     Field { tag: 26, name: "first_number", doc: doc!("The number that people see for serial 0. Offices count from 1. Serials in messages do not change. Since edition 4."), label: label!("First number", "起始编号", "名单上第一个人的编号，通常是 1。账本内部的序号总是从 0 开始。"), kind: Kind::Uint32, repeated: false, ascending: false, since: 4, choice: false, holds: None },
+    Field { tag: 27, name: "units", doc: doc!("The units that winners can choose, such as the numbers of flats, each once. None: the lottery commits to no list. Since edition 5."), label: label!("List of flats", "房源清单", "中签者可以选择的全部房号，每个只能选一次。不填表示没有清单，任何房号都会被记录。"), kind: Kind::String, repeated: true, ascending: false, since: 5, choice: false, holds: None },
 ] };
 impl Described for crate::v1::LotteryOpen { fn schema() -> &'static Schema { &LOTTERY_OPEN } }
 pub(crate) static ROSTER_CHUNK: Schema = Schema { name: "RosterChunk", doc: doc!("Adds rows to the roster. Submitted by the registrar. Fields are columns: row i has serial first_serial + i."), label: label!("Registration of applicants", "登记申请人", "把一批申请人加入名单，由登记单位提交。账本上没有身份信息。"), fields: &[
@@ -1162,7 +1169,7 @@ pub(crate) static DICE_ROLL: Schema = Schema { name: "DiceRoll", doc: doc!("Reco
     Field { tag: 5, name: "callers", doc: doc!("Serials of the applicants who called the digits, in their order. None for dice. Since edition 4."), label: label!("Who called them", "报数字的申请人", "按同样的顺序填写他们的序号。序号从 0 开始，通常比编号小 1。掷骰子时不填。"), kind: Kind::Uint64, repeated: true, ascending: false, since: 4, choice: false, holds: None },
 ] };
 impl Described for crate::v1::DiceRoll { fn schema() -> &'static Schema { &DICE_ROLL } }
-pub(crate) static SEED_CONTRIBUTION: Schema = Schema { name: "SeedContribution", doc: doc!("A contribution to the seed. Any author can submit it."), label: label!("Contribution", "各单位参与", "一家参与单位提供它的一部分随机数，任何已登记的单位都可以提交。没有哪一家能决定结果。"), fields: &[
+pub(crate) static SEED_CONTRIBUTION: Schema = Schema { name: "SeedContribution", doc: doc!("A contribution to the seed. Any author can submit it."), label: label!("Contribution", "提交随机数", "一家参与单位提供它的一部分随机数，任何已登记的单位都可以提交。"), fields: &[
     Field { tag: 1, name: "lottery_id", doc: doc!("32 bytes."), label: label!("Lottery", "摇号", "参与哪次摇号。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "attempt", doc: doc!("The current attempt, from 1."), label: label!("Attempt", "第几次摇号", "现在进行的是第几次，第一次是 1。"), kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "seed_key", doc: doc!("96 bytes: seed key of the contributor."), label: label!("Key for contributions", "参与摇号的密钥", "参与单位登记的密钥，表明是哪一家参与。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -1190,7 +1197,7 @@ pub(crate) static LOTTERY_CERTIFY: Schema = Schema { name: "LotteryCertify", doc
     Field { tag: 3, name: "document_hash", doc: doc!("32 bytes: hash of the notarial document, which is on the ledger as evidence."), label: label!("Deed", "公证书", "必须先记入账本。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::LotteryCertify { fn schema() -> &'static Schema { &LOTTERY_CERTIFY } }
-pub(crate) static LOTTERY_VOID: Schema = Schema { name: "LotteryVoid", doc: doc!("Ends an attempt without a result. Signed like a change of members. The next attempt uses the same roster."), label: label!("Voiding of an attempt", "摇号作废", "宣布这一次不作数，没有人中签。如果还有下一次，使用同一份名单。须由现任成员机构按签名规则签名。"), fields: &[
+pub(crate) static LOTTERY_VOID: Schema = Schema { name: "LotteryVoid", doc: doc!("Ends an attempt without a result. Signed like a change of members. The next attempt uses the same roster."), label: label!("Voiding of an attempt", "摇号作废", "宣布这一次无效，没有人中签。如果还有下一次，使用同一份名单。须由现任成员机构按签名规则签名。"), fields: &[
     Field { tag: 1, name: "lottery_id", doc: doc!("32 bytes."), label: label!("Lottery", "摇号", "作废的是哪次摇号。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "attempt", doc: doc!("The current attempt, from 1."), label: label!("Attempt", "第几次摇号", "现在进行的是第几次，第一次是 1。"), kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "reason", doc: doc!("Why the attempt is voided."), label: label!("Reason", "原因", "为什么作废，所有人都能看到。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -1205,11 +1212,11 @@ pub(crate) static OBJECTION: Schema = Schema { name: "Objection", doc: doc!("Rec
     Field { tag: 4, name: "document_hash", doc: doc!("32 bytes: hash of the document with the objection, which is on the ledger as evidence."), label: label!("Document with the objection", "异议文件", "必须先记入账本。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Objection { fn schema() -> &'static Schema { &OBJECTION } }
-pub(crate) static RULING: Schema = Schema { name: "Ruling", doc: doc!("Decides about an objection. Submitted by the notary, approved by the registrar or the institute, whichever is of another institution than the notary."), label: label!("Ruling on an objection", "裁定异议", "由公证处提交，登记单位或公布单位签名。"), fields: &[
+pub(crate) static RULING: Schema = Schema { name: "Ruling", doc: doc!("Decides about an objection. Submitted by the notary, approved by the registrar or the institute, whichever is of another institution than the notary."), label: label!("Ruling on an objection", "异议处理决定", "由公证处提交，登记单位或公布单位签名。"), fields: &[
     Field { tag: 1, name: "lottery_id", doc: doc!("32 bytes."), label: label!("Lottery", "摇号", "异议针对哪次摇号。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "attempt", doc: doc!("The current attempt, from 1."), label: label!("Attempt", "第几次摇号", "现在进行的是第几次，第一次是 1。"), kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 3, name: "objection", doc: doc!("32 bytes: entry id of the objection."), label: label!("Objection", "异议", "要裁定的异议的记录编号。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "decision", doc: doc!("The decision."), label: label!("Decision", "裁定结果", "异议期满后才能裁定成立，让有关的人有时间答复。"), kind: Kind::Enum(&RULING_DECISION), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "objection", doc: doc!("32 bytes: entry id of the objection."), label: label!("Objection", "异议", "要处理的异议的记录编号。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "decision", doc: doc!("The decision."), label: label!("Decision", "处理结果", "异议期满后才能认定成立，让有关的人有时间答复。"), kind: Kind::Enum(&RULING_DECISION), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "document_hash", doc: doc!("32 bytes: hash of the document with the reasons, which is on the ledger as evidence."), label: label!("Document with the reasons", "依据", "写明理由的文件，必须先记入账本。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Ruling { fn schema() -> &'static Schema { &RULING } }
@@ -1217,7 +1224,7 @@ pub(crate) static PROMOTION: Schema = Schema { name: "Promotion", doc: doc!("Giv
     Field { tag: 1, name: "lottery_id", doc: doc!("32 bytes."), label: label!("Lottery", "摇号", "名额属于哪次摇号。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "attempt", doc: doc!("The current attempt, from 1."), label: label!("Attempt", "第几次摇号", "现在进行的是第几次，第一次是 1。"), kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "tier", doc: doc!("Index of the tier."), label: label!("Tier", "组别", "填写第几组，第一组是 0。"), kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "vacated", doc: doc!("Ascending: serials whose prizes are free, because the row was struck or did not redeem in time."), label: label!("Serials whose prizes are free", "空出名额的序号", "这些人的名额已被裁定取消、书面放弃，或逾期未领。"), kind: Kind::Uint64, repeated: true, ascending: true, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "vacated", doc: doc!("Ascending: serials whose prizes are free, because the row was struck, renounced or did not redeem in time."), label: label!("Serials whose prizes are free", "空出名额的序号", "这些人的名额已因异议成立而取消、书面放弃，或逾期未领。"), kind: Kind::Uint64, repeated: true, ascending: true, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "serials", doc: doc!("Serials that get the prizes, in order of rank: the next ones of the waiting list that were not struck."), label: label!("Serials that get the prizes", "递补的序号", "按名次排列，必须是候补名单上接下来的人。"), kind: Kind::Uint64, repeated: true, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Promotion { fn schema() -> &'static Schema { &PROMOTION } }
@@ -1227,11 +1234,11 @@ pub(crate) static UNIT_CHOICE: Schema = Schema { name: "UnitChoice", doc: doc!("
     Field { tag: 3, name: "unit", doc: doc!("What was chosen, for example the number of a flat. Absent for the other results."), label: label!("Unit", "房号", "选定的房源，例如 3-1201。放弃或未到场时不填。"), kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::UnitChoice { fn schema() -> &'static Schema { &UNIT_CHOICE } }
-pub(crate) static UNIT_CHOICES: Schema = Schema { name: "UnitChoices", doc: doc!("Records which units winners chose, in the order of choice. Submitted by the notary, approved by the registrar or the institute, whichever is of another institution than the notary."), label: label!("Choices of winners", "依次选择", "记录中签者选定的房源，以及谁放弃或未到场。由公证处提交，登记单位或公布单位签名。"), fields: &[
+pub(crate) static UNIT_CHOICES: Schema = Schema { name: "UnitChoices", doc: doc!("Records which units winners chose, in the order of choice. Submitted by the notary, approved by the registrar or the institute, whichever is of another institution than the notary."), label: label!("Choices of winners", "选房", "记录中签者选定的房源，以及谁放弃或未到场。由公证处提交，登记单位或公布单位签名。"), fields: &[
     Field { tag: 1, name: "lottery_id", doc: doc!("32 bytes."), label: label!("Lottery", "摇号", "中签者参加的是哪次摇号。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "attempt", doc: doc!("The certified attempt."), label: label!("Attempt", "第几次摇号", "公证处确认的是第几次，第一次是 1。"), kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "choices", doc: doc!("In the order in which they were made."), label: label!("Choices", "选择", "按选择的先后填写，一次最多 100 项。"), kind: Kind::Message(&UNIT_CHOICE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 4, name: "document_hash", doc: doc!("32 bytes: hash of the minutes, or of the written renunciation, which is on the ledger as evidence."), label: label!("Minutes of the choice", "选房记录", "选房记录或书面放弃的文件，必须先记入账本。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "document_hash", doc: doc!("32 bytes: hash of the minutes, or of the written renunciation, which is on the ledger as evidence."), label: label!("Minutes of the choice", "现场记录", "选房的现场记录或书面放弃的文件，必须先记入账本。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::UnitChoices { fn schema() -> &'static Schema { &UNIT_CHOICES } }
 pub(crate) static REDEMPTION: Schema = Schema { name: "Redemption", doc: doc!("Records that a winner has received the prize. Submitted by a point of sale, with the holder's signature."), label: label!("Redemption of a prize", "领取名额", "记录中签者已经领取，由柜台提交，并附有中签者的签名。每个名额只能领取一次。"), fields: &[
@@ -1255,12 +1262,12 @@ pub(crate) static CONTRIBUTION: Schema = Schema { name: "Contribution", doc: doc
 ] };
 impl Described for crate::v1::Contribution { fn schema() -> &'static Schema { &CONTRIBUTION } }
 pub(crate) static TIER_RESULT: Schema = Schema { name: "TierResult", doc: doc!("The result of one tier."), label: NO_LABEL, fields: &[
-    Field { tag: 1, name: "entrants", doc: doc!("Number of the tier's rows."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 1, name: "entrants", doc: doc!("Number of rows in the ranking: those that take part and were registered in the tier or came from an earlier one. In the order of choice: the winners of all tiers."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "ranking_root", doc: doc!("32 bytes: root over the serials in order of rank."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "cutoff_ticket", doc: doc!("32 bytes: ticket of the last winner. Absent if nobody won."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "cutoff_serial", doc: doc!("Serial of the last winner. 0 if nobody won."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 5, name: "batches_published", doc: doc!("Number of batches that are published."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 6, name: "winners", doc: doc!("Number of winners: the smaller one of quota and entrants."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "winners", doc: doc!("Number of winners: the quota with the prizes that earlier tiers left to this one, but at most the entrants."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 7, name: "promoted_through", doc: doc!("Promotions have reached all ranks below this one. 0: there was none."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 8, name: "chosen_through", doc: doc!("All ranks below this one had their turn to choose: in the order of choice its winners, in a tier those who were promoted. 0: nobody had."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
@@ -1295,9 +1302,9 @@ pub(crate) static LOTTERY_STATE: Schema = Schema { name: "LotteryState", doc: do
     Field { tag: 10, name: "contributions", doc: doc!("The accepted contributions, in the order of the log."), label: NO_LABEL, kind: Kind::Message(&CONTRIBUTION), repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 11, name: "beacon_signature", doc: doc!("48 bytes: the beacon's signature of the pinned round."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 12, name: "seed", doc: doc!("32 bytes. Absent before the draw."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 13, name: "results", doc: doc!("One for each tier. None before the draw."), label: NO_LABEL, kind: Kind::Message(&TIER_RESULT), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 13, name: "results", doc: doc!("One for each tier, and then one for the order of choice, if the rules have it. None before the draw."), label: NO_LABEL, kind: Kind::Message(&TIER_RESULT), repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 14, name: "document_hash", doc: doc!("32 bytes: hash of the notarial document that certifies the result."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 15, name: "rules", doc: doc!("The rules, as in the LotteryOpen."), label: NO_LABEL, kind: Kind::Message(&LOTTERY_OPEN), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 15, name: "rules", doc: doc!("The rules, as in the LotteryOpen, but without the list of units."), label: NO_LABEL, kind: Kind::Message(&LOTTERY_OPEN), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 16, name: "close_certified", doc: doc!("The chain carries a certificate which shows that contributions closed before the pinned round was public."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 17, name: "voids", doc: doc!("All voided attempts, oldest first. Their states are in the map under \"lottery attempt\"."), label: NO_LABEL, kind: Kind::Message(&ATTEMPT_VOID), repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 18, name: "dropped", doc: doc!("96 bytes each: seed keys of contributors that were dropped as absentees of earlier attempts."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
@@ -1313,8 +1320,52 @@ pub(crate) static LOTTERY_STATE: Schema = Schema { name: "LotteryState", doc: do
     Field { tag: 28, name: "corrections", doc: doc!("All corrections of the roster, oldest first."), label: NO_LABEL, kind: Kind::Message(&ROSTER_CORRECTED), repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 29, name: "callers", doc: doc!("Serials of the applicants who called the digits in `dice`, in their order."), label: NO_LABEL, kind: Kind::Uint64, repeated: true, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 30, name: "seen_rows", doc: doc!("Number of rows in the newest voided attempt whose ranking could be computed. Corrections cannot remove them."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 31, name: "institutions", doc: doc!("The names of the institutions that have a part in the seed. Absent if the lottery was opened before edition 5, like all fields after this one. Since edition 5."), label: NO_LABEL, kind: Kind::Message(&LOTTERY_INSTITUTIONS), repeated: false, ascending: false, since: 5, choice: false, holds: None },
+    Field { tag: 32, name: "listed_units", doc: doc!("Number of units in the LotteryOpen's list. 0: it has none. Since edition 5."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 5, choice: false, holds: None },
+    Field { tag: 33, name: "choosers", doc: doc!("Number of winners who have chosen a unit in this attempt, including those who lost it later. Since edition 5."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 5, choice: false, holds: None },
+    Field { tag: 34, name: "choice_entries", doc: doc!("Number of UnitChoices entries in this attempt. A record with fewer is incomplete. Since edition 5."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 5, choice: false, holds: None },
+    Field { tag: 35, name: "promotion_entries", doc: doc!("Number of Promotion entries in this attempt. A record with fewer is incomplete. Since edition 5."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 5, choice: false, holds: None },
+    Field { tag: 36, name: "contributing_since_ms", doc: doc!("Timestamp of the block with which the stage became Contributing. 0 before that. Since edition 5."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 5, choice: false, holds: None },
+    Field { tag: 37, name: "postponements", doc: doc!("The postponements of all attempts, oldest first. Since edition 5."), label: NO_LABEL, kind: Kind::Message(&POSTPONEMENT), repeated: true, ascending: false, since: 5, choice: false, holds: None },
+    Field { tag: 38, name: "seen", doc: doc!("Somebody can have computed a ranking of this lottery, in this attempt or an earlier one. Since edition 5."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 5, choice: false, holds: None },
 ] };
 impl Described for crate::v1::LotteryState { fn schema() -> &'static Schema { &LOTTERY_STATE } }
+pub(crate) static LOTTERY_INSTITUTIONS: Schema = Schema { name: "LotteryInstitutions", doc: doc!("The institutions that have a part in a lottery's seed, by their registered names."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "organiser", doc: doc!("That of the author who opened the lottery."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "notary", doc: doc!("That of the notary."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "registrar", doc: doc!("That of the registrar."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "contributors", doc: doc!("Those whose contributions are in the seed of this attempt, each once, in the order of the rules. In the closed profile: all that were not dropped. With a beacon: those that have contributed."), label: NO_LABEL, kind: Kind::String, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::LotteryInstitutions { fn schema() -> &'static Schema { &LOTTERY_INSTITUTIONS } }
+pub(crate) static POSTPONEMENT: Schema = Schema { name: "Postponement", doc: doc!("Says that a block began a period of the lottery, and was certified much later than its timestamp. A period that begins at a timestamp from from_ms on and before until_ms counts from until_ms."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "from_ms", doc: doc!("Timestamp of the block."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "until_ms", doc: doc!("By when it was certified."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "tree_size", doc: doc!("Size of the log before the block that carried the certificate."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::Postponement { fn schema() -> &'static Schema { &POSTPONEMENT } }
+pub(crate) static PERIOD_BEGUN: Schema = Schema { name: "PeriodBegun", doc: doc!("A block that began a period of a lottery."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "lottery_id", doc: doc!("32 bytes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "from_ms", doc: doc!("Timestamp of the block."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "height", doc: doc!("A certificate of this height or a greater one confirms it."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::PeriodBegun { fn schema() -> &'static Schema { &PERIOD_BEGUN } }
+pub(crate) static UNCONFIRMED_PERIODS: Schema = Schema { name: "UnconfirmedPeriods", doc: doc!("The map's value under (\"periods unconfirmed\", no key): beginnings of periods that wait for a certificate."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "revision", doc: doc!("Number of changes of this list. So the value is never empty."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "periods", doc: doc!("Oldest first."), label: NO_LABEL, kind: Kind::Message(&PERIOD_BEGUN), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::UnconfirmedPeriods { fn schema() -> &'static Schema { &UNCONFIRMED_PERIODS } }
+pub(crate) static UNCERTIFIED_DRAW: Schema = Schema { name: "UncertifiedDraw", doc: doc!("A lottery that is no test, whose ranking somebody can have computed, and that is not certified."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "lottery_id", doc: doc!("32 bytes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "title", doc: doc!("The lottery's title."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "drawn", doc: doc!("The ledger has drawn one of its attempts. Otherwise only the last part of its seed is missing."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::UncertifiedDraw { fn schema() -> &'static Schema { &UNCERTIFIED_DRAW } }
+pub(crate) static UNCERTIFIED_DRAWS: Schema = Schema { name: "UncertifiedDraws", doc: doc!("The map's value under (\"draws uncertified\", name of the organiser's institution in UTF-8). Absent: there has been none."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "revision", doc: doc!("Number of changes of this list. So the value is never empty."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "count", doc: doc!("How many there are."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "draws", doc: doc!("At most 8 of them, in the order in which they were added. A new one displaces the first."), label: NO_LABEL, kind: Kind::Message(&UNCERTIFIED_DRAW), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::UncertifiedDraws { fn schema() -> &'static Schema { &UNCERTIFIED_DRAWS } }
 pub(crate) static OBJECTION_STATE: Schema = Schema { name: "ObjectionState", doc: doc!("The map's value under (\"objection\", entry id of the objection)."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "lottery_id", doc: doc!("32 bytes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "attempt", doc: doc!("Number of the attempt in which it was recorded."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -1334,8 +1385,19 @@ pub(crate) static PLACE_STATE: Schema = Schema { name: "PlaceState", doc: doc!("
     Field { tag: 6, name: "contested_since_ms", doc: doc!("Since when there has been such an objection without interruption. 0: there is none."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 7, name: "unit", doc: doc!("What the row has chosen."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 8, name: "absent_at_ms", doc: doc!("Timestamp of the block that recorded that the winner did not come to choose. 0: there is none."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 9, name: "choices", doc: doc!("Everything that UnitChoices entries recorded for the row, oldest first. It stays when the row loses its prize. None if the lottery was opened before edition 5. Since edition 5."), label: NO_LABEL, kind: Kind::Message(&RECORDED_CHOICE), repeated: true, ascending: false, since: 5, choice: false, holds: None },
+    Field { tag: 10, name: "chose_as", doc: doc!("LotteryState.choosers after the row's first choice of a unit: 1 if it chose before all others. 0: it has not. Since edition 5."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 5, choice: false, holds: None },
 ] };
 impl Described for crate::v1::PlaceState { fn schema() -> &'static Schema { &PLACE_STATE } }
+pub(crate) static RECORDED_CHOICE: Schema = Schema { name: "RecordedChoice", doc: doc!("What two institutions recorded for a row. Each unit after the first one replaces the one before."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "result", doc: doc!("As in the UnitChoice."), label: NO_LABEL, kind: Kind::Enum(&CHOICE_RESULT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "unit", doc: doc!("As in the UnitChoice."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "at_ms", doc: doc!("Timestamp of the block."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "leaf_index", doc: doc!("Index in the log of the UnitChoices."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "document_hash", doc: doc!("As in the UnitChoices."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "after_hearing", doc: doc!("It took a unit from the row after another winner had chosen, and so needed a hearing."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::RecordedChoice { fn schema() -> &'static Schema { &RECORDED_CHOICE } }
 pub(crate) static REMOVED_ROW: Schema = Schema { name: "RemovedRow", doc: doc!("The map's value under (\"removed row\", lottery id ‖ serial). Absent: the row takes part."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "leaf_index", doc: doc!("Index in the log of the RosterCorrection."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "at_ms", doc: doc!("Timestamp of its block."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },

@@ -13,7 +13,7 @@ use super::places::{list_end, reached, response_deadline};
 use super::roster::{self, Row};
 use super::rounds;
 use super::{BRIEF_NAMESPACE, NAMESPACE, PLACE_NAMESPACE, REMOVED_NAMESPACE, place_key, row_key};
-use super::{Missing, recompute};
+use super::{Missing, UNCERTIFIED_NAMESPACE, others, recompute};
 use crate::crypto::hash::Hash;
 use crate::data::log;
 use crate::data::log::TreeHash;
@@ -74,7 +74,7 @@ pub enum Verdict {
         /// The rank within the tier, from 0.
         rank: u64,
     },
-    /// The row gave up its prize in writing.
+    /// Two institutions recorded that the row gave up its prize in writing.
     Renounced {
         /// The rank within the tier, from 0.
         rank: u64,
@@ -95,6 +95,23 @@ pub enum Verdict {
 }
 
 impl Verdict {
+    /// A stable name for programs.
+    pub fn key(&self) -> &'static str {
+        match self {
+            Verdict::NotDrawnYet { .. } => "not-drawn-yet",
+            Verdict::Won { .. } => "won",
+            Verdict::Promoted { .. } => "promoted",
+            Verdict::Waiting { .. } => "waiting",
+            Verdict::NotWon { .. } => "not-won",
+            Verdict::Struck { .. } => "struck",
+            Verdict::Vacated { .. } => "vacated",
+            Verdict::Renounced { .. } => "renounced",
+            Verdict::Removed { .. } => "removed",
+            Verdict::Annulled { .. } => "annulled",
+            Verdict::Voided => "voided",
+        }
+    }
+
     /// The rank within the tier, from 0; `None` if nothing is drawn, or the draw does not count.
     pub fn rank(&self) -> Option<u64> {
         match *self {
@@ -220,6 +237,7 @@ pub fn check_applicant(
     let row = row_of(proof)?;
     let mut lottery = lottery_of(map_root, proof)?;
     add_taint(map_root, proof, &mut lottery)?;
+    check_uncertified(map_root, proof, &lottery)?;
     check_roster(proof, &row, &lottery)?;
     if let Some(opening) = opening {
         let rules = lottery.rules.as_ref();
@@ -312,6 +330,23 @@ fn add_taint(
         rules.max_attempts = whole.max_attempts;
     }
     Ok(())
+}
+
+/// Checks the list of the organiser's uncertified draws. A node cannot leave it out.
+fn check_uncertified(
+    map_root: &Hash,
+    proof: &v1::ApplicantProof,
+    lottery: &v1::LotteryState,
+) -> Result<(), CheckError> {
+    let malformed = CheckError::Malformed("uncertified");
+    let (key, map_proof) = match (others::key(lottery), &proof.uncertified) {
+        (None, None) => return Ok(()),
+        (Some(key), Some(map_proof)) => (map::map_key(UNCERTIFIED_NAMESPACE, key), map_proof),
+        _ => return Err(malformed),
+    };
+    let value = map::verify(map_root, &key, map_proof).map_err(CheckError::Lottery)?;
+    let list = v1::UncertifiedDraws::decode(value.unwrap_or_default());
+    list.map(|_| ()).map_err(|_| malformed)
 }
 
 fn is_last_attempt(lottery: &v1::LotteryState) -> bool {

@@ -33,6 +33,32 @@ pub fn expected<'a>(
     all.filter(|c| !lottery.dropped.contains(&c.seed_key))
 }
 
+/// The institutions whose contributions are in the seed of this attempt, each once. A closed lottery
+/// waits for all that it expects; with a beacon, only those count that have contributed.
+pub(super) fn in_seed(rules: &v1::LotteryOpen, lottery: &v1::LotteryState) -> Vec<String> {
+    let mut names = Vec::new();
+    for contributor in expected(rules, lottery) {
+        let mut given = lottery.contributions.iter();
+        let counts = rules.seed_profile() == SeedProfile::Closed
+            || given.any(|given| given.seed_key == contributor.seed_key);
+        if counts && !names.contains(&contributor.institution) {
+            names.push(contributor.institution.clone());
+        }
+    }
+    names
+}
+
+/// Whether a closed lottery waits for one institution only, which can therefore compute the seed.
+pub(super) fn one_institution_knows(lottery: &v1::LotteryState) -> bool {
+    lottery.rules.as_ref().is_some_and(|rules| {
+        let awaited = awaited(rules, lottery);
+        let mut names = awaited.iter().map(|contributor| &contributor.institution);
+        rules.seed_profile() == SeedProfile::Closed
+            && lottery.stage() == LotteryStage::Contributing
+            && (names.next()).is_some_and(|first| names.all(|name| name == first))
+    })
+}
+
 /// Whether a contribution in a block of `now_ms` counts.
 pub fn takes_contributions(
     rules: &v1::LotteryOpen,

@@ -8,8 +8,8 @@
 use cairn_proto::v1;
 
 use super::check::{Checked, Verdict};
-use super::rounds;
 use super::schedule::{notice_until, seed_begins};
+use super::{periods, rounds};
 
 /// A time in which the frozen roster was public and could be corrected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -91,7 +91,7 @@ pub struct Choice<'a> {
     /// What was chosen.
     pub unit: Option<&'a str>,
     /// When it was recorded that the winner did not come, in ledger time. `None` once the winner has
-    /// chosen, which is possible later.
+    /// chosen, which is possible later; [`super::choices`] keeps it.
     pub absent_at_ms: Option<u64>,
 }
 
@@ -104,7 +104,7 @@ pub fn is_test_draw(lottery: &v1::LotteryState) -> bool {
 pub fn notices(lottery: &v1::LotteryState, now_ms: u64) -> Vec<Notice> {
     let corrected = lottery.corrections.iter().filter(|c| c.frozen_at_ms > 0);
     let corrected = corrected.map(|correction| Notice {
-        from_ms: correction.frozen_at_ms,
+        from_ms: periods::start(lottery, correction.frozen_at_ms).min(correction.at_ms),
         until_ms: correction.at_ms,
         end: Some(NoticeEnd::Correction),
     });
@@ -113,7 +113,7 @@ pub fn notices(lottery: &v1::LotteryState, now_ms: u64) -> Vec<Notice> {
         // Without digits, it is known beforehand when the seed begins.
         let begun = begins.filter(|at_ms| *at_ms <= now_ms);
         Notice {
-            from_ms: lottery.frozen_at_ms,
+            from_ms: periods::start(lottery, lottery.frozen_at_ms),
             until_ms: begins.unwrap_or(earliest_ms),
             end: begun.map(|_| NoticeEnd::Seed),
         }

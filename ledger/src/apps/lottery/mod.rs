@@ -15,35 +15,44 @@
 //! Modules, in the order of a lottery:
 //!
 //! - Roster: [`identity`] normalises identities, [`roster`] defines rows, [`rows`] names them, and
-//!   `notice` defines the period for corrections.
+//!   `notice` defines the period for corrections. [`periods`] says when any period ends.
 //! - Seed: [`seed`] makes it, [`close`] ends the contributions to it, and [`beacon`] verifies the
 //!   beacon's round.
 //! - Draw: [`draw`] computes the ranking of a tier, [`rounds`] leads through several tiers, and
 //!   [`publication`] defines which ranks are published.
 //! - Prizes: [`places`] defines which are free and for whom, [`holder`] and [`redemption_code`] how
-//!   they are redeemed, and [`unit`](mod@unit) how flats are named.
+//!   they are redeemed, [`unit`](mod@unit) how flats are named, [`units`] which there are, and
+//!   [`choices`] who had which.
 //! - On a node: [`rules`] has the rules of entries, [`index`] what nodes store, and [`prove`] creates
 //!   applicants' proofs.
 //! - Verification: [`check`] verifies an applicant's proof, [`recompute`] repeats the draw, and
 //!   [`replay`] applies the rules again to the [`recorded`] entries.
 //! - Status: [`schedule`] says what a lottery waits for, [`standing`] what an applicant has, and
 //!   [`journey`] how it came to that.
+//! - What people are told: [`facts`], with [`influence`] for who could have chosen the result,
+//!   [`others`] for the organiser's other draws, and [`caveat`] for what is not proven.
 //!
 //! Limits: no draw can show that the roster names the right people. In the closed profile, the last
 //! contributor knows the seed before contributing, and can withhold its contribution instead. That
 //! is possible once per attempt, and visible to everybody.
 
 pub mod beacon;
+pub mod caveat;
 pub mod check;
+pub mod choices;
 pub mod close;
 mod deprecated;
 pub mod draw;
+pub mod facts;
 pub mod holder;
 pub mod identity;
 pub mod index;
+pub mod influence;
 #[doc(alias("history"))]
 pub mod journey;
 mod notice;
+pub mod others;
+pub mod periods;
 pub mod places;
 pub mod prove;
 pub mod publication;
@@ -60,6 +69,7 @@ pub mod seed;
 #[doc(alias("result"))]
 pub mod standing;
 pub mod unit;
+pub mod units;
 
 #[cfg(test)]
 pub(crate) mod tests;
@@ -92,6 +102,16 @@ pub const UNIT_NAMESPACE: &str = "unit";
 /// The map's namespace of the list of lotteries whose close waits for a certificate, under the
 /// empty key.
 pub const CONTRIBUTING_NAMESPACE: &str = "lotteries contributing";
+/// The map's namespace of the beginnings of periods that wait for a certificate, under the empty key.
+pub const UNCONFIRMED_NAMESPACE: &str = "periods unconfirmed";
+/// The map's namespace of the units to which lotteries committed; the key is [`listed_unit_key`], and
+/// the value the byte 1.
+pub const LISTED_UNIT_NAMESPACE: &str = "listed unit";
+/// The map's namespace of an organiser's uncertified draws; the key is [`others::key`].
+pub const UNCERTIFIED_NAMESPACE: &str = "draws uncertified";
+/// The map's namespace, with the empty key, of the leaf (8, big-endian) from which on lotteries of earlier
+/// editions are not yet among the uncertified draws. Absent, or all bits set: all are.
+pub const LISTING_NAMESPACE: &str = "draws to list";
 
 /// A required part that the lottery's state lacks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -129,12 +149,18 @@ pub fn unit_key(lottery_id: &Hash, attempt: u32, unit: &str) -> Vec<u8> {
     [&attempt_key(lottery_id, attempt)[..], name.as_bytes()].concat()
 }
 
+/// The key of a unit on a lottery's list: lottery id (32) ‖ [`unit::plain_name`].
+pub fn listed_unit_key(lottery_id: &Hash, unit: &str) -> Vec<u8> {
+    [&lottery_id.0[..], unit::plain_name(unit).as_bytes()].concat()
+}
+
 /// The part of a lottery's state that applicants' proofs need. The rest, mainly contributions and
 /// keys, grows with the number of institutions and would double the size of a proof.
 pub fn in_brief(lottery: &v1::LotteryState) -> v1::LotteryState {
     // Lotteries opened before an edition keep their values as they are.
     let from_edition_3 = lottery.rules_version >= 3;
     let from_edition_4 = lottery.rules_version >= 4;
+    let from_edition_5 = lottery.rules_version >= 5;
     let rules = lottery.rules.as_ref().map(|rules| v1::LotteryOpen {
         title: rules.title.clone(),
         tiers: rules.tiers.clone(),
@@ -152,6 +178,8 @@ pub fn in_brief(lottery: &v1::LotteryState) -> v1::LotteryState {
         } else {
             0
         },
+        // Who sets the last input of the seed.
+        with_dice: from_edition_5 && rules.with_dice,
         order_of_choice: rules.order_of_choice,
         notice_ms: rules.notice_ms,
         test_draw: rules.test_draw,
@@ -192,6 +220,15 @@ pub fn in_brief(lottery: &v1::LotteryState) -> v1::LotteryState {
         certified_at_ms: lottery.certified_at_ms,
         tainted: from_edition_3 && lottery.tainted,
         rules_version: lottery.rules_version,
+        voids: match from_edition_5 {
+            true => lottery.voids.clone(),
+            false => Vec::new(),
+        },
+        institutions: lottery.institutions.clone(),
+        listed_units: lottery.listed_units,
+        choosers: lottery.choosers,
+        postponements: lottery.postponements.clone(),
+        seen: lottery.seen,
         ..in_edition_4
     }
 }

@@ -2,12 +2,14 @@
 
 use cairn_proto::v1::{self, LotteryStage};
 
+use super::periods;
+
 /// Until when the frozen roster is public before the seed can begin; `None` if it is not frozen, or the
 /// rules have no notice period.
 pub fn notice_until(lottery: &v1::LotteryState) -> Option<u64> {
     let notice_ms = lottery.rules.as_ref()?.notice_ms;
     let has_notice = notice_ms > 0 && lottery.frozen_at_ms > 0;
-    has_notice.then(|| lottery.frozen_at_ms.saturating_add(notice_ms))
+    has_notice.then(|| periods::end(lottery, lottery.frozen_at_ms, notice_ms))
 }
 
 /// Whether the roster can be corrected at `now_ms`: the rules have a notice period, and the seed has not

@@ -9,6 +9,7 @@ use cairn_proto::v1::{self, LotteryStage, PlaceStatus};
 
 #[allow(deprecated)]
 pub use super::deprecated::{Line, heard_until, is_heard};
+use super::periods;
 
 /// The number of ranks that have received a prize, by the draw or by a promotion.
 pub fn reached(result: &v1::TierResult) -> u64 {
@@ -25,12 +26,16 @@ pub fn list_end(tier: &v1::Tier, result: &v1::TierResult) -> u64 {
 /// begun.
 pub fn redeemable_until(lottery: &v1::LotteryState, place: &v1::PlaceState) -> Option<u64> {
     let window = lottery.rules.as_ref()?.redemption_window_ms;
-    let since = match place.status() {
+    let redeemable = window > 0 && lottery.stage() == LotteryStage::Certified;
+    redeemable.then(|| periods::end(lottery, held_since(lottery, place), window))
+}
+
+/// The time of the block with which the period for redeeming a prize began.
+pub(super) fn held_since(lottery: &v1::LotteryState, place: &v1::PlaceState) -> u64 {
+    match place.status() {
         PlaceStatus::Promoted => place.since_ms.max(lottery.certified_at_ms),
         _ => lottery.certified_at_ms,
-    };
-    let redeemable = window > 0 && lottery.stage() == LotteryStage::Certified;
-    redeemable.then(|| since.saturating_add(window))
+    }
 }
 
 /// Whether a prize may go to the next row on the waiting list.
@@ -55,9 +60,7 @@ pub fn is_contestable(status: PlaceStatus) -> bool {
 pub fn response_deadline(lottery: &v1::LotteryState, since_ms: u64) -> u64 {
     let rules = lottery.rules.as_ref();
     let window_ms = rules.map_or(0, |rules| rules.objection_window_ms);
-    since_ms
-        .max(lottery.completed_at_ms)
-        .saturating_add(window_ms)
+    periods::end(lottery, since_ms.max(lottery.completed_at_ms), window_ms)
 }
 
 /// Until when objections against published results are heard, before the notary can certify them.

@@ -10,8 +10,8 @@ use prost::Message;
 use super::roster::{Columns, Row};
 use super::rows::takes_part;
 use super::{
-    ATTEMPT_NAMESPACE, BRIEF_NAMESPACE, NAMESPACE, PLACE_NAMESPACE, REMOVED_NAMESPACE, attempt_key,
-    index, place_key, recompute, rounds, row_key,
+    ATTEMPT_NAMESPACE, BRIEF_NAMESPACE, NAMESPACE, PLACE_NAMESPACE, REMOVED_NAMESPACE,
+    UNCERTIFIED_NAMESPACE, attempt_key, index, others, place_key, recompute, rounds, row_key,
 };
 use crate::crypto::hash::Hash;
 use crate::data::log::{self, LogError, TreeId};
@@ -64,6 +64,7 @@ pub fn prove_applicant(
     let brief_suffices = lottery.rules_version >= 3;
     let whole_lottery =
         (lottery.tainted && !brief_suffices).then(|| prove(NAMESPACE, lottery_id.as_bytes()));
+    let uncertified = others::key(&lottery).map(|key| prove(UNCERTIFIED_NAMESPACE, key));
     Ok(Some(v1::ApplicantProof {
         lottery_id: lottery_id.to_bytes(),
         serial,
@@ -82,6 +83,7 @@ pub fn prove_applicant(
         removed: removed.transpose()?,
         choice_rank: rank(&ranks.choice),
         choice_inclusion: ranks.choice,
+        uncertified: uncertified.transpose()?,
     }))
 }
 

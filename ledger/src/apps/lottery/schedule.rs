@@ -45,8 +45,7 @@ pub enum Wait<'a> {
         /// The close of contributions.
         since_ms: u64,
     },
-    /// A certificate that shows the close of contributions. It comes with the next entries, of
-    /// whatever kind.
+    /// A certificate that shows the close of contributions. The leader proposes the blocks for it.
     Close {
         /// Before when it must be signed. Otherwise the attempt can only be voided.
         before_ms: u64,

@@ -31,6 +31,7 @@ use crate::engine::kinds;
 use crate::governance::{members, upgrade};
 use crate::runtime::allowance;
 use crate::runtime::ctx::{Ctx, EmptyCaches};
+use crate::runtime::idempotency;
 use crate::runtime::rejection::Decided;
 use crate::runtime::rule::{self, AuthenticatedEntry};
 use crate::runtime::signers;
@@ -221,9 +222,11 @@ pub fn apply(
     }
     ctx.rules_version = version;
     code::rewrite::advance(&mut ctx, &parent.header)?;
+    lottery::rules::list_earlier(&mut ctx, &parent.header)?;
 
     let certificate = known_certificate(chain, state, proposal.certificate())?;
     if let Some(known) = &certificate {
+        lottery::rules::confirm_periods(&mut ctx, &parent.header, known)?;
         lottery::rules::note_certificate(
             &mut ctx,
             known.header().timestamp_ms,
@@ -293,10 +296,24 @@ pub fn apply(
     ))
 }
 
-/// Whether the rules have work left that blocks do even without entries. `header` is that of the
-/// newest block in `state`. A leader then proposes empty blocks.
+/// Whether blocks still have values of earlier editions to rewrite, which they do even without entries.
+/// `header` is that of the newest block in `state`.
 pub fn wants_blocks(state: &dyn StateRead, header: &v1::Header) -> Result<bool, StateError> {
     code::rewrite::is_unfinished(state, header.rules_version)
+}
+
+/// From when on a leader should propose an empty checkpoint, with its newest certificate: 0 for at
+/// once, `None` if no rule waits for a block. `header` is that of the newest block in `state`, which
+/// must be certified. This includes [`wants_blocks`], and the times at which lotteries close.
+pub fn block_wanted_at(
+    chain: &Chain,
+    state: &dyn StateRead,
+    header: &v1::Header,
+) -> Result<Option<u64>, StateError> {
+    match wants_blocks(state, header)? {
+        true => Ok(Some(0)),
+        false => lottery::rules::block_wanted_at(chain, state, header),
+    }
 }
 
 /// Writes the block and the tip, in addition to the changes of its entries and of the map.
@@ -642,7 +659,7 @@ fn authenticated<'a>(
 /// Decides about an entry by the rule of its kind.
 fn decide(ctx: &mut Ctx<'_, '_>, entry: &AuthenticatedEntry<'_>) -> Result<Decided, StateError> {
     match rule::check_lifetime(ctx, entry.envelope) {
-        Ok(()) => kinds::apply(ctx, entry),
+        Ok(()) => idempotency::once(ctx, entry, |ctx| kinds::apply(ctx, entry)),
         Err(reason) => Ok(Err(reason.into())),
     }
 }

@@ -18,7 +18,11 @@
 //! - 4: lotteries with consecutive rounds, a notice period with corrections of the roster, digits called by
 //!   applicants, an order of choice with recorded choices, and test draws.
 //! - 5: the states of orders and appeals contain no health code, and blocks rewrite those that do
-//!   ([`crate::code::rewrite`]). The body of an appeal can be erased.
+//!   ([`crate::code::rewrite`]). The body of an appeal can be erased. Entries can have
+//!   [`crate::idempotency`] keys. In lotteries opened from then on,
+//!   the closed profile needs two contributing institutions, prizes keep their choices, a unit is taken
+//!   away only after a hearing, units can be listed, records are complete, proofs name the organiser's
+//!   uncertified draws, and certificates confirm when periods begin.
 
 mod deprecated;
 

@@ -249,6 +249,7 @@ fn lottery_file(lottery: &Lottery, checkpoint: &v1::Checkpoint) -> Vec<u8> {
             entries: (0..size).filter_map(recorded).collect(),
         }],
         authors: Vec::new(),
+        uncertified: None,
     };
     [LOTTERY_MAGIC, &canonical::encode(&file)].concat()
 }

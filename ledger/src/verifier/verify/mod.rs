@@ -15,6 +15,7 @@ use cairn_proto::v1::{self, SignaturePurpose};
 use prost::Message as _;
 
 use crate::apps::lottery::check::{self, CheckError, Checked, Opening};
+use crate::apps::lottery::recompute;
 use crate::crypto::hash::{self, Hash};
 use crate::data::admission::{self, AdmissionError};
 use crate::data::chain;
@@ -242,6 +243,10 @@ pub fn applicant(
 ) -> Result<(Checked, CertifiedCheckpoint), VerifyError> {
     let checkpoint = certified(chain, &proof.epoch_changes, proof.checkpoint.as_ref())?;
     let checked = check::check_applicant(checkpoint.map_root(), proof, opening)?;
+    let rules = checked.lottery.rules.as_ref();
+    if rules.is_some_and(|rules| recompute::seed_beacon(chain, rules).is_err()) {
+        return Err(CheckError::Malformed("the lottery's beacon is not in the genesis").into());
+    }
     Ok((checked, checkpoint))
 }
 

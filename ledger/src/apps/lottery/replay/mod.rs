@@ -7,7 +7,7 @@
 //!
 //! - documents count as recorded, and contributors who were never members as registered;
 //! - the certificate that showed the close of contributions, if the certified state says that there
-//!   was one;
+//!   was one, and those that confirmed or postponed the beginnings of periods;
 //! - block times that no state contains: the earliest time at which the rules could accept the
 //!   entry, between the known times before and after it.
 //!
@@ -22,12 +22,13 @@ mod moments;
 use bytes::Bytes;
 use cairn_proto::v1::{self, LotteryStage, PlaceStatus, RulingDecision, SeedProfile};
 
+use super::choices::{self, Hearing};
 use super::close::ROUND_PATIENCE_MS;
 use super::notice::notice_until;
 use super::places::{redeemable_until, response_deadline};
 use super::recorded::{Act, Recorded};
 use super::roster::Columns;
-use super::rules::{KINDS, note_certificate};
+use super::rules::{KINDS, note_certificate, postpone, put_unconfirmed};
 use super::{
     ATTEMPT_NAMESPACE, NAMESPACE, OBJECTION_NAMESPACE, PLACE_NAMESPACE, RosterTagCache,
     attempt_key, beacon, index, place_key, recompute,
@@ -147,6 +148,7 @@ impl<'a> Record<'a> {
             for (entry, moment) in all.skip(entered) {
                 replay.enter(entry, moment)?;
             }
+            replay.confirm_periods(u64::MAX)?;
             replay.show_close(self.until_ms)?;
             for stated in self.voided {
                 let key = attempt_key(self.id, stated.attempt);
@@ -179,6 +181,7 @@ impl<'a> Record<'a> {
             record: self,
             ctx,
             epoch: None,
+            postponements: &self.state.postponements,
         })
     }
 
@@ -200,6 +203,8 @@ struct Replay<'r, 'c, 's> {
     ctx: Ctx<'c, 's>,
     /// The epoch whose members are in force.
     epoch: Option<u64>,
+    /// The certified postponements that are still to come.
+    postponements: &'r [v1::Postponement],
 }
 
 impl Replay<'_, '_, '_> {
@@ -240,6 +245,7 @@ impl Replay<'_, '_, '_> {
         self.ctx.leaf_index = leaf_index;
         self.assume_members(leaf_index);
         self.assume_documents(entry)?;
+        self.confirm_periods(leaf_index)?;
         let times = match moment.known_ms {
             Some(known) => [known; 2],
             None => {
@@ -326,6 +332,23 @@ impl Replay<'_, '_, '_> {
                 }
                 earliest
             }
+            Act::Choices(given) => {
+                let (mut lottery, mut earliest) = (lottery, 0);
+                for choice in &given.choices {
+                    let key = place_key(self.record.id, lottery.attempt, choice.serial);
+                    let place = self.ctx.map_message(PLACE_NAMESPACE, &key)?;
+                    let place: v1::PlaceState = place.unwrap_or_default();
+                    if !choices::is_repeated(&place, choice)
+                        && let Hearing::Running { until_ms } =
+                            choices::hearing(&lottery, &place, since_ms)
+                    {
+                        earliest = earliest.max(until_ms);
+                    }
+                    // A first choice makes a hearing necessary for later ones of the same entry.
+                    lottery.choosers += u64::from(place.chose_as == 0 && !choice.unit.is_empty());
+                }
+                earliest
+            }
             _ => 0,
         })
     }
@@ -386,6 +409,32 @@ impl Replay<'_, '_, '_> {
         if round_ms > 0 && now_ms >= at {
             note_certificate(&mut self.ctx, at, at)?;
         }
+        Ok(())
+    }
+
+    /// Supplies the certificates that confirmed the beginnings of periods before this leaf. Only those
+    /// stay unconfirmed that the certified state postpones later.
+    fn confirm_periods(&mut self, leaf_index: u64) -> Result<(), ReplayError> {
+        let id = self.record.id;
+        while let Some((next, later)) = self.postponements.split_first()
+            && next.tree_size <= leaf_index
+        {
+            let lottery = self.lottery()?;
+            postpone(&mut self.ctx, id, lottery, *next)?;
+            self.postponements = later;
+        }
+        let begun = |later: &v1::Postponement| v1::PeriodBegun {
+            lottery_id: id.to_bytes(),
+            from_ms: later.from_ms,
+            height: 0,
+        };
+        // They are in the order of their beginnings, and the first holds back all that the others would.
+        let periods = self.postponements.first().map(begun).into_iter().collect();
+        let list = v1::UnconfirmedPeriods {
+            revision: 0,
+            periods,
+        };
+        put_unconfirmed(&mut self.ctx, list);
         Ok(())
     }
 

@@ -103,6 +103,11 @@ impl<'a> Record<'a> {
 
     /// When the contributions of an attempt began.
     fn began(&self, attempt: u32) -> Option<u64> {
-        seed_begins(self.attempt(attempt)?)
+        let state = self.attempt(attempt)?;
+        // A postponement moves the close, so from edition 5 on the state has the time itself.
+        match state.contributing_since_ms {
+            0 => seed_begins(state),
+            since_ms => Some(since_ms),
+        }
     }
 }

@@ -6,26 +6,35 @@
 //! renunciation frees the prize at once, also without an order of choice. All of this needs two
 //! institutions.
 //!
+//! From edition 5 on, the state of a prize keeps everything that was recorded for it, and only units of
+//! the lottery's list are accepted, if it has one. Once another winner has chosen, a row loses its unit
+//! only after a [`Hearing`]. That includes a renunciation: two institutions could record a false one to
+//! free a unit for somebody else.
+//!
 //! A unit is taken as long as the prize of the row that chose it names it. So it is free again when
 //! this row renounces or is struck, without another entry.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use bytes::Bytes;
 use cairn_proto::v1::{self, ChoiceResult, LotteryStage, PlaceStatus, RejectReason};
 
 use super::{
-    RuleError, lottery_of, places, require_attempt, require_author, require_document,
+    RuleError, lottery_of, periods, places, require_attempt, require_author, require_document,
     require_field, require_second_institution, require_stage, require_with, rules_of, save,
+    time_left,
 };
+use crate::apps::lottery::choices::{self, Hearing};
 use crate::apps::lottery::places::is_contestable;
 use crate::apps::lottery::rows::RowName;
-use crate::apps::lottery::unit::{is_blank, plain_name};
-use crate::apps::lottery::{UNIT_NAMESPACE, index, rounds, unit_key};
+use crate::apps::lottery::units::{self, MAX_NAME};
+use crate::apps::lottery::{
+    LISTED_UNIT_NAMESPACE, UNIT_NAMESPACE, index, listed_unit_key, rounds, unit_key,
+};
 use crate::crypto::hash::Hash;
 use crate::data::state::StateError;
 use crate::encoding::canonical;
-use crate::encoding::visible;
 use crate::runtime::allowance;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::Rejection;
@@ -33,8 +42,8 @@ use crate::runtime::rule::AuthenticatedEntry;
 
 /// The most choices of one entry: people have to read them.
 pub const MAX_CHOICES: usize = 100;
-/// Longest name of a unit, in bytes.
-const MAX_UNIT: usize = 100;
+/// The most choices that are recorded for one row, apart from a renunciation. Its proof lists them.
+pub const MAX_RECORDED_CHOICES: usize = 16;
 /// Ranks in one read.
 const RANKS_PER_READ: usize = 256;
 
@@ -68,6 +77,7 @@ pub(super) fn choose(
     let mut choosing = Choosing {
         id,
         lottery,
+        document_hash: given.document_hash,
         places: BTreeMap::new(),
     };
     for choice in given.choices {
@@ -76,15 +86,22 @@ pub(super) fn choose(
     let units = choosing.units(ctx)?;
     choosing.skip_lost(ctx)?;
     let Choosing {
-        lottery, places, ..
+        mut lottery,
+        places,
+        ..
     } = choosing;
+    lottery.choice_entries += u64::from(lottery.rules_version >= 5);
+    // The hearing of a contested row begins again with its choice.
+    if places.values().any(|place| place.objections_open > 0) {
+        periods::begin(ctx, &id, &lottery, rules_of(&lottery)?.objection_window_ms)?;
+    }
     for (serial, place) in &places {
         places::put(ctx, &id, lottery.attempt, *serial, place);
     }
     for (key, unit) in &units {
         ctx.map_put(UNIT_NAMESPACE, key, canonical::encode(unit));
     }
-    save(ctx, &id, &lottery);
+    save(ctx, &id, lottery)?;
     Ok(())
 }
 
@@ -94,19 +111,13 @@ fn check(choice: &v1::UnitChoice, rows: u64) -> Result<(), Rejection> {
         ChoiceResult::Unspecified => {
             return require_field(false, "result: chosen, renounced or absent");
         }
-        ChoiceResult::Chosen => {
-            (1..=MAX_UNIT).contains(&choice.unit.len())
-                && !choice.unit.starts_with(is_blank)
-                && !choice.unit.ends_with(is_blank)
-                && !choice.unit.contains(visible::is_hidden)
-                && !plain_name(&choice.unit).is_empty()
-        }
+        ChoiceResult::Chosen => units::is_name(&choice.unit),
         ChoiceResult::Renounced | ChoiceResult::Absent => choice.unit.is_empty(),
     };
     require_field(
         named,
         format_args!(
-            "unit: 1 to {MAX_UNIT} visible bytes for a choice, and nothing for other results"
+            "unit: 1 to {MAX_NAME} visible bytes for a choice, and nothing for other results"
         ),
     )
 }
@@ -115,6 +126,7 @@ fn check(choice: &v1::UnitChoice, rows: u64) -> Result<(), Rejection> {
 struct Choosing {
     id: Hash,
     lottery: v1::LotteryState,
+    document_hash: Bytes,
     places: BTreeMap<u64, v1::PlaceState>,
 }
 
@@ -137,8 +149,9 @@ impl Choosing {
             format_args!("{row} has no prize, or has it no more"),
         )?;
         if choice.result() == ChoiceResult::Renounced {
-            self.places
-                .insert(serial, places::new_state(ctx, PlaceStatus::Renounced));
+            self.note(ctx, &mut place, &choice)?;
+            let renounced = places::lost(ctx, PlaceStatus::Renounced, place);
+            self.places.insert(serial, renounced);
             return Ok(());
         }
         let is_absent = choice.result() == ChoiceResult::Absent;
@@ -151,6 +164,7 @@ impl Choosing {
         if is_absent || !had_turn {
             self.take_turn(ctx, serial)?;
         }
+        self.note(ctx, &mut place, &choice)?;
         if is_absent {
             place.absent_at_ms = ctx.timestamp_ms;
         } else {
@@ -159,6 +173,60 @@ impl Choosing {
         place.leaf_index = ctx.leaf_index;
         self.places.insert(serial, place);
         Ok(())
+    }
+
+    /// Applies the rules of edition 5 to a choice, and adds it to the row's history.
+    fn note(
+        &mut self,
+        ctx: &Ctx<'_, '_>,
+        place: &mut v1::PlaceState,
+        choice: &v1::UnitChoice,
+    ) -> Result<(), RuleError> {
+        if self.lottery.rules_version < 5 || choices::is_repeated(place, choice) {
+            return Ok(());
+        }
+        let row = RowName::of(&self.lottery, choice.serial);
+        if choice.result() == ChoiceResult::Chosen {
+            let key = listed_unit_key(&self.id, &choice.unit);
+            require_with(
+                self.lottery.listed_units == 0
+                    || ctx.map_get(LISTED_UNIT_NAMESPACE, &key)?.is_some(),
+                RejectReason::UnitUnknown,
+                format_args!("{} for {row}", choice.unit),
+            )?;
+            require_with(
+                place.choices.len() < MAX_RECORDED_CHOICES,
+                RejectReason::ChoiceNotPossible,
+                format_args!("{row} has {MAX_RECORDED_CHOICES} choices, and no more are allowed"),
+            )?;
+        }
+        self.require_hearing(ctx, row, place)?;
+        let source = (ctx.timestamp_ms, ctx.leaf_index, &self.document_hash);
+        choices::note(place, &mut self.lottery.choosers, choice, source);
+        Ok(())
+    }
+
+    /// Checks that the row's unit, if it has one, can be taken from it.
+    fn require_hearing(
+        &self,
+        ctx: &Ctx<'_, '_>,
+        row: RowName,
+        place: &v1::PlaceState,
+    ) -> Result<(), RuleError> {
+        let reason = RejectReason::HearingRequired;
+        let detail = match choices::hearing(&self.lottery, place, ctx.timestamp_ms) {
+            Hearing::NotNeeded => return Ok(()),
+            Hearing::Held => {
+                let window_ms = rules_of(&self.lottery)?.objection_window_ms;
+                let period = (choices::heard_since(place), window_ms);
+                return periods::require_confirmed(ctx, &self.id, period, reason);
+            }
+            Hearing::Missing => format!("{row} has {}: record an objection first", place.unit),
+            Hearing::Running { until_ms } => {
+                format!("{row} can answer for another {}", time_left(ctx, until_ms))
+            }
+        };
+        Err(Rejection::new(reason, detail).into())
     }
 
     fn place(&self, ctx: &Ctx<'_, '_>, serial: u64) -> Result<v1::PlaceState, StateError> {

@@ -4,21 +4,24 @@
 //! outcome. A failed read is an error, never a rejection. The time comes with the block.
 //! Signatures, expiry and duplicates are checked before a rule is called.
 
+mod blocks;
 mod choices;
 mod objections;
 mod open;
+mod periods;
 mod places;
 mod redemption;
 mod results;
 mod roster;
 mod seeding;
 mod standing;
+mod uncertified;
 mod void;
 
 use bytes::Bytes;
 use cairn_proto::v1::{self, LotteryStage, RejectReason, Role};
 
-use super::{BRIEF_NAMESPACE, CONTRIBUTING_NAMESPACE, Missing, NAMESPACE, in_brief};
+use super::{BRIEF_NAMESPACE, CONTRIBUTING_NAMESPACE, Missing, NAMESPACE, close, in_brief, others};
 use crate::apps::evidence;
 use crate::crypto::hash::Hash;
 use crate::data::state::StateError;
@@ -31,16 +34,21 @@ use crate::runtime::rule::AuthenticatedEntry;
 use crate::runtime::rule::{Kind, kind, no_approvals};
 
 pub use crate::runtime::roster_tags::MAX_LOTTERY_ROWS;
-pub use choices::MAX_CHOICES;
+pub(crate) use blocks::block_wanted_at;
+pub use choices::{MAX_CHOICES, MAX_RECORDED_CHOICES};
 pub use objections::{CONTESTABLE, MAX_OBJECTION_ROWS};
 pub use open::{
-    MAX_BATCH_ROWS, MAX_CHOOSERS, MAX_CONTRIBUTORS, MAX_TICKETS, MAX_TIERS, RulesError, check_rules,
+    MAX_ATTEMPTS, MAX_BATCH_ROWS, MAX_CHOOSERS, MAX_CONTRIBUTORS, MAX_TICKETS, MAX_TIERS,
+    MAX_UNITS, RulesError, check_closed, check_rules,
 };
+pub(crate) use periods::{confirm_periods, postpone, put_unconfirmed};
 pub use places::MAX_PROMOTED;
 pub use redemption::{Freshness, SIGNATURE_AHEAD_MS, SIGNATURE_LIFETIME_MS, freshness};
 pub use roster::{MAX_CORRECTIONS, MAX_REMOVED};
 pub use seeding::{MAX_CONTRIBUTING, MAX_DICE, note_certificate};
 pub use standing::{MAX_STANDING, MAX_STANDING_ROWS};
+pub use uncertified::MAX_NAMED_DRAWS;
+pub(crate) use uncertified::list_earlier;
 pub use void::UNDER_WAY;
 
 /// The kinds of entries about lotteries.
@@ -81,10 +89,43 @@ fn load(ctx: &Ctx<'_, '_>, id: &Hash) -> Result<Option<v1::LotteryState>, StateE
     ctx.map_message(NAMESPACE, id.as_bytes())
 }
 
-fn save(ctx: &mut Ctx<'_, '_>, id: &Hash, lottery: &v1::LotteryState) {
-    let brief = canonical::encode(&in_brief(lottery));
-    ctx.map_put(NAMESPACE, id.as_bytes(), canonical::encode(lottery));
+/// A lottery whose id is on one of the lists in the map.
+fn listed(ctx: &Ctx<'_, '_>, raw: &[u8]) -> Result<(Hash, v1::LotteryState), StateError> {
+    let id = Hash::from_slice(raw).ok_or_else(|| not_in_map(raw))?;
+    Ok((id, load(ctx, &id)?.ok_or_else(|| not_in_map(raw))?))
+}
+
+fn not_in_map(id: &[u8]) -> StateError {
+    StateError::Corrupt {
+        place: "a list of lotteries".to_owned(),
+        detail: format!("no lottery {}", hex::encode(id)),
+    }
+}
+
+/// Writes a lottery's state, and everything that follows from it, so that no rule can forget a part.
+fn save(ctx: &mut Ctx<'_, '_>, id: &Hash, mut lottery: v1::LotteryState) -> Result<(), StateError> {
+    if lottery.rules_version >= 5 {
+        let contributors = close::in_seed(rules_of(&lottery)?, &lottery);
+        lottery.institutions.get_or_insert_default().contributors = contributors;
+        lottery.seen = others::is_seen(&lottery);
+    }
+    if ctx.rules_version >= 5 {
+        let before = load(ctx, id)?.unwrap_or_default();
+        uncertified::update(ctx, id, &before, &lottery)?;
+    }
+    let brief = canonical::encode(&in_brief(&lottery));
+    ctx.map_put(NAMESPACE, id.as_bytes(), canonical::encode(&lottery));
     ctx.map_put(BRIEF_NAMESPACE, id.as_bytes(), brief);
+    Ok(())
+}
+
+/// The institution of an author that a lottery's state names.
+fn name_of(ctx: &Ctx<'_, '_>, id: &[u8]) -> Result<String, StateError> {
+    let author = ctx.author(id)?.ok_or_else(|| StateError::Corrupt {
+        place: "the state of a lottery".to_owned(),
+        detail: format!("there is no author {}", hex::encode(id)),
+    })?;
+    Ok(author.name)
 }
 
 /// The lotteries whose close waits for a certificate.

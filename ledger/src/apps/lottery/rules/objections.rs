@@ -15,7 +15,7 @@
 use cairn_proto::v1::{self, LotteryStage, PlaceStatus, RejectReason, RulingDecision};
 
 use super::{
-    RuleError, lottery_of, no_approvals, places, require, require_attempt, require_author,
+    RuleError, lottery_of, no_approvals, periods, places, require, require_attempt, require_author,
     require_document, require_field, require_second_institution, require_stage_in, require_with,
     rules_of, save, standing, time_left,
 };
@@ -76,6 +76,7 @@ pub(super) fn object(
             places::put(ctx, &id, lottery.attempt, *serial, &place);
         }
     }
+    periods::begin(ctx, &id, &lottery, rules.objection_window_ms)?;
     standing::add(ctx, &id, &lottery, &entry.id, given.serials.len())?;
     let state = v1::ObjectionState {
         lottery_id: given.lottery_id,
@@ -89,7 +90,7 @@ pub(super) fn object(
     ctx.map_put(OBJECTION_NAMESPACE, entry.id.as_bytes(), value);
     lottery.objections += 1;
     lottery.objections_open += 1;
-    save(ctx, &id, &lottery);
+    save(ctx, &id, lottery)?;
     Ok(())
 }
 
@@ -131,6 +132,11 @@ pub(super) fn rule(
             _ => format!("it ends in {}", time_left(ctx, until)),
         },
     )?;
+    if upheld {
+        let since_ms = objection.since_ms.max(lottery.completed_at_ms);
+        let period = (since_ms, rules.objection_window_ms);
+        periods::require_confirmed(ctx, &id, period, RejectReason::RulingEarly)?;
+    }
     require_document(ctx, &given.document_hash)?;
 
     ctx.charge_work(allowance::PLACE * objection.serials.len() as u64)?;
@@ -145,7 +151,7 @@ pub(super) fn rule(
     standing::remove_if_settled(ctx, &id, &lottery, &given.objection, &objection)?;
     // This objection was open, so the number is at least 1.
     lottery.objections_open -= 1;
-    save(ctx, &id, &lottery);
+    save(ctx, &id, lottery)?;
     Ok(())
 }
 
@@ -162,7 +168,7 @@ fn settle(
         return Ok(());
     }
     if upheld {
-        place = places::new_state(ctx, PlaceStatus::Struck);
+        place = places::lost(ctx, PlaceStatus::Struck, place);
     } else {
         place.objections_open -= 1;
         if place.objections_open == 0 {

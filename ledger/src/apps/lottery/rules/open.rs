@@ -3,21 +3,23 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
+use bytes::Bytes;
 use cairn_proto::v1::{self, LotteryStage, RejectReason, Role, SeedProfile};
 
 use super::{
     MAX_DICE, Rejection, RuleError, author, has_role, load, require, require_approval,
-    require_field, save,
+    require_field, require_with, save, uncertified,
 };
-use crate::apps::lottery::beacon;
 use crate::apps::lottery::identity::IdentityRule;
-use crate::apps::lottery::rounds;
+use crate::apps::lottery::unit::plain_name;
+use crate::apps::lottery::{LISTED_UNIT_NAMESPACE, beacon, listed_unit_key, rounds, units};
 use crate::crypto::bls;
 use crate::data::keyspace;
 use crate::data::log::TreeHash;
 use crate::data::state::StateError;
 use crate::encoding::visible;
 use crate::governance::members;
+use crate::runtime::allowance;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::roster_tags::MAX_LOTTERY_ROWS;
 use crate::runtime::rule::AuthenticatedEntry;
@@ -33,6 +35,10 @@ pub const MAX_TICKETS: u64 = 8_000_000;
 pub const MAX_BATCH_ROWS: u32 = 10_000;
 /// The most winners that choose in order. A node reads their whole order for the proof of one.
 pub const MAX_CHOOSERS: u32 = 100_000;
+/// The most units on a lottery's list: one block writes all of them into the map.
+pub const MAX_UNITS: usize = 10_000;
+/// The most attempts of one lottery.
+pub const MAX_ATTEMPTS: u32 = 16;
 
 const SECOND_MS: u64 = 1_000;
 const DAY_MS: u64 = 86_400_000;
@@ -41,7 +47,6 @@ const MAX_NAME: usize = 100;
 const MAX_IDENTITY_RULE: usize = 100;
 /// Longest contact: a name, an address, a telephone number and a web page, also in Chinese.
 const MAX_CONTACT: usize = 400;
-const MAX_ATTEMPTS: u32 = 16;
 /// The longest period for objections or redemption: a year and a day.
 const MAX_WINDOW_MS: u64 = 366 * DAY_MS;
 
@@ -83,14 +88,38 @@ pub(super) fn open(
         has_outside_member(&rules, &set, &[&author.name, &notary.name]),
         "contributors: one of them a member that is neither the organiser nor the notary",
     )?;
+    if ctx.rules_version >= 5 {
+        check_closed(&rules, &author.name, &registrar.name)
+            .map_err(|error| Rejection::new(RejectReason::FieldOutOfRange, error))?;
+    }
     require(load(ctx, &entry.id)?.is_none(), RejectReason::LotteryExists)?;
+    require_with(
+        uncertified::unlisted(ctx)?.is_none(),
+        RejectReason::LotteriesTooMany,
+        "the ledger is still listing those of earlier editions: open it again in a moment",
+    )?;
+    if !rules.units.is_empty() {
+        ctx.charge_work(allowance::PLACE * rules.units.len() as u64)?;
+    }
 
+    for unit in &rules.units {
+        let key = listed_unit_key(&entry.id, unit);
+        ctx.map_put(LISTED_UNIT_NAMESPACE, &key, Bytes::from_static(&[1]));
+    }
+    let institutions = v1::LotteryInstitutions {
+        organiser: author.name,
+        notary: notary.name,
+        registrar: registrar.name,
+        contributors: Vec::new(),
+    };
     let lottery = v1::LotteryState {
         stage: LotteryStage::Open as i32,
         attempt: 1,
         open_leaf_index: ctx.leaf_index,
         roster_root: TreeHash::Blake3.empty_root().to_bytes(),
-        rules: Some(rules),
+        rules: Some(units::without_list(&rules)),
+        listed_units: rules.units.len() as u32,
+        institutions: (ctx.rules_version >= 5).then_some(institutions),
         organiser: entry.author.clone(),
         // Earlier editions did not write it.
         rules_version: match ctx.rules_version {
@@ -99,7 +128,7 @@ pub(super) fn open(
         },
         ..Default::default()
     };
-    save(ctx, &entry.id, &lottery);
+    save(ctx, &entry.id, lottery)?;
     let key = keyspace::key(keyspace::LOTTERY_INDEX, &[&ctx.leaf_index.to_be_bytes()]);
     ctx.state.put(key, entry.id.to_bytes());
     Ok(())
@@ -179,6 +208,7 @@ pub fn check_rules(rules: &v1::LotteryOpen) -> Result<(), RulesError> {
     let most = u64::from(MAX_LOTTERY_ROWS) / rounds::most_rankings(rules).max(1);
     in_range("max_rows", u64::from(rules.max_rows), 1..=most)?;
     check_choice(rules)?;
+    check_units(rules)?;
     let representatives = rules.representatives as usize;
     in_range("representatives", representatives, 0..=MAX_DICE)?;
     wanted(
@@ -205,6 +235,48 @@ fn check_choice(rules: &v1::LotteryOpen) -> Result<(), RulesError> {
         rules.redemption_window_ms == 0,
         "redemption_window_ms",
         "0 if winners choose in order: nobody loses a prize by a deadline",
+    )
+}
+
+fn check_units(rules: &v1::LotteryOpen) -> Result<(), RulesError> {
+    in_range("units", rules.units.len(), 0..=MAX_UNITS)?;
+    wanted(
+        rules.order_of_choice || rules.units.is_empty(),
+        "units",
+        "none unless winners choose in order (order_of_choice)",
+    )?;
+    wanted(
+        rules.units.iter().all(|unit| units::is_name(unit)),
+        "units",
+        "each of 1 to 100 visible bytes, without blanks at its ends",
+    )?;
+    let names: BTreeSet<String> = rules.units.iter().map(|unit| plain_name(unit)).collect();
+    wanted(
+        names.len() == rules.units.len(),
+        "units",
+        "each once; capitals, width, blanks and kinds of dashes make no difference",
+    )
+}
+
+/// Checks that no institution alone can compute the seed of a closed lottery, and that the organiser and
+/// the registrar together cannot, either. They are given by their institutions' names. The rules require
+/// this from edition 5 on.
+pub fn check_closed(
+    rules: &v1::LotteryOpen,
+    organiser: &str,
+    registrar: &str,
+) -> Result<(), RulesError> {
+    let names: BTreeSet<&str> = (rules.contributors.iter())
+        .map(|contributor| contributor.institution.as_str())
+        .collect();
+    let has_outsider = names
+        .iter()
+        .any(|name| ![organiser, registrar].contains(name));
+    wanted(
+        rules.seed_profile() != SeedProfile::Closed || (names.len() >= 2 && has_outsider),
+        "contributors",
+        "a closed lottery needs at least two institutions, one of which is neither the organiser's nor \
+         the registrar's",
     )
 }
 

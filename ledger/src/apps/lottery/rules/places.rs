@@ -8,11 +8,11 @@
 use cairn_proto::v1::{self, LotteryStage, PlaceStatus, RejectReason};
 
 use super::{
-    RuleError, lottery_of, no_approvals, require, require_attempt, require_field, require_stage_in,
-    require_untainted, require_with, rules_of, save, time_left, unknown_tier,
+    RuleError, lottery_of, no_approvals, periods, require, require_attempt, require_field,
+    require_stage_in, require_untainted, require_with, rules_of, save, time_left, unknown_tier,
 };
 use crate::apps::lottery::places::{
-    WaitingListWalk, is_contestable, is_free, list_end, reached, redeemable_until,
+    WaitingListWalk, held_since, is_contestable, is_free, list_end, reached, redeemable_until,
 };
 use crate::apps::lottery::rows::RowName;
 use crate::apps::lottery::{PLACE_NAMESPACE, index, place_key, rounds};
@@ -58,6 +58,19 @@ pub(super) fn new_state(ctx: &Ctx<'_, '_>, status: PlaceStatus) -> v1::PlaceStat
         since_ms: ctx.timestamp_ms,
         leaf_index: ctx.leaf_index,
         ..Default::default()
+    }
+}
+
+/// The state of a prize that its row loses with the current entry. The history of its choices stays.
+pub(super) fn lost(
+    ctx: &Ctx<'_, '_>,
+    status: PlaceStatus,
+    before: v1::PlaceState,
+) -> v1::PlaceState {
+    v1::PlaceState {
+        choices: before.choices,
+        chose_as: before.chose_as,
+        ..new_state(ctx, status)
     }
 }
 
@@ -161,6 +174,10 @@ pub(super) fn promote(
                 describe_status(ctx, &lottery, &place)
             ),
         )?;
+        if is_contestable(place.status()) {
+            let period = (held_since(&lottery, &place), rules.redemption_window_ms);
+            periods::require_confirmed(ctx, &id, period, RejectReason::PromotionNotFree)?;
+        }
     }
     let ranks = first_waiting..list_end(terms, result);
     let wanted = given.vacated.len();
@@ -170,10 +187,12 @@ pub(super) fn promote(
         RejectReason::PromotionMismatch,
     )?;
 
-    let vacated = new_state(ctx, PlaceStatus::Vacated);
+    periods::begin(ctx, &id, &lottery, rules.redemption_window_ms)?;
     // Struck rows on the waiting list are skipped permanently: their prizes cannot become free
     // again.
     for serial in given.vacated.iter().chain(&walk.passed_over) {
+        let before = place(ctx, &id, lottery.attempt, *serial)?;
+        let vacated = lost(ctx, PlaceStatus::Vacated, before);
         put(ctx, &id, lottery.attempt, *serial, &vacated);
     }
     for serial in &walk.promoted {
@@ -189,7 +208,8 @@ pub(super) fn promote(
     if walk.through > first_waiting {
         lottery.results[tier].promoted_through = walk.through;
     }
-    save(ctx, &id, &lottery);
+    lottery.promotion_entries += u64::from(lottery.rules_version >= 5);
+    save(ctx, &id, lottery)?;
     Ok(())
 }
 

@@ -3,7 +3,7 @@
 use cairn_proto::v1::{self, LotteryStage, RejectReason};
 
 use super::{
-    RuleError, lottery_of, no_approvals, require, require_attempt, require_author,
+    RuleError, lottery_of, no_approvals, periods, require, require_attempt, require_author,
     require_document, require_stage, require_untainted, require_with, rules_of, save, time_left,
     unknown_tier,
 };
@@ -88,8 +88,9 @@ pub(super) fn batch(
     if publication::is_complete(rules_of(&lottery)?, &lottery.results) {
         lottery.stage = LotteryStage::Complete as i32;
         lottery.completed_at_ms = ctx.timestamp_ms;
+        periods::begin(ctx, &id, &lottery, rules_of(&lottery)?.objection_window_ms)?;
     }
-    save(ctx, &id, &lottery);
+    save(ctx, &id, lottery)?;
     Ok(())
 }
 
@@ -133,11 +134,15 @@ pub(super) fn certify(
         RejectReason::ObjectionsOpen,
         format_args!("the window ends in {}", time_left(ctx, until)),
     )?;
+    let rules = rules_of(&lottery)?;
+    let period = (lottery.completed_at_ms, rules.objection_window_ms);
+    periods::require_confirmed(ctx, &id, period, RejectReason::ObjectionsOpen)?;
     require_document(ctx, &given.document_hash)?;
 
+    periods::begin(ctx, &id, &lottery, rules.redemption_window_ms)?;
     lottery.certified_at_ms = ctx.timestamp_ms;
     lottery.document_hash = given.document_hash;
     lottery.stage = LotteryStage::Certified as i32;
-    save(ctx, &id, &lottery);
+    save(ctx, &id, lottery)?;
     Ok(())
 }

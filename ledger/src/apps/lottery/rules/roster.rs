@@ -9,9 +9,10 @@
 use cairn_proto::v1::{self, LotteryStage, RejectReason};
 
 use super::{
-    Rejection, RuleError, forget_contributing, lottery_of, no_approvals, require, require_approval,
-    require_attempt, require_author, require_document, require_field, require_second_institution,
-    require_stage, require_untainted, require_with, rules_of, save, seeding,
+    Rejection, RuleError, forget_contributing, lottery_of, no_approvals, periods, require,
+    require_approval, require_attempt, require_author, require_document, require_field,
+    require_second_institution, require_stage, require_untainted, require_with, rules_of, save,
+    seeding,
 };
 use crate::apps::lottery::notice::is_correctable;
 use crate::apps::lottery::roster::{Columns, drawn_root};
@@ -74,7 +75,7 @@ pub(super) fn chunk(
     lottery.rows = first + new;
     lottery.tickets = tickets;
     lottery.roster_root = root.to_bytes();
-    save(ctx, &id, &lottery);
+    save(ctx, &id, lottery)?;
     Ok(())
 }
 
@@ -96,7 +97,7 @@ pub(super) fn freeze(
     )?;
     let are_left = taking_part(&lottery) > 0;
     require_field(are_left, "count: at least 1 more than were removed")?;
-    let with_dice = rules.with_dice;
+    let (with_dice, notice_ms) = (rules.with_dice, rules.notice_ms);
     if !with_dice {
         seeding::require_contributing_slot(ctx, rules)?;
     }
@@ -106,8 +107,9 @@ pub(super) fn freeze(
         lottery.frozen_at_ms = ctx.timestamp_ms;
     }
     if with_dice {
+        periods::begin(ctx, &id, &lottery, notice_ms)?;
         lottery.stage = LotteryStage::Frozen as i32;
-        save(ctx, &id, &lottery);
+        save(ctx, &id, lottery)?;
         Ok(())
     } else {
         seeding::begin_contributing(ctx, &id, lottery)
@@ -182,10 +184,11 @@ pub(super) fn correct(
     lottery.removed.sort_unstable();
     forget_contributing(ctx, &id)?;
     lottery.contributions_close_ms = 0;
+    lottery.contributing_since_ms = 0;
     lottery.beacon_round = 0;
     lottery.frozen_at_ms = 0;
     lottery.stage = LotteryStage::Open as i32;
-    save(ctx, &id, &lottery);
+    save(ctx, &id, lottery)?;
     Ok(())
 }
 

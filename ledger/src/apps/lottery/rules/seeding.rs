@@ -10,12 +10,13 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, LotteryStage, RejectReason, SeedProfile};
 
 use super::{
-    Decided, RuleError, contributing, load, lottery_of, no_approvals, require, require_attempt,
+    RuleError, contributing, listed, lottery_of, no_approvals, periods, require, require_attempt,
     require_author, require_document, require_field, require_stage, require_untainted,
     require_with, results, rules_of, save, save_contributing, time_left,
 };
 use crate::apps::lottery::close::{self, Shown};
 use crate::apps::lottery::notice::notice_until;
+use crate::apps::lottery::periods::start;
 use crate::apps::lottery::rows::{takes_part, taking_part};
 use crate::apps::lottery::{beacon, recompute, seed};
 use crate::crypto::hash::Hash;
@@ -42,7 +43,7 @@ pub(super) fn dice(
     require_attempt(&lottery, roll.attempt)?;
     require_untainted(&lottery)?;
     check_digits(&lottery, &roll)?;
-    require_notice_over(ctx, &lottery)?;
+    require_notice_over(ctx, &id, &lottery)?;
     require_contributing_slot(ctx, rules_of(&lottery)?)?;
     require_document(ctx, &roll.evidence_hash)?;
 
@@ -85,13 +86,19 @@ fn check_digits(lottery: &v1::LotteryState, roll: &v1::DiceRoll) -> Result<(), R
 }
 
 /// Checks that the roster has been public for as long as the rules say.
-fn require_notice_over(ctx: &Ctx<'_, '_>, lottery: &v1::LotteryState) -> Decided {
+fn require_notice_over(
+    ctx: &Ctx<'_, '_>,
+    id: &Hash,
+    lottery: &v1::LotteryState,
+) -> Result<(), RuleError> {
     let until = notice_until(lottery).unwrap_or(0);
     require_with(
         ctx.timestamp_ms >= until,
         RejectReason::NoticePeriod,
         format_args!("the notice period ends in {}", time_left(ctx, until)),
-    )
+    )?;
+    let period = (lottery.frozen_at_ms, rules_of(lottery)?.notice_ms);
+    periods::require_confirmed(ctx, id, period, RejectReason::NoticePeriod)
 }
 
 /// Checks that the list of lotteries that wait for a certificate is not full, if this one will be
@@ -113,29 +120,41 @@ pub(super) fn begin_contributing(
     id: &Hash,
     mut lottery: v1::LotteryState,
 ) -> Result<(), RuleError> {
+    lottery.stage = LotteryStage::Contributing as i32;
+    if lottery.rules_version >= 5 {
+        lottery.contributing_since_ms = ctx.timestamp_ms;
+    }
+    set_close(ctx, &mut lottery, ctx.timestamp_ms)?;
     let rules = rules_of(&lottery)?;
-    let begin = notice_until(&lottery).unwrap_or(0).max(ctx.timestamp_ms);
+    periods::begin(ctx, id, &lottery, rules.contribution_window_ms)?;
+    // A closed lottery waits for its contributors, not for a certificate and a round.
+    if rules.seed_profile() == SeedProfile::Beacon {
+        let list = contributing(ctx)?;
+        let mut ids = list.lottery_ids;
+        ids.push(id.to_bytes());
+        save_contributing(ctx, ids, list.revision);
+    }
+    Ok(save(ctx, id, lottery)?)
+}
+
+/// Sets the close and the beacon's round for contributions that began in a block of `since_ms`.
+pub(super) fn set_close(
+    ctx: &Ctx<'_, '_>,
+    lottery: &mut v1::LotteryState,
+    since_ms: u64,
+) -> Result<(), StateError> {
+    let rules = rules_of(lottery)?;
+    let begin = notice_until(lottery).unwrap_or(0);
+    let begin = begin.max(start(lottery, since_ms));
     let close = begin.saturating_add(rules.contribution_window_ms);
-    let round = match rules.seed_profile() {
-        // A closed lottery waits for its contributors, not for a certificate and a round.
-        SeedProfile::Closed => None,
+    lottery.beacon_round = match rules.seed_profile() {
+        SeedProfile::Closed => 0,
         SeedProfile::Beacon => {
             let chain = recompute::beacon_of(ctx.chain, rules)?;
-            Some(beacon::pinned_round(chain, close, rules.beacon_margin_ms))
+            beacon::pinned_round(chain, close, rules.beacon_margin_ms)
         }
     };
-    lottery.stage = LotteryStage::Contributing as i32;
     lottery.contributions_close_ms = close;
-    lottery.beacon_round = round.unwrap_or_default();
-    if round.is_none() {
-        save(ctx, id, &lottery);
-        return Ok(());
-    }
-    let list = contributing(ctx)?;
-    let mut ids = list.lottery_ids;
-    ids.push(id.to_bytes());
-    save_contributing(ctx, ids, list.revision);
-    save(ctx, id, &lottery);
     Ok(())
 }
 
@@ -149,7 +168,7 @@ pub(super) fn contribution(
     require_stage(&lottery, LotteryStage::Contributing)?;
     require_attempt(&lottery, given.attempt)?;
     require_untainted(&lottery)?;
-    require_notice_over(ctx, &lottery)?;
+    require_notice_over(ctx, &id, &lottery)?;
     let rules = rules_of(&lottery)?;
     let closed = rules.seed_profile() == SeedProfile::Closed;
     require(
@@ -181,7 +200,7 @@ pub(super) fn contribution(
         let seed = recompute::seed_of(&ctx.chain.id, &id, &lottery, None)?;
         results::draw(ctx, &id, &mut lottery, &seed)?;
     }
-    save(ctx, &id, &lottery);
+    save(ctx, &id, lottery)?;
     Ok(())
 }
 
@@ -198,23 +217,19 @@ pub fn note_certificate(
     let list = contributing(ctx)?;
     let mut waiting: Vec<Bytes> = Vec::new();
     for raw in &list.lottery_ids {
-        let found = match Hash::from_slice(raw) {
-            Some(id) => load(ctx, &id)?.map(|lottery| (id, lottery)),
-            None => None,
-        };
-        let Some((id, mut lottery)) = found else {
-            return Err(StateError::Corrupt {
-                place: "the list of contributing lotteries".to_owned(),
-                detail: format!("no lottery {}", hex::encode(raw)),
-            });
-        };
+        let (id, mut lottery) = listed(ctx, raw)?;
+        // The close can still move.
+        if !periods::is_confirmed(ctx, &id, lottery.contributing_since_ms)? {
+            waiting.push(raw.clone());
+            continue;
+        }
         let rules = rules_of(&lottery)?;
         let beacon = recompute::beacon_of(ctx.chain, rules)?;
         let terms = (beacon, rules);
         match close::shown_by(terms, &lottery, header_timestamp_ms, cosigned_by_ms) {
             Shown::InTime => {
                 lottery.close_certified = true;
-                save(ctx, &id, &lottery);
+                save(ctx, &id, lottery)?;
             }
             Shown::NotYet => waiting.push(raw.clone()),
             Shown::TooLate => {}
@@ -253,6 +268,6 @@ pub(super) fn beacon_round(
 
     lottery.beacon_signature = given.signature;
     results::draw(ctx, &id, &mut lottery, &seed)?;
-    save(ctx, &id, &lottery);
+    save(ctx, &id, lottery)?;
     Ok(())
 }

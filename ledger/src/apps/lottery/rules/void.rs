@@ -10,9 +10,9 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, LotteryStage, RejectReason, SeedProfile};
 
 use super::{
-    RuleError, contributing, forget_contributing, lottery_of, open, require, require_attempt,
-    require_document, require_field, require_stage_in, require_with, rules_of, save, seeding,
-    standing,
+    RuleError, contributing, forget_contributing, lottery_of, name_of, open, periods, require,
+    require_attempt, require_document, require_field, require_stage_in, require_with, rules_of,
+    save, seeding, standing,
 };
 use crate::apps::lottery::{ATTEMPT_NAMESPACE, attempt_key, close, recompute};
 use crate::crypto::hash::Hash;
@@ -62,6 +62,11 @@ pub(super) fn void(
         format_args!("it is round {}", lottery.beacon_round),
     )?;
     check_absentees(&lottery, &given.absentees, ctx.timestamp_ms)?;
+    if !given.absentees.is_empty() {
+        let window_ms = rules_of(&lottery)?.contribution_window_ms;
+        let period = (lottery.contributing_since_ms, window_ms);
+        periods::require_confirmed(ctx, &id, period, RejectReason::VoidNotAbsent)?;
+    }
     // If the close was missed, the chain itself proves the reason.
     if !(missed && given.evidence_hash.is_empty()) {
         require_document(ctx, &given.evidence_hash)?;
@@ -70,6 +75,7 @@ pub(super) fn void(
     ctx.charge_work(allowance::PLACE * standing.rows)?;
 
     forget_contributing(ctx, &id)?;
+    let last_knows = last_contributor_knows(&lottery)?;
     lottery.voids.push(v1::AttemptVoid {
         attempt: lottery.attempt,
         reason: given.reason,
@@ -83,7 +89,19 @@ pub(super) fn void(
     };
     let key = attempt_key(&id, ended.attempt);
     ctx.map_put(ATTEMPT_NAMESPACE, &key, canonical::encode(&ended));
-    next_attempt(ctx, &id, ended, given.absentees, &standing)
+    next_attempt(ctx, &id, (ended, last_knows), given.absentees, &standing)
+}
+
+/// Whether the contributor that a closed lottery waits for can compute the ranking. Before edition 5,
+/// the rules count keys instead of institutions, and only after a first contribution.
+fn last_contributor_knows(lottery: &v1::LotteryState) -> Result<bool, StateError> {
+    if lottery.rules_version >= 5 {
+        return Ok(close::one_institution_knows(lottery));
+    }
+    let rules = rules_of(lottery)?;
+    Ok(rules.seed_profile() == SeedProfile::Closed
+        && !lottery.contributions.is_empty()
+        && close::awaited(rules, lottery).len() <= 1)
 }
 
 /// Whether the chain shows that the close was not certified before the round could be known. The
@@ -132,12 +150,12 @@ fn check_absentees(
     Ok(())
 }
 
-/// Begins the next attempt on the same roster, unless this was the last one, or only the authors of
-/// the rules would contribute.
+/// Begins the next attempt on the same roster, unless this was the last one, or the contributors
+/// that are left could not open this lottery.
 fn next_attempt(
     ctx: &mut Ctx<'_, '_>,
     id: &Hash,
-    ended: v1::LotteryState,
+    (ended, last_knows): (v1::LotteryState, bool),
     absentees: Vec<Bytes>,
     standing: &v1::StandingObjections,
 ) -> Result<(), RuleError> {
@@ -145,16 +163,13 @@ fn next_attempt(
     let mut dropped = ended.dropped.clone();
     dropped.extend(absentees);
     if ended.attempt >= rules.max_attempts || !others_contribute(ctx, &ended, &dropped)? {
-        save(ctx, id, &ended);
+        save(ctx, id, ended)?;
         return Ok(());
     }
-    let with_dice = rules.with_dice;
+    let (with_dice, notice_ms) = (rules.with_dice, rules.notice_ms);
     // After the close, the ranking can be computed without the ledger once the beacon's round is public. In a
     // closed lottery, the last contributor can do it before.
     let is_closed = (1..ctx.timestamp_ms).contains(&ended.contributions_close_ms);
-    let last_knows = rules.seed_profile() == SeedProfile::Closed
-        && !ended.contributions.is_empty()
-        && close::awaited(rules, &ended).len() <= 1;
     let is_seen = is_closed || last_knows || !ended.seed.is_empty();
     let seen_rows = match is_seen && ended.rules_version >= 4 {
         true => ended.rows,
@@ -180,17 +195,22 @@ fn next_attempt(
         removed: ended.removed,
         corrections: ended.corrections,
         seen_rows,
+        institutions: ended.institutions,
+        listed_units: ended.listed_units,
+        postponements: ended.postponements,
+        seen: ended.seen,
         ..Default::default()
     };
     standing::carry_over(ctx, id, standing, &mut next)?;
     if with_dice {
-        save(ctx, id, &next);
+        periods::begin(ctx, id, &next, notice_ms)?;
+        save(ctx, id, next)?;
         return Ok(());
     }
     seeding::begin_contributing(ctx, id, next)
 }
 
-/// Whether a member that did not write the rules still contributes.
+/// Whether the contributors that are left satisfy the rules for opening the lottery.
 fn others_contribute(
     ctx: &Ctx<'_, '_>,
     lottery: &v1::LotteryState,
@@ -200,18 +220,14 @@ fn others_contribute(
         return Ok(true);
     }
     let rules = rules_of(lottery)?;
-    let name = |id: &Bytes| match ctx.author(id)? {
-        Some(author) => Ok(author.name),
-        None => Err(StateError::Corrupt {
-            place: format!("the lottery opened at leaf {}", lottery.open_leaf_index),
-            detail: format!("there is no author {}", hex::encode(id)),
-        }),
-    };
-    let (organiser, notary) = (name(&lottery.organiser)?, name(&rules.notary)?);
+    let organiser = name_of(ctx, &lottery.organiser)?;
+    let notary = name_of(ctx, &rules.notary)?;
     let set = members::current_set(ctx)?;
     let mut left = rules.clone();
     left.contributors
         .retain(|contributor| !dropped.contains(&contributor.seed_key));
     let signers = [&organiser, &notary];
-    Ok(open::has_outside_member(&left, &set, &signers))
+    let are_enough = (lottery.institutions.as_ref())
+        .is_none_or(|names| open::check_closed(&left, &names.organiser, &names.registrar).is_ok());
+    Ok(are_enough && open::has_outside_member(&left, &set, &signers))
 }

@@ -300,7 +300,7 @@ fn huge_weights_are_rejected_and_tickets_are_capped() {
     lottery.tickets = MAX_TICKETS - 3;
     ledger
         .block(|ctx| {
-            save(ctx, &id, &lottery);
+            save(ctx, &id, lottery).unwrap();
             Ok(())
         })
         .unwrap();
