@@ -21,7 +21,7 @@ use crate::testing::{
 };
 
 pub const SHOP: u8 = 120;
-const BEACON: u8 = 50;
+pub(super) const BEACON: u8 = 50;
 const ROWS: u32 = 6;
 const MARGIN: u64 = 20_000;
 /// Families on the first list of the housing draw.
@@ -31,7 +31,7 @@ pub const REMOVED: u32 = 1;
 const NOTICE: u64 = 3 * 86_400_000;
 const HEARING: u64 = 60_000;
 
-fn bls(n: u8) -> SeedSecret {
+pub(super) fn bls(n: u8) -> SeedSecret {
     SeedSecret::from_key_material(&[n; 32]).unwrap()
 }
 
@@ -40,7 +40,7 @@ fn seed_key(n: u8) -> bytes::Bytes {
 }
 
 /// Members with seed and office keys, and a shop.
-fn chain(edition: u32) -> Chain {
+pub(super) fn chain(edition: u32) -> Chain {
     let mut genesis = testing::with_offices().genesis;
     genesis.rules_version = edition;
     for (n, member) in (1u8..).zip(&mut genesis.members.as_mut().unwrap().members) {
@@ -96,7 +96,7 @@ fn rules(chain: &Chain) -> v1::LotteryOpen {
 }
 
 /// Two rounds: for families without a home, and for all others together with whoever was not drawn.
-fn housing_rules(chain: &Chain) -> v1::LotteryOpen {
+pub(super) fn housing_rules(chain: &Chain) -> v1::LotteryOpen {
     let tier = |name: &str, then, waiting_list| v1::Tier {
         name: name.to_owned(),
         quota: 2,
@@ -143,7 +143,7 @@ fn row(serial: u32) -> roster::Row {
 }
 
 /// A row of the housing draw. Families with an even serial have no home.
-fn family(serial: u32) -> roster::Row {
+pub(super) fn family(serial: u32) -> roster::Row {
     roster::Row {
         tier: serial % 2,
         ..row(serial)

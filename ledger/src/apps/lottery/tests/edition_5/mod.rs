@@ -1,0 +1,15 @@
+//! The rules of edition 5 in real blocks, and what the facts say about the same events in edition 4.
+#![allow(clippy::unwrap_used)]
+
+mod flats;
+mod influence;
+mod others;
+mod periods;
+mod scene;
+mod vectors;
+
+use cairn_proto::v1::{self, LotteryStage, RejectReason};
+
+use crate::apps::lottery::caveat::Caveat;
+use crate::apps::lottery::check::Verdict;
+use scene::*;

@@ -1,0 +1,125 @@
+//! The golden vectors in `ledger/vectors/housing-5.json`: applicants' proofs of edition 5, with the facts
+//! that a verifier reports.
+
+use cairn_proto::v1::{ChoiceResult, RulingDecision};
+use serde_json::{Value, json};
+
+use super::*;
+use crate::apps::lottery::choices::{Replacement, Source};
+use crate::apps::lottery::facts::{ApplicantFacts, Voided};
+use crate::apps::lottery::influence::Party;
+use crate::apps::lottery::others::OtherDraw;
+use crate::apps::lottery::schedule::notice_until;
+use crate::apps::lottery::tests::end_to_end::{SALT, holder, identity};
+use crate::testing::public;
+use crate::verifier::verify;
+
+const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/vectors/housing-5.json");
+
+/// A draw beside an abandoned one, in a second attempt whose notice period was postponed. In the order
+/// of choice: a flat that was replaced after a hearing, an absence, a renunciation, and a family against
+/// which a backdated objection is open. Then a family that did not win.
+fn played() -> (Scene, [u64; 5]) {
+    let mut scene = Scene::new(5);
+    scene.draw();
+    scene.rules.units = FLATS.map(str::to_owned).into();
+    scene.rules.notice_ms = DAY;
+    scene.register();
+    scene.freeze();
+    scene.wait(DAY);
+    scene.contribute_all();
+    scene.backdated_ms = 3_600_000;
+    scene.void(&[]).unwrap();
+    scene.wait(DAY);
+    scene.contribute_all();
+    let [first, second, third, last] = scene.finish();
+    let turns = vec![
+        choice(first, ChoiceResult::Chosen, "1-2801"),
+        choice(second, ChoiceResult::Absent, ""),
+        choice(third, ChoiceResult::Renounced, ""),
+        choice(last, ChoiceResult::Chosen, "1-0101"),
+    ];
+    scene.choices(turns).unwrap();
+    scene.choose(second, "1-0102").unwrap();
+    let objection = scene.object(first);
+    scene.wait(HEARING);
+    scene.choose(first, "1-0103").unwrap();
+    scene.rule(objection, RulingDecision::Dismissed).unwrap();
+    scene.backdated_ms = 3_600_000;
+    scene.object(last);
+    scene.block(Vec::new());
+    scene.assert_replays();
+    let not_drawn = scene.ranking(1)[4];
+    (scene, [first, second, third, last, not_drawn])
+}
+
+fn concluded(facts: &ApplicantFacts) -> Value {
+    let source = |source: Source| {
+        json!({
+            "at_ms": source.at_ms,
+            "leaf_index": source.leaf_index,
+            "document_hash": source.document_hash.map(|hash| hash.to_string()),
+        })
+    };
+    let replacement = |it: &Replacement| json!({"from": it.from, "to": it.to, "after_hearing": it.after_hearing, "act": source(it.act)});
+    let voided = |it: &Voided| json!({"attempt": it.attempt, "reason": it.reason, "was_drawn": it.was_drawn});
+    let other = |it: &OtherDraw| json!({"id": it.id.to_string(), "title": it.title, "is_drawn": it.is_drawn});
+    let names = |parties: &[Party]| parties.iter().map(Party::to_string).collect::<Value>();
+    let (lottery, choice) = (&facts.lottery, &facts.choice);
+    json!({
+        "serial": facts.serial,
+        "number": facts.number,
+        "verdict": facts.verdict.key(),
+        "round": facts.round,
+        "position": facts.position,
+        "unit": choice.unit,
+        "first_unit": choice.first_unit,
+        "chose_as": choice.chose_as,
+        "replacements": choice.replacements.iter().map(replacement).collect::<Value>(),
+        "absence": choice.absence.map(source),
+        "renunciation": choice.renunciation.map(source),
+        "attempt": lottery.attempt,
+        "voided": lottery.voided.iter().map(voided).collect::<Value>(),
+        "could_know": names(&lottery.influence.could_know),
+        "could_choose": names(&lottery.influence.could_choose),
+        "other_draws": lottery.others.draws().iter().map(other).collect::<Value>(),
+        "listed_units": lottery.listed_units,
+        "caveats": facts.caveats.iter().map(|caveat| caveat.key()).collect::<Value>(),
+    })
+}
+
+fn vectors() -> Value {
+    let (scene, serials) = played();
+    let chain = &scene.ledger.chain;
+    let case = |serial: u64| {
+        let file = verify::write_file(&verify::applicant_file(chain, scene.proof(serial)));
+        let checked = scene.checked(serial);
+        let mut concluded = concluded(&scene.facts(serial));
+        concluded["notice_until_ms"] = notice_until(&checked.lottery).into();
+        concluded["contested_until_ms"] = checked.contested_until().into();
+        let given = json!({
+            "chain_id": chain.id.to_string(),
+            "salt": hex::encode(SALT),
+            "identity": identity(serial),
+            "holder_key": hex::encode(public(holder(serial))),
+            "file": std::str::from_utf8(&file).unwrap(),
+        });
+        json!({"given": given, "concluded": concluded})
+    };
+    json!({
+        "source": "Explained in docs/formats.md. The keys are public: never use them.",
+        "applicant": serials.map(case),
+    })
+}
+
+#[test]
+#[ignore = "writes the vectors; run by hand when a format changes on purpose"]
+fn write_the_vectors() {
+    std::fs::write(PATH, format!("{:#}\n", vectors())).unwrap();
+}
+
+#[test]
+fn the_same_proofs_and_facts_are_made() {
+    let committed = include_str!("../../../../../vectors/housing-5.json");
+    assert_eq!(vectors(), serde_json::from_str::<Value>(committed).unwrap());
+}
