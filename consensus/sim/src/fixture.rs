@@ -15,7 +15,7 @@ use ed25519_dalek::SigningKey;
 /// 2026-01-01: the time of the genesis and the beginning of every simulation.
 pub const EPOCH_MS: u64 = 1_767_225_600_000;
 /// Ten years, so that entries do not expire by any clock in the tests.
-const LIFETIME_MS: u64 = 10 * 366 * 86_400_000;
+pub(crate) const LIFETIME_MS: u64 = 10 * 366 * 86_400_000;
 
 /// A checkpoint is forced after this many blocks, or this many milliseconds.
 pub const CHECKPOINT_EVERY: (u32, u64) = (100, 10_000);
@@ -26,17 +26,17 @@ pub struct Ledger {
 }
 
 /// The key with this number.
-fn key(number: u64) -> SigningKey {
+pub(crate) fn key(number: u64) -> SigningKey {
     SigningKey::from_bytes(hash::plain(&number.to_be_bytes()).as_bytes())
 }
 
-fn public(key: &SigningKey) -> Bytes {
+pub(crate) fn public(key: &SigningKey) -> Bytes {
     Bytes::copy_from_slice(key.verifying_key().as_bytes())
 }
 
-const AUTHOR: u64 = 1_000;
+pub(crate) const AUTHOR: u64 = 1_000;
 /// The keys after this number are the members' governance keys.
-const OFFICES: u64 = 2_000;
+pub(crate) const OFFICES: u64 = 2_000;
 
 impl Ledger {
     /// Creates a ledger with this many members. `threshold` cosignatures certify; the default is

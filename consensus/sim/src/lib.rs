@@ -20,8 +20,8 @@
 //! - **What a node runs on.** `network`, `port`, `clock`, `disks`, `database_versions`.
 //! - **Misbehaviour.** `failpoints`: power failures inside an operation. `planted`: known bugs.
 //!   `lies`, `tampering`: messages of a lying member.
-//! - **Basics.** `fixture`: a small ledger. `frames`, `raft_frames`: the formats of messages and
-//!   records. `rng`: random numbers from the seed.
+//! - **Basics.** `fixture`: a small ledger. `lottery`: entries of a lottery on it. `frames`,
+//!   `raft_frames`: the formats of messages and records. `rng`: random numbers from the seed.
 
 #![allow(
     clippy::unwrap_used,
@@ -41,6 +41,7 @@ pub mod frames;
 pub mod hunt;
 pub mod invariants;
 pub mod lies;
+pub mod lottery;
 pub mod network;
 pub mod notes;
 mod observer;

@@ -50,6 +50,8 @@ pub struct Setup {
     pub threshold: Option<u32>,
     /// The planted bug.
     pub planted: Planted,
+    /// The edition of the rules for a ledger that can hold lotteries. `None`: the plain one.
+    pub lotteries: Option<u32>,
 }
 
 impl Setup {
@@ -57,6 +59,7 @@ impl Setup {
         members: 4,
         threshold: None,
         planted: Planted::Nothing,
+        lotteries: None,
     };
 }
 
@@ -142,6 +145,10 @@ impl World {
             _ => CHECKPOINT_EVERY,
         };
         let ledger = Ledger::with_checkpoints(setup.members, setup.threshold, every);
+        let ledger = match setup.lotteries {
+            Some(edition) => ledger.with_lotteries(edition),
+            None => ledger,
+        };
         let nodes = (1..=setup.members).map(|id| (id, Node::new(start)));
         Self {
             setup,

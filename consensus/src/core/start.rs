@@ -354,6 +354,7 @@ fn spawn_write_path(
     );
     let limits = shared.chain.limits();
     let sequencer = Sequencer {
+        chain: shared.chain.clone(),
         raft: shared.raft.clone(),
         queue: shared.queue.clone(),
         cosigner: shared.cosigner.clone(),

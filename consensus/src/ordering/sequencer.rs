@@ -10,7 +10,7 @@
 //! - It is the first one of a leadership.
 //! - It is long, and the queue is empty after it.
 //! - It is empty. Empty proposals are made only on an idle ledger: to certify committed entries, and
-//!   while the rules have work left.
+//!   when the rules wait for a block, for example because a lottery's contributions have closed.
 //!
 //! If too much is committed without a certificate, nothing is proposed, and new entries are
 //! rejected. Apply decides which blocks *must* be checkpoints.
@@ -20,6 +20,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cairn_ledger::apply;
+use cairn_ledger::chain::Chain;
+use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use futures::stream::{FuturesUnordered, StreamExt};
 use openraft::impls::ProgressResponder;
@@ -65,6 +67,7 @@ struct Done {
 
 /// The task that makes proposals from the queue.
 pub(crate) struct Sequencer {
+    pub(crate) chain: Arc<Chain>,
     pub(crate) raft: RaftHandle,
     pub(crate) queue: Arc<Queue>,
     pub(crate) cosigner: Arc<Cosigner>,
@@ -88,6 +91,8 @@ struct LeaderTerm {
     last_committed: usize,
     /// The height and time of the newest certificate in a proposal.
     certificate: (u64, u64),
+    /// A certified header, and from when on the rules want a block after it.
+    wanted_at: Option<(Hash, Option<u64>)>,
 }
 
 impl Sequencer {
@@ -125,7 +130,7 @@ impl Sequencer {
                     self.queue.take(self.max_entries, room)
                 };
                 if entries.is_empty() {
-                    match self.empty_checkpoint_due(&leader_term, in_flight.is_empty()) {
+                    match self.empty_checkpoint_due(&mut leader_term, in_flight.is_empty()) {
                         Due::Never => break,
                         Due::In(wait) => {
                             pause = Some(wait);
@@ -168,21 +173,45 @@ impl Sequencer {
         BETWEEN_PROPOSALS.checked_sub(leader_term.last_proposal?.elapsed())
     }
 
-    /// Whether the rules need more blocks, according to the certified state.
-    fn rules_want_blocks(&self) -> bool {
-        // Every block reads the same value, and the node stops if that fails.
-        self.ledger.view().is_some_and(|view| {
-            apply::wants_blocks(&*view, view.checkpoint().header()).unwrap_or(false)
-        })
+    /// When the rules need another block, according to the certified state.
+    fn block_for_rules(&self, leader_term: &mut LeaderTerm) -> Due {
+        let Some(view) = self.ledger.view() else {
+            return Due::Never;
+        };
+        let checkpoint = view.checkpoint();
+        let wanted_at = match leader_term.wanted_at {
+            Some((header, at)) if header == checkpoint.header_hash() => at,
+            _ => match apply::block_wanted_at(&self.chain, &*view, checkpoint.header()) {
+                Ok(at) => {
+                    leader_term
+                        .wanted_at
+                        .insert((checkpoint.header_hash(), at))
+                        .1
+                }
+                // Blocks read the same values, and the node stops if that fails.
+                Err(_) => None,
+            },
+        };
+        match wanted_at.map(|at_ms| at_ms.saturating_sub(self.clock.now_ms())) {
+            None => Due::Never,
+            Some(0) => Due::Now,
+            // The clock can be corrected meanwhile.
+            Some(wait_ms) => Due::In(Duration::from_millis(wait_ms).min(CHECKPOINT_RETRY_AFTER)),
+        }
     }
 
     /// When to propose an empty checkpoint: for blocks that no checkpoint covers, or for the rules. Those
     /// for the rules wait for each other's certificates, so that they cannot pile up.
-    fn empty_checkpoint_due(&self, leader_term: &LeaderTerm, nothing_in_flight: bool) -> Due {
+    fn empty_checkpoint_due(&self, leader_term: &mut LeaderTerm, nothing_in_flight: bool) -> Due {
         let progress = self.cosigner.progress();
-        let wanted = || progress.uncovered() || (progress.settled() && self.rules_want_blocks());
-        if !nothing_in_flight || !wanted() {
+        if !nothing_in_flight || !(progress.uncovered() || progress.settled()) {
             return Due::Never;
+        }
+        if !progress.uncovered() {
+            match self.block_for_rules(leader_term) {
+                Due::Now => {}
+                later => return later,
+            }
         }
         if progress.changing.is_some() && !progress.settled() {
             // A membership change must be certified before the next checkpoint.

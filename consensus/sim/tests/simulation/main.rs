@@ -6,6 +6,7 @@
 mod catch_up;
 mod clocks;
 mod forged;
+mod lotteries;
 mod membership;
 mod planted;
 mod rollback;
