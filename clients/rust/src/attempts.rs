@@ -3,8 +3,6 @@
 //! Of each node, the most informative event is kept: a reason that the node gave says more than a broken
 //! connection, and that says more than silence.
 
-use std::fmt;
-
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
@@ -53,7 +51,8 @@ impl AttemptLog {
         let new = Attempt {
             node: node.to_owned(),
             weight,
-            text,
+            // Each node has one line.
+            text: text.replace('\n', " "),
             permanent: fault.map(|fault| fault.cause),
         };
         match self.0.iter_mut().find(|known| known.node == node) {
@@ -69,21 +68,35 @@ impl AttemptLog {
         let first = self.0.first().filter(|_| all);
         first.and_then(|attempt| attempt.permanent.clone())
     }
-}
 
-/// What happened, once if it is the same everywhere.
-impl fmt::Display for AttemptLog {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut attempts = self.0.iter();
-        let Some(first) = attempts.next() else {
-            return f.write_str("no node was asked");
+    /// Describes the attempts, and their `outcome` such as "no result within 60 s". Of several nodes, the
+    /// cause comes first, and then a line for each.
+    pub fn describe(&self, outcome: Option<&str>) -> String {
+        // The first of the most informative ones.
+        let main = self.0.iter().rev().max_by_key(|attempt| attempt.weight);
+        let (cause, lines) = match main {
+            None => ("no node was asked", String::new()),
+            Some(Attempt { node, text, .. }) if self.0.len() == 1 => {
+                return match outcome {
+                    Some(outcome) => format!("{outcome}; {node}: {text}"),
+                    None => format!("{node}: {text}"),
+                };
+            }
+            Some(main) => {
+                let is_silence = main.weight <= Priority::Connection && outcome.is_some();
+                let line = |attempt: &Attempt| format!("\n  {}: {}", attempt.node, attempt.text);
+                let cause = if is_silence {
+                    "no node answers"
+                } else {
+                    &main.text
+                };
+                (cause, self.0.iter().map(line).collect())
+            }
         };
-        if self.0.len() > 1 && attempts.clone().all(|other| other.text == first.text) {
-            let nodes: Vec<&str> = self.0.iter().map(|attempt| attempt.node.as_str()).collect();
-            return write!(f, "{}: {}", nodes.join(", "), first.text);
+        match outcome {
+            Some(outcome) => format!("{cause}; {outcome}{lines}"),
+            None => format!("{cause}{lines}"),
         }
-        write!(f, "{}: {}", first.node, first.text)?;
-        attempts.try_for_each(|attempt| write!(f, "; {}: {}", attempt.node, attempt.text))
     }
 }
 
@@ -116,15 +129,26 @@ mod tests {
     fn the_reason_that_a_node_gave_outlasts_a_later_timeout() {
         let mut attempts = AttemptLog::default();
         attempts.note("a", &Status::cancelled("Timeout expired"));
-        assert_eq!(attempts.to_string(), "a: no answer in time");
+        assert_eq!(attempts.describe(None), "a: no answer in time");
         attempts.note("a", &no_leader());
         attempts.note("a", &Status::cancelled("Timeout expired"));
-        assert_eq!(attempts.to_string(), "a: no leader is known (NO_LEADER)");
-        attempts.note("b", &Status::unavailable("it stops"));
-        let both = "a: no leader is known (NO_LEADER); b: it stops";
-        assert_eq!(attempts.to_string(), both);
+        assert_eq!(attempts.describe(None), "a: no leader is known (NO_LEADER)");
+        assert_eq!(attempts.permanent_cause(1), None);
+    }
+
+    #[test]
+    fn of_several_nodes_the_cause_comes_first_and_each_has_a_line() {
+        let mut attempts = AttemptLog::default();
+        attempts.note("a", &Status::cancelled("Timeout expired"));
+        attempts.note("b", &Status::cancelled("Timeout expired"));
+        let silent = "no node answers; late\n  a: no answer in time\n  b: no answer in time";
+        assert_eq!(attempts.describe(Some("late")), silent);
         attempts.note("b", &no_leader());
-        assert_eq!(attempts.to_string(), "a, b: no leader is known (NO_LEADER)");
-        assert_eq!(attempts.permanent_cause(2), None);
+        attempts.note("c", &Status::unavailable("it\nstops"));
+        assert_eq!(
+            attempts.describe(Some("late")),
+            "no leader is known (NO_LEADER); late\n  a: no answer in time\n  b: no leader is known \
+             (NO_LEADER)\n  c: it stops"
+        );
     }
 }

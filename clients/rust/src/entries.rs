@@ -32,14 +32,22 @@ pub async fn page(
     size: u32,
     with_bodies: bool,
 ) -> Result<Page, Failure> {
+    let is_end = async || {
+        let checkpoint = session.checkpoint().await?;
+        Ok::<_, Failure>(checkpoint.header().tree_size <= start_leaf)
+    };
+    // Of a leaf beyond its log, a node only says that it has not reached it yet.
+    if start_leaf > session.known_tree_size() && is_end().await? {
+        return Ok(Page {
+            entries: Vec::new(),
+            verified: Vec::new(),
+            next_leaf: start_leaf,
+        });
+    }
     let mut backoff = Patience::new(session.timeout());
     loop {
         let work = || page_once(session, start_leaf, size, with_bodies);
         let page = session.with_each_node(work).await?;
-        let is_end = async || {
-            let checkpoint = session.checkpoint().await?;
-            Ok::<_, Failure>(checkpoint.header().tree_size <= start_leaf)
-        };
         if !page.entries.is_empty() || is_end().await? {
             return Ok(page);
         }
@@ -92,7 +100,8 @@ async fn verified(
         return Err(Failure::Failed(format!(
             "{} has an older version, which lists only from leaf 0 on; ask another node",
             session.node()
-        )));
+        ))
+        .in_chinese("这个节点的版本较旧。请改用其他节点。"));
     }
     for (leaf, entry) in (start_leaf..).zip(entries) {
         if entry.leaf_index != leaf {
@@ -125,7 +134,8 @@ pub async fn fetch(session: &Session, leaf: u64) -> Result<v1::Entry, Failure> {
     let answer = session.retry("asking for an entry", async |channel| {
         ledger_client(channel).get_entry(request.clone()).await
     });
-    Ok(answer.await?.into_inner().entry.unwrap_or_default())
+    let answer = answer.await.map_err(|failure| session.with_age(failure))?;
+    Ok(answer.into_inner().entry.unwrap_or_default())
 }
 
 /// The ids and envelopes of all entries of a kind, in the order of the log.

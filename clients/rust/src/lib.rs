@@ -12,28 +12,39 @@
 //! | layer | module | content |
 //! |---|---|---|
 //! | writing | `single` | one entry, which is not recorded twice if the program is run again |
+//! | | `keyed` | one entry with an idempotency key, which is never recorded twice |
 //! | | `in_order` | many entries that the ledger accepts only in one order |
 //! | | `drafts`, `form` | entries that several parties sign; bodies as TOML |
 //! | | `submit` | signing, submitting, and waiting for the outcome |
 //! | | `clock` | this machine's clock against the ledger's |
 //! | reading | `proofs` | proofs as files |
 //! | | `entries`, `authors`, `author_search` | recorded entries; authors by key, id or name |
-//! | | `history`, `age` | whether checkpoints are of one history; whether an answer is old |
+//! | | `history` | whether checkpoints are of one history |
+//! | | `streams` | blocks and checkpoints in order, across nodes |
 //! | session | `session` | the pinned ledger, and the verification of answers |
-//! | | `nodes`, `settings` | connections, retries and failover |
+//! | | `choice`, `age` | which node answers; whether an answer is old |
+//! | | `nodes`, `endpoints`, `settings` | connections, retries and failover |
 //! | | `attempts`, `faults` | what went wrong at each node; faults that no retry fixes |
 //! | base | `failure`, `cause` | errors, and causes to which a program adds its own advice |
+//! | | `cause_key` | the cause of an error for programs, and whether a retry can help |
+//! | | `chinese` | the reason of an error in Chinese |
 //! | | `file` | replacing files without damage |
 //! | | `ids`, `text` | what people type and read |
 //! | | `progress`, `system` | progress of long jobs; time and random numbers |
+
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 pub mod age;
 mod attempts;
 pub mod author_search;
 pub mod authors;
 pub mod cause;
+pub mod cause_key;
+mod chinese;
+mod choice;
 pub mod clock;
 pub mod drafts;
+mod endpoints;
 pub mod entries;
 pub mod failure;
 mod faults;
@@ -43,6 +54,8 @@ pub mod history;
 pub mod ids;
 #[doc(alias = "batch")]
 pub mod in_order;
+#[doc(alias = "idempotency")]
+pub mod keyed;
 pub mod nodes;
 pub mod progress;
 pub mod proofs;
@@ -50,6 +63,7 @@ pub mod session;
 pub mod settings;
 #[doc(alias = "idempotent")]
 pub mod single;
+pub mod streams;
 pub mod submit;
 pub mod system;
 pub mod text;

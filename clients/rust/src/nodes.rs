@@ -1,34 +1,35 @@
 //! Connections to nodes, with failover.
 //!
 //! If a node does not answer, the next one is asked, with growing pauses, until the timeout. An
-//! error that every node would return, or that no later try can avoid, ends the call. A node named
-//! with `https://` is only contacted over TLS. Whether an answer is true is checked in `session`.
+//! error that every node would return, or that no later try can avoid, ends the call. Whether an answer
+//! is recent is checked in `choice`, and whether it is true in `session`.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
+use futures::StreamExt as _;
+use futures::stream::FuturesUnordered;
 use tokio::time::{Instant, sleep, timeout};
-use tokio_rustls::rustls::pki_types::pem::PemObject as _;
-use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
-use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity};
+use tonic::transport::Channel;
 use tonic::{Code, Status, Streaming};
 use tonic_types::StatusExt as _;
 
-use crate::attempts::{AttemptLog, error_message};
-use crate::cause::Cause;
+use crate::attempts::AttemptLog;
+use crate::endpoints;
 use crate::failure::Failure;
-use crate::settings::{Settings, Tls};
+use crate::settings::Settings;
 use crate::system;
 
-/// Timeout for a connection; after it, the next node is tried.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+/// Connections to each address. The second is opened only if the first has an old answer or none of what was
+/// asked for: behind a load balancer, it leads to another node.
+const CONNECTIONS: usize = 2;
+/// Timeout for other nodes that are asked whether they know more.
+const OTHER_NODE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Timeout for an answer if there are several nodes; after it, the next one is tried.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 /// Idle timeout of a stream. Longer than the 10 s that a node waits for an entry.
 const STREAM_IDLE_TIMEOUT: Duration = Duration::from_secs(15);
-/// HTTP/2 flow-control window, in bytes.
-const WINDOW: u32 = 8 << 20;
 /// The first pause before a retry.
 const FIRST_PAUSE: Duration = Duration::from_millis(50);
 /// The longest pause between retries.
@@ -45,10 +46,44 @@ pub fn show_waiting(show: fn(&str)) {
     let _ = ON_WAITING.set(show);
 }
 
+/// One connection to one node.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Link(usize);
+
+impl Link {
+    /// Its number, which is less than [`Nodes::links`].
+    pub fn index(self) -> usize {
+        self.0
+    }
+}
+
+/// Why a call whose answer is verified has failed.
+#[derive(Debug)]
+pub(crate) enum CallError {
+    /// The node or its connection returned an error.
+    Status(Status),
+    /// The answer proves nothing.
+    Unproven(Failure),
+}
+
+impl From<Status> for CallError {
+    fn from(status: Status) -> CallError {
+        CallError::Status(status)
+    }
+}
+
+impl From<Failure> for CallError {
+    fn from(failure: Failure) -> CallError {
+        CallError::Unproven(failure)
+    }
+}
+
 /// The nodes that can be asked, and the one in use.
 #[derive(Debug)]
 pub struct Nodes {
+    /// By link: the first connection of each node, then the second of each.
     all: Vec<(String, Channel)>,
+    /// The link in use.
     asked: AtomicUsize,
     timeout: Duration,
     /// Whether people were notified that a call takes long.
@@ -58,35 +93,11 @@ pub struct Nodes {
 impl Nodes {
     /// Creates channels to the nodes in the settings. They connect when first used.
     pub fn new(settings: &Settings) -> Result<Nodes, Failure> {
-        let Tls {
-            authority,
-            identity,
-        } = &settings.tls;
-        let authority = authority.as_deref().map(read_authority).transpose()?;
-        let identity = identity.as_ref().map(read_identity).transpose()?;
-        let all = settings.nodes.iter().map(|named| {
-            let url = url_of(named)?;
-            let endpoint = Endpoint::from_shared(url.clone()).map_err(|_| no_address(named))?;
-            let endpoint = match url.starts_with("https://") {
-                true => over_tls(endpoint, named, authority.clone(), identity.clone())?,
-                false if authority.is_some() => return Err(tls_required(named)),
-                false => endpoint,
-            };
-            let channel = endpoint
-                .connect_timeout(CONNECT_TIMEOUT)
-                .initial_stream_window_size(WINDOW)
-                .initial_connection_window_size(WINDOW)
-                .tcp_nodelay(true)
-                .connect_lazy();
-            Ok((url, channel))
-        });
-        let all: Vec<_> = all.collect::<Result<_, Failure>>()?;
-        if all.is_empty() {
-            let nothing = Failure::Usage("no node is named".to_owned());
-            return Err(nothing.because(Cause::NoNode));
-        }
+        let endpoints = endpoints::of(settings)?;
+        let all = (0..CONNECTIONS).flat_map(|_| &endpoints);
+        let all = all.map(|(url, endpoint)| (url.clone(), endpoint.connect_lazy()));
         Ok(Nodes {
-            all,
+            all: all.collect(),
             asked: AtomicUsize::new(0),
             timeout: settings.timeout,
             notified: AtomicBool::new(false),
@@ -95,8 +106,9 @@ impl Nodes {
 
     /// The node in use: its URL and its channel.
     #[doc(alias = "current")]
+    #[deprecated(note = "its answers have no age; use `Session::retry`")]
     pub fn asked(&self) -> &(String, Channel) {
-        &self.all[self.in_use()]
+        &self.all[self.link().0]
     }
 
     /// The overall timeout of a call.
@@ -106,21 +118,23 @@ impl Nodes {
 
     /// The number of the node in use.
     pub fn in_use(&self) -> usize {
-        self.asked.load(Ordering::Relaxed) % self.all.len()
+        self.link().0 % self.count()
     }
 
     /// The numbers of all other nodes.
     pub fn others(&self) -> impl Iterator<Item = usize> + use<> {
-        let (asked, nodes) = (self.in_use(), self.all.len());
+        let (asked, nodes) = (self.in_use(), self.count());
         (1..nodes).map(move |step| (asked + step) % nodes)
     }
 
     /// Switches to one of these nodes.
+    #[deprecated(note = "a `Session` chooses its node")]
     pub fn switch_to(&self, node: usize) {
-        self.asked.store(node, Ordering::Relaxed);
+        self.use_link(Link(node % self.count()));
     }
 
     /// Calls a node, and the next ones if it does not answer, until the timeout.
+    #[deprecated(note = "its answers have no age; use `Session::retry`")]
     pub async fn retry<T, F>(
         &self,
         what: &str,
@@ -129,24 +143,136 @@ impl Nodes {
     where
         F: Future<Output = Result<T, Status>>,
     {
-        let mut backoff = Patience::new(self.timeout);
+        let mut patience = Patience::new(self.timeout);
+        let ask = |link| call(self.channel(link));
+        Ok(self.until_answered(what, ask, &mut patience).await?.1)
+    }
+
+    /// Switches to the next node, after a pause. Fails after the timeout, or at once if no node can be
+    /// reached with these settings.
+    #[doc(alias = "failover")]
+    #[deprecated(note = "use `Session::retry`, or `streams`")]
+    pub async fn pass_over(
+        &self,
+        what: &str,
+        node: &str,
+        status: &Status,
+        backoff: &mut Patience,
+    ) -> Result<(), Failure> {
+        let named = self.all.iter().position(|(url, _)| url == node);
+        let link = named.filter(|_| node != self.url(self.link()));
+        self.leave(what, link.map_or(self.link(), Link), status, backoff)
+            .await
+    }
+
+    fn count(&self) -> usize {
+        self.all.len() / CONNECTIONS
+    }
+
+    pub(crate) fn links(&self) -> usize {
+        self.all.len()
+    }
+
+    /// The link in use.
+    pub(crate) fn link(&self) -> Link {
+        Link(self.asked.load(Ordering::Relaxed))
+    }
+
+    pub(crate) fn use_link(&self, link: Link) {
+        self.asked.store(link.0, Ordering::Relaxed);
+    }
+
+    pub(crate) fn url(&self, link: Link) -> &str {
+        &self.all[link.0].0
+    }
+
+    pub(crate) fn channel(&self, link: Link) -> Channel {
+        self.all[link.0].1.clone()
+    }
+
+    /// A link to each other node, beginning with the next one.
+    pub(crate) fn other_links(&self, link: Link) -> Vec<Link> {
+        let steps = 1..self.count();
+        steps
+            .map(|step| Link((link.0 + step) % self.count()))
+            .collect()
+    }
+
+    /// Asks the node in use, and the next ones if it does not answer, until the timeout.
+    pub(crate) async fn until_answered<T, E, F>(
+        &self,
+        what: &str,
+        mut ask: impl FnMut(Link) -> F,
+        patience: &mut Patience,
+    ) -> Result<(Link, T), Failure>
+    where
+        F: Future<Output = Result<T, E>>,
+        E: From<Status> + Into<CallError>,
+    {
         loop {
-            let (url, channel) = self.asked();
-            let answer = timeout(self.answer_timeout(&backoff), call(channel.clone()));
-            let status = match answer.await {
-                Ok(Ok(answer)) => return Ok(answer),
-                Ok(Err(status)) if !is_retryable(&status) => {
-                    return Err(Failure::from(status).during(what));
-                }
-                Ok(Err(status)) => status,
-                Err(_) => Status::deadline_exceeded("no answer in time"),
+            let link = self.link();
+            let status = match self.attempt(patience, ask(link)).await.map_err(E::into) {
+                Ok(answer) => return Ok((link, answer)),
+                Err(CallError::Unproven(failure)) => return Err(failure),
+                Err(CallError::Status(status)) if is_retryable(&status) => status,
+                Err(CallError::Status(status)) => return Err(Failure::from(status).during(what)),
             };
-            self.pass_over(what, url, &status, &mut backoff).await?;
+            self.leave(what, link, &status, patience).await?;
+        }
+    }
+
+    /// Waits for one node's answer, for that node's share of the time.
+    pub(crate) async fn attempt<T, E: From<Status>>(
+        &self,
+        patience: &Patience,
+        answer: impl Future<Output = Result<T, E>>,
+    ) -> Result<T, E> {
+        let answer = timeout(self.answer_timeout(patience), answer).await;
+        answer.unwrap_or_else(|_| Err(no_answer().into()))
+    }
+
+    /// Asks all other nodes at once, and the address of `link` on its other connection. Yields None for each
+    /// that fails or takes long.
+    pub(crate) fn ask_others<T, E, F, A>(
+        &self,
+        link: Link,
+        mut ask: A,
+    ) -> FuturesUnordered<impl Future<Output = Option<(Link, T)>> + use<T, E, F, A>>
+    where
+        A: FnMut(Link) -> F,
+        F: Future<Output = Result<T, E>>,
+    {
+        // Most of the time is left for the call itself.
+        let within = OTHER_NODE_TIMEOUT.min(self.timeout / 2);
+        let mut others = self.other_links(link);
+        others.push(Link((link.0 + self.count()) % self.links()));
+        let answers = FuturesUnordered::new();
+        for other in others {
+            let answer = timeout(within, ask(other));
+            answers.push(async move { Some((other, answer.await.ok()?.ok()?)) });
+        }
+        answers
+    }
+
+    /// The first answer of [`Nodes::ask_others`] that is no error.
+    pub(crate) async fn first_of_others<T, E, F>(
+        &self,
+        link: Link,
+        ask: impl FnMut(Link) -> F,
+    ) -> Option<(Link, T)>
+    where
+        F: Future<Output = Result<T, E>>,
+    {
+        let mut answers = self.ask_others(link, ask);
+        loop {
+            if let Some(answer) = answers.next().await? {
+                return Some(answer);
+            }
         }
     }
 
     fn answer_timeout(&self, backoff: &Patience) -> Duration {
-        match self.all.len() {
+        match self.count() {
             1 => backoff.left(),
             // Each of them gets a turn.
             nodes => {
@@ -156,20 +282,20 @@ impl Nodes {
         }
     }
 
-    /// Switches to the next node, after a pause. Fails after the timeout, or at once if no node can be
+    /// Leaves a link that failed, after a pause. Fails after the timeout, or at once if no node can be
     /// reached with these settings.
-    #[doc(alias = "failover")]
-    pub async fn pass_over(
+    pub(crate) async fn leave(
         &self,
         what: &str,
-        node: &str,
+        link: Link,
         status: &Status,
         backoff: &mut Patience,
     ) -> Result<(), Failure> {
-        backoff.attempts.note(node, status);
+        backoff.attempts.note(self.url(link), status);
         let waited = backoff.failed.get_or_insert_with(Instant::now).elapsed();
         let attempts = &backoff.attempts;
-        if let Some(cause) = attempts.permanent_cause(self.all.len()) {
+        if let Some(cause) = attempts.permanent_cause(self.count()) {
+            let attempts = attempts.describe(None);
             return Err(Failure::Failed(format!("{what}: {attempts}")).because(cause));
         }
         if let Some(show) = ON_WAITING.get()
@@ -178,14 +304,17 @@ impl Nodes {
         {
             show(&text);
         }
-        self.asked.fetch_add(1, Ordering::Relaxed);
+        // Of several calls that fail at one node, only the first moves on.
+        if let Some(next) = self.other_links(link).first() {
+            let order = Ordering::Relaxed;
+            let _ = self.asked.compare_exchange(link.0, next.0, order, order);
+        }
         if backoff.pause().await {
             return Ok(());
         }
-        let (attempts, seconds) = (&backoff.attempts, self.timeout.as_secs_f32());
-        Err(Failure::Unknown(format!(
-            "{what}: no result within {seconds} s; {attempts}"
-        )))
+        let outcome = format!("no result within {} s", self.timeout.as_secs_f32());
+        let attempts = backoff.attempts.describe(Some(&outcome));
+        Err(Failure::Unknown(format!("{what}: {attempts}")))
     }
 }
 
@@ -196,105 +325,9 @@ fn waiting_message(
     left: Duration,
     attempts: &AttemptLog,
 ) -> Option<String> {
-    let left = left.as_secs();
-    let text = || format!("{what}: no result yet, still trying for {left} s; {attempts}");
+    let outcome = format!("no result yet, still trying for {} s", left.as_secs());
+    let text = || format!("{what}: {}", attempts.describe(Some(&outcome)));
     (waited >= NOTIFY_AFTER).then(text)
-}
-
-/// Reads the CA certificate. Without this check, a file without one would trust nobody.
-fn read_authority(pem: &[u8]) -> Result<Certificate, Failure> {
-    match has_certificate(pem) {
-        true => Ok(Certificate::from_pem(pem)),
-        false => Err(not_pem("CA certificate").because(Cause::NoAuthority)),
-    }
-}
-
-/// Reads the client certificate and its key. Without this check, a file in another format would
-/// seem to be a fault of the connection.
-fn read_identity((certificate, key): &(Vec<u8>, Vec<u8>)) -> Result<Identity, Failure> {
-    if !has_certificate(certificate) {
-        return Err(not_pem("client certificate").because(Cause::NoClientCertificate));
-    }
-    if PrivateKeyDer::from_pem_slice(key).is_err() {
-        let message = "the file with the key of the client certificate contains no private key in \
-                       PEM format, or it is encrypted";
-        return Err(Failure::Failed(message.to_owned()).because(Cause::NoClientKey));
-    }
-    Ok(Identity::from_pem(certificate, key))
-}
-
-fn has_certificate(pem: &[u8]) -> bool {
-    matches!(CertificateDer::pem_slice_iter(pem).next(), Some(Ok(_)))
-}
-
-fn not_pem(what: &str) -> Failure {
-    Failure::Failed(format!(
-        "the file with the {what} contains no certificate in PEM format, which begins with \
-         -----BEGIN CERTIFICATE-----"
-    ))
-}
-
-/// Configures TLS: trusts `authority`, or the system's CAs if there is none.
-fn over_tls(
-    endpoint: Endpoint,
-    named: &str,
-    authority: Option<Certificate>,
-    identity: Option<Identity>,
-) -> Result<Endpoint, Failure> {
-    let tls = ClientTlsConfig::new();
-    let tls = match identity {
-        Some(identity) => tls.identity(identity),
-        None => tls,
-    };
-    let tls = match authority {
-        Some(authority) => tls.ca_certificate(authority),
-        None => tls.with_native_roots(),
-    };
-    endpoint.tls_config(tls).map_err(|error| {
-        let error = error_message(&Status::from_error(error.into()));
-        Failure::Failed(format!("{named}: TLS cannot be set up: {error}"))
-            .because(Cause::NoAuthority)
-    })
-}
-
-fn tls_required(named: &str) -> Failure {
-    let address = named.rsplit("://").next().unwrap_or(named);
-    Failure::Usage(format!(
-        "a CA certificate is for TLS, but the address {named} is without TLS; write \
-         https://{address}, or name no CA certificate"
-    ))
-}
-
-/// Converts the address of a node to a URL: `HOST:PORT`, `http://HOST:PORT`, `https://HOST[:PORT]`,
-/// or `unix:PATH` for the operator's socket.
-fn url_of(named: &str) -> Result<String, Failure> {
-    if named
-        .strip_prefix("unix:")
-        .is_some_and(|path| !path.is_empty())
-    {
-        if !cairn_platform::HAS_SOCKETS {
-            return Err(Failure::Usage(format!(
-                "{named} is a socket of Linux, which only programs on the node's own machine can use; \
-                 write HOST:PORT, such as notary.example:7401"
-            )));
-        }
-        return Ok(named.to_owned());
-    }
-    let (scheme, address) = named.split_once("://").unwrap_or(("http", named));
-    let scheme = scheme.to_lowercase();
-    let url = format!("{scheme}://{}", address.trim_end_matches('/'));
-    let uri: tonic::codegen::http::Uri = url.parse().map_err(|_| no_address(named))?;
-    match (scheme.as_str(), uri.port(), uri.host()) {
-        ("http", Some(_), _) | ("https", _, Some(_)) => Ok(url),
-        _ => Err(no_address(named)),
-    }
-}
-
-fn no_address(named: &str) -> Failure {
-    Failure::Usage(format!(
-        "{named} is not a valid address of a node; write HOST:PORT, such as 127.0.0.1:7401, or \
-         https://HOST:PORT"
-    ))
 }
 
 /// Limits how long and how often a call is retried.
@@ -339,9 +372,19 @@ impl Patience {
 }
 
 /// Reads the next message of a server stream, with the idle timeout.
+#[deprecated(note = "use `streams`, which continue at another node")]
 pub async fn next_message<T>(stream: &mut Streaming<T>) -> Result<Option<T>, Status> {
+    read_message(stream).await
+}
+
+/// Reads the next message of a server stream, with the idle timeout.
+pub(crate) async fn read_message<T>(stream: &mut Streaming<T>) -> Result<Option<T>, Status> {
     let message = timeout(STREAM_IDLE_TIMEOUT, stream.message()).await;
-    message.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")))
+    message.unwrap_or_else(|_| Err(no_answer()))
+}
+
+fn no_answer() -> Status {
+    Status::deadline_exceeded("no answer in time")
 }
 
 /// Whether a retry, at this node or another one, may succeed.
@@ -365,34 +408,6 @@ pub fn passes(status: &Status) -> bool {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn nodes_are_named_as_people_name_hosts() {
-        for (named, url) in [
-            ("127.0.0.1:7401", "http://127.0.0.1:7401"),
-            ("notary.example:7401", "http://notary.example:7401"),
-            ("[::1]:7401", "http://[::1]:7401"),
-            ("HTTP://a:1/", "http://a:1"),
-            ("https://a:1", "https://a:1"),
-            ("unix:/run/cairn/admin.sock", "unix:/run/cairn/admin.sock"),
-            ("HTTPS://notary.example", "https://notary.example"),
-        ] {
-            assert_eq!(url_of(named).unwrap(), url);
-        }
-        for named in [
-            "",
-            "notary.example",
-            "7401",
-            "http://",
-            "https://",
-            "ftp://a:1",
-            "unix:",
-            "a b:1",
-        ] {
-            let error = url_of(named).unwrap_err().to_string();
-            assert!(error.contains("write HOST:PORT"), "{error}");
-        }
-    }
 
     #[test]
     fn a_long_wait_is_explained() {

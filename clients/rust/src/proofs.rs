@@ -20,7 +20,7 @@ use crate::{age, entries, system};
 pub struct Proof {
     /// The file, for anybody who wants to verify it.
     pub file: v1::ProofFile,
-    /// What it proves, as `cairn_json::proof::verify` shows it.
+    /// What it proves, as `cairn_json::proof::verify_at` shows it.
     pub facts: Value,
 }
 
@@ -63,7 +63,8 @@ pub async fn map(session: &Session, namespace: &str, key: &[u8]) -> Result<Proof
     let work = || session.map_receipt(namespace, key);
     let (receipt, value) = session.with_each_node(work).await?;
     let file = verify::map_file(&session.chain, receipt);
-    Ok(Proof::new(session, file, proof::map_value(&value)))
+    let proven = proof::map_value_at(&session.chain, &value, system::now_ms());
+    Ok(Proof::new(session, file, proven))
 }
 
 /// Proves an applicant's result.
@@ -89,7 +90,8 @@ async fn applicant_once(
     };
     let verified = verify::applicant(&session.chain, &found, None);
     let (checked, checkpoint) = verified.map_err(rejected)?;
-    let proven = proof::applicant(&found, &checked, &checkpoint);
+    let (chain, now_ms) = (&session.chain, system::now_ms());
+    let proven = proof::applicant_at(chain, &found, &checked, &checkpoint, false, now_ms);
     let file = verify::applicant_file(&session.chain, found);
     Ok(Proof::new(session, file, proven))
 }

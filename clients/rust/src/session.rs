@@ -1,8 +1,8 @@
 //! A session: the nodes to ask, and the one chain that is trusted.
 //!
 //! The caller pins the chain id; it is never taken from a node. Certificates and map proofs are
-//! verified before they are returned. Failover between nodes is in `nodes`, submitting entries in
-//! `submit`.
+//! verified before they are returned. Which node answers is decided in `choice`, and entries are
+//! submitted in `submit`.
 
 use std::future::poll_fn;
 use std::path::Path;
@@ -23,21 +23,23 @@ use cairn_proto::v1;
 use cairn_proto::v1::code_status_service_client::CodeStatusServiceClient;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use cairn_proto::v1::lottery_service_client::LotteryServiceClient;
+use futures::future::BoxFuture;
 use http_body_util::{BodyExt as _, Limited};
 use prost::Message;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 use tonic::Status;
 use tonic::body::Body;
 use tonic::codegen::{Service as _, http};
 use tonic::transport::Channel;
+use tonic_types::StatusExt as _;
 
-use crate::age;
 use crate::cause::Cause;
+use crate::cause_key::HISTORY_CHANGED;
+use crate::choice::{Choice, Dated, Probe, UNCERTIFIED};
 use crate::failure::Failure;
 use crate::file;
-use crate::nodes::Nodes;
+use crate::nodes::{CallError, Link, Nodes};
 use crate::settings::Settings;
-use crate::system;
 
 pub use crate::ids::{EntryKey, parse_hash};
 #[allow(deprecated)]
@@ -46,10 +48,10 @@ pub use crate::nodes::{Patience, is_retryable};
 
 /// Maximum size of a page: 256 leaves of 65,535 bytes, each with its length.
 const MAX_PAGE: usize = 17 << 20;
-/// Pause after the nodes were asked for a newer certificate in vain.
-const ASK_AGAIN_MS: u64 = 10_000;
-/// Timeout for each other node that is asked for a newer certificate.
-const OTHER_NODE_TIMEOUT: Duration = Duration::from_secs(3);
+/// Timeout for the ledger's time, which is only used to check this machine's clock.
+const LEDGER_TIME_TIMEOUT: Duration = Duration::from_secs(3);
+/// If the first node is silent for this time, a new session also asks the others.
+const FIRST_NODE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The nodes to ask, and what is known about the chain.
 #[derive(Debug)]
@@ -58,11 +60,11 @@ pub struct Session {
     pub chain: Arc<Chain>,
     /// The pinned chain, with the members that this session has verified so far.
     pinned: Mutex<Pinned>,
-    nodes: Nodes,
+    choice: Choice,
     /// The latest time in a verified certificate, in milliseconds since 1970.
     ledger_ms: AtomicU64,
-    /// When asking the nodes for a newer certificate last failed, by this machine's clock.
-    refresh_failed_ms: AtomicU64,
+    /// The largest log in a verified certificate.
+    tree_size: AtomicU64,
 }
 
 /// Reads the genesis file `path`.
@@ -76,12 +78,9 @@ pub fn read_genesis(path: &Path) -> Result<Chain, Failure> {
 pub async fn connect(settings: &Settings) -> Result<Session, Failure> {
     let pinned = settings.pin;
     let nodes = Nodes::new(settings)?;
-    let answer = nodes.retry("asking for the genesis", async |channel| {
-        let mut client = ledger_client(channel);
-        client.get_genesis(v1::GetGenesisRequest {}).await
-    });
-    let genesis = answer.await?.into_inner().genesis;
-    let url = &nodes.asked().0;
+    let (link, genesis) = first_genesis(&nodes).await?;
+    nodes.use_link(link);
+    let url = nodes.url(link);
     let chain = Chain::from_bytes(&genesis).map_err(|error| {
         Failure::InvalidProof(format!("{url} answered with an invalid genesis: {error}"))
     })?;
@@ -93,30 +92,103 @@ pub async fn connect(settings: &Settings) -> Result<Session, Failure> {
     let chain = Arc::new(chain);
     Ok(Session {
         pinned: Mutex::new(Pinned::new(chain.clone())),
+        choice: Choice::new(nodes, chain.genesis.created_at_ms),
         chain,
-        nodes,
         ledger_ms: AtomicU64::new(0),
-        refresh_failed_ms: AtomicU64::new(0),
+        tree_size: AtomicU64::new(0),
     })
+}
+
+/// The genesis of the first node that answers. A node that hangs delays this only for a moment.
+async fn first_genesis(nodes: &Nodes) -> Result<(Link, Bytes), Failure> {
+    let ask = |link| async move {
+        let mut client = ledger_client(nodes.channel(link));
+        let answer = client.get_genesis(v1::GetGenesisRequest {}).await?;
+        Ok::<_, Status>(answer.into_inner().genesis)
+    };
+    let first = nodes.link();
+    let of_others = async {
+        sleep(FIRST_NODE_TIMEOUT).await;
+        match nodes.other_links(first).is_empty() {
+            true => None,
+            false => nodes.first_of_others(first, ask).await,
+        }
+    };
+    let mut patience = Patience::new(nodes.timeout());
+    tokio::select! {
+        answer = nodes.until_answered("asking for the genesis", ask, &mut patience) => answer,
+        Some(answer) = of_others => Ok(answer),
+    }
+}
+
+impl Probe for Session {
+    fn probe(&self, link: Link) -> BoxFuture<'_, Result<Dated<()>, CallError>> {
+        let has_no_view = |status: &Status| {
+            let info = status.get_details_error_info();
+            info.is_some_and(|info| info.reason == "NO_CERTIFIED_VIEW")
+        };
+        Box::pin(async move {
+            let as_of_ms = match self.checkpoint_of(link).await {
+                Ok(checkpoint) => checkpoint.as_of_ms,
+                Err(CallError::Status(status))
+                    if is_retryable(&status) && !has_no_view(&status) =>
+                {
+                    return Err(status.into());
+                }
+                // Some calls need no certificate. The others report what is wrong with it.
+                Err(_) => UNCERTIFIED,
+            };
+            Ok(Dated {
+                value: (),
+                as_of_ms,
+            })
+        })
+    }
 }
 
 impl Session {
     /// The URL of the node in use.
     pub fn node(&self) -> &str {
-        &self.nodes.asked().0
+        self.choice.nodes.url(self.choice.nodes.link())
     }
 
     /// The channel to the node in use.
+    #[deprecated(note = "its answers have no age; use `Session::retry`")]
     pub fn channel(&self) -> Channel {
-        self.nodes.asked().1.clone()
+        self.choice.nodes.channel(self.choice.nodes.link())
     }
 
     /// The overall timeout of a call.
     pub fn timeout(&self) -> Duration {
-        self.nodes.timeout()
+        self.choice.nodes.timeout()
     }
 
-    /// Calls a node, and the next ones if it does not answer, until the timeout.
+    /// The time as of which the last answer holds, if it was old: no node had a recent certificate, so what
+    /// happened since is unknown. In milliseconds since 1970.
+    pub fn old_since_ms(&self) -> Option<u64> {
+        self.choice.old_since_ms()
+    }
+
+    /// Adds the age of the last answer to a "not found" that follows from it, if it was old.
+    pub(crate) fn with_age(&self, failure: Failure) -> Failure {
+        match (&failure, self.old_since_ms()) {
+            (Failure::NotFound(_), Some(as_of_ms)) => failure.because(Cause::OldAnswer(as_of_ms)),
+            _ => failure,
+        }
+    }
+
+    pub(crate) fn choice(&self) -> &Choice {
+        &self.choice
+    }
+
+    /// The size of the largest log that this session has verified.
+    pub(crate) fn known_tree_size(&self) -> u64 {
+        self.tree_size.load(Ordering::Relaxed)
+    }
+
+    /// Calls a node with a recent certificate, or else the one with the newest, and the next ones if it does
+    /// not answer, until the timeout. If it does not find something, all others are asked.
+    /// [`Session::old_since_ms`] then tells whether the answer is old.
     pub async fn retry<T, F>(
         &self,
         what: &str,
@@ -125,7 +197,19 @@ impl Session {
     where
         F: Future<Output = Result<T, Status>>,
     {
-        self.nodes.retry(what, call).await
+        Ok(self.ask(what, call).await?.1)
+    }
+
+    /// Like [`Session::retry`], with the link that answered.
+    pub(crate) async fn ask<T, F>(
+        &self,
+        what: &str,
+        call: impl FnMut(Channel) -> F,
+    ) -> Result<(Link, T), Failure>
+    where
+        F: Future<Output = Result<T, Status>>,
+    {
+        self.choice.ask(what, self, call).await
     }
 
     /// Does `work`, whose answers prove something. If an answer does not, it is done again with the next
@@ -138,8 +222,9 @@ impl Session {
             Err(failure) if is_unproven(&failure) => failure,
             done => return done,
         };
-        for node in self.nodes.others() {
-            self.nodes.switch_to(node);
+        let nodes = &self.choice.nodes;
+        for link in nodes.other_links(nodes.link()) {
+            nodes.use_link(link);
             match work().await {
                 Err(failure) if is_unproven(&failure) => {}
                 done => return done,
@@ -179,25 +264,32 @@ impl Session {
 
     /// Switches to the next node, after a pause. Fails after the timeout, or at once if no node can be
     /// reached with these settings.
+    #[deprecated(note = "use `Session::retry`, or `streams`")]
     pub async fn pass_over(
         &self,
         what: &str,
         status: &Status,
         backoff: &mut Patience,
     ) -> Result<(), Failure> {
-        self.nodes
-            .pass_over(what, self.node(), status, backoff)
-            .await
+        let link = self.choice.nodes.link();
+        self.choice.pass_over(what, link, status, backoff).await
     }
 
-    /// Fetches and verifies the newest certified checkpoint.
+    /// Fetches and verifies the newest certified checkpoint. If it is old, the newest one of all nodes counts.
     pub async fn checkpoint(&self) -> Result<CertifiedCheckpoint, Failure> {
-        let answer = self.retry("asking for the newest checkpoint", async |channel| {
-            let request = v1::GetCheckpointRequest { old_size: 0 };
-            ledger_client(channel).get_checkpoint(request).await
-        });
-        let checkpoint = answer.await?.into_inner().checkpoint;
-        self.certify(&checkpoint.unwrap_or_default()).await
+        let ask = |link| self.checkpoint_of(link);
+        let what = "asking for the newest checkpoint";
+        self.choice.ask_newest(what, ask).await
+    }
+
+    async fn checkpoint_of(&self, link: Link) -> Result<Dated<CertifiedCheckpoint>, CallError> {
+        let mut client = ledger_client(self.choice.nodes.channel(link));
+        let answer = client.get_checkpoint(v1::GetCheckpointRequest { old_size: 0 });
+        let checkpoint = answer.await?.into_inner().checkpoint.unwrap_or_default();
+        self.fetch_epochs_of(link, &checkpoint.header, &[]).await?;
+        let value = self.certify_from(self.choice.nodes.url(link), &checkpoint)?;
+        let as_of_ms = value.latest_as_of_ms();
+        Ok(Dated { value, as_of_ms })
     }
 
     /// Verifies a checkpoint from a node. If it belongs to an epoch that this session does not
@@ -207,8 +299,16 @@ impl Session {
         checkpoint: &v1::Checkpoint,
     ) -> Result<CertifiedCheckpoint, Failure> {
         self.fetch_epochs_for(&checkpoint.header, &[]).await?;
+        self.certify_from(self.node(), checkpoint)
+    }
+
+    fn certify_from(
+        &self,
+        node: &str,
+        checkpoint: &v1::Checkpoint,
+    ) -> Result<CertifiedCheckpoint, Failure> {
         let certified = self.pinned().certify(checkpoint);
-        let certified = certified.map_err(|e| uncertified(e).during(self.node()))?;
+        let certified = certified.map_err(|e| uncertified(e).during(node))?;
         self.record_checkpoint(&certified);
         Ok(certified)
     }
@@ -216,6 +316,8 @@ impl Session {
     fn record_checkpoint(&self, checkpoint: &CertifiedCheckpoint) {
         let time = checkpoint.latest_as_of_ms();
         self.ledger_ms.fetch_max(time, Ordering::Relaxed);
+        let size = checkpoint.header().tree_size;
+        self.tree_size.fetch_max(size, Ordering::Relaxed);
     }
 
     /// The latest time in a certificate that this session has verified. Asks for one if there is none
@@ -223,7 +325,7 @@ impl Session {
     pub async fn ledger_time_ms(&self) -> u64 {
         if self.ledger_ms.load(Ordering::Relaxed) == 0 {
             // Whoever needs the certificate itself asks again, and learns what is wrong.
-            let _ = timeout(OTHER_NODE_TIMEOUT, self.checkpoint()).await;
+            let _ = timeout(LEDGER_TIME_TIMEOUT, self.checkpoint()).await;
         }
         self.ledger_ms.load(Ordering::Relaxed)
     }
@@ -262,16 +364,30 @@ impl Session {
         header: &[u8],
         with: &[v1::EpochChange],
     ) -> Result<(), Failure> {
+        let (nodes, what) = (&self.choice.nodes, "asking for membership changes");
+        let ask = |link| self.fetch_epochs_of(link, header, with);
+        let mut patience = Patience::new(self.timeout());
+        nodes.until_answered(what, ask, &mut patience).await?;
+        Ok(())
+    }
+
+    async fn fetch_epochs_of(
+        &self,
+        link: Link,
+        header: &[u8],
+        with: &[v1::EpochChange],
+    ) -> Result<(), CallError> {
+        let nodes = &self.choice.nodes;
         loop {
             let Some(question) = self.pinned().ask_before(header, with) else {
                 return Ok(());
             };
-            let answer = self.retry("asking for membership changes", async |channel| {
-                ledger_client(channel).get_epoch_changes(question).await
-            });
-            let answer = answer.await?.into_inner();
+            let mut client = ledger_client(nodes.channel(link));
+            let answer = client.get_epoch_changes(question).await?.into_inner();
             let learned = self.pinned().learn(&answer);
-            if !learned.map_err(|e| invalid_epoch_change(&e).during(self.node()))? {
+            let learned = learned.map_err(|e| invalid_epoch_change(&e).during(nodes.url(link)))?;
+            // Another call may have learned the same changes meanwhile.
+            if !learned && self.pinned().ask_newer() == question {
                 return Ok(());
             }
         }
@@ -322,72 +438,35 @@ impl Session {
             namespace: namespace.to_owned(),
             key: Bytes::copy_from_slice(key),
         };
-        let answer = self.retry("asking the map", async |channel| {
-            ledger_client(channel).get_map_proof(request.clone()).await
-        });
-        let answer = answer.await?.into_inner();
-        let proven = self.proven_value(answer, &request).await?;
-        match is_old(&proven.1) {
-            true => Ok(self.newest_value(proven, &request).await),
-            false => Ok(proven),
-        }
+        let ask = |link| self.map_receipt_of(link, &request);
+        self.choice.ask_newest("asking the map", ask).await
     }
 
-    async fn proven_value(
+    async fn map_receipt_of(
         &self,
-        answer: v1::GetMapProofResponse,
+        link: Link,
         request: &v1::GetMapProofRequest,
-    ) -> Result<(v1::MapReceipt, VerifiedValue), Failure> {
-        let mut receipt = answer.receipt.unwrap_or_default();
-        self.complete(&mut receipt.epoch_changes, receipt.checkpoint.as_ref())
-            .await?;
+    ) -> Result<Dated<(v1::MapReceipt, VerifiedValue)>, CallError> {
+        let mut client = ledger_client(self.choice.nodes.channel(link));
+        let answer = client.get_map_proof(request.clone()).await?;
+        let mut receipt = answer.into_inner().receipt.unwrap_or_default();
+        let (changes, checkpoint) = (&mut receipt.epoch_changes, receipt.checkpoint.as_ref());
+        if let Some(checkpoint) = checkpoint {
+            self.fetch_epochs_of(link, &checkpoint.header, changes)
+                .await?;
+        }
+        self.pinned().complete(changes, checkpoint);
         let value = verify::map_receipt(&self.chain, &receipt).map_err(rejected)?;
         if value.namespace != request.namespace || value.key != request.key {
-            let node = self.node();
+            let node = self.choice.nodes.url(link);
             let message = format!("{node} proved another key than the one requested");
-            return Err(Failure::InvalidProof(message));
+            return Err(Failure::InvalidProof(message).into());
         }
         self.record_checkpoint(&value.checkpoint);
-        Ok((receipt, value))
-    }
-
-    /// Asks the other nodes, once each, whether something is still so. Returns the answer with the
-    /// newest certificate, and goes on with that node.
-    async fn newest_value(
-        &self,
-        found: (v1::MapReceipt, VerifiedValue),
-        request: &v1::GetMapProofRequest,
-    ) -> (v1::MapReceipt, VerifiedValue) {
-        let now = system::now_ms();
-        if now.abs_diff(self.refresh_failed_ms.load(Ordering::Relaxed)) < ASK_AGAIN_MS {
-            return found;
-        }
-        let mut newest = found;
-        let mut node = self.nodes.in_use();
-        for other in self.nodes.others() {
-            self.nodes.switch_to(other);
-            let asked = async {
-                let mut client = ledger_client(self.channel());
-                let answer = client.get_map_proof(request.clone()).await?;
-                self.proven_value(answer.into_inner(), request).await
-            };
-            // A node that does not answer, or proves nothing, has no newer certificate.
-            let Ok(Ok(answer)) = timeout(OTHER_NODE_TIMEOUT, asked).await else {
-                continue;
-            };
-            let time = |value: &VerifiedValue| value.checkpoint.latest_as_of_ms();
-            if time(&answer.1) > time(&newest.1) {
-                (newest, node) = (answer, other);
-            }
-            if !is_old(&newest.1) {
-                break;
-            }
-        }
-        self.nodes.switch_to(node);
-        if is_old(&newest.1) {
-            self.refresh_failed_ms.store(now, Ordering::Relaxed);
-        }
-        newest
+        Ok(Dated {
+            as_of_ms: value.checkpoint.latest_as_of_ms(),
+            value: (receipt, value),
+        })
     }
 
     /// Fetches and verifies an entry's receipt, which proves that the entry is in the log.
@@ -402,7 +481,8 @@ impl Session {
         let answer = self.retry("asking for a receipt", async |channel| {
             ledger_client(channel).get_receipt(request.clone()).await
         });
-        let mut receipt = answer.await?.into_inner().receipt.unwrap_or_default();
+        let answer = answer.await.map_err(|failure| self.with_age(failure))?;
+        let mut receipt = answer.into_inner().receipt.unwrap_or_default();
         self.complete(&mut receipt.epoch_changes, receipt.checkpoint.as_ref())
             .await?;
         let entry = verify::receipt(&self.chain, &receipt, None).map_err(rejected)?;
@@ -419,11 +499,6 @@ impl Session {
         }
         Ok((receipt, entry))
     }
-}
-
-/// Whether what is proven may have changed since.
-fn is_old(value: &VerifiedValue) -> bool {
-    age::is_old(value.checkpoint.latest_as_of_ms(), system::now_ms())
 }
 
 /// Whether a node did not prove its answer.
@@ -451,6 +526,9 @@ pub fn code_client(channel: Channel) -> CodeStatusServiceClient<Channel> {
 pub fn uncertified(error: CertifyError) -> Failure {
     match error {
         CertifyError::QuorumNotMet { .. } => Failure::QuorumNotMet(error.to_string()),
+        CertifyError::Abandoned { .. } => {
+            Failure::InvalidProof(format!("{error} ({HISTORY_CHANGED})"))
+        }
         _ => Failure::InvalidProof(error.to_string()),
     }
 }
@@ -477,12 +555,23 @@ pub fn rejected(error: VerifyError) -> Failure {
 mod tests {
     use super::*;
 
+    #[test]
+    fn a_block_that_a_restart_dropped_has_the_cause_of_a_fork() {
+        let dropped = uncertified(CertifyError::Abandoned { height: 9, from: 7 });
+        assert_eq!(dropped.reason(), "INVALID_PROOF");
+        assert_eq!(
+            dropped.cause_key(),
+            Failure::Fork(String::new()).cause_key()
+        );
+    }
+
     /// Programs with many users run them as tasks.
     #[test]
     fn calls_can_move_between_threads() {
         fn is_send<T: Send>(_: T) {}
         let _ = |session: &'static Session| {
             is_send(session.map_receipt("", b""));
+            is_send(session.receipt(EntryKey::Leaf(0)));
             is_send(session.submit_all([], v1::WaitFor::Certified, &mut |_, _| {}));
         };
     }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use cairn_ledger::hash::Hash;
+use cairn_proto::v1;
 
 /// The timeout of a call, unless the caller sets another one.
 pub const TIMEOUT: Duration = Duration::from_secs(60);
@@ -11,7 +12,7 @@ pub const TIMEOUT: Duration = Duration::from_secs(60);
 #[derive(Debug, Clone)]
 pub struct Settings {
     /// Addresses of nodes: `HOST:PORT`, `https://HOST:PORT` or `unix:PATH`. The first that answers
-    /// is used.
+    /// with a recent certificate is used.
     pub nodes: Vec<String>,
     /// How nodes named with `https://` are contacted.
     pub tls: Tls,
@@ -48,5 +49,58 @@ impl Settings {
             timeout: self.timeout.min(within),
             ..self.clone()
         }
+    }
+
+    /// Addresses to suggest for members whose nodes are not named yet, each with its institution.
+    ///
+    /// The ledger records only where members dial each other. These are their hosts, with the scheme and the port of
+    /// the first node in the settings, so a person has to confirm them.
+    pub fn other_members(&self, members: &v1::MemberSet) -> Vec<(String, String)> {
+        let named = self.nodes.iter().filter(|node| !node.starts_with("unix:"));
+        let named: Vec<_> = named.map(|node| parts(node)).collect();
+        let Some((scheme, _, port)) = named.first() else {
+            return Vec::new();
+        };
+        let suggest = |member: &v1::Member| {
+            let (_, host, _) = parts(&member.address);
+            let is_named = named.iter().any(|named| named.1.eq_ignore_ascii_case(host));
+            let address = format!("{scheme}{host}{port}");
+            (!host.is_empty() && !is_named).then(|| (member.institution.clone(), address))
+        };
+        members.members.iter().filter_map(suggest).collect()
+    }
+}
+
+/// Splits an address into `https://`, the host, and `:7401`. Each may be empty.
+fn parts(address: &str) -> (&str, &str, &str) {
+    let address = address.trim_end_matches('/');
+    let (scheme, rest) = address.split_at(address.find("://").map_or(0, |at| at + 3));
+    let colon = rest.rfind(':').filter(|_| !rest.ends_with(']'));
+    let (host, port) = rest.split_at(colon.unwrap_or(rest.len()));
+    (scheme, host, port)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn other_members_are_suggested_with_the_port_of_the_first_node() {
+        let member = |address: &str| v1::Member {
+            address: address.to_owned(),
+            ..Default::default()
+        };
+        let members = v1::MemberSet {
+            members: ["a:7400", "b:7400", "[::1]:7400", ""].map(member).into(),
+            ..Default::default()
+        };
+        let suggested = |named: &str| {
+            let found = Settings::new(Hash::default(), [named]).other_members(&members);
+            let addresses: Vec<_> = found.into_iter().map(|(_, address)| address).collect();
+            addresses.join(" ")
+        };
+        assert_eq!(suggested("A:7401"), "b:7401 [::1]:7401");
+        assert_eq!(suggested("https://[::1]/"), "https://a https://b");
+        assert_eq!(suggested("unix:/run/admin.sock"), "");
     }
 }

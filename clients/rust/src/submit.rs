@@ -23,8 +23,9 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
 use crate::cause::Cause;
+use crate::cause_key::NOT_CERTIFIED;
 use crate::failure::Failure;
-use crate::nodes::next_message;
+use crate::nodes::{Link, read_message};
 use crate::session::{Patience, Session, is_retryable, ledger_client};
 use crate::system;
 
@@ -140,12 +141,22 @@ pub fn accepted(status: &v1::EntryStatus) -> Result<(), Failure> {
     })
 }
 
-fn still_pending(status: &v1::EntryStatus) -> Failure {
+/// `awaited` are the members whose cosignatures the node lacks.
+fn still_pending(status: &v1::EntryStatus, awaited: &[String]) -> Failure {
     let id = Hash::from_slice(&status.entry_id).unwrap_or_default();
     let state = state_label(status.state());
-    let message = format!(
-        "entry {id} was submitted and is {state}, but did not get further before the timeout"
-    );
+    let message = match (status.state(), awaited.join(", ")) {
+        (EntryState::Committed, awaited) if !awaited.is_empty() => format!(
+            "entry {id} is committed, and its certificate waits for the cosignature of {awaited} \
+             ({NOT_CERTIFIED})"
+        ),
+        (EntryState::Committed, _) => format!(
+            "entry {id} is committed, but was not certified before the timeout ({NOT_CERTIFIED})"
+        ),
+        _ => format!(
+            "entry {id} was submitted and is {state}, but did not get further before the timeout"
+        ),
+    };
     Failure::NotFound(message).because(Cause::Undecided(id))
 }
 
@@ -207,11 +218,12 @@ impl Session {
             let status = self.send_entry(entry, wait, &mut backoff).await?;
             let status = self.poll_status(status, wait, &mut backoff).await?;
             if status.state() == EntryState::Rejected || reached(&status, wait) {
+                self.choice().recorded();
                 return Ok(status);
             }
             // Not in a block: it may have been lost with a leader, so submit it again.
             if !backoff.pause().await {
-                return Err(still_pending(&status));
+                return Err(still_pending(&status, &[]));
             }
         }
     }
@@ -229,15 +241,18 @@ impl Session {
                 wait_for: wait.into(),
             });
             request.set_timeout(backoff.left().min(CALL_TIMEOUT));
-            let answer = ledger_client(self.channel()).submit_entry(request).await;
-            match answer {
+            let link = self.choice().nodes.link();
+            let mut client = ledger_client(self.choice().nodes.channel(link));
+            match client.submit_entry(request).await {
                 Ok(answer) => {
                     let status = answer.into_inner().status.unwrap_or_default();
                     self.check_status_of(entry, &status)?;
                     return Ok(status);
                 }
                 Err(status) if is_retryable(&status) => {
-                    self.pass_over(&what, &status, backoff).await?;
+                    self.choice()
+                        .pass_over(&what, link, &status, backoff)
+                        .await?;
                 }
                 Err(status) => return Err(Failure::from(status).during(&what)),
             }
@@ -256,7 +271,7 @@ impl Session {
         }
         let (node, other) = (self.node(), hex::encode(&status.entry_id));
         let message = format!("{node} answered about entry {other}, not {id}; ask another node");
-        Err(Failure::Failed(message))
+        Err(Failure::Failed(message).in_chinese("节点回答的是另一条记录。请改用其他节点。"))
     }
 
     /// Polls a committed entry until it reaches the state `wait`, or the timeout. If it is not in a
@@ -268,17 +283,24 @@ impl Session {
         backoff: &mut Patience,
     ) -> Result<v1::EntryStatus, Failure> {
         while status.state() == EntryState::Committed && !reached(&status, wait) {
-            if !backoff.pause().await {
-                return Err(still_pending(&status));
-            }
+            // The node is asked at least once, because only this answer says who is awaited.
+            let has_time = backoff.pause().await;
             let id = Hash::from_slice(&status.entry_id).unwrap_or_default();
-            status = self.entry_status(&id).await?;
+            let answer = self.ask_status(&id).await?;
+            status = answer.status.unwrap_or_default();
+            if !has_time && status.state() == EntryState::Committed {
+                return Err(still_pending(&status, &answer.awaited_cosigners));
+            }
         }
         Ok(status)
     }
 
     /// The state of an entry, as reported by a node without proof.
     pub async fn entry_status(&self, id: &Hash) -> Result<v1::EntryStatus, Failure> {
+        Ok(self.ask_status(id).await?.status.unwrap_or_default())
+    }
+
+    async fn ask_status(&self, id: &Hash) -> Result<v1::GetEntryStatusResponse, Failure> {
         let request = v1::GetEntryStatusRequest {
             entry_id: id.to_bytes(),
         };
@@ -286,7 +308,7 @@ impl Session {
             let mut client = ledger_client(channel);
             client.get_entry_status(request.clone()).await
         });
-        Ok(answer.await?.into_inner().status.unwrap_or_default())
+        Ok(answer.await?.into_inner())
     }
 
     /// Submits many entries on one stream, in order, and returns the status of each. Entries are
@@ -308,7 +330,8 @@ impl Session {
         let mut backoff = Patience::new(self.timeout());
         loop {
             let before = queue.answered.len();
-            match self.stream_once(&mut queue, wait, progress).await {
+            let link = self.choice().nodes.link();
+            match self.stream_once(link, &mut queue, wait, progress).await {
                 Ok(()) => return Ok(queue.answered),
                 Err(StreamError::Permanent(failure)) => return Err(failure),
                 Err(StreamError::Retryable(status)) => {
@@ -316,7 +339,9 @@ impl Session {
                         backoff = Patience::new(self.timeout());
                     }
                     let what = "submitting entries";
-                    self.pass_over(what, &status, &mut backoff).await?;
+                    self.choice()
+                        .pass_over(what, link, &status, &mut backoff)
+                        .await?;
                 }
             }
         }
@@ -325,6 +350,7 @@ impl Session {
     /// Runs one stream to one node, until the entries or the stream end.
     async fn stream_once<I>(
         &self,
+        link: Link,
         queue: &mut Queue<I>,
         wait: WaitFor,
         progress: &mut (dyn FnMut(usize, &v1::EntryStatus) + Send),
@@ -336,14 +362,15 @@ impl Session {
         let mut out = Some(out);
         queue.again(out.as_ref(), wait);
         queue.fill(&mut out, wait);
-        let mut client = ledger_client(self.channel());
+        let mut client = ledger_client(self.choice().nodes.channel(link));
         let call = client.submit_entries(ReceiverStream::new(requests));
         let mut answers = call.await?.into_inner();
         while !queue.waiting.is_empty() {
-            let answer = next_message(&mut answers).await?;
+            let answer = read_message(&mut answers).await?;
             let answer = answer.ok_or_else(|| Status::unavailable("the node ended the stream"))?;
             let status = answer.status.unwrap_or_default();
             let status = self.settle(queue, status, wait).await?;
+            self.choice().recorded();
             progress(queue.answered.len(), &status);
             queue.waiting.pop_front();
             queue.answered.push(status);

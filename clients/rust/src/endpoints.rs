@@ -1,0 +1,183 @@
+//! Turns the addresses and certificates in the settings into endpoints.
+//!
+//! A node named with `https://` is only contacted over TLS.
+
+use std::time::Duration;
+
+use cairn_platform::text_file;
+use tokio_rustls::rustls::pki_types::pem::PemObject as _;
+use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use tonic::Status;
+use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
+
+use crate::attempts::error_message;
+use crate::cause::Cause;
+use crate::failure::Failure;
+use crate::settings::{Settings, Tls};
+
+/// Timeout for a connection; after it, the next node is tried.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+/// HTTP/2 flow-control window, in bytes.
+const WINDOW: u32 = 8 << 20;
+
+/// The URL and the endpoint of each node, at least one.
+pub(crate) fn of(settings: &Settings) -> Result<Vec<(String, Endpoint)>, Failure> {
+    let Tls {
+        authority,
+        identity,
+    } = &settings.tls;
+    let authority = authority.as_deref().map(read_authority).transpose()?;
+    let identity = identity.as_ref().map(read_identity).transpose()?;
+    if settings.nodes.is_empty() {
+        let nothing = Failure::Usage("no node is named".to_owned());
+        return Err(nothing.because(Cause::NoNode));
+    }
+    let all = settings.nodes.iter().map(|named| {
+        let url = url_of(named)?;
+        let endpoint = Endpoint::from_shared(url.clone()).map_err(|_| no_address(named))?;
+        let endpoint = match url.starts_with("https://") {
+            true => over_tls(endpoint, named, authority.clone(), identity.clone())?,
+            false if authority.is_some() => return Err(tls_required(named)),
+            false => endpoint,
+        };
+        let endpoint = endpoint
+            .connect_timeout(CONNECT_TIMEOUT)
+            .initial_stream_window_size(WINDOW)
+            .initial_connection_window_size(WINDOW)
+            .tcp_nodelay(true);
+        Ok((url, endpoint))
+    });
+    all.collect()
+}
+
+/// Reads the CA certificate. Without this check, a file without one would trust nobody.
+fn read_authority(pem: &[u8]) -> Result<Certificate, Failure> {
+    let pem = text_file::pem(pem);
+    match has_certificate(&pem) {
+        true => Ok(Certificate::from_pem(pem)),
+        false => Err(not_pem("CA certificate").because(Cause::NoAuthority)),
+    }
+}
+
+/// Reads the client certificate and its key. Without this check, a file in another format would
+/// seem to be a fault of the connection.
+fn read_identity((certificate, key): &(Vec<u8>, Vec<u8>)) -> Result<Identity, Failure> {
+    let (certificate, key) = (text_file::pem(certificate), text_file::pem(key));
+    if !has_certificate(&certificate) {
+        return Err(not_pem("client certificate").because(Cause::NoClientCertificate));
+    }
+    if PrivateKeyDer::from_pem_slice(&key).is_err() {
+        let message = "the file with the key of the client certificate contains no private key in \
+                       PEM format, or it is encrypted";
+        return Err(Failure::Failed(message.to_owned()).because(Cause::NoClientKey));
+    }
+    Ok(Identity::from_pem(certificate, key))
+}
+
+fn has_certificate(pem: &[u8]) -> bool {
+    matches!(CertificateDer::pem_slice_iter(pem).next(), Some(Ok(_)))
+}
+
+fn not_pem(what: &str) -> Failure {
+    Failure::Failed(format!(
+        "the file with the {what} contains no certificate in PEM format, which begins with \
+         -----BEGIN CERTIFICATE-----"
+    ))
+}
+
+/// Configures TLS: trusts `authority`, or the system's CAs if there is none.
+fn over_tls(
+    endpoint: Endpoint,
+    named: &str,
+    authority: Option<Certificate>,
+    identity: Option<Identity>,
+) -> Result<Endpoint, Failure> {
+    let tls = ClientTlsConfig::new();
+    let tls = match identity {
+        Some(identity) => tls.identity(identity),
+        None => tls,
+    };
+    let tls = match authority {
+        Some(authority) => tls.ca_certificate(authority),
+        None => tls.with_native_roots(),
+    };
+    endpoint.tls_config(tls).map_err(|error| {
+        let error = error_message(&Status::from_error(error.into()));
+        Failure::Failed(format!("{named}: TLS cannot be set up: {error}"))
+            .because(Cause::NoAuthority)
+    })
+}
+
+fn tls_required(named: &str) -> Failure {
+    let address = named.rsplit("://").next().unwrap_or(named);
+    Failure::Usage(format!(
+        "a CA certificate is for TLS, but the address {named} is without TLS; write \
+         https://{address}, or name no CA certificate"
+    ))
+}
+
+/// Converts the address of a node to a URL: `HOST:PORT`, `http://HOST:PORT`, `https://HOST[:PORT]`,
+/// or `unix:PATH` for the operator's socket.
+fn url_of(named: &str) -> Result<String, Failure> {
+    if named
+        .strip_prefix("unix:")
+        .is_some_and(|path| !path.is_empty())
+    {
+        if !cairn_platform::HAS_SOCKETS {
+            return Err(Failure::Usage(format!(
+                "{named} is a socket of Linux, which only programs on the node's own machine can use; \
+                 write HOST:PORT, such as notary.example:7401"
+            )));
+        }
+        return Ok(named.to_owned());
+    }
+    let (scheme, address) = named.split_once("://").unwrap_or(("http", named));
+    let scheme = scheme.to_lowercase();
+    let url = format!("{scheme}://{}", address.trim_end_matches('/'));
+    let uri: tonic::codegen::http::Uri = url.parse().map_err(|_| no_address(named))?;
+    match (scheme.as_str(), uri.port(), uri.host()) {
+        ("http", Some(_), _) | ("https", _, Some(_)) => Ok(url),
+        _ => Err(no_address(named)),
+    }
+}
+
+fn no_address(named: &str) -> Failure {
+    Failure::Usage(format!(
+        "{named} is not a valid address of a node; write HOST:PORT, such as 127.0.0.1:7401, or \
+         https://HOST:PORT"
+    ))
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nodes_are_named_as_people_name_hosts() {
+        for (named, url) in [
+            ("127.0.0.1:7401", "http://127.0.0.1:7401"),
+            ("notary.example:7401", "http://notary.example:7401"),
+            ("[::1]:7401", "http://[::1]:7401"),
+            ("HTTP://a:1/", "http://a:1"),
+            ("https://a:1", "https://a:1"),
+            ("unix:/run/cairn/admin.sock", "unix:/run/cairn/admin.sock"),
+            ("HTTPS://notary.example", "https://notary.example"),
+        ] {
+            assert_eq!(url_of(named).unwrap(), url);
+        }
+        for named in [
+            "",
+            "notary.example",
+            "7401",
+            "http://",
+            "https://",
+            "ftp://a:1",
+            "unix:",
+            "a b:1",
+        ] {
+            let error = url_of(named).unwrap_err().to_string();
+            assert!(error.contains("write HOST:PORT"), "{error}");
+        }
+    }
+}

@@ -1,0 +1,283 @@
+//! Streams of blocks and of checkpoints, which continue at another node if theirs stops or falls behind.
+//!
+//! A stream never ends early without an error.
+
+use std::time::Duration;
+
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_proto::v1;
+use futures::FutureExt as _;
+use prost::Message as _;
+use tokio::time::{Instant, timeout_at};
+use tonic::{Status, Streaming};
+
+use crate::cause_key::NODE_BEHIND;
+use crate::failure::Failure;
+use crate::nodes::{Link, Patience, is_retryable, read_message};
+use crate::session::{Session, ledger_client};
+use crate::text::timestamp;
+
+/// Without a new checkpoint for this time, the node has to show that its certificate is still recent.
+const MAX_SILENCE: Duration = Duration::from_secs(5);
+
+/// An open stream, and where it comes from.
+type Open<T> = (Link, Streaming<T>);
+
+/// Leaves a node whose stream has ended: with `status`, or without an error before its end. The timeout
+/// begins with the first of several such ends.
+async fn resume(
+    session: &Session,
+    what: &str,
+    link: Link,
+    status: Option<Status>,
+    patience: &mut Option<Patience>,
+) -> Result<(), Failure> {
+    let status = status.unwrap_or_else(|| Status::unavailable("the node ended the stream"));
+    if !is_retryable(&status) {
+        return Err(Failure::from(status).during(what));
+    }
+    let patience = patience.get_or_insert_with(|| Patience::new(session.timeout()));
+    let choice = session.choice();
+    choice.pass_over(what, link, &status, patience).await
+}
+
+/// Blocks in order, as nodes send them. They are not verified.
+#[derive(Debug)]
+pub struct Blocks<'a> {
+    session: &'a Session,
+    first_height: u64,
+    next_height: u64,
+    last_height: u64,
+    open: Option<Open<v1::StreamBlocksResponse>>,
+}
+
+impl<'a> Blocks<'a> {
+    /// The blocks from `first_height` to `last_height`, both included.
+    pub fn new(session: &'a Session, first_height: u64, last_height: u64) -> Blocks<'a> {
+        Blocks {
+            session,
+            first_height,
+            next_height: first_height,
+            last_height,
+            open: None,
+        }
+    }
+
+    /// The next block, with all its parts joined. None after the last one.
+    pub async fn next(&mut self) -> Result<Option<v1::StreamBlocksResponse>, Failure> {
+        const WHAT: &str = "asking for blocks";
+        let (first, last) = (self.first_height, self.last_height);
+        if first > last {
+            let message = format!("{WHAT}: the first, {first}, is after the last, {last}");
+            return Err(Failure::Usage(message));
+        }
+        if self.next_height > last {
+            return Ok(None);
+        }
+        let request = v1::StreamBlocksRequest {
+            first_height: self.next_height,
+            last_height: last,
+        };
+        let mut patience = None;
+        let mut begun = None;
+        loop {
+            let (link, mut stream) = match self.open.take() {
+                Some(open) => open,
+                None => {
+                    let answer = self.session.ask(WHAT, async |channel| {
+                        ledger_client(channel).stream_blocks(request).await
+                    });
+                    let (link, answer) = answer.await?;
+                    (link, answer.into_inner())
+                }
+            };
+            let status = match read_message(&mut stream).await {
+                Ok(Some(part)) => {
+                    self.open = Some((link, stream));
+                    let at = |failure: Failure| {
+                        failure.during(&format!("block {}", request.first_height))
+                    };
+                    let block = self.joined(begun.take(), part.block).map_err(at)?;
+                    if part.more {
+                        begun = Some(block);
+                        continue;
+                    }
+                    self.next_height += 1;
+                    return Ok(Some(v1::StreamBlocksResponse {
+                        block: Some(block),
+                        checkpoint: part.checkpoint,
+                        more: false,
+                    }));
+                }
+                Ok(None) => None,
+                Err(status) => Some(status),
+            };
+            // The next node may divide the block differently.
+            begun = None;
+            resume(self.session, WHAT, link, status, &mut patience).await?;
+        }
+    }
+
+    /// Adds a part to the parts that were received before.
+    fn joined(
+        &self,
+        begun: Option<v1::Block>,
+        part: Option<v1::Block>,
+    ) -> Result<v1::Block, Failure> {
+        let part = part.ok_or_else(|| Failure::Failed("the node sent no block".to_owned()))?;
+        let Some(mut block) = begun else {
+            return Ok(part);
+        };
+        let entries = part.proposal.unwrap_or_default().entries;
+        let proposal = block.proposal.get_or_insert_default();
+        // Limits the memory that a dishonest node can use. Twice the size, because each entry also
+        // has a tag and a length.
+        let most = 2 * self.session.chain.limits().max_block_bytes as usize;
+        let follows = part.header == block.header && !entries.is_empty();
+        if !follows || proposal.encoded_len() > most {
+            let message = "the node sent a part that does not continue the previous one";
+            return Err(Failure::InvalidProof(message.to_owned()));
+        }
+        proposal.entries.extend(entries);
+        block.outcomes.extend(part.outcomes);
+        Ok(block)
+    }
+}
+
+/// What happened on a stream of checkpoints.
+#[derive(Debug)]
+pub enum Event {
+    /// A verified checkpoint. After a change of nodes, it may be one that came before, or an earlier one.
+    New(Box<CertifiedCheckpoint>),
+    /// Nothing was recorded: the newest certificate is still recent.
+    Idle,
+    /// No node has a recent certificate. Nothing is known after this time, in milliseconds since 1970.
+    Old(u64),
+}
+
+/// Certified checkpoints from now on, beginning with the newest one.
+#[derive(Debug)]
+pub struct Checkpoints<'a> {
+    session: &'a Session,
+    open: Option<Open<v1::WatchCheckpointsResponse>>,
+    /// The greatest height so far.
+    height: Option<u64>,
+    /// When the node has to show that it is not behind.
+    check_at: Instant,
+    /// Since when all nodes are old.
+    old_since: Option<Instant>,
+    ends_when_old: bool,
+}
+
+impl<'a> Checkpoints<'a> {
+    const WHAT: &'static str = "following checkpoints";
+
+    /// A stream that fails when all nodes have been old for the session's timeout.
+    pub fn new(session: &'a Session) -> Checkpoints<'a> {
+        Checkpoints {
+            session,
+            open: None,
+            height: None,
+            check_at: next_check(session),
+            old_since: None,
+            ends_when_old: true,
+        }
+    }
+
+    /// A stream that reports [`Event::Old`] for as long as nodes answer, for a screen that shows the age.
+    pub fn patient(session: &'a Session) -> Checkpoints<'a> {
+        Checkpoints {
+            ends_when_old: false,
+            ..Checkpoints::new(session)
+        }
+    }
+
+    /// The next event. While nodes answer, there is one every few seconds.
+    pub async fn next(&mut self) -> Result<Event, Failure> {
+        let mut patience = None;
+        while Instant::now() < self.check_at || patience.is_some() {
+            let (link, mut stream) = match self.open.take() {
+                Some(open) => open,
+                None => {
+                    let answer = self.session.ask(Self::WHAT, async |channel| {
+                        let request = v1::WatchCheckpointsRequest {};
+                        ledger_client(channel).watch_checkpoints(request).await
+                    });
+                    let (link, answer) = answer.await?;
+                    (link, answer.into_inner())
+                }
+            };
+            // A stream that was opened late still gets the time to send its first message.
+            let until = self.check_at.max(Instant::now() + MAX_SILENCE / 10);
+            let status = match timeout_at(until, stream.message()).await {
+                Ok(Ok(Some(message))) => {
+                    self.open = Some((link, stream));
+                    let checkpoint = message.checkpoint.unwrap_or_default();
+                    let checkpoint = self.session.certify(&checkpoint).await?;
+                    return Ok(self.received(checkpoint));
+                }
+                Ok(Ok(None)) => None,
+                Ok(Err(status)) => Some(status),
+                Err(_) => {
+                    self.open = Some((link, stream));
+                    break;
+                }
+            };
+            resume(self.session, Self::WHAT, link, status, &mut patience).await?;
+        }
+        self.check().await
+    }
+
+    /// Drops the checkpoints that have arrived meanwhile, for a caller that needs only the newest state.
+    pub fn skip_arrived(&mut self) {
+        while let Some((_, stream)) = &mut self.open {
+            match stream.message().now_or_never() {
+                Some(Ok(Some(_))) => {}
+                Some(_) => self.open = None,
+                None => return,
+            }
+        }
+    }
+
+    fn is_higher(&self, checkpoint: &CertifiedCheckpoint) -> bool {
+        self.height < Some(checkpoint.header().height)
+    }
+
+    fn received(&mut self, checkpoint: CertifiedCheckpoint) -> Event {
+        if self.is_higher(&checkpoint) {
+            self.height = Some(checkpoint.header().height);
+            self.check_at = next_check(self.session);
+            self.old_since = None;
+        }
+        Event::New(Box::new(checkpoint))
+    }
+
+    /// Finds out why nothing new arrives: the ledger is idle, the node is behind, or the stream is stuck.
+    async fn check(&mut self) -> Result<Event, Failure> {
+        let newest = self.session.checkpoint().await?;
+        self.check_at = next_check(self.session);
+        let in_use = self.session.choice().nodes.link();
+        let is_higher = self.is_higher(&newest);
+        self.open.take_if(|(link, _)| is_higher || *link != in_use);
+        if is_higher {
+            return Ok(self.received(newest));
+        }
+        let Some(as_of_ms) = self.session.old_since_ms() else {
+            self.old_since = None;
+            return Ok(Event::Idle);
+        };
+        let since = *self.old_since.get_or_insert_with(Instant::now);
+        if self.ends_when_old && since.elapsed() >= self.session.timeout() {
+            let (what, time) = (Self::WHAT, timestamp(as_of_ms));
+            return Err(Failure::Unknown(format!(
+                "{what}: no new certificate has arrived since {time}: the nodes are behind, or the ledger \
+                 certifies nothing ({NODE_BEHIND})"
+            )));
+        }
+        Ok(Event::Old(as_of_ms))
+    }
+}
+
+fn next_check(session: &Session) -> Instant {
+    Instant::now() + MAX_SILENCE.min(session.timeout())
+}
