@@ -47,6 +47,10 @@ pub mod reason {
     pub const NOT_DRAWN: &str = "NOT_DRAWN";
     /// The tree is not that large in this node's certified view.
     pub const SIZE_NOT_REACHED: &str = "SIZE_NOT_REACHED";
+    /// A stream ends because the node stops.
+    pub const NODE_STOPPING: &str = "NODE_STOPPING";
+    /// A stream of checkpoints ends because the node gets no new ones.
+    pub const NODE_BEHIND: &str = "NODE_BEHIND";
     /// The node has as many calls or watchers as it takes.
     pub const OVERLOADED: &str = "OVERLOADED";
     /// The request did not arrive whole in time.
@@ -149,6 +153,26 @@ pub fn withheld() -> Status {
         .into()
 }
 
+/// The node stops before a stream has ended.
+pub fn stopping() -> Status {
+    let message = "this node stops; ask another node";
+    Failure::new(Code::Unavailable, reason::NODE_STOPPING, message)
+        .retry_in(Duration::from_secs(1))
+        .into()
+}
+
+/// The node has had no new or renewed certificate for this time.
+pub fn behind(silence: Duration) -> Status {
+    let message = format!(
+        "this node has had no new certificate for {} s: it is cut off, or the ledger certifies nothing; ask \
+         another node",
+        silence.as_secs()
+    );
+    Failure::new(Code::Unavailable, reason::NODE_BEHIND, message)
+        .retry_in(Duration::from_secs(1))
+        .into()
+}
+
 /// No certified checkpoint to answer from.
 pub fn no_view() -> Status {
     let message = "this node has no certified checkpoint to answer from yet; try again or ask \
@@ -171,6 +195,8 @@ mod tests {
             unreadable(&"disk"),
             overloaded("busy"),
             withheld(),
+            stopping(),
+            behind(Duration::ZERO),
             no_view(),
         ] {
             let details = status.get_error_details();

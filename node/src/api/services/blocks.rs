@@ -7,6 +7,7 @@
 use std::mem;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
+use std::time::Duration;
 
 use cairn_consensus::Core;
 use cairn_ledger::apply::{self, Bodies};
@@ -16,6 +17,7 @@ use futures::{Stream, StreamExt, stream};
 use prost::Message as _;
 use tokio::runtime::Handle;
 use tokio::sync::watch;
+use tokio::time::{Instant, timeout_at};
 use tonic::Status;
 
 use super::reader::{ByteBudget, MAX_LIST_BYTES, Reader};
@@ -25,6 +27,9 @@ use crate::api::readiness::other_nodes_hint;
 /// The largest gap between two heights in which skipped certificates are searched for watchers.
 /// Earlier ones are omitted; the newest certificate covers them.
 const MAX_GAP: u64 = 1_000;
+/// Members renew the newest certificate every 3 s, also on an idle ledger. Clients take one for old after
+/// this time.
+const MAX_SILENCE: Duration = Duration::from_secs(20);
 
 /// A certified block is missing from the view.
 pub fn missing(core: &Core, height: u64) -> Status {
@@ -75,7 +80,7 @@ impl Blocks {
             let parts = pool.spawn(async move { blocks.at(height) });
             async move {
                 // It fails where the node stops.
-                let parts = parts.await.unwrap_or_else(|_| Err(errors::no_view()));
+                let parts = parts.await.unwrap_or_else(|_| Err(errors::stopping()));
                 stream::iter(match parts {
                     Ok(parts) => parts.into_iter().map(Ok).collect(),
                     Err(status) => vec![Err(status)],
@@ -128,9 +133,15 @@ struct Watcher {
     /// Heights that may still hold certificates.
     heights: RangeInclusive<u64>,
     last_sent: Option<u64>,
+    /// The height and the time of the newest certificate.
+    newest: (u64, u64),
+    /// When the stream ends unless a newer certificate comes. The node's clock may be what is wrong, so it is
+    /// not compared with the certificate's time.
+    behind_at: Instant,
 }
 
-/// Every certified checkpoint from now on, the newest first known one included.
+/// Every certified checkpoint from now on, the newest first known one included. It ends only with an
+/// error.
 pub fn checkpoints(
     core: Core,
 ) -> impl Stream<Item = Result<v1::WatchCheckpointsResponse, Status>> + Send {
@@ -141,32 +152,40 @@ pub fn checkpoints(
         certified,
         heights: RangeInclusive::new(1, 0),
         last_sent: None,
+        newest: (0, 0),
+        behind_at: Instant::now() + MAX_SILENCE,
     };
-    stream::unfold(watcher, |mut watcher| async move {
-        let checkpoint = watcher.next().await?;
-        let response = checkpoint.map(|checkpoint| v1::WatchCheckpointsResponse {
+    stream::unfold(Some(watcher), |watcher| async move {
+        let mut watcher = watcher?;
+        let response = watcher.next().await;
+        let response = response.map(|checkpoint| v1::WatchCheckpointsResponse {
             checkpoint: Some(checkpoint),
         });
+        let watcher = response.is_ok().then_some(watcher);
         Some((response, watcher))
     })
 }
 
 impl Watcher {
-    async fn next(&mut self) -> Option<Result<v1::Checkpoint, Status>> {
+    async fn next(&mut self) -> Result<v1::Checkpoint, Status> {
         loop {
             for height in self.heights.by_ref() {
-                match self.core.checkpoint_at(height) {
-                    Ok(Some(checkpoint)) => return Some(Ok(checkpoint)),
-                    Ok(None) => {}
-                    Err(error) => return Some(Err(errors::state(error))),
+                if let Some(checkpoint) = self.core.checkpoint_at(height).map_err(errors::state)? {
+                    return Ok(checkpoint);
                 }
             }
-            // Ends with the node.
-            self.certified.changed().await.ok()?;
-            let newest = self.certified.borrow_and_update().clone();
-            let Some(height) = newest.map(|newest| newest.header().height) else {
+            let changed = timeout_at(self.behind_at, self.certified.changed()).await;
+            let changed = changed.map_err(|_| errors::behind(MAX_SILENCE))?;
+            changed.map_err(|_| errors::stopping())?;
+            let Some(newest) = self.certified.borrow_and_update().clone() else {
                 continue;
             };
+            let height = newest.header().height;
+            // A node that is cut off still renews its own cosignature, which does not change this time.
+            if (height, newest.latest_as_of_ms()) > self.newest {
+                self.newest = (height, newest.latest_as_of_ms());
+                self.behind_at = Instant::now() + MAX_SILENCE;
+            }
             if self.last_sent.is_none_or(|last_sent| last_sent < height) {
                 let first = self.last_sent.map_or(height, |last_sent| {
                     (last_sent + 1).max(height.saturating_sub(MAX_GAP))

@@ -3,7 +3,6 @@
 //! The public listener does not show restricted bodies, but their envelopes, positions and proofs.
 //! It also withholds values of the map that wait to be rewritten.
 
-use std::pin::Pin;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -16,16 +15,18 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::log::{self, TreeId};
 use cairn_proto::v1;
 use cairn_proto::v1::ledger_service_server::LedgerService;
-use futures::{Stream, StreamExt};
+use futures::StreamExt as _;
 use prost::Message as _;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
+use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::sync::CancellationToken;
 use tonic::{Code, Request, Response, Status, Streaming};
 
+use super::answers::Answers;
 use super::blocks::{self, Blocks};
 use super::equivocations;
 use super::reader::{ByteBudget, MAX_CHANGES_BYTES, MAX_LIST_BYTES, Page, Reader, hash, page_size};
-use super::submit::{Submission, response_stream};
+use super::submit::Submission;
 use crate::api::audit_log::RestrictedAccess;
 use crate::api::errors::{self, Failure, invalid, not_found, reason};
 use crate::api::limits::connections::{ADDRESS_REPLAYS, Connection};
@@ -54,8 +55,6 @@ pub struct LedgerApi {
     stop: CancellationToken,
     restricted: RestrictedAccess,
 }
-
-type ResponseStream<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 
 impl LedgerApi {
     /// Answers from `core`; its streams end with `stop`.
@@ -104,6 +103,16 @@ impl LedgerApi {
             }
         }
     }
+}
+
+/// The other members that have not cosigned the block at `height` or a later one, as far as this node knows.
+fn awaited_cosigners(core: &Core, height: u64) -> Vec<String> {
+    let epochs = core.epochs().borrow().clone();
+    let peers = core.status().peers.into_iter();
+    let awaited = peers.filter(|peer| peer.cosigned_height < height);
+    let members = awaited.filter_map(|peer| epochs.member(peer.raft_id));
+    let name = |member: &v1::Member| format!("member {} ({})", member.raft_id, member.institution);
+    members.map(name).collect()
 }
 
 /// A permit for one of the long-lived streams of one kind.
@@ -201,11 +210,19 @@ fn check_size_reached(reader: &Reader, size: u64) -> Result<(), Status> {
     )
 }
 
+fn height_not_reached(height: u64, have: u64) -> Status {
+    let message = format!("height {height} is beyond this node's certified view of {have}");
+    Failure::new(Code::Unavailable, reason::SIZE_NOT_REACHED, message)
+        .with("height", have.to_string())
+        .retry_in(std::time::Duration::from_secs(1))
+        .into()
+}
+
 #[tonic::async_trait]
 impl LedgerService for LedgerApi {
-    type SubmitEntriesStream = ResponseStream<v1::SubmitEntriesResponse>;
-    type WatchCheckpointsStream = ResponseStream<v1::WatchCheckpointsResponse>;
-    type StreamBlocksStream = ResponseStream<v1::StreamBlocksResponse>;
+    type SubmitEntriesStream = Answers<v1::SubmitEntriesResponse>;
+    type WatchCheckpointsStream = Answers<v1::WatchCheckpointsResponse>;
+    type StreamBlocksStream = Answers<v1::StreamBlocksResponse>;
 
     async fn check_entry(
         &self,
@@ -244,8 +261,8 @@ impl LedgerService for LedgerApi {
             work.await;
             drop(permit);
         });
-        let response_stream = response_stream(receiver, self.stop.clone());
-        Ok(Response::new(Box::pin(response_stream)))
+        let answers = ReceiverStream::new(receiver);
+        Ok(Response::new(Answers::until(&self.stop, answers)))
     }
 
     async fn get_entry_status(
@@ -254,7 +271,12 @@ impl LedgerService for LedgerApi {
     ) -> Result<Response<v1::GetEntryStatusResponse>, Status> {
         let id = hash("entry_id", &request.into_inner().entry_id)?;
         let status = self.core().entry_status(&id).map_err(errors::state)?;
+        let awaited_cosigners = match status.state() {
+            v1::EntryState::Committed => awaited_cosigners(self.core(), status.height),
+            _ => Vec::new(),
+        };
         Ok(Response::new(v1::GetEntryStatusResponse {
+            awaited_cosigners,
             status: Some(status),
         }))
     }
@@ -316,12 +338,10 @@ impl LedgerService for LedgerApi {
             stream_permit(&connection.limits().watches)?,
             stream_permit(&self.watchers)?,
         );
-        let checkpoints = blocks::checkpoints(self.core().clone())
-            .take_until(self.stop.clone().cancelled_owned())
-            .inspect(move |_| {
-                let _ = &permit;
-            });
-        Ok(Response::new(Box::pin(checkpoints)))
+        let checkpoints = blocks::checkpoints(self.core().clone()).inspect(move |_| {
+            let _ = &permit;
+        });
+        Ok(Response::new(Answers::until(&self.stop, checkpoints)))
     }
 
     async fn get_entry(
@@ -434,7 +454,10 @@ impl LedgerService for LedgerApi {
             0 => reader.header().tree_size,
             new => new,
         };
-        check_size_reached(&reader, new.max(request.old_size))?;
+        // An old size above a stated new one is invalid, however far this node is.
+        if request.new_size == 0 || request.old_size <= new {
+            check_size_reached(&reader, new.max(request.old_size))?;
+        }
         Ok(Response::new(v1::GetConsistencyProofResponse {
             proof: Some(consistency(&reader, request.old_size, new)?),
         }))
@@ -494,7 +517,13 @@ impl LedgerService for LedgerApi {
         let newest = Reader::newest(self.core())?.header().height;
         let first = request.get_ref().first_height;
         let last = match request.get_ref().last_height {
+            // Whoever follows the chain asks for the block after the newest one.
+            0 if first > newest.saturating_add(1) => return Err(height_not_reached(first, newest)),
             0 => newest,
+            last if last < first => {
+                let what = format!("{first} is above the last height {last}");
+                return Err(invalid("first_height", what));
+            }
             last if last <= newest => last,
             last => return Err(blocks::missing(self.core(), last)),
         };
@@ -502,11 +531,10 @@ impl LedgerService for LedgerApi {
             .read(&request, format_args!("blocks {first} to {last}"))?;
         let blocks = Blocks::new(self.core().clone(), self.restricted.bodies())
             .stream(first, last)
-            .take_until(self.stop.clone().cancelled_owned())
             .inspect(move |_| {
                 let _ = &permit;
             });
-        Ok(Response::new(Box::pin(blocks)))
+        Ok(Response::new(Answers::until(&self.stop, blocks)))
     }
 
     async fn get_map_proof(

@@ -5,8 +5,10 @@
 //! - `lottery`, `code`: reads of lotteries and of health codes.
 //! - `admin`: the operator's calls.
 //! - `reader`: the certified view, pages and request fields, for all reads.
+//! - `answers`: how every stream ends when the node stops.
 
 pub mod admin;
+mod answers;
 mod blocks;
 pub mod code;
 mod equivocations;
@@ -17,3 +19,5 @@ mod submit;
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests;
+
+pub(super) use reader::Page;

@@ -19,7 +19,7 @@ use cairn_ledger::signers;
 use cairn_ledger::state::StateError;
 use cairn_proto::v1;
 use futures::stream::FuturesOrdered;
-use futures::{FutureExt, Stream, StreamExt};
+use futures::{FutureExt, StreamExt};
 use tokio::sync::{Mutex, Semaphore, mpsc};
 use tokio::time::{Instant, timeout_at};
 use tonic::metadata::MetadataMap;
@@ -468,14 +468,6 @@ fn wait_time(metadata: &MetadataMap) -> Duration {
         .saturating_sub(ANSWER_MARGIN)
         .max(requested / 2)
         .min(MAX_WAIT)
-}
-
-/// What `out` receives, as a response stream that ends with `stop`.
-pub fn response_stream<T: Send + 'static>(
-    out: mpsc::Receiver<Result<T, Status>>,
-    stop: tokio_util::sync::CancellationToken,
-) -> impl Stream<Item = Result<T, Status>> + Send + 'static {
-    tokio_stream::wrappers::ReceiverStream::new(out).take_until(stop.cancelled_owned())
 }
 
 #[cfg(test)]

@@ -61,6 +61,10 @@ use Bound::{Bytes, Times};
 /// By message and field; `docs/formats.md` has the limits.
 const BOUNDS: &[(&str, Bound)] = &[
     ("EntryStatus.detail", Bytes(1_000)),
+    (
+        "GetEntryStatusResponse.awaited_cosigners",
+        Bytes(MAX_MEMBERS * 250),
+    ),
     ("CheckEntryResponse.detail", Bytes(1_000)),
     ("CheckEntryResponse.awaited", Bytes(4_000)),
     // One for each rule about approvals, with the members' or granters' ids.
