@@ -6,10 +6,12 @@
 //! folder.
 //!
 //! - `store`: reads and writes backups in a folder or a `bucket`; `manifest`: what one consists of.
+//! - `behind`: whether the ledger may have blocks that a backup lacks.
 //! - `location`: checks that a backup is not lost together with the ledger.
 //! - `restore`: lists, verifies and restores backups, and repairs a node from one.
 //! - `uncertified`: saves the entries that a restart from a backup would lose.
 
+mod behind;
 mod bucket;
 mod location;
 mod manifest;
@@ -18,7 +20,7 @@ mod store;
 mod uncertified;
 
 use std::collections::{BTreeMap, HashMap};
-use std::fs::{self, File};
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
@@ -28,6 +30,7 @@ use cairn_consensus::stopped::Stopped;
 use cairn_consensus::{Clock as _, SystemClock};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::header;
+use cairn_platform::own_file;
 use cairn_proto::v1;
 use cairn_storage::database_versions::BACKUP_FOLDER;
 use cairn_storage::{Disk, Memory, Purpose, RocksDatabaseVersions, RocksDisk, wait_until_closed};
@@ -87,8 +90,9 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
     let before = before.flat_map(|backup| backup.files.clone());
 
     let staged = TempFolder(config.data.join("ledger").join(BACKUP_FOLDER));
-    let certificate = stage_backup(config, &chain).await?;
-    let height = header::read(&chain.id, &certificate.header)?.height;
+    let (certificate, status) = stage_backup(config, &chain).await?;
+    let header = header::read(&chain.id, &certificate.header)?;
+    let height = header.height;
     let mut manifest = Manifest::new(&chain.id, member, height, SystemClock.now_ms());
     manifest.certificate = hex::encode(certificate.encode_to_vec());
     let stored = store.files(member).await?;
@@ -108,6 +112,13 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
     let previous = last_runs::backup_ms(&config.data);
     last_runs::record_backup(&config.data, manifest.made_ms, height)?;
 
+    if let Some(why) = behind::reason(status.as_ref()) {
+        let time = date(header.timestamp_ms);
+        log::print_warning(&format!(
+            "this backup ends with block {height}, of {time}, and the ledger may have later ones: {why}. \
+             For the newest state, back up a node that is ready"
+        ));
+    }
     log::print(format_args!("height     {height}"));
     log::print(format_args!(
         "copied     {} in {files} files, read back and compared",
@@ -142,19 +153,24 @@ impl Drop for TempFolder {
     }
 }
 
+/// A backup's certificate, and the status of the node if it runs.
+type Staged = (v1::Checkpoint, Option<v1::GetNodeStatusResponse>);
+
 /// Has a certified snapshot set aside by the running node, or does so where none runs.
-async fn stage_backup(config: &Config, chain: &Chain) -> anyhow::Result<v1::Checkpoint> {
+async fn stage_backup(config: &Config, chain: &Chain) -> anyhow::Result<Staged> {
     match DataFolder::open(&config.data, &chain.id, config.raft_id) {
-        Ok(folder) => stage_stopped(&folder, chain),
+        Ok(folder) => Ok((stage_stopped(&folder, chain)?, None)),
         Err(DataError::InUse { .. }) => stage_running(config).await,
         Err(error) => Err(error.into()),
     }
 }
 
-async fn stage_running(config: &Config) -> anyhow::Result<v1::Checkpoint> {
+async fn stage_running(config: &Config) -> anyhow::Result<Staged> {
     let node = AdminClient::connect(&config.admin, START_TIMEOUT).await;
     let mut node = node.context("the data folder is in use by a node that does not answer")?;
-    node.set_snapshot_aside().await
+    // Before the snapshot: a node that catches up afterwards has still set an old one aside.
+    let status = node.status().await?;
+    Ok((node.set_snapshot_aside().await?, Some(status)))
 }
 
 fn stage_stopped(folder: &DataFolder, chain: &Chain) -> anyhow::Result<v1::Checkpoint> {
@@ -251,7 +267,7 @@ async fn copy(
 async fn hash_of(path: PathBuf) -> anyhow::Result<String> {
     let hash = tokio::task::spawn_blocking(move || {
         let mut hasher = blake3::Hasher::new();
-        let read = File::open(&path).and_then(|file| hasher.update_reader(file).map(drop));
+        let read = own_file::open(&path).and_then(|file| hasher.update_reader(file).map(drop));
         read.with_context(|| format!("cannot read {}", path.display()))?;
         Ok(hasher.finalize().to_string())
     });

@@ -5,7 +5,7 @@
 //! restored: backups contain no votes and no sign guard, so a former member could vote or sign
 //! twice. With a restart, the ledger continues from exactly the block that was signed.
 
-use std::fs::{self, File};
+use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail, ensure};
@@ -14,6 +14,7 @@ use cairn_consensus::{Clock as _, SystemClock};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::foreign::Checked;
 use cairn_ledger::{canonical, checkpoint, entry, epochs};
+use cairn_platform::own_file;
 use cairn_proto::v1;
 use cairn_storage::{
     DatabaseVersions as _, Memory, RocksDatabaseVersions, StateStore, wait_until_closed,
@@ -168,7 +169,7 @@ impl Restart {
             return Ok(None);
         };
         let name = path.display();
-        let bytes = fs::read(path).with_context(|| format!("cannot read {name}"))?;
+        let bytes = own_file::read(path).with_context(|| format!("cannot read {name}"))?;
         let entry = entry::read_draft(&bytes).with_context(|| format!("{name} is no draft"))?;
         let restart =
             epochs::restart_of(&entry).with_context(|| format!("{name} is no restart"))?;
@@ -253,7 +254,7 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     let restored = fetch(&store, chain, &manifest, entry, &part.0).await?;
     let ledger = folder.path().join("ledger");
     fs::rename(&part.0, &ledger)
-        .and_then(|()| File::open(folder.path())?.sync_all())
+        .and_then(|()| own_file::open(folder.path())?.sync_all())
         .with_context(|| format!("cannot make {}", ledger.display()))?;
     let (height, made) = (manifest.height, date(manifest.made_ms));
     log::print(format_args!(
@@ -321,7 +322,7 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
         ));
     }
     fs::rename(&part.0, &ledger)
-        .and_then(|()| File::open(folder.path())?.sync_all())
+        .and_then(|()| own_file::open(folder.path())?.sync_all())
         .with_context(|| format!("cannot make {}", ledger.display()))?;
     let (height, me) = (manifest.height, config.raft_id);
     log::print(format_args!(
@@ -365,7 +366,7 @@ async fn fetch(
         .try_collect::<()>()
         .await?;
     bar.finish_and_clear();
-    File::open(&files)?.sync_all()?;
+    own_file::open(&files)?.sync_all()?;
 
     log::print("checking all of it against its certificate");
     let certificate = manifest.certificate()?;
