@@ -20,6 +20,10 @@ pub enum Command {
     Mirror {
         /// The folder; it is created if needed
         folder: PathBuf,
+        /// Also read every tile that the folder has, and replace those that are damaged. Missing ones
+        /// are always fetched again
+        #[arg(long)]
+        verify: bool,
     },
     /// Print a proof that an entry is in the log, as a C2SP tlog-proof
     #[command(
@@ -38,7 +42,7 @@ pub enum Command {
 pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     match command {
-        Command::Mirror { folder } => mirror(global, &session, &folder).await,
+        Command::Mirror { folder, verify } => mirror(global, &session, &folder, verify).await,
         Command::Proof { entry } => {
             let proof = tlog::proof(&session, entry).await?;
             // A signed note has nothing behind its last signature, not even an empty line.
@@ -69,9 +73,17 @@ struct Mirrored {
     new_files: u64,
 }
 
-async fn mirror(global: &Global, session: &Session, folder: &Path) -> Result<(), Failure> {
+async fn mirror(
+    global: &Global,
+    session: &Session,
+    folder: &Path,
+    verify: bool,
+) -> Result<(), Failure> {
     let bar = progress::bar(global, 0, "mirroring");
-    let mirrored = tlog::mirror(session, folder, &bar).await?;
+    let mirrored = match verify {
+        true => tlog::verify_mirror(session, folder, &bar).await?,
+        false => tlog::mirror(session, folder, &bar).await?,
+    };
     bar.finish();
     let mirrored = Mirrored {
         folder: folder.to_owned(),

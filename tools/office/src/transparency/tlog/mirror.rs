@@ -1,14 +1,17 @@
 //! Copies the log to a folder that any web server can serve.
 //!
 //! A mirror is correct whichever node it came from. The checkpoint file is written last, so a mirror
-//! is complete up to its checkpoint at any moment.
+//! is complete up to its checkpoint at any moment. Tiles that the folder has lost are fetched again, and
+//! get their names only after they were checked.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io::ErrorKind;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
 use cairn_client::cause::Cause;
+use cairn_client::cause_key::NODE_BEHIND;
 use cairn_client::failure::Failure;
 use cairn_client::file::{self, Locked};
 use cairn_client::progress::Progress;
@@ -17,6 +20,7 @@ use cairn_client::text::count;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::log::TreeId;
 use cairn_ledger::tlog::{self, TILE_HEIGHT, TILE_WIDTH, Tile, TreeHead};
+use cairn_platform::own_file;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 
 use super::checkpoint::published;
@@ -25,6 +29,8 @@ use super::checkpoint::published;
 const PARALLEL_DOWNLOADS: usize = 4;
 /// File name of the newest checkpoint.
 const CHECKPOINT: &str = "checkpoint";
+/// What to do about tiles that do not fit together. Those that the folder had before may be the wrong ones.
+const MISMATCH: &str = "ask another node, or verify the whole mirror";
 
 /// The state of a mirror after an update.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,14 +39,34 @@ pub struct Mirrored {
     pub tree_size: u64,
     /// The log's root.
     pub root: Hash,
-    /// Number of files that were added.
+    /// Number of files that were added or replaced.
     pub new_files: u64,
 }
 
 /// Updates the mirror in `folder`, or creates one. Waits for another program that updates it.
+///
+/// Of the tiles that it has already, only names and lengths are checked.
 pub async fn mirror(
     session: &Session,
     folder: &Path,
+    progress: &dyn Progress,
+) -> Result<Mirrored, Failure> {
+    update(session, folder, false, progress).await
+}
+
+/// Like [`mirror`], but also reads every tile, and replaces those that are damaged.
+pub async fn verify_mirror(
+    session: &Session,
+    folder: &Path,
+    progress: &dyn Progress,
+) -> Result<Mirrored, Failure> {
+    update(session, folder, true, progress).await
+}
+
+async fn update(
+    session: &Session,
+    folder: &Path,
+    reads_all: bool,
     progress: &dyn Progress,
 ) -> Result<Mirrored, Failure> {
     let path = folder.join(CHECKPOINT);
@@ -48,49 +74,50 @@ pub async fn mirror(
     // Before the node is asked: after waiting, its answer could be older than the mirror.
     let _locked = lock(&path).await?;
     let (head, note) = published(session).await?;
-    let mirror = Mirror { session, folder };
-    let known = match fs::read_to_string(&path) {
-        Ok(held) => match tlog::read_note(&session.chain.id, &held) {
-            Some((known, _)) if known.size == head.size && known.root != head.root => {
-                return Err(mirror.fork(&head, &note));
-            }
-            Some((known, _)) => known.size,
-            None => {
-                let folder = folder.display();
-                return Err(Failure::Usage(format!(
-                    "{folder} contains another log, or a damaged one; choose an empty folder"
-                )));
-            }
-        },
-        Err(error) if error.kind() == ErrorKind::NotFound => 0,
-        Err(error) => {
-            let path = path.display();
-            return Err(Failure::Failed(format!("cannot read {path}: {error}")));
-        }
-    };
+    let held = held(session, folder)?;
+    let known = held.as_ref().map_or(0, |held| held.size);
     if known > head.size {
         let (node, known, size) = (session.node(), count(known), count(head.size));
         return Err(Failure::Failed(format!(
-            "the mirror has {known} leaves, but {node} published only {size}; ask another node"
+            "the mirror has {known} leaves, but {node} published only {size} ({NODE_BEHIND}); ask \
+             another node"
         )));
     }
-    let tiles: Vec<Tile> = Tile::new_since(known, head.size).collect();
-    let mut fetched = stream::iter(&tiles)
-        .map(|tile| mirror.fetch(*tile))
-        .buffer_unordered(PARALLEL_DOWNLOADS);
-    let mut done = 0;
-    while fetched.try_next().await?.is_some() {
-        done += 1;
-        progress.at(done, tiles.len() as u64);
+    let mut mirror = Mirror {
+        session,
+        folder,
+        lost: BTreeSet::new(),
+    };
+    if (held.as_ref()).is_some_and(|held| held.size == head.size && held.root != head.root) {
+        return Err(mirror.fork(&head, &note));
     }
-    drop(fetched);
-    mirror.leads_to_root(&head)?;
+    let mut tiles: BTreeSet<Tile> = Tile::new_since(known, head.size).collect();
+    let mut kept: BTreeSet<Tile> = Tile::new_since(0, head.size).collect();
+    kept.retain(|tile| !tiles.contains(tile));
+    let lost: BTreeSet<Tile> = kept.extract_if(.., |tile| !mirror.has(*tile)).collect();
+    tiles.extend(&lost);
+    mirror.lost = lost;
+    mirror.fetch_all(&tiles, progress).await?;
+    if reads_all {
+        let damaged = mirror.damaged(&head, kept);
+        mirror.lost.extend(&damaged);
+        mirror.fetch_all(&damaged, progress).await?;
+        tiles.extend(damaged);
+    }
+    if mirror.root_at(&head, head.size)? != head.root {
+        let node = session.node();
+        let message = format!("the tiles of {node} do not match the signed root; {MISMATCH}");
+        return Err(Failure::InvalidProof(message));
+    }
     for tile in &tiles {
         mirror.check(&head, *tile)?;
-        if !mirror.extends_known(known, *tile)? {
-            return Err(mirror.fork(&head, &note));
-        }
     }
+    if let Some(held) = held.filter(|held| held.size > 0)
+        && mirror.root_at(&head, held.size)? != held.root
+    {
+        return Err(mirror.fork(&head, &note));
+    }
+    mirror.accept_lost()?;
     // Sync the tiles first, so that the checkpoint never refers to missing files, even after a
     // power failure.
     sync(folder)?;
@@ -103,6 +130,23 @@ pub async fn mirror(
     })
 }
 
+/// The log that the folder has a checkpoint of.
+fn held(session: &Session, folder: &Path) -> Result<Option<TreeHead>, Failure> {
+    let path = folder.join(CHECKPOINT);
+    let note = match own_file::read_to_string(&path) {
+        Ok(note) => note,
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
+        Err(error) => return Err(read_error(&path, &error)),
+    };
+    match tlog::read_note(&session.chain.id, &note) {
+        Some((head, _)) => Ok(Some(head)),
+        None => Err(Failure::Usage(format!(
+            "{} contains another log, or a damaged one; choose an empty folder",
+            folder.display()
+        ))),
+    }
+}
+
 /// Waits on another thread, because the holder of the lock may be a task of this one.
 async fn lock(checkpoint: &Path) -> Result<Locked, Failure> {
     let path = checkpoint.to_owned();
@@ -113,23 +157,80 @@ async fn lock(checkpoint: &Path) -> Result<Locked, Failure> {
 struct Mirror<'a> {
     session: &'a Session,
     folder: &'a Path,
+    /// Tiles that the mirror's checkpoint covers, and that are fetched again.
+    lost: BTreeSet<Tile>,
 }
 
 impl Mirror<'_> {
+    fn served_path(&self, tile: Tile) -> PathBuf {
+        self.folder.join("tile").join(tile.path())
+    }
+
+    /// Where the tile is now. A later run would trust a lost tile that stood under its name.
+    fn path(&self, tile: Tile) -> PathBuf {
+        match self.lost.contains(&tile) {
+            true => self.served_path(tile).with_extension("unchecked"),
+            false => self.served_path(tile),
+        }
+    }
+
+    /// Whether the tile's file is there, with a length that it can have.
+    fn has(&self, tile: Tile) -> bool {
+        fs::metadata(self.path(tile)).is_ok_and(|file| match tile.level {
+            Some(_) => file.len() == tile.width * Hash::LEN as u64,
+            None => file.is_file() && file.len() > 0,
+        })
+    }
+
+    /// Those of `tiles` that do not fit the tiles above them, or the signed root.
+    fn damaged(&self, head: &TreeHead, mut tiles: BTreeSet<Tile>) -> BTreeSet<Tile> {
+        let has_root = self
+            .root_at(head, head.size)
+            .is_ok_and(|root| root == head.root);
+        tiles.retain(
+            |tile| match tile.level.is_some() && tile.width < TILE_WIDTH {
+                true => !has_root,
+                false => self.check(head, *tile).is_err(),
+            },
+        );
+        tiles
+    }
+
+    /// Gives the lost tiles their names again.
+    fn accept_lost(&self) -> Result<(), Failure> {
+        if !self.lost.is_empty() {
+            sync(self.folder)?;
+        }
+        self.lost.iter().try_for_each(|tile| {
+            let path = self.served_path(*tile);
+            fs::rename(self.path(*tile), &path).map_err(|error| write_error(&path, &error))
+        })
+    }
+
+    async fn fetch_all(
+        &self,
+        tiles: &BTreeSet<Tile>,
+        progress: &dyn Progress,
+    ) -> Result<(), Failure> {
+        let mut fetched = stream::iter(tiles.clone())
+            .map(|tile| self.fetch(tile))
+            .buffer_unordered(PARALLEL_DOWNLOADS);
+        let mut done = 0;
+        while fetched.try_next().await?.is_some() {
+            done += 1;
+            progress.at(done, tiles.len() as u64);
+        }
+        Ok(())
+    }
+
     async fn fetch(&self, tile: Tile) -> Result<(), Failure> {
-        let path = format!("tile/{}", tile.path());
-        let bytes = self.session.page(&format!("/{path}")).await?;
-        write(&self.folder.join(path), &bytes)
+        let bytes = self.session.page(&format!("/tile/{}", tile.path())).await?;
+        write(&self.path(tile), &bytes)
     }
 
     fn read(&self, tile: Tile) -> Result<Bytes, Failure> {
-        let path = self.folder.join("tile").join(tile.path());
-        let read = fs::read(&path).map_err(|error| {
-            let path = path.display();
-            Failure::Failed(format!(
-                "cannot read {path}: {error}; start again with an empty folder"
-            ))
-        })?;
+        let path = self.path(tile);
+        let read = own_file::read(&path).map_err(|error| read_error(&path, &error))?;
         Ok(read.into())
     }
 
@@ -150,21 +251,7 @@ impl Mirror<'_> {
 
     fn invalid_tile(&self, tile: Tile, what: &str) -> Failure {
         let (node, path) = (self.session.node(), tile.path());
-        Failure::InvalidProof(format!("tile/{path} of {node} {what}; ask another node"))
-    }
-
-    /// Checks that a tile which was partial at size `known` still begins with the same hashes.
-    fn extends_known(&self, known: u64, tile: Tile) -> Result<bool, Failure> {
-        let Some(level) = tile.level else {
-            return Ok(true);
-        };
-        let count = known >> (u32::from(TILE_HEIGHT) * u32::from(level));
-        let width = count.saturating_sub(tile.index * TILE_WIDTH);
-        if width == 0 {
-            return Ok(true);
-        }
-        let before = self.hashes(Tile { width, ..tile })?;
-        Ok(self.hashes(tile)?.starts_with(&before))
+        Failure::InvalidProof(format!("tile/{path} of {node} {what}; {MISMATCH}"))
     }
 
     /// Reports a fork: members signed two different logs. Keeps the second checkpoint beside the
@@ -185,29 +272,24 @@ impl Mirror<'_> {
         fork.because(Cause::TwoLogs)
     }
 
-    /// Checks that the last tiles of all levels give the signed root.
-    fn leads_to_root(&self, head: &TreeHead) -> Result<(), Failure> {
+    /// The root of the first `size` leaves, from the tiles of `head`.
+    fn root_at(&self, head: &TreeHead, size: u64) -> Result<Hash, Failure> {
         let mut edge = Vec::new();
         for level in 0..TILE_HEIGHT {
-            let count = head.size >> (u32::from(TILE_HEIGHT) * u32::from(level));
-            let (index, width) = (count / TILE_WIDTH, count % TILE_WIDTH);
-            let last = Tile {
-                level: Some(level),
-                index,
-                width,
-            };
-            edge.push(match width {
+            let shift = u32::from(TILE_HEIGHT) * u32::from(level);
+            let (index, width) = ((size >> shift) / TILE_WIDTH, (size >> shift) % TILE_WIDTH);
+            let mut hashes = match width {
                 0 => Vec::new(),
-                _ => self.hashes(last)?,
-            });
+                _ => self.hashes(Tile {
+                    level: Some(level),
+                    index,
+                    width: ((head.size >> shift) - index * TILE_WIDTH).min(TILE_WIDTH),
+                })?,
+            };
+            hashes.truncate(width as usize);
+            edge.push(hashes);
         }
-        match tlog::root_of_edge(&edge) == head.root {
-            true => Ok(()),
-            false => Err(Failure::InvalidProof(format!(
-                "the tiles of {} do not match the signed root; ask another node",
-                self.session.node()
-            ))),
-        }
+        Ok(tlog::root_of_edge(&edge))
     }
 
     /// Checks a tile against the one above it: the leaves against the lowest tile, and the root of
@@ -254,6 +336,10 @@ impl Mirror<'_> {
 fn sync(folder: &Path) -> Result<(), Failure> {
     let synced = cairn_platform::sync_disk(folder);
     synced.map_err(|error| write_error(folder, &error))
+}
+
+fn read_error(path: &Path, error: &std::io::Error) -> Failure {
+    Failure::Failed(format!("cannot read {}: {error}", path.display()))
 }
 
 fn write_error(path: &Path, error: &std::io::Error) -> Failure {

@@ -14,7 +14,7 @@ use cairn_proto::v1;
 
 use checkpoint::published;
 
-pub use mirror::{Mirrored, mirror};
+pub use mirror::{Mirrored, mirror, verify_mirror};
 
 /// The members' keys and the required number of signatures, as a C2SP tlog-policy.
 pub async fn policy(session: &Session) -> Result<String, Failure> {
