@@ -24,6 +24,7 @@ Exit codes:
   10  invalid proof
   11  a certificate lacks the quorum, or an entry lacks approvals
   12  a fork: two certified headers that contradict each other
+With -o json, an error also has \"cause\", such as NO_QUORUM, and \"retryable\": whether trying again can help.
 
 Examples:
   cairn key new --purpose author --out notary.key

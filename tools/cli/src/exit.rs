@@ -20,6 +20,33 @@ pub fn code(failure: &Failure) -> u8 {
     }
 }
 
+/// Adds the age of an old answer to a failure that a newer answer might not have.
+pub fn with_age(failure: Failure, as_of_ms: u64) -> Failure {
+    let depends_on_state = matches!(
+        failure.kind(),
+        Failure::NotFound(_) | Failure::Refused { .. } | Failure::Failed(_)
+    );
+    // A failure that may pass says so already.
+    match depends_on_state && !failure.is_retryable() {
+        true => failure.because(Cause::OldAnswer(as_of_ms)),
+        false => failure,
+    }
+}
+
+/// The failure for programs. `reason` goes with the exit code, and `cause` is more specific.
+pub fn json(failure: &Failure) -> serde_json::Value {
+    let mut error = serde_json::json!({
+        "reason": failure.reason(),
+        "message": message(failure),
+        "cause": failure.cause_key(),
+        "retryable": failure.is_retryable(),
+    });
+    if let Some(Cause::OldAnswer(as_of_ms)) = failure.cause() {
+        error["latest_as_of_ms"] = (*as_of_ms).into();
+    }
+    serde_json::json!({ "error": error })
+}
+
 /// The failure's message, with the flags or the command that help.
 pub fn message(failure: &Failure) -> String {
     let (what, hint) = match failure {
@@ -34,14 +61,26 @@ pub fn message(failure: &Failure) -> String {
             let hint = "name other nodes with --node, or wait longer with --timeout";
             (what.clone(), Some(hint.to_owned()))
         }
-        failure => (failure.to_string(), None),
+        failure => (failure.to_string(), crate::list::remedy(failure)),
     };
-    match hint {
+    let Some(hint) = hint else {
+        return what;
+    };
+    match what.split_once('\n') {
+        // The lines of the nodes are details.
+        Some((cause, nodes)) if is_about_nodes(failure) => format!("{cause}; {hint}\n{nodes}"),
         // Behind a list, on a line of its own.
-        Some(hint) if what.contains('\n') => format!("{what}\n{hint}"),
-        Some(hint) => format!("{what}; {hint}"),
-        None => what,
+        Some(_) => format!("{what}\n{hint}"),
+        None => format!("{what}; {hint}"),
     }
+}
+
+fn is_about_nodes(failure: &Failure) -> bool {
+    let is_tls = matches!(
+        failure.cause(),
+        Some(Cause::Untrusted | Cause::NoClientCertificate)
+    );
+    is_tls || matches!(failure.kind(), Failure::Unknown(_))
 }
 
 fn advice(cause: &Cause) -> Option<String> {

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use cairn_client::file::text_file;
 use cairn_client::session::{parse_hash, read_genesis};
 use cairn_client::settings::{Settings, Tls};
 use cairn_client::text;
@@ -18,7 +19,7 @@ pub const DEFAULT_NODE: &str = "127.0.0.1:7401";
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Flags of every command")]
 pub struct Global {
-    /// Address of a node; the first that answers is used. Repeat the flag, or separate with commas
+    /// Address of a node; the first that answers and is not behind is used. Repeat the flag, or separate with commas
     #[arg(
         long = "node",
         global = true,
@@ -136,9 +137,7 @@ impl Global {
 
 /// Reads the file that a flag names.
 fn read(flag: &str, path: &Path) -> Result<Vec<u8>, Failure> {
-    let name = path.display();
-    std::fs::read(path)
-        .map_err(|error| Failure::Failed(format!("--{flag}: cannot read {name}: {error}")))
+    text_file::read_pem(path).map_err(|error| Failure::Failed(format!("--{flag}: {error}")))
 }
 
 /// The chain id that the user pinned with --chain-id or --genesis.

@@ -15,8 +15,10 @@
 //!   `drafts` and `list` are flags that several commands share. `passphrase` asks for passphrases.
 //!   `overwrite` refuses an `--out` that names an input.
 //! - Output: only `output` writes to the terminal, and it shows text from others safely. `progress` draws
-//!   bars, `certificate` formats certificates, and `age` warns of old answers.
+//!   bars, `certificate` formats certificates, `fields` bodies and values, and `age` warns of old answers.
 //! - Failures: `exit` has the exit codes, and the advice for each cause.
+
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 mod age;
 mod certificate;
@@ -24,6 +26,7 @@ mod cli;
 mod commands;
 mod drafts;
 mod exit;
+mod fields;
 mod global;
 mod list;
 mod output;
@@ -38,9 +41,9 @@ use cairn_client::nodes;
 use cairn_office::key_file;
 use clap::FromArgMatches as _;
 
-use cli::Cli;
+use cli::{Cli, Subject};
 use exit::Failure;
-use global::Format;
+use global::{Format, Global};
 
 fn main() -> ExitCode {
     let args = std::env::args_os().collect();
@@ -67,7 +70,7 @@ fn main() -> ExitCode {
         .build()
         .map_err(|error| Failure::Failed(format!("cannot start: {error}")));
     let runtime = overwrite::check(&matches).and(runtime);
-    match runtime.and_then(|runtime| runtime.block_on(subject.run(&global))) {
+    match runtime.and_then(|runtime| runtime.block_on(run(subject, &global))) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             let failure = passphrase::advise(failure, global.passphrase_file.as_deref());
@@ -75,4 +78,16 @@ fn main() -> ExitCode {
             ExitCode::from(exit::code(&failure))
         }
     }
+}
+
+/// Runs a command, and says if the answers that it used were old.
+async fn run(subject: Subject, global: &Global) -> Result<(), Failure> {
+    let (result, old_since_ms) = cairn_client::age::observe(Box::pin(subject.run(global))).await;
+    let Some(as_of_ms) = old_since_ms else {
+        return result;
+    };
+    if result.is_ok() && !age::was_described() {
+        output::note_age("this is", as_of_ms);
+    }
+    result.map_err(|failure| exit::with_age(failure, as_of_ms))
 }

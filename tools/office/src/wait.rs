@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use cairn_client::cause_key::NOT_CERTIFIED;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::{Patience, Session};
@@ -40,8 +41,9 @@ where
         }
         if !backoff.pause().await {
             return Err(Failure::NotFound(format!(
-                "{what} is recorded, but was not certified before the timeout"
-            )));
+                "{what} is recorded, but was not certified before the timeout ({NOT_CERTIFIED})"
+            ))
+            .in_chinese("已经记入账本，但成员机构还没有认证。请稍后再看。"));
         }
     }
 }

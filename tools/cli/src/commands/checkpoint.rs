@@ -6,22 +6,30 @@
 //! unless the policy only detects forks.
 
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
+use cairn_client::cause_key::NODE_BEHIND;
 use cairn_client::file;
 use cairn_client::history::{self, Relation};
-use cairn_client::session::{self, Patience, Session, is_retryable, ledger_client};
+use cairn_client::session::{self, Session};
+use cairn_client::settings::Settings;
+use cairn_client::streams::{Checkpoints, Event};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::{canonical, equivocation};
 use cairn_office::equivocations;
 use cairn_proto::v1;
 use clap::Subcommand;
+use futures::future::join_all;
 use serde::Serialize;
-use tonic::Status;
 
-use crate::certificate::{Certificate, NOT_PROVEN, list};
-use crate::exit::Failure;
+use crate::age;
+use crate::certificate::{Certificate, list};
+use crate::exit::{self, Failure};
 use crate::global::Global;
 use crate::output::{self, count, entries, line};
+
+/// A node that has not answered after this time is left out of a comparison.
+const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 
 /// `cairn checkpoint …`
 #[derive(Debug, Subcommand)]
@@ -46,7 +54,7 @@ pub enum Command {
         #[arg(long, value_name = "N")]
         count: Option<u64>,
     },
-    /// Compare the checkpoints of several nodes; exit code 12 if there is a fork
+    /// Compare the checkpoints of several nodes; exit code 12 if there is a fork, or else 1 if one does not answer
     #[command(
         after_help = "Example:\n  cairn checkpoint compare --node http://10.0.0.1:7401 \
                       --node http://10.0.0.2:7401 --evidence case.evidence --genesis genesis.bin"
@@ -78,7 +86,10 @@ async fn show(global: &Global, out: Option<&Path>, held: Option<&Path>) -> Resul
     }
     output::print(global, &Certificate::of(&checkpoint), |certificate| {
         let mut lines = certificate.lines();
-        lines.push(line("it does not show", list(&NOT_PROVEN)));
+        lines.push(line(
+            "it does not show",
+            list(&cairn_ledger::facts::not_shown::of_checkpoint()),
+        ));
         lines
     });
     Ok(())
@@ -99,8 +110,8 @@ async fn extends_held(
     if has < holds {
         let node = session.node();
         return Err(Failure::NotFound(format!(
-            "{node} is behind: it has certified block {has}, but {name} is of block {holds}; try \
-             again later, or ask another node with --node"
+            "{node} is behind: it has certified block {has}, but {name} is of block {holds} \
+             ({NODE_BEHIND}); try again later, or ask another node with --node"
         )));
     }
     if let Some(theirs) = history::contradicting(session, &held).await? {
@@ -111,59 +122,46 @@ async fn extends_held(
 
 async fn watch(global: &Global, count: Option<u64>) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
-    let mut patience = Patience::new(session.timeout());
+    let mut checkpoints = Checkpoints::new(&session);
     let mut last = None;
+    let mut was_old = false;
     let mut left = count.unwrap_or(u64::MAX);
     while left > 0 {
-        let response = session.retry("following checkpoints", async |channel| {
-            let request = v1::WatchCheckpointsRequest {};
-            ledger_client(channel).watch_checkpoints(request).await
-        });
-        let mut stream = response.await?.into_inner();
-        let mut received = false;
-        let ended = loop {
-            let checkpoint = match stream.message().await {
-                Ok(Some(message)) => message.checkpoint.unwrap_or_default(),
-                Ok(None) => break Status::unavailable("the node ended the stream"),
-                Err(status) if is_retryable(&status) => break status,
-                Err(status) => return Err(status.into()),
-            };
-            received = true;
-            if let Some(next) = newer(&session, last.as_ref(), &checkpoint).await? {
-                output::event(global, &Certificate::of(&next), event_line);
-                last = Some(next);
-                left -= 1;
+        match checkpoints.next().await? {
+            Event::New(next) => {
+                if is_newer(&session, last.as_ref(), &next).await? {
+                    output::event(global, &Certificate::of(&next), event_line);
+                    (last, was_old) = (Some(*next), false);
+                    left -= 1;
+                }
             }
-            if left == 0 {
-                return Ok(());
+            Event::Old(as_of_ms) if !was_old => {
+                let age = age::sentence("the newest one is", as_of_ms);
+                output::note(format_args!("note: no new certificate arrives; {age}"));
+                was_old = true;
             }
-        };
-        // Reset the timeout only now: on an idle ledger, the node may have sent nothing for hours.
-        if received {
-            patience = Patience::new(session.timeout());
+            Event::Old(_) => {}
+            Event::Idle => was_old = false,
         }
-        let what = "following checkpoints";
-        session.pass_over(what, &ended, &mut patience).await?;
     }
     Ok(())
 }
 
-/// Verifies a checkpoint, and returns it if it is newer than the last one. A node that was switched
-/// to may be behind.
-async fn newer(
+/// Whether a checkpoint is newer than the last one, which it must extend. A node that was switched to may be
+/// behind.
+async fn is_newer(
     session: &Session,
     last: Option<&CertifiedCheckpoint>,
-    checkpoint: &v1::Checkpoint,
-) -> Result<Option<CertifiedCheckpoint>, Failure> {
-    let next = session.certify(checkpoint).await?;
+    next: &CertifiedCheckpoint,
+) -> Result<bool, Failure> {
     let Some(last) = last else {
-        return Ok(Some(next));
+        return Ok(true);
     };
     if next.header().height < last.header().height {
-        return Ok(None);
+        return Ok(false);
     }
-    extends(session, last, &next).await?;
-    Ok((next.header().height > last.header().height).then_some(next))
+    extends(session, last, next).await?;
+    Ok(next.header().height > last.header().height)
 }
 
 fn event_line(certificate: &Certificate) -> String {
@@ -213,9 +211,18 @@ fn fork(a: &CertifiedCheckpoint, b: &CertifiedCheckpoint) -> Failure {
 #[derive(Debug, Serialize)]
 struct Comparison {
     same_chain: bool,
-    /// The height up to which all nodes agree.
+    /// The height up to which the nodes that answer agree.
     height: u64,
     nodes: Vec<NodeCheckpoint>,
+    not_compared: Vec<NotCompared>,
+}
+
+/// A node that does not answer.
+#[derive(Debug, Serialize)]
+struct NotCompared {
+    node: String,
+    cause: String,
+    message: String,
 }
 
 #[derive(Debug, Serialize)]
@@ -233,19 +240,24 @@ async fn compare(global: &Global, evidence: Option<&Path>) -> Result<(), Failure
         let message = "compare needs at least two nodes: --node HOST:PORT --node HOST:PORT";
         return Err(Failure::Usage(message.to_owned()));
     }
-    let mut seen = Vec::with_capacity(global.nodes.len());
-    for node in &global.nodes {
-        let one = Global {
-            nodes: vec![node.clone()],
-            ..global.clone()
-        };
-        let session = session::connect(&one.settings()?).await?;
-        let checkpoint = session.checkpoint().await?;
-        seen.push((session, checkpoint));
+    let settings = global.settings()?;
+    let answers = join_all(global.nodes.iter().map(|node| ask(&settings, node))).await;
+    let (mut seen, mut not_compared) = (Vec::new(), Vec::new());
+    for (node, answer) in global.nodes.iter().zip(answers) {
+        match answer {
+            Ok(answer) => seen.push(answer),
+            Err(failure) if exit::code(&failure) == 1 => not_compared.push(NotCompared {
+                node: node.clone(),
+                cause: failure.cause_key().to_owned(),
+                message: failure.to_string(),
+            }),
+            // A misspelt address, another ledger or an invalid certificate is a finding, not silence.
+            Err(failure) => return Err(failure),
+        }
     }
     seen.sort_by_key(|(_, checkpoint)| checkpoint.header().height);
-    let Some(((_, lowest), others)) = seen.split_first() else {
-        return Ok(());
+    let Some(((_, lowest), others @ [_, ..])) = seen.split_first() else {
+        return Err(too_few(global.nodes.len(), &not_compared));
     };
     for (session, checkpoint) in others {
         if let Some(theirs) = history::contradicting(session, lowest).await? {
@@ -257,9 +269,31 @@ async fn compare(global: &Global, evidence: Option<&Path>) -> Result<(), Failure
         same_chain: true,
         height: lowest.header().height,
         nodes: seen.iter().map(NodeCheckpoint::of).collect(),
+        not_compared,
     };
     output::print(global, &comparison, Comparison::table);
-    Ok(())
+    match comparison.not_compared.len() {
+        0 => Ok(()),
+        silent => Err(Failure::Unknown(format!(
+            "the comparison is incomplete: no answer from {silent} of {} nodes",
+            global.nodes.len()
+        ))),
+    }
+}
+
+async fn ask(settings: &Settings, node: &str) -> Result<(Session, CertifiedCheckpoint), Failure> {
+    let session = session::connect(&settings.alone(node, ANSWER_WITHIN)).await?;
+    let checkpoint = session.checkpoint().await?;
+    Ok((session, checkpoint))
+}
+
+fn too_few(named: usize, silent: &[NotCompared]) -> Failure {
+    let line = |silent: &NotCompared| format!("\n  {}: {}", silent.node, silent.message);
+    let lines: String = silent.iter().map(line).collect();
+    let silent = silent.len();
+    Failure::Unknown(format!(
+        "nothing was compared: two nodes are needed, but there is no answer from {silent} of {named}{lines}"
+    ))
 }
 
 /// Describes a fork, and writes the proofs of equivocation that it contains.
@@ -310,7 +344,11 @@ impl NodeCheckpoint {
 impl Comparison {
     fn table(&self) -> Vec<(String, String)> {
         let height = count(self.height);
-        let same = format!("all agree up to height {height}, and every log extends the shortest");
+        let who = match (self.nodes.len(), self.not_compared.len()) {
+            (_, 0) => "all".to_owned(),
+            (answer, silent) => format!("only {answer} of {} nodes answer; they", answer + silent),
+        };
+        let same = format!("{who} agree up to height {height}, and every log extends the shortest");
         let mut lines = vec![line("result", same)];
         lines.extend(self.nodes.iter().map(|seen| {
             let (height, size) = (count(seen.height), entries(seen.tree_size));
@@ -318,6 +356,10 @@ impl Comparison {
             let text = format!("height {height}, {size}, latest as of {as_of}\n{hash}");
             line(&seen.node, text)
         }));
+        for silent in &self.not_compared {
+            let text = format!("not compared: {}", silent.message);
+            lines.push(line(&silent.node, text));
+        }
         lines
     }
 }

@@ -6,6 +6,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod applicants;
+mod audits;
 mod codes;
 mod command;
 mod control_characters;
@@ -13,6 +14,8 @@ mod corrections;
 mod desk;
 mod drafts;
 mod equivocations;
+mod failover;
+mod facts;
 mod fake;
 mod genesis;
 mod housing;
@@ -26,6 +29,7 @@ mod overlapping;
 mod passes;
 mod proofs;
 mod public_list;
+mod saved;
 mod scene;
 mod softhsm;
 mod trust;

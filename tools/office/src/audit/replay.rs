@@ -8,9 +8,9 @@
 use std::collections::BTreeSet;
 
 use cairn_client::failure::Failure;
-use cairn_client::nodes::next_message;
 use cairn_client::progress::Progress;
-use cairn_client::session::{Patience, Session, is_retryable, ledger_client, uncertified};
+use cairn_client::session::{Session, uncertified};
+use cairn_client::streams::Blocks;
 use cairn_client::system;
 use cairn_ledger::apply::{self, Applied, Caches, Place};
 use cairn_ledger::chain::Chain;
@@ -21,8 +21,6 @@ use cairn_ledger::map::MapCache;
 use cairn_ledger::state::MemoryState;
 use cairn_ledger::{canonical, checkpoint, header, members};
 use cairn_proto::v1;
-use prost::Message as _;
-use tonic::Status;
 
 use super::Bodies;
 
@@ -46,10 +44,31 @@ pub async fn replay(
     bodies: &Bodies,
     progress: &dyn Progress,
 ) -> Result<Replayed, Failure> {
-    let target = session.checkpoint().await?;
-    let last = last_height(&target, until)?;
-    let mut replay = Replay::new(&session.chain, target);
-    replay_all(session, &mut replay, bodies, last, progress).await?;
+    replay_under(
+        session,
+        session.checkpoint().await?,
+        until,
+        bodies,
+        progress,
+    )
+    .await
+}
+
+/// Like [`replay`], with the newest checkpoint that the caller has fetched. The result is as of that one.
+pub async fn replay_under(
+    session: &Session,
+    newest: CertifiedCheckpoint,
+    until: Option<u64>,
+    bodies: &Bodies,
+    progress: &dyn Progress,
+) -> Result<Replayed, Failure> {
+    let last = last_height(&newest, until)?;
+    let mut replay = Replay::new(&session.chain, newest);
+    let mut blocks = Blocks::new(session, 0, last);
+    while let Some(message) = blocks.next().await? {
+        replay.take(session, bodies, message).await?;
+        progress.at(replay.next, last + 1);
+    }
     Ok(Replayed {
         blocks: replay.next,
         entries: replay.entries,
@@ -69,50 +88,6 @@ fn last_height(target: &CertifiedCheckpoint, until: Option<u64>) -> Result<u64, 
     }
 }
 
-/// Streams blocks into the replay. If a node fails, continues with the next one.
-async fn replay_all(
-    session: &Session,
-    replay: &mut Replay<'_>,
-    bodies: &Bodies,
-    last: u64,
-    progress: &dyn Progress,
-) -> Result<(), Failure> {
-    let mut backoff = Patience::new(session.timeout());
-    while replay.next <= last {
-        // In the request, 0 means the newest block, which is also correct for a chain with only the
-        // genesis.
-        let request = v1::StreamBlocksRequest {
-            first_height: replay.next,
-            last_height: last,
-        };
-        let answer = session.retry("asking for blocks", async |channel| {
-            ledger_client(channel).stream_blocks(request).await
-        });
-        let before = replay.next;
-        let mut blocks = answer.await?.into_inner();
-        replay.begun = None;
-        let ended = loop {
-            match next_message(&mut blocks).await {
-                Ok(Some(message)) => replay.take(session, bodies, message).await?,
-                Ok(None) => break Status::unavailable("the node ended the stream"),
-                Err(status) if is_retryable(&status) => break status,
-                Err(status) => return Err(status.into()),
-            }
-            progress.at(replay.next, last + 1);
-            if replay.next > last {
-                return Ok(());
-            }
-        };
-        if replay.next > before {
-            backoff = Patience::new(session.timeout());
-        }
-        session
-            .pass_over("asking for blocks", &ended, &mut backoff)
-            .await?;
-    }
-    Ok(())
-}
-
 /// The state of the replay.
 struct Replay<'a> {
     chain: &'a Chain,
@@ -123,8 +98,6 @@ struct Replay<'a> {
     rosters: RosterTagCache,
     /// Height of the next block.
     next: u64,
-    /// The parts received so far of a block that is sent in parts.
-    begun: Option<v1::Block>,
     entries: u64,
     tree_size: u64,
     /// Heights whose certificates were verified.
@@ -139,14 +112,13 @@ impl<'a> Replay<'a> {
             state: MemoryState::default(),
             rosters: RosterTagCache::new(&system::random()),
             next: 0,
-            begun: None,
             entries: 0,
             tree_size: 0,
             certified: BTreeSet::new(),
         }
     }
 
-    /// Replays the next block, once all of its parts have arrived.
+    /// Replays the next block.
     async fn take(
         &mut self,
         session: &Session,
@@ -154,38 +126,12 @@ impl<'a> Replay<'a> {
         message: v1::StreamBlocksResponse,
     ) -> Result<(), Failure> {
         let at = format!("block {}", self.next);
-        let missing = || Failure::Failed("the node sent no block".to_owned());
         let taken = async {
-            let part = message.block.ok_or_else(missing)?;
-            let mut block = self.joined(part)?;
-            if message.more {
-                self.begun = Some(block);
-                return Ok(());
-            }
+            let mut block = message.block.unwrap_or_default();
             bodies.complete(session, &mut block).await?;
             self.block(&block, message.checkpoint.as_ref())
         };
         taken.await.map_err(|failure: Failure| failure.during(&at))
-    }
-
-    /// Adds a part to the block that is being received.
-    fn joined(&mut self, part: v1::Block) -> Result<v1::Block, Failure> {
-        let Some(mut block) = self.begun.take() else {
-            return Ok(part);
-        };
-        let entries = part.proposal.unwrap_or_default().entries;
-        let proposal = block.proposal.get_or_insert_default();
-        // Limits the memory that a dishonest node can use. Twice the size, because each entry also
-        // has a tag and a length.
-        let most = 2 * self.chain.limits().max_block_bytes as usize;
-        let follows = part.header == block.header && !entries.is_empty();
-        if !follows || proposal.encoded_len() > most {
-            let message = "the node sent a part that does not continue the previous one";
-            return Err(Failure::InvalidProof(message.to_owned()));
-        }
-        proposal.entries.extend(entries);
-        block.outcomes.extend(part.outcomes);
-        Ok(block)
     }
 
     fn block(

@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output::{self, count, line};
+use crate::output::{self, count, line, timestamp};
 use crate::progress;
 
 /// Replays the chain up to the newest certified block, or up to `until`, and prints a report.
@@ -22,7 +22,10 @@ pub async fn run(
     let session = session::connect(&global.settings()?).await?;
     let started = Instant::now();
     let bar = progress::bar(global, 0, "replaying blocks");
-    let replayed = replay::replay(&session, until, &Bodies::new(bodies), &bar).await?;
+    let newest = session.checkpoint().await?;
+    let latest_as_of_ms = newest.latest_as_of_ms();
+    let bodies = Bodies::new(bodies);
+    let replayed = replay::replay_under(&session, newest, until, &bodies, &bar).await?;
     bar.finish();
     let Replayed {
         blocks,
@@ -37,6 +40,8 @@ pub async fn run(
         certificates,
         height: blocks.saturating_sub(1),
         tree_size,
+        latest_as_of: timestamp(latest_as_of_ms),
+        latest_as_of_ms,
         seconds: (started.elapsed().as_secs_f64() * 1000.0).round() / 1000.0,
     };
     output::print(global, &report, Report::table);
@@ -52,6 +57,9 @@ struct Report {
     certificates: u64,
     height: u64,
     tree_size: u64,
+    /// Until when the newest checkpoint before the replay was the latest one.
+    latest_as_of: String,
+    latest_as_of_ms: u64,
     seconds: f64,
 }
 
@@ -67,6 +75,7 @@ impl Report {
             line("entries in the log", count(self.tree_size)),
             line("certificates", count(self.certificates)),
             line("height", count(self.height)),
+            line("ledger as of", &self.latest_as_of),
             line("seconds", self.seconds),
         ]
     }

@@ -94,7 +94,10 @@ impl Backend {
         request: v1::GetEntryStatusRequest,
     ) -> Answer<v1::GetEntryStatusResponse> {
         let status = Some(self.ledger.status(&hash_of(&request.entry_id)?));
-        Ok(v1::GetEntryStatusResponse { status })
+        Ok(v1::GetEntryStatusResponse {
+            status,
+            awaited_cosigners: Vec::new(),
+        })
     }
 
     pub fn get_genesis(&self, _: v1::GetGenesisRequest) -> Answer<v1::GetGenesisResponse> {
@@ -166,6 +169,9 @@ impl Backend {
         };
         let size = self.ledger.header().tree_size;
         let first = request.page_token.parse().unwrap_or(request.start_leaf);
+        if first > size {
+            return Err(error(Code::Unavailable, "SIZE_NOT_REACHED", "not so large"));
+        }
         let next = size.min(first + u64::from(request.page_size));
         let read = |leaf| apply::read_entry(&self.ledger.state, leaf, bodies).unwrap();
         Ok(v1::ListEntriesResponse {

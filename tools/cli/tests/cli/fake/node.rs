@@ -173,13 +173,22 @@ impl Node {
                 return backend.get_entry_status(request);
             }
             let status = claim_again(id);
-            Ok(v1::GetEntryStatusResponse { status })
+            Ok(v1::GetEntryStatusResponse {
+                status,
+                awaited_cosigners: Vec::new(),
+            })
         });
     }
 
     /// The requests of one type that the node received, in order.
     pub fn requests<R: Rpc>(&self) -> Vec<R> {
         self.dispatcher.backend.lock().unwrap().requests()
+    }
+
+    /// The number of requests whose answers depend on the ledger's state: all but those for the genesis.
+    pub fn requests_for_state(&self) -> usize {
+        let backend = self.dispatcher.backend.lock().unwrap();
+        backend.requests.len() - backend.requests::<v1::GetGenesisRequest>().len()
     }
 
     /// The ids of the entries that were submitted, alone and then on streams, recorded or not.

@@ -6,7 +6,7 @@ use super::commands::RUNS;
 use crate::command::cairn;
 
 /// They make keys, drafts or entries, most of them with random numbers.
-const WRITING: &[&str] = &[
+pub const WRITING: &[&str] = &[
     "key new",
     "desk",
     "key card",
@@ -55,7 +55,7 @@ const WRITING: &[&str] = &[
 const LEFT_OUT: &[(&str, &str)] = &[];
 
 /// The commands below `path`, as their help lists them; `path` too, where it does something by itself.
-fn commands(path: &str, found: &mut BTreeSet<String>) {
+pub fn commands(path: &str, found: &mut BTreeSet<String>) {
     let words = path.split_whitespace().chain(["-h"]);
     let output = cairn(&words.collect::<Vec<_>>()).output().unwrap();
     let help = String::from_utf8(output.stdout).unwrap();

@@ -3,6 +3,7 @@
 //! Keys and times on the ledger are fixed, so ids and hashes are too. Node addresses and durations are masked.
 //! All commands run in one folder.
 
+mod behind;
 mod codes;
 mod commands;
 mod coverage;
@@ -143,15 +144,19 @@ fn indented(line: &str) -> String {
     }
 }
 
-/// The only fractions in results are durations.
+/// Without durations, which are the only fractions in results, and the time of a code's status.
 fn without_fractions(value: Value) -> Value {
     match value {
         Value::Number(number) if number.is_f64() => "<duration>".into(),
         Value::Array(values) => values.into_iter().map(without_fractions).collect(),
         Value::Object(fields) => {
+            let is_code = fields.contains_key("effective_status");
             let fields = fields.into_iter();
             fields
-                .map(|(key, value)| (key, without_fractions(value)))
+                .map(|(key, value)| match key == "at_ms" && is_code {
+                    true => (key, "<now>".into()),
+                    false => (key, without_fractions(value)),
+                })
                 .collect()
         }
         value => value,

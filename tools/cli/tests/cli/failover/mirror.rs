@@ -1,0 +1,62 @@
+//! A mirror whose folder has lost or damaged files.
+
+use std::fs;
+use std::path::Path;
+
+use crate::command::{fails, json};
+use crate::fake::{Ledger, Node};
+use crate::scene::Scene;
+
+fn add_entries(scene: &mut Scene, texts: impl Iterator<Item = String>) {
+    for text in texts {
+        let entry = scene.evidence(&text);
+        scene.ledger.record(entry);
+    }
+}
+
+#[test]
+fn a_mirror_fetches_the_tiles_that_it_lost_and_still_notices_another_log() {
+    let mut scene = Scene::of(Ledger::current());
+    add_entries(&mut scene, (0..257).map(|n| n.to_string()));
+    let mut other = Scene::of(scene.ledger.clone());
+    add_entries(&mut scene, ["a"].map(str::to_owned).into_iter());
+    let (node, folder) = (scene.node(), scene.path("mirror"));
+    let mirror = |node: &Node, more: &[&str]| {
+        let args = [&["tlog", "mirror", &folder], more].concat();
+        json(&node.args(&args))["new_files"].clone()
+    };
+    assert_eq!(mirror(&node, &[]), 5);
+    let tile = |name: &str| Path::new(&folder).join("tile").join(name);
+
+    for name in [
+        "entries/000",
+        "entries/001.p/2",
+        "0/000",
+        "0/001.p/2",
+        "1/000.p/1",
+    ] {
+        let whole = fs::read(tile(name)).unwrap();
+        let mut flipped = whole.clone();
+        flipped[20] ^= 1;
+        for (damaged, flags) in [
+            (None, &[][..]),
+            (Some(Vec::new()), &[]),
+            (Some(flipped), &["--verify"]),
+        ] {
+            match damaged {
+                None => fs::remove_file(tile(name)).unwrap(),
+                Some(bytes) => fs::write(tile(name), bytes).unwrap(),
+            }
+            assert_ne!(mirror(&node, flags), 0, "{name}");
+            assert_eq!(fs::read(tile(name)).unwrap(), whole, "{name}");
+        }
+    }
+    assert_eq!(mirror(&node, &["--verify"]), 0);
+
+    // Neither needs the last tile of the mirror's own checkpoint.
+    fs::remove_file(tile("0/001.p/2")).unwrap();
+    add_entries(&mut other, ["b", "c"].map(str::to_owned).into_iter());
+    fails(&other.node().args(&["tlog", "mirror", &folder]), 12);
+    add_entries(&mut scene, ["d", "e"].map(str::to_owned).into_iter());
+    assert_eq!(mirror(&scene.node(), &[]), 2);
+}
