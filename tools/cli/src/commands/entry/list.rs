@@ -21,6 +21,8 @@ struct Listed {
     leaf_index: u64,
     entry_id: String,
     kind: String,
+    /// The kind as forms, HTTP and the packages spell it.
+    entry_kind: String,
     height: u64,
     ledger_time: String,
     author: String,
@@ -65,6 +67,7 @@ impl Listed {
             leaf_index: entry.leaf_index,
             entry_id: verified.id.to_string(),
             kind: kind_label(envelope.kind()),
+            entry_kind: cairn_client::json::words::kind_word(envelope.kind()),
             height: entry.height,
             ledger_time: timestamp(entry.timestamp_ms),
             author: hex::encode(&envelope.author),
