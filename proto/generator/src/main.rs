@@ -9,11 +9,15 @@
 //! The generated files are in the repository: the compilers of Protocol Buffers would be a tenth of the first build.
 //! A test fails where the files are not what this program writes.
 //!
-//! `labels` reads `labels.toml`, `http` makes the table of HTTP addresses, and `openapi` describes them.
+//! `labels` reads `labels.toml`, `http` makes the table of HTTP addresses, and `openapi` describes them. `terms` reads
+//! `terms.toml`, and writes it as Rust for `tools/office` and as TypeScript for `web`.
 
 mod http;
 mod labels;
 mod openapi;
+mod openapi_facts;
+mod openapi_requests;
+mod terms;
 
 use std::collections::HashMap;
 use std::error::Error;
@@ -26,9 +30,13 @@ use prost::Message as _;
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::source_code_info::Location;
 use prost_types::{DescriptorProto, EnumDescriptorProto, FileDescriptorProto, FileDescriptorSet};
+use terms::Terms;
+
+/// The folder of the generated sources of `cairn-proto`, from the top of the repository.
+const GENERATED: &str = "proto/src/generated";
 
 fn main() -> Result<(), Box<dyn Error>> {
-    generate(&proto().join("src/generated"))
+    generate(&proto().join(".."))
 }
 
 /// The folder `proto/` of this checkout.
@@ -36,7 +44,18 @@ fn proto() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
-fn generate(out: &Path) -> Result<(), Box<dyn Error>> {
+/// Leaves a file alone that has this content already, so that Cargo does not compile it again.
+fn write(path: PathBuf, content: impl AsRef<[u8]>) -> std::io::Result<()> {
+    if fs::read(&path).is_ok_and(|old| old == content.as_ref()) {
+        return Ok(());
+    }
+    fs::create_dir_all(path.parent().unwrap_or(&path))?;
+    fs::write(path, content)
+}
+
+/// Writes all generated files below `top`, the top of a repository.
+fn generate(top: &Path) -> Result<(), Box<dyn Error>> {
+    let out = top.join(GENERATED);
     let proto = proto();
     let mut files: Vec<PathBuf> = fs::read_dir(proto.join("cairn/v1"))?
         .map(|entry| entry.map(|e| e.path()))
@@ -45,14 +64,19 @@ fn generate(out: &Path) -> Result<(), Box<dyn Error>> {
     files.sort();
 
     let descriptors = protox::compile(&files, [&proto])?;
-    fs::create_dir_all(out)?;
-    fs::write(out.join("descriptors.bin"), descriptors.encode_to_vec())?;
+    write(out.join("descriptors.bin"), descriptors.encode_to_vec())?;
     let labels = Labels::read(&proto.join("cairn/v1/labels.toml"), &descriptors)?;
-    fs::write(out.join("schema.rs"), schema(&descriptors, &labels)?)?;
+    write(out.join("schema.rs"), schema(&descriptors, &labels)?)?;
+    let terms = fs::read_to_string(proto.join("cairn/v1/terms.toml"))?;
+    let terms = Terms::parse(&terms, &descriptors, &labels)
+        .map_err(|error| format!("proto/cairn/v1/terms.toml: {error}"))?;
+    write(out.join("reasons.rs"), terms.reasons()?)?;
+    write(top.join(terms::RUST), terms.rust()?)?;
+    write(top.join(terms::TYPESCRIPT), terms.typescript()?)?;
     let routes = http::routes(&descriptors)?;
-    fs::write(out.join("routes.rs"), http::table(&routes)?)?;
+    write(out.join("routes.rs"), http::table(&routes)?)?;
     let description = openapi::description(&descriptors, &routes)?;
-    fs::write(out.join("openapi.json"), description)?;
+    write(out.join("openapi.json"), description)?;
 
     tonic_prost_build::configure()
         .out_dir(out)
@@ -261,18 +285,19 @@ mod tests {
     fn generated_files_match_the_protos() {
         let fresh = tempfile::tempdir().expect("a folder");
         generate(fresh.path()).expect("the protos compile");
-        let names = fs::read_dir(fresh.path()).expect("a folder");
-        let names: Vec<_> = names
+        let names = fs::read_dir(fresh.path().join(GENERATED)).expect("a folder");
+        let mut names: Vec<_> = names
             .map(|entry| entry.expect("a file").file_name())
+            .map(|name| format!("{GENERATED}/{}", name.display()))
             .collect();
-        assert_eq!(names.len(), 5, "{names:?}");
-        for name in names {
-            let name = name.to_str().expect("a name");
-            let kept = fs::read(proto().join("src/generated").join(name)).expect(name);
+        assert_eq!(names.len(), 6, "{names:?}");
+        names.extend([terms::RUST, terms::TYPESCRIPT].map(str::to_owned));
+        for name in &names {
+            let kept = fs::read(proto().join("..").join(name)).expect(name);
             let new = fs::read(fresh.path().join(name)).expect(name);
             assert!(
                 kept == new,
-                "proto/src/generated/{name} is out of date: run cargo run --release -p cairn-proto-generator"
+                "{name} is out of date: run cargo run --release -p cairn-proto-generator"
             );
         }
     }

@@ -11,6 +11,8 @@ use prost_types::{DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, Fi
 use serde_json::{Value, json};
 
 use crate::http::Route;
+use crate::openapi_facts::{added_properties, added_schemas};
+use crate::openapi_requests::{body_example, with_example, with_limits};
 use crate::{Docs, ENUMS, FIELDS, MESSAGES, VALUES, constant, held};
 
 /// Messages that JSON has as the text of a proof file.
@@ -95,7 +97,7 @@ impl<'a> Known<'a> {
             let fields = fields?;
             let kinds: Vec<Value> = fields
                 .iter()
-                .map(|at| self.field(&request.field[*at]))
+                .map(|at| self.given(&request.field[*at], &docs[*at]))
                 .collect();
             let kind = match &kinds[..] {
                 [one] => one.clone(),
@@ -119,6 +121,10 @@ impl<'a> Known<'a> {
             "tags": [route.service.trim_end_matches("Service")],
             "responses": {
                 "200": { "description": "The answer.", "content": self.content(&route.answer) },
+                "503": {
+                    "description": "This node cannot answer now, or has not reached that size or height. Try again, or ask another.",
+                    "content": { "application/json": { "schema": { "$ref": "#/components/schemas/Error" } } },
+                },
                 "default": {
                     "description": "The method failed.",
                     "content": { "application/json": { "schema": { "$ref": "#/components/schemas/Error" } } },
@@ -128,13 +134,16 @@ impl<'a> Known<'a> {
         if route.verb == "GET" {
             for (at, field) in others() {
                 parameters.push(json!({
-                    "name": field.name(), "in": "query", "schema": self.field(field), "description": docs[at],
+                    "name": field.name(), "in": "query", "schema": self.given(field, &docs[at]), "description": docs[at],
                     "style": "form", "explode": false,
                 }));
             }
         } else {
             let schema = json!({ "$ref": format!("#/components/schemas/{}", route.request) });
             operation["requestBody"] = json!({ "required": true, "content": { "application/json": { "schema": schema } } });
+            let example = body_example(&route.request);
+            operation["requestBody"]["content"]["application/json"]["example"] =
+                example.ok_or_else(|| format!("{} needs an example", route.request))?;
             let mut fields = request.field.iter();
             if fields.any(|field| field.name() == "entry") {
                 let draft = "A draft file, as `cairn entry draft` writes it.";
@@ -167,6 +176,11 @@ impl<'a> Known<'a> {
         content
     }
 
+    /// A field that callers give, with the limits in its comment.
+    fn given(&self, field: &FieldDescriptorProto, doc: &str) -> Value {
+        with_example(with_limits(self.field(field), doc), field.name())
+    }
+
     /// One value of a field, or the list of its values.
     fn field(&self, field: &FieldDescriptorProto) -> Value {
         let one = match field.r#type() {
@@ -192,7 +206,7 @@ impl<'a> Known<'a> {
     }
 
     fn schemas(&self, routes: &[Route]) -> serde_json::Map<String, Value> {
-        let mut schemas = serde_json::Map::new();
+        let mut schemas = added_schemas();
         schemas.insert("Error".to_owned(), json!({
             "type": "object",
             "required": ["code", "reason", "message"],
@@ -201,6 +215,7 @@ impl<'a> Known<'a> {
                 "reason": { "type": "string", "description": "The reason, such as ENTRY_NOT_FOUND." },
                 "message": { "type": "string", "description": "What is wrong, for people." },
             },
+            "examples": [{ "code": "INVALID_ARGUMENT", "reason": "FIELD_INVALID", "message": "code: must be hex digits" }],
         }));
         let requests = routes.iter().filter(|route| route.verb == "POST");
         let mut open: Vec<&str> = requests.map(|route| route.request.as_str()).collect();
@@ -212,9 +227,13 @@ impl<'a> Known<'a> {
             if schemas.contains_key(name) {
                 continue;
             }
-            let mut properties = serde_json::Map::new();
+            let is_request = routes.iter().any(|route| route.request == name);
+            let mut properties = added_properties(name);
             for (field, doc) in message.field.iter().zip(docs) {
-                let mut kind = self.field(field);
+                let mut kind = match is_request {
+                    true => self.given(field, doc),
+                    false => self.field(field),
+                };
                 if field.r#type() == Type::Message && !PROOFS.contains(&referred(field)) {
                     open.push(referred(field));
                 }
@@ -235,17 +254,16 @@ impl<'a> Known<'a> {
                 kind["description"] = doc.as_str().into();
                 properties.insert(field.name().to_owned(), kind);
             }
-            if name == "GetMapProofResponse" {
-                // The node adds it: programs without a package cannot read it from the proof.
-                let value = "The proven value, as its message. Null: there is none.";
-                let kinds = json!(["object", "string", "null"]);
-                let value = json!({ "type": kinds, "description": value });
-                properties.insert("value".to_owned(), value);
+            let mut schema =
+                json!({ "type": "object", "description": doc, "properties": properties });
+            if is_request {
+                schema["additionalProperties"] = false.into();
+                // `required` would change the code that is generated from the description.
+                if schema["properties"].get("entry").is_some() {
+                    schema["minProperties"] = 1.into();
+                }
             }
-            schemas.insert(
-                name.to_owned(),
-                json!({ "type": "object", "description": doc, "properties": properties }),
-            );
+            schemas.insert(name.to_owned(), schema);
         }
         schemas
     }

@@ -1,0 +1,206 @@
+//! Describes the facts that nodes add to answers with proofs. They are no fields of messages:
+//! `cairn-json` defines them.
+
+use serde_json::{Map, Value, json};
+
+/// The properties that the answer with this name has besides its fields.
+pub fn added_properties(answer: &str) -> Map<String, Value> {
+    let parts = match answer {
+        "GetStatusResponse" => vec![proof(), stored(), code()],
+        "GetMapProofResponse" => vec![proof(), stored(), code(), lottery()],
+        "GetLotteryResponse" => vec![proof(), lottery()],
+        "GetApplicantProofResponse" => vec![proof(), lottery(), applicant()],
+        "BatchGetStatusResponse" => vec![json!({
+            "codes": { "type": "array", "items": named("CodeFacts"), "description": "One for each code, in the order of the request." },
+            "certificate": named("CertificateFacts"),
+        })],
+        "ListOrdersResponse" => vec![json!({
+            "is_authority": of("boolean", "False: the id is no authority's, so the empty list says nothing about its entries."),
+            "certificate": named("CertificateFacts"),
+        })],
+        _ => Vec::new(),
+    };
+    parts.into_iter().flat_map(properties).collect()
+}
+
+/// The schemas that [`added_properties`] refers to.
+pub fn added_schemas() -> Map<String, Value> {
+    let cosigner = object(json!({
+        "institution": of("string", "The member."),
+        "role": of("string", "Its role."),
+        "cosigned_at_ms": of("integer", "By its own clock."),
+    }));
+    let certificate = object(json!({
+        "height": of("integer", "Height of the certified block."),
+        "tree_size": of("integer", "Number of entries in the log."),
+        "epoch": of("integer", "Epoch of the members that certified it."),
+        "header_hash": of("string", "Hash of the certified header."),
+        "certified_by_ms": of("integer", "By when the block existed, according to the cosigners' clocks."),
+        "latest_as_of_ms": of("integer", "Until when nothing newer was certified. If that is long ago, the node is behind."),
+        "detect_only": of("boolean", "Whether the ledger's policy only detects forks, or once did."),
+        "cosigners": { "type": "array", "items": cosigner },
+    }));
+    let limit = object(
+        json!({ "key": of("string", "For programs."), "text": of("string", "For people.") }),
+    );
+    properties(json!({
+        "NotShown": limit,
+        "CertificateFacts": certificate,
+        "CodeFacts": object(code()),
+        "ApplicantResult": result(),
+    }))
+}
+
+fn proof() -> Value {
+    json!({
+        "certificate": named("CertificateFacts"),
+        "not_shown": { "type": "array", "items": named("NotShown"), "description": "What the proof does not show." },
+    })
+}
+
+fn stored() -> Value {
+    json!({
+        "kind": { "type": "string", "enum": ["map"] },
+        "namespace": of("string", "The namespace of the key."),
+        "key": of("string", "The key, in hex."),
+        "value": {
+            "type": ["object", "string", "null"],
+            "description": "The proven value as it is stored, as its message. Null: there is none. For a health code, read effective_status.",
+        },
+    })
+}
+
+fn code() -> Value {
+    json!({
+        "code": of("string", "The health code."),
+        "effective_status": {
+            "type": "string",
+            "enum": ["green", "yellow", "red", "expired", "not-valid-yet", "never-issued", "unknown"],
+            "description": "What the code shows at at_ms, after a lapse or expiry too.",
+            "examples": ["green"],
+        },
+        "recorded_status": optional("string", "The stored status, which may have lapsed or expired."),
+        "at_ms": optional("integer", "The node's time, for which effective_status holds."),
+        "effective_until_ms": optional("integer", "When effective_status changes without another entry."),
+        "region": optional("string", "The code's region."),
+        "set_by": { "type": ["string", "null"], "enum": ["issue", "order", "lapse", "check-ins", null], "description": "What gave the code its status." },
+        "set_by_order": optional("string", "The order that set the status, unless it has ended."),
+        "ended_order": optional("string", "The order that lapsed, or from which check-ins released the code."),
+        "released_at_leaf": optional("integer", "The check-in that released the code."),
+    })
+}
+
+fn attempt() -> Value {
+    json!({
+        "attempt": of("integer", "The attempt, from 1."),
+        "voided_attempts": list("object", "Each with attempt, and with reason and was_drawn where the proof shows them."),
+        "test_draw": of("boolean", "A test draw gives nobody a prize."),
+    })
+}
+
+fn lottery() -> Value {
+    let more = json!({
+        "seed_source": of("string", "public-beacon, private-beacon or closed."),
+        "could_know": list("object", "Who together could know the result in advance, each with party and name."),
+        "could_choose": list("object", "Who together could have chosen the result, each with party and name."),
+        "one_institution_could_choose": optional("boolean", "Null: the proof does not show it."),
+        "influence": of("string", "The same in a sentence."),
+        "other_lotteries": of("object", "The organiser's other real lotteries that are not certified: count (null: unknown) and lotteries."),
+        "listed_units": optional("integer", "Number of units on the committed list."),
+        "postponements": of("integer", "How often a period was extended because its first block was backdated."),
+    });
+    [attempt(), more].into_iter().flat_map(properties).collect()
+}
+
+fn applicant() -> Value {
+    json!({
+        "kind": { "type": "string", "enum": ["applicant"] },
+        "lottery_id": of("string", "The lottery."),
+        "serial": of("integer", "The row."),
+        "result": named("ApplicantResult"),
+        "tiers": list("integer", "The tiers that the row entered, in order."),
+        "place": of("object", "The row's stored PlaceState."),
+        "lottery": of("object", "The stored LotteryState, in brief."),
+    })
+}
+
+fn result() -> Value {
+    let more = json!({
+        "verdict": {
+            "type": "string",
+            "enum": ["not-drawn-yet", "won", "promoted", "waiting", "not-won", "struck", "vacated", "renounced", "removed", "annulled", "voided"],
+        },
+        "number": of("integer", "The row's number on the office's list."),
+        "tier": of("integer", "The tier of the rank, from 0."),
+        "tier_name": of("string", "Its name."),
+        "round": optional("integer", "From 1, if the tiers are rounds."),
+        "position": optional("integer", "In the order of choice, from 1."),
+        "unit": optional("string", "The unit that the row has now."),
+        "first_unit": optional("string", "The unit that it chose first."),
+        "chose_as": optional("integer", "1: it chose before all others."),
+        "replacements": list("object", "Each with from, to, after_others, after_hearing, at_ms, leaf_index and document_hash."),
+        "replacements_known": of("boolean", "False: the lottery's edition does not keep them."),
+        "absence": optional("object", "The entry that recorded the winner as absent."),
+        "renunciation": optional("object", "The entry that recorded that the winner gave up the prize."),
+        "contested": of("boolean", "Whether an objection against the row waits for a ruling."),
+        "contested_until_ms": optional("integer", "The prize cannot be struck before this time."),
+        "prize": { "type": ["string", "null"], "enum": ["uncertified", "off-ledger", "redeemable", "lapsed", "redeemed", "unknown", null], "description": "Null: the row has none." },
+        "redeem_until_ms": optional("integer", "The last moment to redeem the prize."),
+        "redeemed_at_ms": optional("integer", "When it was redeemed."),
+    });
+    let mut result = object([attempt(), more].into_iter().flat_map(properties).collect());
+    for (name, kind, doc) in [
+        ("rank", "integer", "In the tier, from 0."),
+        (
+            "batch",
+            "integer",
+            "The batch that publishes a winner, from 0.",
+        ),
+        ("published", "boolean", "Whether that batch is published."),
+        ("choice_rank", "integer", "In the order of choice, from 0."),
+        ("place_on_waiting_list", "integer", "From 1."),
+        (
+            "removed_at_ms",
+            "integer",
+            "When a correction removed the row.",
+        ),
+        (
+            "is_last_attempt",
+            "boolean",
+            "Whether an annulled draw is the last.",
+        ),
+    ] {
+        result["properties"][name] = of(kind, doc);
+    }
+    result
+}
+
+fn properties(object: Value) -> Map<String, Value> {
+    match object {
+        Value::Object(properties) => properties,
+        _ => Map::new(),
+    }
+}
+
+/// An object that has all of these properties.
+fn object(all: Value) -> Value {
+    let all = properties(all);
+    let required: Vec<&String> = all.keys().collect();
+    json!({ "type": "object", "required": required, "properties": all })
+}
+
+fn named(schema: &str) -> Value {
+    json!({ "$ref": format!("#/components/schemas/{schema}") })
+}
+
+fn of(kind: &str, doc: &str) -> Value {
+    json!({ "type": kind, "description": doc })
+}
+
+fn list(kind: &str, doc: &str) -> Value {
+    json!({ "type": "array", "items": { "type": kind }, "description": doc })
+}
+
+fn optional(kind: &str, doc: &str) -> Value {
+    json!({ "type": [kind, "null"], "description": doc })
+}
