@@ -2,12 +2,14 @@
 //!
 //! - Entries: `entry` signs them, `admission` checks them without the state.
 //! - Blocks: `chain` has the immutable facts of a ledger, `header` parses headers, `checkpoint`
-//!   cosigns and certifies them, and `policy` defines the quorums.
+//!   cosigns and certifies them, and `policy` defines the quorums. `address` parses where members'
+//!   nodes listen.
 //! - Merkle trees and their proofs: `log` is append-only, `map` has the current values, and `tlog`
 //!   presents the log in the formats of C2SP.
 //! - Storage: `state` is the key-value interface, `keyspace` divides its keys, and `records` reads
 //!   and writes blocks and entries, and creates the entries' inclusion proofs.
 
+pub mod address;
 pub mod admission;
 pub mod chain;
 pub mod checkpoint;
