@@ -59,6 +59,26 @@ pub fn escape_lines(text: &str) -> String {
     lines.join("\n  ")
 }
 
+/// Escapes hidden characters in JSON on one line, without changing its meaning.
+pub fn escape_json(text: String) -> String {
+    if !text.contains(is_hidden) {
+        return text;
+    }
+    // Control characters occur only inside JSON strings, where the escape has the same meaning.
+    let mut escaped = String::with_capacity(text.len() + 16);
+    for character in text.chars() {
+        if is_hidden(character) {
+            for unit in character.encode_utf16(&mut [0; 2]) {
+                // Writing to a string does not fail.
+                let _ = write!(escaped, "\\u{unit:04x}");
+            }
+        } else {
+            escaped.push(character);
+        }
+    }
+    escaped
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -11,6 +11,7 @@
 //! know only the genesis hash cannot.
 
 mod restart;
+mod standing;
 
 use cairn_proto::v1;
 
@@ -23,6 +24,7 @@ use crate::data::header;
 use crate::data::policy::{self, PolicyError};
 
 pub use restart::{RestartError, body as restart_of};
+pub use standing::{NodeKeys, Standing};
 
 /// Why a membership change is rejected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -8,15 +8,25 @@
 //! traced back to the genesis ([`crate::epochs`]). If too few members are left to certify anything,
 //! the ledger continues with a restart. Raft's own configuration follows when the change is
 //! certified.
+//!
+//! - `prepare`: changes that are prepared first, so that new nodes catch up.
+//! - `shortfall`: whether the members that run can continue after a change.
+
+mod prepare;
+mod shortfall;
+
+pub use prepare::{PREPARED_NAMESPACE, last_prepared};
+pub use shortfall::{Shortfall, shortfall};
 
 use bytes::Bytes;
 use cairn_proto::v1::{self, RejectReason};
 use prost::Message;
 
+use self::prepare::prepare_or_withdraw;
 use crate::data::checkpoint::CertifiedCheckpoint;
 use crate::data::policy;
 use crate::data::state::{StateError, StateRead};
-use crate::data::{keyspace, map};
+use crate::data::{address, keyspace, map};
 use crate::encoding::canonical;
 use crate::runtime::ctx::{Awaited, Ctx};
 use crate::runtime::rejection::{Rejection, RuleError, require};
@@ -166,7 +176,8 @@ pub(crate) fn note_certificate(
     Ok(())
 }
 
-pub(crate) static KINDS: [Kind; 2] = [
+pub(crate) static KINDS: [Kind; 3] = [
+    kind!(MembershipPreparation: MembershipPreparation, Public => prepare_or_withdraw),
     kind!(MembershipChange: MembershipChange, Public => change),
     kind!(MembershipRestart: MembershipRestart, Public => restart),
 ];
@@ -176,24 +187,50 @@ fn change(
     entry: &AuthenticatedEntry<'_>,
     change: v1::MembershipChange,
 ) -> Result<(), RuleError> {
-    signed_by_members(ctx, entry)?;
+    let mut next = change.next_members.unwrap_or_default();
+    let is_prepared = prepare::current(ctx, &next)?.is_some();
+    if is_prepared {
+        // Enough offices have signed this set before.
+        offices(&current_set(ctx)?, entry)?;
+    } else {
+        prepare::check_not_outdated(ctx, &next)?;
+        signed_by_members(ctx, entry)?;
+    }
     let mut state = in_force(ctx)?;
+    if is_prepared {
+        // Authors may have been registered with its keys since.
+        check(ctx, &next)?;
+    } else {
+        check_change(ctx, &mut state, &mut next)?;
+    }
+    state.changed_at_height = ctx.height;
+    state.pending = true;
+    begin(ctx, state, &next)?;
+    Ok(())
+}
+
+/// Checks that `next` can follow the current members, and gives new members their numbers.
+fn check_change(
+    ctx: &mut Ctx<'_, '_>,
+    state: &mut v1::MembershipState,
+    next: &mut v1::MemberSet,
+) -> Result<(), RuleError> {
     let old = set_of(ctx, state.epoch)?;
     require(!state.pending, RejectReason::MembershipPending)?;
-    let mut next = change.next_members.unwrap_or_default();
     require(
         Some(next.epoch) == old.epoch.checked_add(1),
         RejectReason::MembershipStaleEpoch,
     )?;
-    assign_raft_ids(&mut state, &old, &mut next)?;
+    assign_raft_ids(state, &old, next)?;
     require(
         (&next.members, &next.policy) != (&old.members, &old.policy),
         RejectReason::MembershipUnchanged,
     )?;
-    check(ctx, &next)?;
-    state.changed_at_height = ctx.height;
-    state.pending = true;
-    begin(ctx, state, &next)?;
+    check(ctx, next)?;
+    if ctx.rules_version >= 5 {
+        address::check_members(&next.members, &old.members)
+            .map_err(|error| Rejection::new(RejectReason::MembershipAddress, error))?;
+    }
     Ok(())
 }
 
@@ -284,21 +321,12 @@ fn begin(
 ///
 /// These keys are separate from the cosigning keys: those are on servers and sign automatically,
 /// while people decide about membership.
-/// is a member.
 pub(crate) fn signed_by_members(
     ctx: &mut Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
 ) -> Result<(), RuleError> {
     let set = current_set(ctx)?;
-    let office = |author: &Bytes| {
-        let mut members = set.members.iter();
-        members.find(|member| member.office_key == author)
-    };
-    let author = office(&entry.author).ok_or(RejectReason::MembershipWrongOffice)?;
-    let mut signers = vec![author];
-    for approver in &entry.approvals {
-        signers.push(office(approver).ok_or(RejectReason::ApprovalUnexpected)?);
-    }
+    let signers = offices(&set, entry)?;
     if !policy::satisfies(&set, &signers) {
         let policy = set.policy.unwrap_or_default();
         let (threshold, roles, signed) = (policy.threshold, policy.min_roles, signers.len());
@@ -316,6 +344,23 @@ pub(crate) fn signed_by_members(
         })?;
     }
     Ok(())
+}
+
+/// The members whose governance keys signed the entry. Other keys may not sign it.
+fn offices<'a>(
+    set: &'a v1::MemberSet,
+    entry: &AuthenticatedEntry<'_>,
+) -> Result<Vec<&'a v1::Member>, RejectReason> {
+    let office = |author: &Bytes| {
+        let mut members = set.members.iter();
+        members.find(|member| member.office_key == author)
+    };
+    let author = office(&entry.author).ok_or(RejectReason::MembershipWrongOffice)?;
+    let mut signers = vec![author];
+    for approver in &entry.approvals {
+        signers.push(office(approver).ok_or(RejectReason::ApprovalUnexpected)?);
+    }
+    Ok(signers)
 }
 
 /// Assigns numbers. Remaining members come first, in their order and unchanged; new ones come last

@@ -162,6 +162,117 @@ fn nothing_is_a_checkpoint_before_the_chain_carries_the_changes_certificate() {
     assert_eq!(changes[0].next_members, recorded(&ledger.state, 1).unwrap());
 }
 
+fn in_edition(rules_version: u32) -> Ledger {
+    let genesis = v1::Genesis {
+        rules_version,
+        ..with_offices().genesis
+    };
+    Ledger::of(Chain::from_bytes(&canonical::encode(&genesis)).unwrap())
+}
+
+fn preparation(
+    ledger: &Ledger,
+    set: &v1::MemberSet,
+    withdraw: bool,
+    offices: &[u8],
+) -> v1::SignedEntry {
+    let body = v1::MembershipPreparation {
+        next_members: Some(set.clone()),
+        withdraw,
+    };
+    let draft = ledger.draft(EntryKind::MembershipPreparation, &[], &body);
+    ledger.compose(draft, offices[0], &offices[1..])
+}
+
+/// Prepares that one more member joins, and returns the set with its number.
+fn prepare_join(ledger: &mut Ledger) -> v1::MemberSet {
+    let mut set = next(ledger);
+    join(&mut set, 105);
+    ledger
+        .submit(preparation(
+            ledger,
+            &set,
+            false,
+            &[OFFICES[0], OFFICES[1], OFFICES[3]],
+        ))
+        .unwrap();
+    last_prepared(&ledger.state).unwrap().unwrap()
+}
+
+#[test]
+fn a_prepared_change_changes_nothing_until_one_office_makes_it() {
+    let mut ledger = in_edition(5);
+    let mut set = next(&ledger);
+    join(&mut set, 105);
+    let too_few = preparation(&ledger, &set, false, &OFFICES[..2]);
+    assert!(ledger.block(vec![too_few]).outcomes.is_empty());
+    let prepared = prepare_join(&mut ledger);
+    assert_eq!(prepared.members[4].raft_id + 1, state(&ledger).next_raft_id);
+    let header = ledger.tip().header;
+    assert_eq!(header.next_members_hash, header.members_hash);
+
+    // Nothing else can be changed on the strength of those signatures.
+    let mut other = prepared.clone();
+    other.members[4].cosign_key = public(106);
+    let refused = ledger.submit(entry(&ledger, &other, OFFICES[2], &[]));
+    assert_eq!(refused, Err(RejectReason::MembershipNotPrepared));
+    let too_few = entry(&ledger, &set, OFFICES[2], &[]);
+    assert!(ledger.block(vec![too_few]).outcomes.is_empty());
+    let refused = ledger.submit(entry(&ledger, &prepared, NOTARY, &[]));
+    assert_eq!(refused, Err(RejectReason::MembershipWrongOffice));
+
+    ledger
+        .submit(entry(&ledger, &prepared, OFFICES[2], &[]))
+        .unwrap();
+    assert_eq!(
+        ledger.tip().header.next_members_hash,
+        chain::members_hash(&prepared).to_bytes()
+    );
+    let late = ledger.submit(preparation(&ledger, &prepared, true, &OFFICES[..1]));
+    assert_eq!(late, Err(RejectReason::MembershipNotPrepared));
+}
+
+#[test]
+fn an_office_that_signed_withdraws_a_prepared_change_and_its_numbers_are_used_up() {
+    let mut ledger = in_edition(5);
+    let first = prepare_join(&mut ledger);
+    let not_signed = ledger.submit(preparation(&ledger, &first, true, &OFFICES[2..3]));
+    assert_eq!(not_signed, Err(RejectReason::MembershipWrongOffice));
+    ledger
+        .submit(preparation(&ledger, &first, true, &OFFICES[1..2]))
+        .unwrap();
+    assert_eq!(last_prepared(&ledger.state).unwrap(), None);
+    assert_eq!(
+        rejected(&mut ledger, &first),
+        RejectReason::MembershipNotPrepared
+    );
+    assert_eq!(
+        prepare_join(&mut ledger).members[4].raft_id,
+        first.members[4].raft_id + 1
+    );
+}
+
+#[test]
+fn another_change_ends_a_prepared_one() {
+    let mut ledger = in_edition(5);
+    let prepared = prepare_join(&mut ledger);
+    let mut set = next(&ledger);
+    set.members[0].address = "moved.example:7601".to_owned();
+    change_and_carry(&mut ledger, &set);
+    let late = ledger.submit(entry(&ledger, &prepared, OFFICES[0], &[]));
+    assert_eq!(late, Err(RejectReason::MembershipNotPrepared));
+}
+
+#[test]
+fn an_address_that_cannot_be_dialled_is_rejected_from_edition_5_on() {
+    for (edition, expected) in [(4, None), (5, Some(RejectReason::MembershipAddress))] {
+        let mut ledger = in_edition(edition);
+        let mut set = next(&ledger);
+        set.members[1].address = "10.0.0.5".to_owned();
+        assert_eq!(ledger.submit(signed(&ledger, &set)).err(), expected);
+    }
+}
+
 fn rejected_again(ledger: &mut Ledger) -> RejectReason {
     let mut set = next(ledger);
     set.members.pop();
