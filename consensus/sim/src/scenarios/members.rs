@@ -70,6 +70,21 @@ pub async fn accepted(
     ))
 }
 
+/// Like [`accepted`], and `away` crashes before it gets the change. It still runs when the leader
+/// queues the change, which would be refused otherwise.
+pub async fn accepted_without(
+    world: &World,
+    next: &v1::MemberSet,
+    signers: &[u64],
+    away: u64,
+) -> Result<(), Violation> {
+    let leader = world.core(world.leader().unwrap()).unwrap();
+    let entry = world.ledger.change(next, signers);
+    leader.submit(vec![entry], v1::WaitFor::Certified).await;
+    world.crash(&[away], world.rng.per_mille(500)).await;
+    accepted(world, next, signers).await
+}
+
 /// Crashes nodes a few times, and restarts them.
 async fn trouble(world: &World) -> Result<(), Violation> {
     for _ in 0..world.rng.between(0, 4) {
@@ -92,7 +107,7 @@ async fn trouble(world: &World) -> Result<(), Violation> {
             match world.start(id).await {
                 Ok(()) => {}
                 // Its own state says that it is no longer a member.
-                Err(StartError::NotAMember { .. }) if id == 2 => {}
+                Err(StartError::Removed { .. }) if id == 2 => {}
                 Err(error) => {
                     return Err(Violation::of(
                         NAME,
@@ -209,23 +224,27 @@ pub async fn scenario(world: Arc<World>) -> Result<(), Violation> {
 /// A node that was down learns of its new leader from members that it knows.
 pub async fn away(world: Arc<World>) -> Result<(), Violation> {
     begin(&world).await;
-    world.crash(&[3], false).await;
+    let away = world
+        .ids()
+        .into_iter()
+        .find(|id| Some(*id) != world.leader())
+        .unwrap();
     let mut next = world.ledger.chain.members.clone();
     next.epoch = 1;
     next.members.push(world.ledger.newcomer(5));
     next.policy.as_mut().unwrap().threshold = 4;
-    accepted(&world, &next, &[1, 2, 4]).await?;
+    accepted_without(&world, &next, &[1, 2, 4], away).await?;
     world.add(5);
     world.start(5).await.unwrap();
     until(&world, "five is a voter", |w| {
         agreed(w, 1, &[1, 2, 3, 4, 5])
     })
     .await?;
-    world.start(3).await.unwrap();
+    world.start(away).await.unwrap();
     let five_leads = |w: &World| {
-        w.core(3)
+        w.core(away)
             .is_some_and(|core| core.epochs().borrow().newest().epoch == 1)
     };
-    until(&world, "three knows of five", five_leads).await?;
+    until(&world, "it knows of five", five_leads).await?;
     world.settle().await
 }

@@ -14,6 +14,7 @@ pub mod liars;
 pub mod lost;
 pub mod members;
 pub mod newcomer;
+pub mod reconfigure;
 pub mod torn;
 pub mod unfit;
 
@@ -52,10 +53,11 @@ pub enum Scenario {
     Lost,
     Clocks,
     TornLog,
+    Reconfigure,
 }
 
 /// The scenarios of a campaign, by seed.
-const TURNS: [Scenario; 28] = [
+const TURNS: [Scenario; 30] = [
     Scenario::Storm,
     Scenario::Members,
     Scenario::Storm,
@@ -84,6 +86,8 @@ const TURNS: [Scenario; 28] = [
     Scenario::LyingMember,
     Scenario::Lost,
     Scenario::Clocks,
+    Scenario::Reconfigure,
+    Scenario::Reconfigure,
 ];
 
 impl Scenario {
@@ -116,6 +120,7 @@ impl Scenario {
             Scenario::LyingMember => liar::lying_member(world).await,
             Scenario::Lost => lost::scenario(world).await,
             Scenario::Clocks => clocks::any(world).await.map(|()| 0),
+            Scenario::Reconfigure => reconfigure::scenario(world).await.map(|()| 0),
             Scenario::TornLog => torn::torn_log(world).await,
         }
     }

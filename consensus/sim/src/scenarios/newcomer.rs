@@ -17,7 +17,7 @@ use crate::world::World;
 
 use super::catch_up::{follower, trouble, write_beyond};
 use super::disks::record;
-use super::members::{accepted, agreed, certified_by, until};
+use super::members::{accepted, accepted_without, agreed, certified_by, until};
 
 const NAME: &str = "a_copy_crosses_a_change_of_members";
 /// The new member.
@@ -33,10 +33,10 @@ pub async fn by_copy(world: Arc<World>) -> Result<u64, Violation> {
     // Four of five certify, so one member can miss the change: the new one, or an old one.
     let old = world.rng.per_mille(500).then(|| follower(&world));
     let behind = old.unwrap_or(NEW);
-    if let Some(old) = old {
-        world.crash(&[old], world.rng.per_mille(500)).await;
+    match old {
+        Some(old) => accepted_without(&world, &next, &[1, 2, 4], old).await?,
+        None => accepted(&world, &next, &[1, 2, 4]).await?,
     }
-    accepted(&world, &next, &[1, 2, 4]).await?;
     world.add(NEW);
     if old.is_some() {
         world.start(NEW).await.unwrap();

@@ -6,6 +6,7 @@ use cairn_sim::run::simulate;
 use cairn_sim::scenarios::lost::scenario as lost;
 use cairn_sim::scenarios::members::{away, scenario};
 use cairn_sim::scenarios::newcomer::by_copy;
+use cairn_sim::scenarios::reconfigure;
 use cairn_sim::world::Setup;
 
 #[test]
@@ -48,6 +49,15 @@ fn others_go_on_from_what_one_disk_has_while_their_power_fails() {
     logs();
     for seed in 0..3 {
         let (outcome, _) = simulate(seed, Setup::FOUR, lost);
+        outcome.unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
+    }
+}
+
+#[test]
+fn no_change_of_members_that_the_leader_accepts_stops_the_ledger() {
+    logs();
+    for seed in 0..6 {
+        let (outcome, _) = simulate(seed, Setup::FOUR, reconfigure::scenario);
         outcome.unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
     }
 }

@@ -76,6 +76,8 @@ async fn start() -> anyhow::Result<Core> {
         raft_id: VICTIM,
         chain: ledger.chain.clone(),
         cosign_key: ledger.cosign_key(VICTIM),
+        peer_id: Ledger::peer_id(VICTIM),
+        map_cache_bytes: 1 << 20,
         raft_disk: Arc::new(SimDisk::new()),
         ledger: Arc::new(SimDatabaseVersions::new()),
         snapshots: SnapshotRules::default(),
