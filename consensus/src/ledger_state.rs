@@ -9,10 +9,6 @@ use cairn_storage::{Disk, StateSnapshot, StateStore, View};
 
 use crate::locked;
 
-/// The size of the cache for pages and values of the map. Those of a map with a million health
-/// codes take 270 MB.
-const CACHE_BYTES: usize = 320 << 20;
-
 /// The state, shared by all parts of a node that read it.
 pub(crate) struct LedgerState {
     pub(crate) store: Arc<StateStore>,
@@ -25,10 +21,10 @@ pub(crate) struct LedgerState {
 }
 
 impl LedgerState {
-    pub(crate) fn of(store: Arc<StateStore>) -> LedgerState {
+    pub(crate) fn of(store: Arc<StateStore>, cache_bytes: usize) -> LedgerState {
         LedgerState {
             store,
-            cache: Arc::new(MapCache::new(CACHE_BYTES)),
+            cache: Arc::new(MapCache::new(cache_bytes)),
             tiles: Mutex::default(),
             view: Mutex::default(),
         }

@@ -12,6 +12,7 @@ use bytes::Bytes;
 use cairn_ledger::apply::Place;
 use cairn_storage::seal::Unsealed;
 use openraft::impls::leader_id_std;
+use openraft::raft::VoteRequest;
 use serde::de::{DeserializeOwned, Error as _, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -44,6 +45,26 @@ pub type StoredMembership = openraft::type_config::alias::StoredMembershipOf<Typ
 
 /// The position of a snapshot: its last log id and its configuration.
 pub type SnapshotMeta = openraft::type_config::alias::SnapshotMetaOf<Types>;
+
+/// A request for a vote or a pre-vote, as it is sent. It is a type of its own, so that its bytes stay
+/// the same for all versions of openraft, and members can upgrade one by one.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct VoteMessage {
+    pub(crate) vote: Vote,
+    pub(crate) last_log_id: Option<LogId>,
+    /// The candidate claims that the leader has handed leadership over to it.
+    pub(crate) is_transfer: bool,
+}
+
+impl From<VoteRequest<Types>> for VoteMessage {
+    fn from(request: VoteRequest<Types>) -> VoteMessage {
+        VoteMessage {
+            vote: request.vote,
+            last_log_id: request.last_log_id,
+            is_transfer: request.leadership_transfer,
+        }
+    }
+}
 
 /// The most bytes of entries in one append, which has at least one entry. This is a few blocks, so
 /// that a slow link shows progress before `raft::network::PROGRESS_DEADLINE`.
@@ -219,6 +240,50 @@ mod tests {
         assert_eq!(from_bytes::<Payload>(&bytes).unwrap(), payload);
         let longer = [bytes.as_ref(), b"x"].concat();
         assert!(from_bytes::<Payload>(&longer).is_err());
+    }
+
+    /// Logs on disk and members with another version have these bytes.
+    #[test]
+    fn records_and_messages_keep_their_bytes() {
+        use openraft::EntryPayload;
+        use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteResponse};
+        use openraft::type_config::alias::CommittedLeaderIdOf;
+
+        fn assert_bytes<T: Serialize>(value: &T, expected: &[u8]) {
+            assert_eq!(to_bytes(value).unwrap(), expected);
+        }
+        let at = |index| LogId::new(CommittedLeaderIdOf::<Types>::new(2), index);
+        let leader = Vote::new_committed(2, 1);
+        let mut request = VoteRequest::new(Vote::new(3, 4), Some(at(9)));
+        request.leadership_transfer = true;
+        assert_bytes(&VoteMessage::from(request), &[3, 1, 4, 0, 1, 2, 9, 1]);
+        let answer = VoteResponse::<Types>::new(leader, Some(at(9)), true);
+        assert_bytes(&answer, &[2, 1, 1, 1, 1, 1, 2, 9]);
+        let voters = Membership::new_with_defaults(vec![[1, 4].into()], [5]);
+        let payloads = [
+            EntryPayload::Blank,
+            EntryPayload::Normal(Payload(vec![7].into())),
+            EntryPayload::Membership(voters),
+        ];
+        let entries = (10..).zip(payloads).map(|(index, payload)| Entry {
+            log_id: at(index),
+            payload,
+        });
+        let append = AppendEntriesRequest::<Types> {
+            vote: leader,
+            prev_log_id: Some(at(9)),
+            entries: entries.collect(),
+            leader_commit: None,
+        };
+        let parts: [&[u8]; 5] = [
+            &[2, 1, 1, 1, 1, 2, 9, 3],
+            &[2, 10, 0],
+            &[2, 11, 1, 1, 7],
+            &[2, 12, 2, 1, 2, 1, 4, 3, 1, 4, 5],
+            &[0],
+        ];
+        assert_bytes(&append, &parts.concat());
+        assert_bytes(&AppendEntriesResponse::<Types>::Conflict, &[2]);
     }
 
     #[test]

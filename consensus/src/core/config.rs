@@ -3,7 +3,9 @@
 use std::io;
 use std::sync::Arc;
 
+use bytes::Bytes;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::epochs::NodeKeys;
 use cairn_ledger::state::StateError;
 use cairn_storage::{DatabaseVersions, Disk, LogError, StoreError};
 use ed25519_dalek::SigningKey;
@@ -22,10 +24,14 @@ pub struct CoreConfig {
     pub chain: Arc<Chain>,
     /// The member's cosigning key.
     pub cosign_key: SigningKey,
+    /// The peer id of the node's network key.
+    pub peer_id: Bytes,
     /// The disk of the database `raft/`: log, vote, sign guard.
     pub raft_disk: Arc<dyn Disk>,
     /// The versions of the database `ledger/`: the state, and its snapshots.
     pub ledger: Arc<dyn DatabaseVersions>,
+    /// The size of the cache for pages and values of the map.
+    pub map_cache_bytes: usize,
     /// When snapshots are made.
     pub snapshots: SnapshotRules,
     /// The connections to the other members.
@@ -41,6 +47,16 @@ pub struct CoreConfig {
     pub seed: Option<u64>,
 }
 
+impl CoreConfig {
+    pub(super) fn node_keys(&self) -> NodeKeys {
+        NodeKeys {
+            raft_id: self.raft_id,
+            cosign_key: self.cosign_key.verifying_key().to_bytes(),
+            peer_id: self.peer_id.clone(),
+        }
+    }
+}
+
 /// Why a node did not start.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
@@ -53,9 +69,29 @@ pub enum StartError {
         /// The configured `raft_id`.
         raft_id: u64,
     },
-    /// The ledger has another cosigning key for this member. Check the key file.
+    /// The members removed this member.
     #[error(
-        "the ledger lists another cosigning key for member {raft_id}; after a rotation start the node as joining until it has caught up"
+        "the members removed member {raft_id} in block {height}; do not start this node again. To come back, the institution joins as a new member"
+    )]
+    Removed {
+        /// The member's `raft_id`.
+        raft_id: u64,
+        /// The block with the change.
+        height: u64,
+    },
+    /// The members replaced the keys with which this node was started.
+    #[error(
+        "the members replaced the keys of member {raft_id} in block {height}; point network_key and cosign_key at the new ones"
+    )]
+    KeysReplaced {
+        /// The member's `raft_id`.
+        raft_id: u64,
+        /// The block with the change.
+        height: u64,
+    },
+    /// The ledger has other keys for this member. Check the key files.
+    #[error(
+        "the ledger lists another cosigning key or network key for member {raft_id}; check the key files. If they were rotated while this node was stopped, start it as joining"
     )]
     WrongKey {
         /// The member's `raft_id`.

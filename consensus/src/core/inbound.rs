@@ -21,7 +21,9 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use cairn_storage::DISK_FULL;
 use openraft::async_runtime::watch::WatchReceiver as _;
-use openraft::raft::{AppendEntriesRequest, TransferLeaderRequest, VoteRequest};
+use openraft::raft::{
+    AppendEntriesRequest, AppendEntriesResponse, TransferLeaderRequest, VoteRequest,
+};
 use openraft::{EntryPayload, LogIdOptionExt as _};
 use prost::Message as _;
 use serde::Serialize;
@@ -31,10 +33,10 @@ use crate::cosign::gossip;
 use crate::leadership::lost_leader;
 use crate::network::Lane;
 use crate::ordering::sequencer::timestamp_of;
-use crate::peers::message_checks::configuration::{VoterHistory, unknown_nodes};
+use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
 use crate::peers::message_checks::{Claim as _, Sent, check_sender, clocks, contradicts};
 use crate::peers::request_kind::RequestKind;
-use crate::types::{LogId, Membership, Types, to_bytes};
+use crate::types::{LogId, Membership, Types, VoteMessage, to_bytes};
 
 /// The most membership changes in one answer. Each has at most 15 kB, and an answer on this lane
 /// may have 256 KiB. A member that needs more asks again.
@@ -58,11 +60,16 @@ pub(crate) async fn handle(
     lane: Lane,
     request: Bytes,
 ) -> Result<Bytes, String> {
-    if lane == Lane::Control
-        && let Some((RequestKind::RollbackCheck, _)) = RequestKind::split(&request)
-    {
-        // A member that left may still have to vote for the configuration without it.
-        return rollback_check(shared, from).await;
+    // A member that left may still have to vote for the configuration without it, and the node of a
+    // prepared change has to get ready. Both may ask what they need for their start.
+    if lane == Lane::Control {
+        match RequestKind::split(&request) {
+            Some((RequestKind::RollbackCheck, _)) => return rollback_check(shared, from).await,
+            Some((RequestKind::Epochs, body)) if is_known(shared, from) => {
+                return epochs(shared, &body);
+            }
+            _ => {}
+        }
     }
     if !shared.cosigner.epochs().borrow().has(from) {
         // It left and its node still runs, or it is a new member that this node does not know yet.
@@ -96,17 +103,29 @@ pub(crate) async fn handle(
     }
 }
 
+/// Whether `node` is a member, was one, or will be one by the prepared change.
+fn is_known(shared: &Shared, node: u64) -> bool {
+    let reachable = shared.reachable.borrow().clone();
+    shared.cosigner.epochs().borrow().had(node)
+        || reachable
+            .members
+            .iter()
+            .any(|member| member.raft_id == node)
+}
+
 async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, String> {
     // Long payloads are not copied, so the message stays in memory as long as one of its blocks.
-    let Sent { sent_ms, request }: Sent<AppendEntriesRequest<Types>> =
-        shared.checks.read(from, body)?;
+    let Sent {
+        sent_ms,
+        mut request,
+    }: Sent<AppendEntriesRequest<Types>> = shared.checks.read(from, body)?;
     check_sender(&request.vote, from, true)?;
     let committed = shared.raft.metrics().borrow_watched().local_committed;
     if let Some(id) = request.log_ids().find(|id| contradicts(**id, committed)) {
         let why = format!("log entry {id}, but another one is committed at that index");
         return Err(shared.checks.reject(from, why));
     }
-    let (mut newest, mut voters) = (None, None);
+    let (mut newest, mut voters, mut unexpected) = (None, None, None);
     let mut before = request.prev_log_id;
     if let Some(id) = request.leader_commit
         && shared.hashes.denies(before, id)
@@ -126,7 +145,9 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
                 newest = newest.max(Some(proposal_timestamp(shared, &payload.0)?))
             }
             EntryPayload::Membership(next) => {
-                configuration(shared, from, entry.log_id, next, voters)?;
+                if unexpected.is_none() && !comes_next(shared, entry.log_id, next, voters) {
+                    unexpected = Some(next.to_string());
+                }
                 voters = Some(next.get_joint_config());
             }
         }
@@ -137,7 +158,20 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
     shared.checks.observe_clock(from, checked)?;
     shared.checks.observe_term(from, leader.1)?;
     end_disputed_term(shared, leader).await;
-    answer(shared.raft.append_entries(request).await)
+    let Some(unexpected) = unexpected else {
+        return answer(shared.raft.append_entries(request).await);
+    };
+    // A leader that looks for the end of this node's log sends entries from anywhere in its own, and
+    // these may be several changes ahead. It has to be told that they do not follow.
+    request.entries.clear();
+    request.leader_commit = None;
+    let probed = shared.raft.append_entries(request).await;
+    if matches!(probed, Ok(AppendEntriesResponse::Conflict)) {
+        return answer(probed);
+    }
+    shared.cosigner.request_epochs_from(from);
+    let why = format!("{unexpected}, to which no change of members known to this node leads");
+    Err(shared.checks.reject(from, why))
 }
 
 /// Starts a new term, because two members claim to lead in the current one. One of them lies, and
@@ -181,16 +215,15 @@ fn proposal_timestamp(shared: &Shared, proposal: &Bytes) -> Result<u64, String> 
     Ok(timestamp_of(proposal))
 }
 
-/// Checks that a configuration may follow the previous one in the same request or, for the first
+/// Whether a configuration may follow the previous one in the same request or, for the first
 /// one, one that this node has. Both the committed and the newest one of this node are allowed,
 /// because another leader may replace the newest one.
-fn configuration(
+fn comes_next(
     shared: &Shared,
-    from: u64,
     at: LogId,
     next: &Membership,
     before: Option<&Vec<BTreeSet<u64>>>,
-) -> Result<(), String> {
+) -> bool {
     let epochs = shared.cosigner.epochs().borrow().clone();
     let path = VoterHistory::of(&epochs);
     let newest = shared
@@ -203,13 +236,8 @@ fn configuration(
     let is_here = applied.last_applied >= Some(at) || *newest.log_id() == Some(at);
     let follows = |now: &Vec<BTreeSet<u64>>| path.steps(now, next.get_joint_config());
     let here = [&*newest, &applied.membership].map(|stored| stored.membership().get_joint_config());
-    let comes_next = is_here || before.map_or_else(|| here.into_iter().any(follows), follows);
-    if comes_next && unknown_nodes(next, &epochs).is_empty() {
-        return Ok(());
-    }
-    shared.cosigner.request_epochs_from(from);
-    let why = format!("{next}, to which no change of members known to this node leads");
-    Err(shared.checks.reject(from, why))
+    let follows = is_here || before.map_or_else(|| here.into_iter().any(follows), follows);
+    follows && has_plausible_nodes(next, &epochs)
 }
 
 async fn vote(
@@ -218,21 +246,18 @@ async fn vote(
     kind: RequestKind,
     body: &Bytes,
 ) -> Result<Bytes, String> {
-    let Sent {
-        sent_ms,
-        mut request,
-    }: Sent<VoteRequest<Types>> = shared.checks.read(from, body)?;
+    let Sent { sent_ms, request }: Sent<VoteMessage> = shared.checks.read(from, body)?;
     check_sender(&request.vote, from, false)?;
     let checked = clocks::check(sent_ms, shared.checks.now_ms());
     shared.checks.observe_clock(from, checked)?;
-    // With this flag, a vote ends a leadership that others still follow. It is accepted only from a
-    // member to which this node handed over leadership itself. Other nodes are informed by the
-    // leader.
-    request.leadership_transfer &= shared
-        .transfer
-        .is_successor(from, request.vote.leader_id.term);
+    // A transfer ends a leadership that others still follow. It is accepted only from a member to
+    // which this node handed over leadership itself. Other nodes are informed by the leader.
+    let term = request.vote.leader_id.term;
+    let is_transfer = request.is_transfer && shared.transfer.is_successor(from, term);
+    let mut request = VoteRequest::new(request.vote, request.last_log_id);
+    request.leadership_transfer = is_transfer;
     let transferred_term = shared.transferred_term.load(Ordering::Relaxed);
-    if !request.leadership_transfer
+    if !is_transfer
         && let Some(refusal) = lost_leader::refusal(&shared.raft, transferred_term).await
     {
         return answer::<_, String>(Ok(refusal));
@@ -240,9 +265,7 @@ async fn vote(
     if kind == RequestKind::PreVote {
         return answer(shared.raft.pre_vote(request).await);
     }
-    shared
-        .checks
-        .observe_term(from, request.vote.leader_id.term)?;
+    shared.checks.observe_term(from, term)?;
     answer(shared.raft.vote(request).await)
 }
 
@@ -308,12 +331,8 @@ fn tree_head(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
 
 /// What this node knows of the cosignatures and terms of `from`.
 async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
-    let (had, epoch) = {
-        let epochs = shared.cosigner.epochs();
-        let epochs = epochs.borrow();
-        (epochs.had(from), epochs.newest().epoch)
-    };
-    if !had {
+    let epoch = shared.cosigner.epochs().borrow().newest().epoch;
+    if !is_known(shared, from) {
         return Err(format!(
             "{from} never was a member, as far as this node knows"
         ));

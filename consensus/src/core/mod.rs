@@ -20,6 +20,7 @@ pub(crate) mod status;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -27,7 +28,7 @@ use bytes::Bytes;
 use cairn_ledger::admission::Admitted;
 use cairn_ledger::apply::{self, EntryOutcome};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::epochs::Epochs;
+use cairn_ledger::epochs::{Epochs, Standing};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::state::StateError;
 use cairn_ledger::upgrade::RulesSchedule;
@@ -69,7 +70,8 @@ impl Core {
     }
 
     /// Starts a node that will become a member, or whose key will change. The ledger need not list
-    /// it yet. It cosigns from the first epoch that does.
+    /// it yet. It cosigns from the first epoch that does; from then on, this is the same as
+    /// [`Core::start`].
     pub async fn join(config: CoreConfig) -> Result<Core, StartError> {
         Self::start_as(config, StartMode::Joining).await
     }
@@ -217,9 +219,29 @@ impl Core {
         self.shared.cosigner.epochs()
     }
 
-    /// The members that this node may have to connect to: the newest ones, and those that left but
-    /// are still in Raft's configuration. Only requests of the former are accepted. Empty until the
-    /// node has checked the configuration once.
+    /// Whether the certified members include this node with its keys.
+    pub fn standing(&self) -> Standing {
+        self.epochs().borrow().standing(&self.shared.node_keys)
+    }
+
+    /// Whether the others may still need this node's vote, although it is no member any more.
+    pub fn still_votes(&self) -> bool {
+        let (voters, _) = self.raft_members();
+        voters.iter().any(|set| set.contains(&self.shared.me))
+            && !self.shared.released.load(Ordering::Relaxed)
+    }
+
+    /// Takes the changes of members with which another member explains why it no longer connects to
+    /// this node. They are verified, so a false claim has no effect.
+    pub fn accept_notice(&self, changes: &[v1::EpochChange]) {
+        if self.shared.cosigner.learn(changes).is_ok() && self.standing().has_ended() {
+            self.shared.released.store(true, Ordering::Relaxed);
+        }
+    }
+
+    /// The nodes that this node may have to connect to: the newest members, those that left but are
+    /// still in Raft's configuration, and those of a prepared change. Empty until the node has
+    /// checked the configuration once.
     pub fn reachable(&self) -> watch::Receiver<Arc<v1::MemberSet>> {
         self.shared.reachable.subscribe()
     }

@@ -1,9 +1,10 @@
 //! The data that all parts of a running member share.
 
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::sync::{Arc, Mutex};
 
 use cairn_ledger::chain::Chain;
+use cairn_ledger::epochs::NodeKeys;
 use cairn_proto::v1;
 use cairn_storage::StateStore;
 use tokio::sync::watch;
@@ -30,6 +31,9 @@ use crate::snapshot::Snapshots;
 /// The parts of a running member, which use each other.
 pub(crate) struct Shared {
     pub(crate) me: u64,
+    pub(crate) node_keys: NodeKeys,
+    /// Whether another member has said that it no longer connects to this node.
+    pub(crate) released: AtomicBool,
     pub(crate) chain: Arc<Chain>,
     pub(crate) ledger: Arc<LedgerState>,
     pub(crate) store: Arc<StateStore>,

@@ -108,9 +108,6 @@ impl Cosigner {
             let set = epochs.newest();
             let (epoch, members) = (set.epoch, set.members.len());
             tracing::info!(epoch, members, "member set updated");
-            if !epochs.has(self.me) {
-                tracing::warn!(epoch, "this node is not among the members");
-            }
             self.epochs.send_replace(Arc::new(epochs));
         }
         learned.map(|_| ())

@@ -31,7 +31,7 @@ impl Case {
         let log = Arc::new(LogStore::open(Arc::new(SimDisk::new())).unwrap());
         let store = Arc::new(StateStore::open(Arc::new(SimDisk::new()), &chain.id).unwrap());
         crate::apply::applier::ensure_genesis(&chain, &store).unwrap();
-        let ledger_state = Arc::new(LedgerState::of(store.clone()));
+        let ledger_state = Arc::new(LedgerState::of(store.clone(), 1 << 20));
         let cosigner = Cosigner::open(
             1,
             chain.clone(),

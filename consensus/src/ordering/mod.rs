@@ -1,7 +1,9 @@
 //! The write path: from a submitted entry to a proposal in the Raft log, which fixes its order.
 //!
 //! - `submit`: passes entries to the leader's queue, directly or by forwarding them.
+//! - `member_check`: on the leader, refuses changes of members that would stop the ledger.
 //! - `sequencer`: on the leader, makes proposals from the queue, and requests checkpoints.
 
+mod member_check;
 pub(crate) mod sequencer;
 pub(crate) mod submit;

@@ -18,7 +18,8 @@ use tokio::sync::watch;
 use tokio::task::JoinError;
 use tokio::time::Instant;
 
-use crate::cosign::Cosigner;
+use super::member_check;
+use crate::cosign::{Cosigner, Progress};
 use crate::network::{Clock, Lane, Network};
 use crate::peers::log_throttle::ProblemKind;
 use crate::peers::quorum::Quorum;
@@ -27,6 +28,7 @@ use crate::pending::queue::Queue;
 use crate::pending::rejected::SubmitRejected;
 use crate::pending::tracker::{PendingEntry, Tracker};
 use crate::raft::handle::Leadership;
+use crate::raft::presence::Presence;
 use crate::threads::Io;
 use cairn_storage::StateStore;
 
@@ -44,6 +46,7 @@ pub(crate) struct Submitter {
     pub(crate) queue: Arc<Queue>,
     pub(crate) cosigner: Arc<Cosigner>,
     pub(crate) network: Arc<dyn Network>,
+    pub(crate) presence: Presence,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) leadership: watch::Receiver<Leadership>,
     pub(crate) stopped: watch::Receiver<Option<String>>,
@@ -164,7 +167,7 @@ impl Submitter {
                 return Err(*rejected);
             }
             match self.precheck(admitted, request.awaited) {
-                Ok(Some(entry)) => self.queue.push(&entry, term, &progress),
+                Ok(Some(entry)) => self.push(&entry, term, &progress),
                 Ok(None) => Ok(()),
                 Err(rejected) => {
                     at_fault.insert(author, rejected);
@@ -173,6 +176,15 @@ impl Submitter {
             }
         };
         until_rejected(request.entries, queue)
+    }
+
+    /// Adds an entry to this node's queue. It leads in `term`.
+    fn push(&self, entry: &Arc<PendingEntry>, term: u64, progress: &Progress) -> Answer {
+        if entry.kind == v1::EntryKind::MembershipChange {
+            let epochs = self.cosigner.epochs().borrow().clone();
+            member_check::check(&entry.signed, epochs.newest(), &self.store, &self.presence)?;
+        }
+        self.queue.push(entry, term, progress)
     }
 
     /// Prepares an entry for the queue. Returns `None` if it has an outcome, and an error if a
@@ -270,7 +282,7 @@ impl Submitter {
         let leadership = self.leadership.borrow().clone();
         if leadership.leading {
             let progress = self.cosigner.progress();
-            let push = |entry| self.queue.push(entry, leadership.term, &progress);
+            let push = |entry| self.push(entry, leadership.term, &progress);
             return until_rejected(entries, push);
         }
         let Some(leader) = leadership.leader else {
@@ -338,6 +350,7 @@ impl Submitter {
         self.admitted.insert(admitted.signed_hash);
         Arc::new(PendingEntry {
             id: admitted.id,
+            kind: admitted.envelope.kind(),
             signed_hash: admitted.signed_hash,
             bytes: admitted.signed.encoded_len(),
             signed: admitted.signed,

@@ -167,6 +167,7 @@ mod tests {
 
     fn entry(number: u8, bytes: usize) -> Arc<PendingEntry> {
         Arc::new(PendingEntry {
+            kind: v1::EntryKind::Evidence,
             id: Hash([number; 32]),
             signed_hash: Hash([number; 32]),
             signed: v1::SignedEntry::default(),

@@ -47,6 +47,16 @@ pub enum SubmitRejected {
         "the ledger's rules do not know this entry yet; leave out what is new in it, or have the members change to a later edition: cairn rules propose"
     )]
     EditionTooEarly,
+    /// After this change of members, too few of them would run to record and certify entries.
+    #[error(
+        "after this change of members, too few of them would run, and the ledger would stop; start the members that are away (cairn member status), or let new nodes catch up first (cairn member propose --prepare)"
+    )]
+    TooFewMembersRun,
+    /// A new node of the prepared change does not run, or lacks blocks.
+    #[error(
+        "a new node of the prepared change has not caught up; start it, check it with cairn-node status, and submit again"
+    )]
+    NewMemberNotReady,
     /// This node has stopped taking part. Use another one.
     #[error("this node has stopped; use another")]
     Stopped,
@@ -54,7 +64,7 @@ pub enum SubmitRejected {
 
 impl SubmitRejected {
     /// What a leader answers to a member that forwards entries.
-    const ALL: [SubmitRejected; 11] = [
+    const ALL: [SubmitRejected; 13] = [
         SubmitRejected::NoLeader,
         SubmitRejected::QueueFull,
         SubmitRejected::TailTooLong,
@@ -65,6 +75,8 @@ impl SubmitRejected {
         SubmitRejected::SignerUnknown,
         SubmitRejected::AllowanceSpent,
         SubmitRejected::EditionTooEarly,
+        SubmitRejected::TooFewMembersRun,
+        SubmitRejected::NewMemberNotReady,
         SubmitRejected::Stopped,
     ];
 
@@ -82,11 +94,13 @@ impl SubmitRejected {
             SubmitRejected::SignerUnknown => "SIGNER_UNKNOWN",
             SubmitRejected::AllowanceSpent => "ALLOWANCE_SPENT",
             SubmitRejected::EditionTooEarly => "EDITION_TOO_EARLY",
+            SubmitRejected::TooFewMembersRun => "TOO_FEW_MEMBERS_RUN",
+            SubmitRejected::NewMemberNotReady => "NEW_MEMBER_NOT_READY",
             SubmitRejected::Stopped => "NODE_STOPPED",
         }
     }
 
-    /// Whether the reason is the entry or its author, and not the state of the nodes.
+    /// Whether the reason concerns only this entry or its author, so that others can be queued.
     pub fn is_caused_by_entry(&self) -> bool {
         matches!(
             self,
@@ -96,6 +110,8 @@ impl SubmitRejected {
                 | SubmitRejected::SignerUnknown
                 | SubmitRejected::AllowanceSpent
                 | SubmitRejected::EditionTooEarly
+                | SubmitRejected::TooFewMembersRun
+                | SubmitRejected::NewMemberNotReady
         )
     }
 

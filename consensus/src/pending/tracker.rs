@@ -30,6 +30,7 @@ const FORGET_AFTER: Duration = Duration::from_secs(60);
 #[derive(Debug)]
 pub(crate) struct PendingEntry {
     pub(crate) id: Hash,
+    pub(crate) kind: v1::EntryKind,
     pub(crate) signed_hash: Hash,
     pub(crate) signed: v1::SignedEntry,
     pub(crate) bytes: usize,

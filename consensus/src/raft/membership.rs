@@ -1,12 +1,9 @@
 //! Adapts Raft's configuration and the connections to the certified members.
 //!
-//! The leader repeatedly compares Raft's configuration with the newest certified member set, and
-//! takes one step towards it: it completes an interrupted joint configuration, adds new members as
-//! learners or, once all of these have caught up, replaces the voters of one epoch by those of the
-//! next with Raft's joint consensus. Each step applies only if the configuration is still the one
-//! that was compared. So the result is the same after a crash or a change of leaders at any step.
-//! The voters are always the members of one epoch, or of two during a change; followers accept
-//! nothing else (`peers::message_checks::configuration`).
+//! The leader repeatedly compares Raft's configuration with the newest certified member set and the
+//! prepared change, and takes one step towards them (`configuration`). Each step applies only if the
+//! configuration is still the one that was compared. So the result is the same after a crash or a
+//! change of leaders at any step.
 //!
 //! Apply never waits for any of this. Who the members are is decided by certificates (`cosign`).
 
@@ -15,10 +12,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_ledger::epochs::Epochs;
+use cairn_ledger::members;
 use cairn_proto::v1;
+use cairn_storage::StateStore;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::raft::Precondition;
-use openraft::{ChangeMembers, EmptyNode, ServerState};
+use openraft::{EntryPayload, ServerState};
 use prost::Message as _;
 use tokio::sync::watch;
 use tokio::task::{JoinHandle, JoinSet};
@@ -28,70 +27,16 @@ use crate::network::{Lane, Network};
 use crate::peers::links::Links;
 use crate::peers::log_throttle::ProblemKind;
 use crate::peers::request_kind::RequestKind;
+use crate::raft::configuration::Configuration;
 use crate::raft::handle::RaftHandle;
-use crate::types::StoredMembership;
+use crate::raft::presence::Presence;
 
 /// How often the configuration is checked if no change was reported.
 const CHECK_INTERVAL: Duration = Duration::from_millis(200);
 /// A step that takes longer is tried again. If it succeeded after all, its precondition fails.
 const STEP_DEADLINE: Duration = Duration::from_secs(5);
-/// A learner has caught up if it lacks fewer log entries than this. It gets the rest in one append.
-const CAUGHT_UP_WITHIN: u64 = 64;
 /// The deadline for a member's answer with certified changes.
 const FETCH_DEADLINE: Duration = Duration::from_secs(2);
-
-/// The next step from Raft's configuration towards the members.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Step {
-    /// Makes these the voters, by way of a joint configuration.
-    Voters(BTreeSet<u64>),
-    /// Adds this node as a learner, so that it gets the log.
-    Learner(u64),
-    /// Removes these nodes.
-    Forget(BTreeSet<u64>),
-}
-
-/// The sets of voters and the nodes in Raft's configuration.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct Configuration {
-    pub(crate) configs: Vec<BTreeSet<u64>>,
-    pub(crate) nodes: BTreeSet<u64>,
-}
-
-impl Configuration {
-    fn of(stored: &StoredMembership) -> Self {
-        Self {
-            configs: stored.membership().get_joint_config().clone(),
-            nodes: stored.nodes().map(|(id, _)| *id).collect(),
-        }
-    }
-
-    /// The next step towards `members`. `caught_up` says whether a learner has almost all of the
-    /// log.
-    pub(crate) fn step(
-        &self,
-        members: &BTreeSet<u64>,
-        caught_up: impl Fn(u64) -> bool,
-    ) -> Option<Step> {
-        let last = self.configs.last()?;
-        if self.configs.len() > 1 {
-            return Some(Step::Voters(last.clone()));
-        }
-        if let Some(new) = members.difference(&self.nodes).next() {
-            return Some(Step::Learner(*new));
-        }
-        if members != last {
-            // A voter that has not caught up would make every quorum harder to reach.
-            let ready = members.difference(last).all(|id| caught_up(*id));
-            return ready.then(|| Step::Voters(members.clone()));
-        }
-        let forgotten = self.nodes.iter().copied();
-        let forgotten: BTreeSet<u64> = forgotten
-            .filter(|id| !members.contains(id) && !last.contains(id))
-            .collect();
-        (!forgotten.is_empty()).then_some(Step::Forget(forgotten))
-    }
-}
 
 /// The tasks of one node that follow the certified members.
 #[derive(Clone)]
@@ -101,6 +46,8 @@ pub(crate) struct MembershipFollower {
     pub(crate) cosigner: Arc<Cosigner>,
     pub(crate) network: Arc<dyn Network>,
     pub(crate) links: Arc<Links>,
+    pub(crate) store: Arc<StateStore>,
+    pub(crate) presence: Presence,
     pub(crate) stopped: watch::Sender<Option<String>>,
     pub(crate) reachable: watch::Sender<Arc<v1::MemberSet>>,
 }
@@ -122,8 +69,10 @@ impl MembershipFollower {
     async fn align(self) {
         let mut epochs = self.cosigner.epochs();
         let mut voting = None;
+        let mut prepared = PreparedCache::default();
         loop {
-            let moved = self.reconcile(&mut voting).await;
+            prepared.refresh(&self.store, self.cosigner.progress().tip);
+            let moved = self.reconcile(&mut voting, &prepared).await;
             if !moved {
                 tokio::select! {
                     changed = epochs.changed() => if changed.is_err() { return },
@@ -135,12 +84,13 @@ impl MembershipFollower {
 
     /// Checks the configuration, and takes at most one step. Returns whether it did. `voting` is
     /// the epoch whose members were the voters at the last check.
-    async fn reconcile(&self, voting: &mut Option<u64>) -> bool {
+    async fn reconcile(&self, voting: &mut Option<u64>, prepared: &PreparedCache) -> bool {
         let epochs = self.members();
+        let incoming = prepared.new_members(&epochs);
         let metrics = self.raft.metrics().borrow_watched().clone();
         let stored = metrics.membership_config.clone();
         let configuration = Configuration::of(&stored);
-        self.note_reachable(&epochs, &configuration);
+        self.note_reachable(&epochs, &configuration, &incoming);
         if stored.log_id() > &metrics.last_applied {
             // The last change is not applied yet, and Raft makes only one at a time.
             return false;
@@ -154,46 +104,45 @@ impl MembershipFollower {
         if metrics.state != ServerState::Leader || !epochs.has(self.me) {
             return false;
         }
-        let last = metrics.last_log_index.unwrap_or(0);
-        let replication = metrics.replication.unwrap_or_default();
-        let caught_up = |id: u64| {
-            let matched = replication.get(&id).and_then(|log_id| log_id.as_ref());
-            matched.is_some_and(|log_id| log_id.index + CAUGHT_UP_WITHIN > last)
-        };
-        let Some(step) = configuration.step(&members, caught_up) else {
+        let incoming = incoming.iter().map(|member| member.raft_id).collect();
+        let caught_up = |id| self.presence.has_caught_up(id);
+        let Some(next) = configuration.next(&members, &incoming, caught_up) else {
             return false;
         };
-        tracing::info!(?step, "proposing a configuration change");
+        tracing::info!(voters = ?next.configs, nodes = ?next.nodes, "proposing a configuration change");
         let unchanged = Precondition::LastMembershipLogId {
             last_membership_log_id: *stored.log_id(),
         };
-        let change = match &step {
-            Step::Learner(id) => ChangeMembers::AddNodes([(*id, EmptyNode {})].into()),
-            Step::Voters(ids) => ChangeMembers::ReplaceAllVoters(ids.clone()),
-            Step::Forget(ids) => ChangeMembers::RemoveNodes(ids.clone()),
-        };
-        let taken = self.raft.change_membership_if(change, false, [unchanged]);
+        // With `change_membership`, openraft would choose the steps. Followers accept only ours.
+        let raft = &self.raft;
+        let taken = raft.append_membership(next.into(), EntryPayload::Blank, [unchanged]);
         match tokio::time::timeout(STEP_DEADLINE, taken).await {
             Ok(Ok(_)) => true,
             Ok(Err(error)) => {
-                tracing::info!(?step, %error, "configuration change failed; retrying");
+                tracing::info!(%error, "configuration change failed; retrying");
                 false
             }
             Err(_) => false,
         }
     }
 
-    /// Updates the nodes to connect to. They include members that left but are still in Raft's
-    /// configuration, because leaving may need their votes and acknowledgements. Their own requests
-    /// are rejected.
-    fn note_reachable(&self, epochs: &Epochs, configuration: &Configuration) {
+    /// Updates the nodes to connect to. They include the `incoming` ones of a prepared change, and
+    /// members that left but are still in Raft's configuration, because leaving may need their votes
+    /// and acknowledgements. Requests of both are rejected, except those needed for a start.
+    fn note_reachable(
+        &self,
+        epochs: &Epochs,
+        configuration: &Configuration,
+        incoming: &[v1::Member],
+    ) {
         let mut set = epochs.newest().clone();
-        if let Some(before) = epochs.before() {
-            let leaving = before.members.iter().filter(|member| {
-                configuration.nodes.contains(&member.raft_id) && !epochs.has(member.raft_id)
-            });
-            set.members.extend(leaving.cloned());
-        }
+        let leaving = configuration.nodes.iter().filter(|id| !epochs.has(**id));
+        let leaving = leaving.filter_map(|id| {
+            let sets = (0..set.epoch).rev().filter_map(|epoch| epochs.set(epoch));
+            sets.flat_map(|set| &set.members).find(|m| m.raft_id == *id)
+        });
+        let others: Vec<v1::Member> = leaving.chain(incoming).cloned().collect();
+        set.members.extend(others);
         self.reachable.send_if_modified(|known| {
             let changed = **known != set;
             if changed {
@@ -268,79 +217,29 @@ impl MembershipFollower {
     }
 }
 
-#[cfg(test)]
-impl Configuration {
-    /// The configurations that Raft appends to its log for a step.
-    pub(crate) fn after(&self, step: &Step) -> Vec<Configuration> {
-        let with = |configs: Vec<BTreeSet<u64>>, nodes| Configuration { configs, nodes };
-        let mut nodes = self.nodes.clone();
-        match step {
-            Step::Learner(id) => {
-                nodes.insert(*id);
-                vec![with(self.configs.clone(), nodes)]
-            }
-            Step::Forget(ids) => {
-                nodes.retain(|id| !ids.contains(id));
-                vec![with(self.configs.clone(), nodes)]
-            }
-            Step::Voters(ids) => {
-                let before: BTreeSet<u64> = self.configs.iter().flatten().copied().collect();
-                let joint = self.configs.last().filter(|last| *last != ids);
-                let joint = joint.map(|last| with(vec![last.clone(), ids.clone()], nodes.clone()));
-                nodes.retain(|id| ids.contains(id) || !before.contains(id));
-                joint
-                    .into_iter()
-                    .chain([with(vec![ids.clone()], nodes)])
-                    .collect()
-            }
-        }
-    }
+/// The member set that was prepared last, as the state had it at one height.
+#[derive(Default)]
+struct PreparedCache {
+    height: Option<u64>,
+    set: Option<v1::MemberSet>,
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn ids(ids: &[u64]) -> BTreeSet<u64> {
-        ids.iter().copied().collect()
-    }
-
-    fn at(configs: &[&[u64]], nodes: &[u64]) -> Configuration {
-        Configuration {
-            configs: configs.iter().map(|config| ids(config)).collect(),
-            nodes: ids(nodes),
+impl PreparedCache {
+    fn refresh(&mut self, store: &StateStore, height: u64) {
+        // A read can fail while a block is written. It is repeated at the next check.
+        if self.height != Some(height)
+            && let Ok(set) = members::last_prepared(store)
+        {
+            (self.height, self.set) = (Some(height), set);
         }
     }
 
-    #[test]
-    fn each_step_follows_from_what_is_there_alone() {
-        let members = ids(&[1, 2, 3, 5]);
-        let no = |_| false;
-        let lost = at(&[&[1, 2, 3, 4]], &[1, 2, 3, 4]);
-        assert_eq!(lost.step(&members, no), Some(Step::Learner(5)));
-        let learning = at(&[&[1, 2, 3, 4]], &[1, 2, 3, 4, 5]);
-        assert_eq!(learning.step(&members, no), None, "five is on its way");
-        let change = Some(Step::Voters(members.clone()));
-        assert_eq!(learning.step(&members, |id| id == 5), change);
-        let joint = at(&[&[1, 2, 3, 4], &[1, 2, 3, 5]], &[1, 2, 3, 4, 5]);
-        assert_eq!(joint.step(&members, no), change, "flattened");
-        let fewer = ids(&[1, 2, 3]);
-        let out = Some(Step::Voters(fewer.clone()));
-        assert_eq!(lost.step(&fewer, no), out, "nobody to wait for");
-        let done = at(&[&[1, 2, 3, 5]], &[1, 2, 3, 5]);
-        assert_eq!(done.step(&members, no), None);
-        let leftover = at(&[&[1, 2, 3, 5]], &[1, 2, 3, 4, 5]);
-        let forget = Some(Step::Forget(ids(&[4])));
-        assert_eq!(leftover.step(&members, no), forget);
-        assert_eq!(at(&[], &[]).step(&members, no), None, "not formed yet");
-    }
-
-    #[test]
-    fn voters_stay_until_all_who_are_new_have_caught_up() {
-        let members = ids(&[5, 6]);
-        let all_new = at(&[&[1, 2]], &[1, 2, 5, 6]);
-        assert_eq!(all_new.step(&members, |id| id == 5), None);
-        let change = Some(Step::Voters(members.clone()));
-        assert_eq!(all_new.step(&members, |_| true), change);
+    /// The nodes that the prepared change adds. They stay until the next epoch is certified, so that
+    /// they are not dropped between the change's block and its certificate.
+    fn new_members(&self, epochs: &Epochs) -> Vec<v1::Member> {
+        let next = self.set.iter();
+        let next = next.filter(|set| set.epoch == epochs.newest().epoch + 1);
+        let new = next.flat_map(|set| &set.members);
+        new.filter(|m| !epochs.had(m.raft_id)).cloned().collect()
     }
 }

@@ -8,14 +8,17 @@
 //! - `network`: sends votes and appends.
 //! - `snapshot_transfer`: sends and receives snapshots.
 //! - `purge`: keeps the log short.
-//! - `membership`: makes Raft's voters follow the certified members.
+//! - `membership`: makes Raft's voters follow the certified members, in the steps of
+//!   `configuration`. `presence` says which nodes run and have caught up.
 
+pub(crate) mod configuration;
 mod entry_cache;
 pub(crate) mod handle;
 pub(crate) mod log;
 pub(crate) mod log_hashes;
 pub(crate) mod membership;
 pub(crate) mod network;
+pub(crate) mod presence;
 pub(crate) mod purge;
 pub(crate) mod snapshot_transfer;
 pub(crate) mod state_machine;

@@ -35,7 +35,7 @@ use crate::raft::log_hashes::LogHashes;
 use crate::raft::snapshot_transfer::send;
 use crate::snapshot::{SnapshotData, Snapshots};
 use crate::threads::Io;
-use crate::types::{Entry, LogId, Types, Vote, to_bytes};
+use crate::types::{Entry, LogId, Types, Vote, VoteMessage, to_bytes};
 
 /// The most appends to one peer that wait for their answers: enough to use a link fully during a
 /// disk sync, and few enough to need little memory for a peer that falls behind.
@@ -207,7 +207,7 @@ impl RaftNetworkV2<Types> for Peer {
             Lane::Control,
             RequestKind::Vote,
             RPCTypes::Vote,
-            &request,
+            &VoteMessage::from(request),
             option.hard_ttl(),
         )
         .await
@@ -222,7 +222,7 @@ impl RaftNetworkV2<Types> for Peer {
             Lane::Control,
             RequestKind::PreVote,
             RPCTypes::Vote,
-            &request,
+            &VoteMessage::from(request),
             option.hard_ttl(),
         )
         .await

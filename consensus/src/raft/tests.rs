@@ -49,7 +49,7 @@ fn build(
     let store = Arc::new(StateStore::open(versions.current().unwrap(), &ledger.chain.id).unwrap());
     applier::ensure_genesis(&ledger.chain, &store).unwrap();
     let (chain, key) = (ledger.chain.clone(), ledger.cosign_key(1));
-    let state = Arc::new(LedgerState::of(store.clone()));
+    let state = Arc::new(LedgerState::of(store.clone(), 1 << 20));
     let cosigner = Cosigner::open(
         1,
         chain.clone(),

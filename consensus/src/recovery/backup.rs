@@ -27,7 +27,7 @@ use tokio::time::Instant;
 
 use crate::apply::applier::ensure_genesis;
 use crate::cosign;
-use crate::peers::message_checks::configuration::{VoterHistory, unknown_nodes};
+use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
 use crate::recovery::replay::{Replay, log_id, position_of};
 use crate::snapshot::verify::{check_state, invalid_data};
 use crate::snapshot::{Snapshots, certificate_in};
@@ -158,7 +158,7 @@ pub fn restore_state(
     let voters = membership.get_joint_config();
     let formed = !voters.is_empty();
     if formed
-        && !(unknown_nodes(membership, &epochs).is_empty()
+        && !(has_plausible_nodes(membership, &epochs)
             && VoterHistory::of(&epochs).reaches(&[], voters))
     {
         return Err(invalid_data(format!(

@@ -4,11 +4,12 @@
 //! those of a later one, with a majority of each. They never return to an earlier epoch. So every
 //! commit and every election needs a majority of the members before or after the change. Honest
 //! leaders propose only such configurations (`raft::membership`), and followers accept no others, in log
-//! entries and in snapshots. Learners have no vote and are checked separately ([`unknown_nodes`]).
+//! entries and in snapshots. Learners have no vote and are checked separately ([`has_plausible_nodes`]).
 
 use std::collections::BTreeSet;
 
 use cairn_ledger::epochs::Epochs;
+use cairn_ledger::policy::MAX_MEMBERS;
 
 use crate::types::Membership;
 
@@ -57,13 +58,14 @@ impl VoterHistory {
     }
 }
 
-/// Nodes in a configuration that never were members, and voters that are missing in its list of
-/// nodes, which would make Raft panic.
-pub(crate) fn unknown_nodes(membership: &Membership, epochs: &Epochs) -> BTreeSet<u64> {
+/// Whether all voters are in the list of nodes, without which Raft would panic, and no more nodes
+/// never were members than a prepared change can have. Only their number is checked: a follower may
+/// get the configuration in the same append as the block that prepares the change, and learners
+/// cannot vote or connect by being listed here.
+pub(crate) fn has_plausible_nodes(membership: &Membership, epochs: &Epochs) -> bool {
     let listed: BTreeSet<u64> = membership.nodes().map(|(id, _)| *id).collect();
-    let unlisted = membership.voter_ids().filter(|id| !listed.contains(id));
-    let unknown = listed.iter().copied().filter(|id| !epochs.had(*id));
-    unlisted.chain(unknown).collect()
+    let unknown = listed.iter().filter(|id| !epochs.had(**id));
+    membership.voter_ids().all(|id| listed.contains(&id)) && unknown.count() <= MAX_MEMBERS
 }
 
 #[cfg(test)]
@@ -137,7 +139,7 @@ mod tests {
     /// Makes random epochs, and the steps that a leader takes from each to a later one.
     #[test]
     fn what_honest_leaders_propose_is_taken_and_has_a_majority_of_the_members() {
-        use crate::raft::membership::Configuration;
+        use crate::raft::configuration::Configuration;
         for seed in 0..200 {
             let rng = Rng::new(seed);
             let mut sets = vec![(1..=rng.between(1, 5)).collect::<BTreeSet<u64>>()];
@@ -160,23 +162,18 @@ mod tests {
             let mut newest = 0;
             while newest < sets.len() {
                 let ready = rng.next();
-                let step = now.step(&sets[newest], |id| ready >> (id % 64) & 1 == 1);
-                if step.is_none() || rng.per_mille(200) {
+                let is_ready = |id| ready >> (id % 64) & 1 == 1;
+                let next = now.next(&sets[newest], &BTreeSet::new(), is_ready);
+                if next.is_none() || rng.per_mille(200) {
                     newest += 1;
                 }
-                let Some(step) = step else { continue };
-                for next in now.after(&step) {
-                    assert!(
-                        path.steps(&now.configs, &next.configs),
-                        "seed {seed}: {now:?} {next:?}"
-                    );
-                    assert!(is_covered(&next.configs, &sets), "seed {seed}: {next:?}");
-                    now = next;
-                    if rng.per_mille(200) {
-                        // The leader crashes during its step.
-                        break;
-                    }
-                }
+                let Some(next) = next else { continue };
+                assert!(
+                    path.steps(&now.configs, &next.configs),
+                    "seed {seed}: {now:?} {next:?}"
+                );
+                assert!(is_covered(&next.configs, &sets), "seed {seed}: {next:?}");
+                now = next;
             }
         }
     }

@@ -19,7 +19,7 @@ use bytes::Bytes;
 use cairn_ledger::chain::Chain;
 use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, TransferLeaderRequest, TransferLeaderResponse,
-    VoteRequest, VoteResponse,
+    VoteResponse,
 };
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -30,7 +30,7 @@ pub(crate) use self::clocks::FastClockLeaders;
 use self::term_rate_limit::TermRateLimit;
 use crate::network::Clock;
 use crate::peers::log_throttle::{LogThrottle, ProblemKind};
-use crate::types::{LogId, Types, Vote, from_shared};
+use crate::types::{LogId, Types, Vote, VoteMessage, from_shared};
 
 /// How far a number may have grown, by the age of the ledger. This does not depend on the node's
 /// own term: otherwise a member that was away for long would reject all others.
@@ -291,7 +291,7 @@ pub(crate) fn check_sender(vote: &Vote, from: u64, leads: bool) -> Result<(), St
     Ok(())
 }
 
-impl Claim for VoteRequest<Types> {
+impl Claim for VoteMessage {
     fn vote(&self) -> Option<&Vote> {
         Some(&self.vote)
     }

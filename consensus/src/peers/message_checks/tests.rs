@@ -2,6 +2,8 @@
 
 use openraft::type_config::alias::CommittedLeaderIdOf;
 
+use openraft::raft::VoteRequest;
+
 use super::*;
 use crate::raft::snapshot_transfer::Request;
 use crate::types::{Entry, Membership, SnapshotMeta, StoredMembership, to_bytes};
@@ -119,7 +121,7 @@ fn in_term_3<T: Claim + serde::Serialize + DeserializeOwned>(message: impl Fn(Lo
 
 #[test]
 fn no_message_of_raft_speaks_in_a_term_that_no_ledger_of_this_age_has_reached() {
-    in_a_term(|term| VoteRequest::<Types>::new(Vote::new(term, 2), None));
+    in_a_term(|term| VoteMessage::from(VoteRequest::new(Vote::new(term, 2), None)));
     in_a_term(|term| VoteResponse::<Types>::new(Vote::new(term, 2), None, false));
     in_a_term(|term| append(term, None, Vec::new(), None));
     in_a_term(|term| AppendEntriesResponse::<Types>::HigherVote(Vote::new(term, 2)));
@@ -131,7 +133,7 @@ fn no_message_of_raft_speaks_in_a_term_that_no_ledger_of_this_age_has_reached() 
 #[test]
 fn no_message_of_raft_names_a_place_that_no_log_of_this_age_has_reached() {
     let vote = Vote::new(3, 2);
-    in_term_3(|id| VoteRequest::<Types>::new(vote, Some(id)));
+    in_term_3(|id| VoteMessage::from(VoteRequest::new(vote, Some(id))));
     in_term_3(|id| VoteResponse::<Types>::new(vote, Some(id), false));
     in_term_3(|id| append(3, Some(id), Vec::new(), None));
     in_term_3(|id| append(3, None, Vec::new(), Some(id)));

@@ -26,7 +26,7 @@ use tokio::time::Instant;
 
 use crate::apply::applier::Applier;
 use crate::cosign::Cosigner;
-use crate::peers::message_checks::configuration::{VoterHistory, unknown_nodes};
+use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
 use crate::peers::message_checks::{MessageChecks, contradicts};
 use crate::raft::handle::RaftHandle;
 use crate::raft::snapshot_transfer::{Answer, Request};
@@ -291,9 +291,7 @@ impl Receiver {
             here.membership().get_joint_config(),
             next.get_joint_config(),
         );
-        if unknown_nodes(next, &epochs).is_empty()
-            && VoterHistory::of(&epochs).reaches(here, voters)
-        {
+        if has_plausible_nodes(next, &epochs) && VoterHistory::of(&epochs).reaches(here, voters) {
             return Ok(());
         }
         self.cosigner.request_epochs_from(from);

@@ -1,0 +1,46 @@
+//! Refuses a change of members after which the ledger would stop, like etcd's strict reconfiguration
+//! check.
+//!
+//! Only the leader checks this, before it queues the entry. Apply never does: which nodes run is no
+//! part of the state, and a committed change must have the same result everywhere.
+
+use cairn_ledger::members;
+use cairn_proto::v1;
+use cairn_storage::StateStore;
+use prost::Message as _;
+
+use crate::pending::rejected::SubmitRejected;
+use crate::raft::presence::Presence;
+
+/// Checks a change of the `current` members. One that the rules reject passes, so that its author
+/// gets their reason.
+pub(super) fn check(
+    entry: &v1::SignedEntry,
+    current: &v1::MemberSet,
+    store: &StateStore,
+    presence: &Presence,
+) -> Result<(), SubmitRejected> {
+    let change = v1::MembershipChange::decode(entry.body.clone()).unwrap_or_default();
+    let Some(next) = change.next_members else {
+        return Ok(());
+    };
+    // A recorded change may get its certificate before this one is applied.
+    let recorded = members::newest(store).ok().flatten();
+    let current = recorded.as_ref().unwrap_or(current);
+    if next.epoch <= current.epoch {
+        return Ok(());
+    }
+    // Only a prepared change gives numbers to nodes that are no members yet.
+    let is_member = |id| current.members.iter().any(|member| member.raft_id == id);
+    let mut incoming = next.members.iter().map(|member| member.raft_id);
+    if incoming.any(|id| id != 0 && !is_member(id) && !presence.has_caught_up(id)) {
+        return match members::last_prepared(store) {
+            Ok(prepared) if prepared.as_ref() != Some(&next) => Ok(()),
+            _ => Err(SubmitRejected::NewMemberNotReady),
+        };
+    }
+    match members::shortfall(current, &next, |id| !is_member(id) || presence.runs(id)) {
+        Some(_) => Err(SubmitRejected::TooFewMembersRun),
+        None => Ok(()),
+    }
+}
