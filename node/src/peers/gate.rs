@@ -1,7 +1,8 @@
 //! Decides which peers may connect. A peer is identified by the peer id in the member set; any
-//! other connection is closed after its handshake, before any of its messages is decoded.
+//! other connection is closed after its handshake, before any of its messages is decoded. A former
+//! member is told why first (`notice`).
 //!
-//! Messages between members are in `streams`, and outgoing connections in `transport`.
+//! Messages between members are in `streams`, and outgoing connections in `dialer`.
 
 use std::collections::BTreeMap;
 
@@ -13,12 +14,12 @@ use libp2p_connection_limits::ConnectionLimits;
 
 use super::handshakes;
 
-/// Two, so that a peer that lost power can come back before its old connection is found dead. The
-/// older one is closed as soon as the newer one stands.
+/// Two, so that both sides can dial at once, and a peer that lost power can come back before its old
+/// connection is found dead. One of them is closed at once.
 const MAX_CONNECTIONS_PER_PEER: u32 = 2;
 
-/// Members of two epochs: those that come, and those that leave.
-const MAX_PEERS: u32 = 2 * cairn_ledger::policy::MAX_MEMBERS as u32;
+/// Members, those that come, those that leave, and former ones that get a notice.
+const MAX_PEERS: u32 = 4 * cairn_ledger::policy::MAX_MEMBERS as u32;
 
 /// Why a member set cannot be used as a gate.
 #[derive(Debug, thiserror::Error)]
@@ -107,8 +108,8 @@ impl Gate {
             .map(|(id, peer)| (*id, *peer))
     }
 
-    /// Whether this node is the one of the two that dials: the lower peer id.
-    pub fn dials(&self, peer: &PeerId) -> bool {
+    /// Whether this node has the lower peer id of the two, and so dials first.
+    pub fn dials_first(&self, peer: &PeerId) -> bool {
         self.identity.to_bytes() < peer.to_bytes()
     }
 

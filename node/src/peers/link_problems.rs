@@ -2,7 +2,7 @@
 //!
 //! A problem that lasts for a moment is logged once, with advice. The next line follows when the
 //! member has been connected for a while. So restarts and retries do not fill the log, however long
-//! a member is away. Connections are managed in `transport`.
+//! a member is away. Connections are managed in `transport` and `dialer`.
 
 use std::mem::{Discriminant, discriminant};
 use std::time::Duration;
@@ -40,13 +40,19 @@ pub enum LinkProblem {
     OtherLedger,
     /// It accepts connections and ends them.
     #[error(
-        "it ends each connection at once: it does not know this node's network key, or not yet, or \
-         another node runs with the same key"
+        "it ends each connection at once: it does not know this node's network key yet, or the \
+         members removed this node, or another node runs with the same key"
     )]
     ClosesConnection,
     /// It is connected, and somebody else connects in its name.
     #[error("two nodes run with its network key: while it is connected, {0} connects in its name")]
     DuplicateKey(String),
+    /// It sent the certified change after which this node's network key is no member's.
+    #[error("it no longer accepts this node's network key")]
+    Dismissed,
+    /// Neither the members nor the settings say where it is.
+    #[error("no address is known, and it has not dialled this node: add its address to peers")]
+    NoAddress,
     /// It was well until now. No fault by itself.
     #[error("its connection ended")]
     Ended,

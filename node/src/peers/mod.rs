@@ -1,46 +1,43 @@
 //! Connections to the nodes of the other members, with libp2p (TCP, Noise, Yamux).
 //!
 //! Only present members can connect (`gate`). Each pair of nodes keeps one connection
-//! (`transport`), with one long-lived stream per lane and direction (`streams`), so that a large
+//! (`transport`, `link`), which either may dial (`dialer`), with one long-lived stream per lane and direction (`lane`, `streams`), so that a large
 //! append never delays a vote. [`Peers`] implements consensus' [`Network`], and incoming requests
 //! go to its [`Inbound`]. `handshakes` limits connections that are not identified yet, and
-//! `link_problems` logs why a member is unreachable.
+//! `link_problems` logs why a member is unreachable. `notice` tells former members of their removal.
 
 pub mod address;
+mod dialer;
 mod gate;
 mod handshakes;
+mod lane;
+mod link;
 mod link_problems;
+mod notice;
 mod stream_adapter;
 pub mod streams;
 mod transport;
 
 use std::collections::{BTreeMap, HashMap};
 use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard};
-use std::time::Duration;
+use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
 use async_trait::async_trait;
 use bytes::Bytes;
 use cairn_consensus::network::{Inbound, Lane, Network, NetworkError};
+use cairn_ledger::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use futures::StreamExt;
-use libp2p::{PeerId, StreamProtocol, identity};
-use libp2p_stream::OpenStreamError;
-use tokio::sync::mpsc;
+use libp2p::{PeerId, identity};
 use tokio::task::JoinHandle;
 
 use address::PeerAddress;
 use gate::Gate;
-use link_problems::LinkProblem;
-use streams::{LANES, LaneQueue, Outgoing, exchange, protocol, rules, serve};
-use transport::{Link, Transport, jittered};
-
-/// Opening a stream on a standing connection takes one round trip; libp2p has no deadline for it.
-const OPEN_DEADLINE: Duration = Duration::from_secs(2);
-/// Pauses before a stream is opened again, from the first to the longest.
-const MIN_BACKOFF: Duration = Duration::from_millis(10);
-const MAX_BACKOFF: Duration = Duration::from_millis(500);
+use lane::{LaneTask, keep_open};
+use link::Link;
+use streams::{LANES, LaneQueue, protocol, rules, serve};
+use transport::Transport;
 
 /// Why the peers' side did not start.
 #[derive(Debug, thiserror::Error)]
@@ -54,7 +51,7 @@ pub enum PeersError {
     /// A peer is configured that the genesis does not know.
     #[error("peers names raft_id {0}, which is not another member of the genesis; remove it")]
     UnknownPeer(u64),
-    /// A peer is missing from the configuration, and it is this node that has to dial it.
+    /// A peer is missing from the configuration, and it cannot dial this node either.
     #[error("member {raft_id} ({institution}) has no address in peers; add it")]
     NoAddress { raft_id: u64, institution: String },
 }
@@ -89,10 +86,18 @@ impl PeersConfig {
         if let Some(raft_id) = unknown.find(|raft_id| !known(raft_id)) {
             return Err(PeersError::UnknownPeer(*raft_id));
         }
+        let mut own = self
+            .members
+            .members
+            .iter()
+            .filter(|m| m.raft_id == self.raft_id);
+        if own.any(|own| PeerAddress::certified(own).is_some()) {
+            return Ok(());
+        }
         for member in &self.members.members {
             let peer = gate.others().find(|(id, _)| *id == member.raft_id);
-            let dials = peer.is_some_and(|(_, peer)| gate.dials(&peer));
-            if dials && self.address_of(member).is_none() {
+            let dials = peer.is_some_and(|(_, peer)| gate.dials_first(&peer));
+            if dials && self.addresses_of(member).is_empty() {
                 return Err(PeersError::NoAddress {
                     raft_id: member.raft_id,
                     institution: member.institution.clone(),
@@ -102,11 +107,14 @@ impl PeersConfig {
         Ok(())
     }
 
-    /// Where the certified members say that it is; what the operator configured counts only for members
-    /// of which they say nothing. Else a member that moved would be dialled where it was.
-    fn address_of(&self, member: &v1::Member) -> Option<PeerAddress> {
-        let certified = member.address.parse().ok();
-        certified.or_else(|| self.addresses.get(&member.raft_id).cloned())
+    /// All addresses at which a member may be: the configured one first, because an operator can
+    /// change it without a quorum. A wrong one does no harm, since the peer id is verified.
+    fn addresses_of(&self, member: &v1::Member) -> Vec<PeerAddress> {
+        let configured = self.addresses.get(&member.raft_id).cloned();
+        let mut addresses = Vec::from_iter(configured);
+        addresses.extend(PeerAddress::certified(member));
+        addresses.dedup();
+        addresses
     }
 }
 
@@ -124,8 +132,8 @@ struct Peer {
     peer: PeerId,
     link: Arc<Link>,
     lanes: HashMap<Lane, LaneQueue>,
-    /// Where it is: it is expected from there, and dialled where this node is the one that dials.
-    address: Option<(PeerAddress, Vec<AbortOnDrop>)>,
+    /// Where it may be, and the tasks that dial it there and expect it from there.
+    dialled: Option<(Vec<PeerAddress>, [AbortOnDrop; 2])>,
     _lane_tasks: Vec<AbortOnDrop>,
 }
 
@@ -133,12 +141,18 @@ struct Peer {
 struct AllowList {
     gate: Gate,
     peers: BTreeMap<u64, Peer>,
+    /// Former members, each with the task that sends it the notice.
+    former: BTreeMap<PeerId, AbortOnDrop>,
 }
 
 type SharedAllowList = Arc<RwLock<AllowList>>;
 
 fn read(allow_list: &SharedAllowList) -> RwLockReadGuard<'_, AllowList> {
     allow_list.read().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn write(allow_list: &SharedAllowList) -> RwLockWriteGuard<'_, AllowList> {
+    allow_list.write().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// The connections to all other members.
@@ -172,6 +186,7 @@ impl Peers {
             allow_list: Arc::new(RwLock::new(AllowList {
                 gate,
                 peers: BTreeMap::new(),
+                former: BTreeMap::new(),
             })),
             config,
             transport,
@@ -188,11 +203,13 @@ impl Peers {
     pub async fn update(&self, members: &v1::MemberSet) -> Result<(), PeersError> {
         let identity = PeerId::from(self.config.keypair.public());
         let gate = Gate::new(members, self.config.raft_id, identity)?;
+        // A former member's network key may come back under another number.
+        let former = std::mem::take(&mut write(&self.allow_list).former);
+        for peer in former.into_keys() {
+            self.transport.remove(&peer).await;
+        }
         let gone: Vec<Peer> = {
-            let allow_list = &mut *self
-                .allow_list
-                .write()
-                .unwrap_or_else(PoisonError::into_inner);
+            let allow_list = &mut *write(&self.allow_list);
             let stays = |raft_id: u64, peer: &Peer| gate.raft_id(&peer.peer) == Some(raft_id);
             let gone: Vec<u64> = allow_list
                 .peers
@@ -212,66 +229,73 @@ impl Peers {
         for (raft_id, peer_id) in gate.others() {
             if !read(&self.allow_list).peers.contains_key(&raft_id) {
                 let peer = self.open(raft_id, peer_id).await;
-                let mut allow_list = self
-                    .allow_list
-                    .write()
-                    .unwrap_or_else(PoisonError::into_inner);
+                let mut allow_list = write(&self.allow_list);
                 allow_list.peers.insert(raft_id, peer);
             }
         }
-        let mut allow_list = self
-            .allow_list
-            .write()
-            .unwrap_or_else(PoisonError::into_inner);
+        let mut allow_list = write(&self.allow_list);
         for member in &members.members {
             let Some(peer) = allow_list.peers.get_mut(&member.raft_id) else {
                 continue;
             };
-            let address = self.config.address_of(member);
-            let address = address.map_or_else(String::new, |address| format!(", {address}"));
-            let (raft_id, institution) = (member.raft_id, &member.institution);
-            peer.link
-                .rename(format!("member {raft_id} ({institution}{address})"));
-            self.set_address(peer, member, gate.dials(&peer.peer));
+            peer.link.set_member(member.raft_id, &member.institution);
+            let addresses = self.config.addresses_of(member);
+            if peer
+                .dialled
+                .as_ref()
+                .is_none_or(|(old, _)| *old != addresses)
+            {
+                let first = addresses.first().map(PeerAddress::to_string);
+                peer.link.set_address(first.unwrap_or_default());
+                let (link, first) = (&peer.link, gate.dials_first(&peer.peer));
+                let tasks = [
+                    tokio::spawn(dialer::keep_expected(link.clone(), addresses.clone())),
+                    tokio::spawn(dialer::keep_dialled(link.clone(), addresses.clone(), first)),
+                ];
+                peer.dialled = Some((addresses, tasks.map(AbortOnDrop)));
+            }
         }
         Ok(())
     }
 
-    /// Has a peer expected from where the member is now, and dialled there if it is this node that
-    /// `dials`.
-    fn set_address(&self, peer: &mut Peer, member: &v1::Member, dials: bool) {
-        let (raft_id, institution) = (member.raft_id, &member.institution);
-        let address = self.config.address_of(member);
-        let Some(address) = address else {
-            if dials {
-                tracing::warn!(raft_id, institution, "no address in peers for this member");
+    /// Lets the former members of `epochs` connect, only to get a notice. Call it after each
+    /// [`Peers::update`].
+    pub async fn notify_former(&self, epochs: &Epochs) {
+        let notice = notice::encode(epochs);
+        let own = PeerId::from(self.config.keypair.public());
+        for peer in notice::former_peers(epochs) {
+            if peer == own || read(&self.allow_list).gate.raft_id(&peer).is_some() {
+                continue;
             }
+            let link = self.transport.add(peer).await;
+            let protocol = notice::protocol(&self.chain_prefix);
+            let task = notice::send(self.control.clone(), protocol, link, notice.clone());
+            let task = AbortOnDrop(tokio::spawn(task));
+            write(&self.allow_list).former.insert(peer, task);
+        }
+    }
+
+    /// From now on, the changes of members in a notice to this node go to `accept`. They are not
+    /// verified.
+    pub fn receive_notices(&self, accept: impl Fn(&[v1::EpochChange]) + Send + 'static) {
+        let protocol = notice::protocol(&self.chain_prefix);
+        let Ok(mut incoming) = self.control.clone().accept(protocol) else {
             return;
         };
-        let current = peer.address.as_ref();
-        if current.is_some_and(|(current, _)| *current == address) {
-            return;
-        }
-        let configured = self.config.addresses.get(&raft_id).filter(|_| dials);
-        if let Some(configured) = configured.filter(|configured| **configured != address) {
-            tracing::warn!(
-                raft_id,
-                institution,
-                %configured,
-                certified = %address,
-                "the members certified another address than peers has: dialling the certified \
-                 one; fix the setting"
-            );
-        }
-        let mut tasks = vec![self.transport.keep_expected(&peer.link, address.clone())];
-        if dials {
-            tasks.push(self.transport.keep_dialled(&peer.link, address.clone()));
-        }
-        peer.address = Some((address, tasks.into_iter().map(AbortOnDrop).collect()));
+        let allow_list = self.allow_list.clone();
+        self.keep(tokio::spawn(async move {
+            while let Some((peer, stream)) = incoming.next().await {
+                if let Some((_, link)) = member_link(&allow_list, &peer)
+                    && let Some(changes) = notice::receive(stream, &link).await
+                {
+                    accept(&changes);
+                }
+            }
+        }));
     }
 
     async fn open(&self, raft_id: u64, peer_id: PeerId) -> Peer {
-        let link = self.transport.add(raft_id, peer_id).await;
+        let link = self.transport.add(peer_id).await;
         let mut tasks = Vec::new();
         let mut lanes = HashMap::new();
         for lane in LANES {
@@ -290,7 +314,7 @@ impl Peers {
             peer: peer_id,
             link,
             lanes,
-            address: None,
+            dialled: None,
             _lane_tasks: tasks,
         }
     }
@@ -313,9 +337,8 @@ impl Peers {
     pub fn link_status(&self, raft_id: u64) -> Option<LinkStatus> {
         let allow_list = read(&self.allow_list);
         let peer = allow_list.peers.get(&raft_id)?;
-        let address = peer.address.as_ref();
         Some(LinkStatus {
-            address: address.map_or_else(String::new, |(address, _)| address.to_string()),
+            address: peer.link.address(),
             problem: peer.link.last_problem(),
         })
     }
@@ -333,11 +356,9 @@ impl Peers {
             task.abort();
             let _ = task.await;
         }
-        let mut allow_list = self
-            .allow_list
-            .write()
-            .unwrap_or_else(PoisonError::into_inner);
+        let mut allow_list = write(&self.allow_list);
         allow_list.peers.clear();
+        allow_list.former.clear();
     }
 }
 
@@ -377,70 +398,6 @@ impl Network for Peers {
     }
 }
 
-/// What the near end of a lane needs.
-struct LaneTask {
-    control: libp2p_stream::Control,
-    link: Arc<Link>,
-    peer: (u64, PeerId),
-    lane: Lane,
-    protocol: StreamProtocol,
-    queue: mpsc::Receiver<Outgoing>,
-}
-
-/// Keeps one stream open while there is a connection, and turns requests away while there is not.
-async fn keep_open(mut task: LaneTask) {
-    let (raft_id, peer_id) = task.peer;
-    let mut state = task.link.watch();
-    let mut pause = MIN_BACKOFF;
-    loop {
-        if !task.link.connected() {
-            tokio::select! {
-                up = state.wait_for(|state| state.connected()) => if up.is_err() { return },
-                outgoing = task.queue.recv() => {
-                    let Some(outgoing) = outgoing else { return };
-                    outgoing.fail(unreachable(raft_id, "not connected"));
-                }
-            }
-            continue;
-        }
-        let open = task.control.open_stream(peer_id, task.protocol.clone());
-        let ended = match tokio::time::timeout(OPEN_DEADLINE, open).await {
-            Ok(Ok(stream)) => {
-                let opened = tokio::time::Instant::now();
-                let link = task.link.clone();
-                let on_frame = move || link.on_frame();
-                let end = exchange(stream, (raft_id, task.lane), &mut task.queue, on_frame).await;
-                let Some(reason) = end else { return };
-                if opened.elapsed() > MAX_BACKOFF {
-                    pause = MIN_BACKOFF;
-                }
-                reason
-            }
-            Ok(Err(error)) => {
-                if matches!(error, OpenStreamError::UnsupportedProtocol(_)) {
-                    task.link.report(&LinkProblem::OtherLedger);
-                }
-                error.to_string()
-            }
-            Err(_) => "opening it took too long".to_owned(),
-        };
-        tracing::debug!(peer = raft_id, lane = ?task.lane, reason = %ended, "stream ended");
-        task.link.suspect();
-        while let Ok(outgoing) = task.queue.try_recv() {
-            outgoing.fail(unreachable(raft_id, &ended));
-        }
-        tokio::time::sleep(jittered(pause)).await;
-        pause = (pause * 2).min(MAX_BACKOFF);
-    }
-}
-
-fn unreachable(peer: u64, detail: &str) -> NetworkError {
-    NetworkError::Unreachable {
-        peer,
-        detail: detail.to_owned(),
-    }
-}
-
 /// Accepts one lane's streams. libp2p drops a stream that arrives while the acceptor is busy, so
 /// this loop only starts tasks. A peer has one stream per lane: a newer one replaces the older.
 async fn accept(
@@ -451,13 +408,8 @@ async fn accept(
 ) {
     let mut serving: HashMap<u64, AbortOnDrop> = HashMap::new();
     while let Some((peer, stream)) = incoming.next().await {
-        let found = {
-            let allow_list = read(&allow_list);
-            let from = allow_list.gate.raft_id(&peer);
-            from.and_then(|from| Some((from, allow_list.peers.get(&from)?.link.clone())))
-        };
-        let Some((from, link)) = found else {
-            tracing::warn!(%peer, "dropped a stream from a non-member");
+        let Some((from, link)) = member_link(&allow_list, &peer) else {
+            tracing::debug!(%peer, "dropped a stream from a non-member");
             continue;
         };
         let inbound = inbound.clone();
@@ -469,6 +421,13 @@ async fn accept(
         });
         serving.insert(from, AbortOnDrop(task));
     }
+}
+
+/// The number of the member with this peer id, and the link to it.
+fn member_link(allow_list: &SharedAllowList, peer: &PeerId) -> Option<(u64, Arc<Link>)> {
+    let allow_list = read(allow_list);
+    let raft_id = allow_list.gate.raft_id(peer)?;
+    Some((raft_id, allow_list.peers.get(&raft_id)?.link.clone()))
 }
 
 /// A task that ends with its owner.

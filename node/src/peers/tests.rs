@@ -1,6 +1,7 @@
 //! Real swarms on loopback: order, bounds, strangers and restarts.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
 
 use futures::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::{Instant, timeout};
@@ -177,7 +178,7 @@ async fn a_stranger_is_dropped_before_anything_is_decoded() {
     assert_eq!(echo.handled.load(Ordering::Relaxed), 0);
 }
 
-/// Which of members 1 and 2 dials, and which does not.
+/// Which of members 1 and 2 dials first, and which second.
 fn dialler() -> (u8, u8) {
     let id = |n| PeerId::from(key(n).public()).to_bytes();
     if id(1) < id(2) { (1, 2) } else { (2, 1) }
@@ -215,15 +216,16 @@ async fn whoever_is_rejected_dials_ever_more_seldom() {
     let dialled = state.wait_for(|state| state.ended >= DIALS);
     drop(timeout(TIMEOUT, dialled).await.unwrap().unwrap());
     // Each pause has at least half of its length.
-    let pauses = (0..DIALS as u32 - 1).map(|n| transport::MIN_BACKOFF * 2_u32.pow(n) / 2);
+    let pauses = (0..DIALS as u32 - 1).map(|n| dialer::MIN_BACKOFF * 2_u32.pow(n) / 2);
     assert!(began.elapsed() >= pauses.sum::<Duration>());
     assert_eq!(echo.handled.load(Ordering::Relaxed), 0);
 }
 
 #[tokio::test]
-async fn a_member_is_dialled_where_the_members_certified_it_to_be_whatever_peers_says() {
+async fn a_member_is_dialled_at_its_certified_address_if_peers_is_outdated() {
     let (first, second) = dialler();
     let (outdated, mut at) = (addresses(2), addresses(2));
+    // It listens where the other one does not look for it.
     let mut settings = config(first, 2, &outdated);
     settings.members = certified_at(2, &at);
     let node = Peers::start(settings).await.unwrap();
@@ -236,6 +238,38 @@ async fn a_member_is_dialled_where_the_members_certified_it_to_be_whatever_peers
     node.update(&certified_at(2, &at)).await.unwrap();
     let (_other, _) = start(second, 2, &at).await;
     connected(&node, second.into()).await;
+}
+
+#[tokio::test]
+async fn a_member_is_dialled_at_the_address_in_peers_if_the_certified_one_is_outdated() {
+    for (caller, called) in [(1, 2), (2, 1)] {
+        let (outdated, mut at) = (addresses(2), addresses(2));
+        let mut settings = config(caller, 2, &at);
+        settings.members = certified_at(2, &outdated);
+        let node = Peers::start(settings).await.unwrap();
+        node.serve(Arc::new(Echo::default()));
+        // The other one cannot reach the caller, as if that were behind a firewall.
+        at.insert(caller.into(), free_port());
+        let (other, _) = start(called, 2, &at).await;
+        connected(&node, called.into()).await;
+        connected(&other, caller.into()).await;
+    }
+}
+
+#[tokio::test]
+async fn both_sides_keep_the_same_one_of_two_dials_that_cross() {
+    let id = libp2p::swarm::ConnectionId::new_unchecked;
+    let (by_lower, by_higher) = ((id(1), true), (id(2), false));
+    for [first, second] in [[by_lower, by_higher], [by_higher, by_lower]] {
+        let link = Link::new(PeerId::random(), tokio::sync::mpsc::channel(1).0);
+        link.set_member(2, "institution 2");
+        assert_eq!(link.on_connected(first.0, first.1, String::new()), None);
+        link.on_frame();
+        let closed = link.on_connected(second.0, second.1, String::new());
+        assert_eq!(closed, Some(by_higher.0));
+        link.on_closed(by_higher.0);
+        assert!(link.connected() && link.last_problem().is_empty());
+    }
 }
 
 #[tokio::test]
@@ -345,7 +379,7 @@ async fn a_port_in_use_is_named() {
 }
 
 /// Whose lines these are.
-const TRANSPORT: &str = "cairn_node::peers::transport";
+const LINK: &str = "cairn_node::peers::link";
 
 /// Who dials every other one of the members 1 to `n`, and the others.
 fn who_dials_all(n: u8) -> (u8, Vec<u8>) {
@@ -390,8 +424,11 @@ async fn whatever_keeps_members_away_is_one_line_each_and_so_is_its_end() {
     };
     let mut at = addresses(7);
     // No name has a part of 64 letters, so nobody is asked for it.
-    let name = format!("{}.invalid:7000", "x".repeat(64));
-    at.insert(nowhere.into(), name.parse().unwrap());
+    let unnamed = v1::Member {
+        address: format!("{}.invalid:7000", "x".repeat(64)),
+        ..Default::default()
+    };
+    at.insert(nowhere.into(), PeerAddress::certified(&unnamed).unwrap());
     let server = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     at.insert(web.into(), server.local_addr().unwrap().into());
     tokio::spawn(async move {
@@ -399,9 +436,10 @@ async fn whatever_keeps_members_away_is_one_line_each_and_so_is_its_end() {
             let _ = tokio::io::AsyncWriteExt::write_all(&mut client, b"HTTP/1.1 400\r\n").await;
         }
     });
-    // They know of that node alone, or they would dial and log too.
+    // They know of that node alone, and not where it is, or they would dial and log too.
     let run = async |id: u8, ledger: u8| {
         let mut config = config(id, 7, &at);
+        config.addresses.clear();
         config.chain_id = Hash([ledger; 32]);
         let known = [first, id].map(u64::from);
         let members = &mut config.members.members;
@@ -428,21 +466,25 @@ async fn whatever_keeps_members_away_is_one_line_each_and_so_is_its_end() {
         (moved, &another[..]),
         (abroad, "it keeps another ledger"),
     ];
-    let lines = lines.map(|(id, message)| format!(" WARN {TRANSPORT}: {}: {message}", name(id)));
+    let lines = lines.map(|(id, message)| format!(" WARN {LINK}: {}: {message}", name(id)));
     for line in &lines {
         wait_for_log(&written, line, &node, healthy.into()).await;
     }
     let _down = run(down, 7).await;
-    let back = format!(" INFO {TRANSPORT}: {}: connected", name(down));
+    let back = format!(" INFO {LINK}: {}: connected", name(down));
     wait_for_log(&written, &back, &node, down.into()).await;
 
     let text = written.text();
     for line in lines.iter().chain([&back]) {
         assert_eq!(text.matches(line).count(), 1, "{line} in:\n{text}");
     }
-    let warned = text.matches(&format!(" WARN {TRANSPORT}: member ")).count();
-    // The one that keeps another ledger says so of this node, too.
-    assert_eq!(warned, lines.len() + 1, "{text}");
+    // The others may have something to say about this node, too.
+    let warned = |id: &u8| text.matches(&format!(" WARN {LINK}: member {id} ")).count();
+    assert_eq!(
+        others.iter().map(warned).sum::<usize>(),
+        lines.len(),
+        "{text}"
+    );
 }
 
 #[tokio::test]
@@ -483,7 +525,7 @@ async fn two_nodes_with_one_key_are_named_and_do_not_throw_each_other_out_withou
     };
     timeout(TIMEOUT, ended).await.unwrap().unwrap();
     // Each pause has at least half of its length.
-    let pauses = (0..ENDS as u32 - 1).map(|n| transport::MIN_BACKOFF * 2_u32.pow(n) / 2);
+    let pauses = (0..ENDS as u32 - 1).map(|n| dialer::MIN_BACKOFF * 2_u32.pow(n) / 2);
     assert!(began.elapsed() >= pauses.sum::<Duration>());
     let message = "two nodes run with its network key";
     wait_for_log(&written, message, &other, first.into()).await;
@@ -502,6 +544,8 @@ async fn whoever_listens_on_all_addresses_hears_ipv4_as_well() {
     let port = port.rsplit(':').next().unwrap().to_owned();
     let mut all = at.clone();
     all.insert(second.into(), format!("[::]:{port}").parse().unwrap());
+    // It must not be the one that dials.
+    all.insert(first.into(), free_port());
     let (_other, _) = start(second, 2, &all).await;
     for host in ["127.0.0.1", "[::1]"] {
         at.insert(second.into(), format!("{host}:{port}").parse().unwrap());
@@ -524,7 +568,9 @@ async fn silent_strangers_keep_no_member_from_coming_back() {
     let dials = |id: u8| PeerId::from(key(id).public()).to_bytes();
     // The one that is dialled is besieged before the other comes.
     let (caller, called) = if dials(1) < dials(2) { (1, 2) } else { (2, 1) };
-    let (node, _) = start(called, 2, &at).await;
+    let mut mistaken = at.clone();
+    mistaken.insert(caller.into(), free_port());
+    let (node, _) = start(called, 2, &mistaken).await;
     // Each says nothing for as long as it is listened to, and calls again at once.
     let besieged = node.listening();
     let siege = (1..=100).map(|number| async move {

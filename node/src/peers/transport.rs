@@ -1,55 +1,31 @@
 //! The libp2p swarm: listens, dials, and keeps one connection to every other member.
 //!
-//! Of two members, only the one with the lower peer id dials. It retries for ever, with growing,
-//! jittered pauses, which are reset only after a connection that lasted, because a peer may accept
-//! a connection and then close it. If several connections claim to be the same peer, one on which
-//! the peer was heard recently is kept; otherwise the newest wins. A peer that does not answer
-//! while requests wait is disconnected, so that a connection to a node without power does not
-//! linger.
-//!
-//! If both sides dialled at the same moment, for example after a common restart, they would close
-//! each other's connections.
+//! Both members of a pair dial (`dialer`). If both connections come about at the same moment, both
+//! sides keep the one that the lower peer id dialled. If several connections claim to be the same
+//! peer otherwise, one on which the peer was heard recently is kept; else the newest wins.
 //!
 //! Frames are in `streams`, access in `gate`, and log messages about connections in
-//! `link_problems`.
+//! `link_problems`. `link` has the state of one connection.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
+use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
+use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
 use futures::StreamExt;
 use libp2p::swarm::dial_opts::{DialOpts, PeerCondition};
-use libp2p::swarm::{ConnectionId, DialError, SwarmEvent};
+use libp2p::swarm::{DialError, SwarmEvent};
 use libp2p::{Multiaddr, PeerId, Swarm, SwarmBuilder, identity, noise, tcp, yamux};
-use tokio::net::TcpStream;
-use tokio::sync::{mpsc, watch};
-use tokio::task::JoinHandle;
-use tokio::time::Instant;
+use tokio::sync::mpsc;
 
 use super::address::{self, PeerAddress};
+use super::dialer::DIAL_DEADLINE;
 use super::gate::{Behaviour, BehaviourEvent};
-use super::link_problems::{LinkProblem, LinkProblems, STABLE_TIME};
+use super::link::{Command, DialFailure, Link};
 
-/// A dial and its handshake take at most so long.
-const DIAL_DEADLINE: Duration = Duration::from_secs(5);
-/// Pauses between dials grow from the first to the second; a peer that restarts is back within
-/// about a second.
-pub(super) const MIN_BACKOFF: Duration = Duration::from_millis(50);
-const MAX_BACKOFF: Duration = Duration::from_millis(1_500);
-/// Until an address is dialled again where another node answers: that one takes each dial for a further
-/// connection of this node, and may end the one that it has.
-const WRONG_NODE_BACKOFF: Duration = Duration::from_secs(30);
-/// How often it is looked up where members may call from.
-const RESOLVE_INTERVAL: Duration = Duration::from_secs(60);
 /// Callers that were turned away and are remembered, so that the log names each of them once.
 const MAX_STRANGERS: usize = 64;
-/// A peer that has said nothing for so long, while an answer is due, is gone.
-const SILENCE_TIMEOUT: Duration = Duration::from_secs(3);
-/// A peer that said something so lately is there, on the connection that it has.
-const ACTIVE_WINDOW: Duration = Duration::from_secs(2);
 /// Streams of one connection: four lanes each way, twice while they are being reopened.
 const MAX_STREAMS: usize = 32;
 /// Queued commands to the swarm: a few per peer.
@@ -81,142 +57,6 @@ fn hint(error: &io::Error) -> &'static str {
     }
 }
 
-/// What the swarm is asked to do.
-#[derive(Debug)]
-enum Command {
-    Dial(PeerId, Vec<Multiaddr>),
-    Disconnect(PeerId),
-    Allow(PeerId),
-    /// It may call from these addresses.
-    Expect(PeerId, Vec<IpAddr>),
-    Disallow(PeerId),
-    Stop,
-}
-
-/// What is known of the connection to one peer.
-#[derive(Debug, Default)]
-pub struct LinkState {
-    /// The connection in use.
-    connection: Option<ConnectionId>,
-    /// Dials that failed and connections that ended, ever.
-    pub(super) ended: u64,
-    /// What came of the last dial, where it was no connection.
-    failed: Option<DialFailure>,
-}
-
-/// What came of a dial.
-#[derive(Debug, Clone)]
-enum DialFailure {
-    /// No handshake.
-    Unanswered,
-    /// The handshake was with another node, which is named.
-    Another(String),
-}
-
-impl LinkState {
-    /// Whether a connection is established.
-    pub fn connected(&self) -> bool {
-        self.connection.is_some()
-    }
-}
-
-/// The connection to one peer.
-#[derive(Debug)]
-pub struct Link {
-    peer: PeerId,
-    /// Number, institution and address, for people.
-    name: Mutex<String>,
-    state: watch::Sender<LinkState>,
-    started: Instant,
-    /// When the peer last said anything or connected, milliseconds since `started`.
-    last_activity_ms: AtomicU64,
-    /// Whether it said anything on the connection in use, or else on the last one.
-    has_sent_frames: AtomicBool,
-    problems: Mutex<LinkProblems>,
-    commands: mpsc::Sender<Command>,
-}
-
-impl Link {
-    /// Whether a connection is established.
-    pub fn connected(&self) -> bool {
-        self.state.borrow().connected()
-    }
-
-    /// Follows the connection.
-    pub fn watch(&self) -> watch::Receiver<LinkState> {
-        self.state.subscribe()
-    }
-
-    /// Who it is, for people.
-    pub fn name(&self) -> String {
-        let name = self.name.lock().unwrap_or_else(PoisonError::into_inner);
-        name.clone()
-    }
-
-    /// Sets the peer's name in log lines.
-    pub fn rename(&self, name: String) {
-        *self.name.lock().unwrap_or_else(PoisonError::into_inner) = name;
-    }
-
-    /// Records that a frame arrived from the peer.
-    pub fn on_frame(&self) {
-        self.mark_active();
-        self.has_sent_frames.store(true, Ordering::Relaxed);
-        if self.problems().on_success(Instant::now()) {
-            tracing::info!("{}: connected", self.name());
-        }
-    }
-
-    /// Records a problem, and logs it unless it was logged before.
-    pub fn report(&self, cause: &LinkProblem) {
-        if !self.problems().on_problem(cause, Instant::now()) {
-            return;
-        }
-        match cause {
-            LinkProblem::Ended => tracing::info!("{}: {cause}", self.name()),
-            _ => tracing::warn!("{}: {cause}", self.name()),
-        }
-    }
-
-    /// What keeps the peer away, or did a moment ago; empty: nothing.
-    pub fn last_problem(&self) -> String {
-        self.problems().last_problem().to_owned()
-    }
-
-    fn problems(&self) -> MutexGuard<'_, LinkProblems> {
-        self.problems.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn mark_active(&self) {
-        let ms = u64::try_from(self.started.elapsed().as_millis()).unwrap_or(u64::MAX);
-        self.last_activity_ms.store(ms, Ordering::Relaxed);
-    }
-
-    /// How long ago the peer said something, or connected.
-    fn silent_for(&self) -> Duration {
-        let last_activity = Duration::from_millis(self.last_activity_ms.load(Ordering::Relaxed));
-        self.started.elapsed().saturating_sub(last_activity)
-    }
-
-    /// The connection in use ended. One that was silent for long was ended here, which is no rejection.
-    fn on_closed(&self) {
-        if self.has_sent_frames.load(Ordering::Relaxed) {
-            self.report(&LinkProblem::Ended);
-        } else if self.silent_for() < ACTIVE_WINDOW {
-            self.report(&LinkProblem::ClosesConnection);
-        }
-    }
-
-    /// The peer left a request without an answer: if it has been silent altogether, the connection
-    /// is given up.
-    pub fn suspect(&self) {
-        if self.connected() && self.silent_for() > SILENCE_TIMEOUT {
-            // If the queue of commands is full, the next unanswered request asks again.
-            let _ = self.commands.try_send(Command::Disconnect(self.peer));
-        }
-    }
-}
-
 /// The links to all peers. Peers come and go with the members.
 type Links = Arc<RwLock<BTreeMap<PeerId, Arc<Link>>>>;
 
@@ -229,7 +69,6 @@ fn link(links: &Links, peer: &PeerId) -> Option<Arc<Link>> {
 #[derive(Debug)]
 pub struct Transport {
     links: Links,
-    started: Instant,
     commands: mpsc::Sender<Command>,
     listening: SocketAddr,
 }
@@ -256,7 +95,6 @@ impl Transport {
         tokio::spawn(drive(swarm, command_queue, links.clone()));
         let transport = Transport {
             links,
-            started: Instant::now(),
             commands,
             listening,
         };
@@ -264,33 +102,14 @@ impl Transport {
     }
 
     /// Lets `peer` connect.
-    pub async fn add(&self, raft_id: u64, peer: PeerId) -> Arc<Link> {
-        let link = Arc::new(Link {
-            peer,
-            name: Mutex::new(format!("member {raft_id}")),
-            state: watch::channel(LinkState::default()).0,
-            started: self.started,
-            last_activity_ms: AtomicU64::new(0),
-            has_sent_frames: AtomicBool::new(false),
-            problems: Mutex::default(),
-            commands: self.commands.clone(),
-        });
+    pub async fn add(&self, peer: PeerId) -> Arc<Link> {
+        let link = Arc::new(Link::new(peer, self.commands.clone()));
         self.links
             .write()
             .unwrap_or_else(PoisonError::into_inner)
             .insert(peer, link.clone());
         let _ = self.commands.send(Command::Allow(peer)).await;
         link
-    }
-
-    /// Dials whenever there is no connection, as long as the task lives.
-    pub fn keep_dialled(&self, link: &Arc<Link>, address: PeerAddress) -> JoinHandle<()> {
-        tokio::spawn(keep_dialled(link.clone(), address))
-    }
-
-    /// Keeps places for callers from where the peer is, as long as the task lives.
-    pub fn keep_expected(&self, link: &Arc<Link>, address: PeerAddress) -> JoinHandle<()> {
-        tokio::spawn(keep_expected(link.clone(), address))
     }
 
     /// Closes the connection to `peer` and lets it in no more.
@@ -365,89 +184,6 @@ async fn listen_on(swarm: &mut Swarm<Behaviour>, listen: &PeerAddress) -> io::Re
             _ => {}
         }
     }
-}
-
-/// Looks up where the peer is, again and again.
-async fn keep_expected(link: Arc<Link>, address: PeerAddress) {
-    loop {
-        // Where a name is not found, what was found before stays.
-        if let Ok(found) = address.resolve().await {
-            let found = found.iter().map(|found| found.ip().to_canonical());
-            let expect = Command::Expect(link.peer, found.collect());
-            if link.commands.send(expect).await.is_err() {
-                return;
-            }
-        }
-        tokio::time::sleep(RESOLVE_INTERVAL).await;
-    }
-}
-
-/// Dials whenever there is no connection.
-async fn keep_dialled(link: Arc<Link>, address: PeerAddress) {
-    let mut state = link.watch();
-    let mut pause = MIN_BACKOFF;
-    loop {
-        if state.wait_for(|state| !state.connected()).await.is_err() {
-            return;
-        }
-        let ended = state.borrow_and_update().ended;
-        match address.resolve().await {
-            Ok(found) => {
-                let to = found.iter().copied().map(address::multiaddr).collect();
-                if link
-                    .commands
-                    .send(Command::Dial(link.peer, to))
-                    .await
-                    .is_err()
-                {
-                    return;
-                }
-                let decided = state.wait_for(|s| s.connected() || s.ended > ended);
-                // libp2p has its own deadline; this one is for a dial that it never reports.
-                let _ = tokio::time::timeout(DIAL_DEADLINE * 2, decided).await;
-                let failed = state.borrow().failed.clone();
-                match failed {
-                    Some(DialFailure::Another(node)) => {
-                        link.report(&LinkProblem::OtherNode(node));
-                        pause = WRONG_NODE_BACKOFF;
-                    }
-                    Some(DialFailure::Unanswered) => link.report(&diagnose(&found).await),
-                    None => {
-                        let connected_at = Instant::now();
-                        let _ = state.wait_for(|state| !state.connected()).await;
-                        if connected_at.elapsed() >= STABLE_TIME {
-                            pause = MIN_BACKOFF;
-                        }
-                    }
-                }
-            }
-            Err(error) => link.report(&LinkProblem::NameNotFound(error.to_string())),
-        }
-        tokio::time::sleep(jittered(pause)).await;
-        pause = (pause * 2).min(MAX_BACKOFF);
-        if link.commands.is_closed() {
-            return;
-        }
-    }
-}
-
-/// Why nobody shook hands there. libp2p's error has the system's somewhere inside, as text; asking the
-/// system again is shorter, and right.
-async fn diagnose(addresses: &[SocketAddr]) -> LinkProblem {
-    match tokio::time::timeout(DIAL_DEADLINE, TcpStream::connect(addresses)).await {
-        Ok(Ok(_)) => LinkProblem::OtherProgram,
-        Ok(Err(error)) if error.kind() == io::ErrorKind::ConnectionRefused => LinkProblem::Rejected,
-        Ok(Err(error)) => LinkProblem::NoAnswer(error.to_string()),
-        Err(_) => LinkProblem::NoAnswer(format!("in {DIAL_DEADLINE:?}")),
-    }
-}
-
-/// Between half of `pause` and all of it, so that nodes that start together do not dial together.
-pub fn jittered(pause: Duration) -> Duration {
-    let mut byte = [0_u8; 1];
-    // Without randomness there is no jitter; nothing else depends on it.
-    let _ = getrandom::fill(&mut byte);
-    pause / 2 + pause * u32::from(byte[0]) / 512
 }
 
 /// Runs the swarm until it is told to stop.
@@ -563,35 +299,20 @@ fn handle_event(
             let Some(link) = link(links, &peer_id) else {
                 return;
             };
-            let older = link.state.borrow().connection;
-            if let Some(older) = older {
-                link.report(&LinkProblem::DuplicateKey(host(endpoint.get_remote_address())));
-                let is_active = link.has_sent_frames.load(Ordering::Relaxed) && link.silent_for() < ACTIVE_WINDOW;
-                swarm.close_connection(if is_active { connection_id } else { older });
-                if is_active {
-                    return;
-                }
+            let is_lower = swarm.local_peer_id().to_bytes() < peer_id.to_bytes();
+            let by_lower = endpoint.is_dialer() == is_lower;
+            let from = host(endpoint.get_remote_address());
+            if let Some(other) = link.on_connected(connection_id, by_lower, from) {
+                swarm.close_connection(other);
             }
-            link.mark_active();
-            link.has_sent_frames.store(false, Ordering::Relaxed);
-            link.state.send_modify(|state| {
-                state.connection = Some(connection_id);
-                state.failed = None;
-            });
         }
         SwarmEvent::ConnectionClosed {
             peer_id,
             connection_id,
             ..
         } => {
-            if let Some(link) = link(links, &peer_id)
-                && link.state.borrow().connection == Some(connection_id)
-            {
-                link.on_closed();
-                link.state.send_modify(|state| {
-                    state.connection = None;
-                    state.ended += 1;
-                });
+            if let Some(link) = link(links, &peer_id) {
+                link.on_closed(connection_id);
             }
         }
         SwarmEvent::OutgoingConnectionError {
