@@ -336,7 +336,7 @@ impl DatabaseVersions for RocksDatabaseVersions {
                 .map_err(io_error("syncing a received file", &path))?;
         }
         sync_folder(&folder)?;
-        let memory = Memory::separate();
+        let memory = self.memory.separate();
         let disk = Arc::new(open_version(&self.folder, number, &memory)?);
         open.begun = Some((number, Begun::Disk(Arc::clone(&disk), memory)));
         Ok(disk)

@@ -18,10 +18,7 @@
 //!   that one that is missing or shorter makes opening fail.
 //! - [`Purpose::Ledger`] can be computed again from the Raft log.
 //!
-//! **Memory.** One block cache for both databases, and one more for a state that comes from elsewhere;
-//! memtables bounded for each; together below 500 MiB, so that a node stays below 1 GiB.
-//!
-//! Modules: `database_versions` (replacing a whole database), `tail_marker` and `wal_gaps` (lost
+//! Modules: `memory` (sizes of caches and memtables), `database_versions` (replacing a whole database), `tail_marker` and `wal_gaps` (lost
 //! writes), `manifest` and `records` (what these read of RocksDB's files), `latch` (no writes after
 //! a failed one), `files` (durable small files), `open` (closing before the process exits).
 
@@ -29,6 +26,7 @@ mod database_versions;
 mod files;
 mod latch;
 mod manifest;
+mod memory;
 mod open;
 mod records;
 mod tail_marker;
@@ -39,26 +37,21 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use bytes::{Bytes, BytesMut};
 use rocksdb::{
-    BlockBasedOptions, Cache, ColumnFamilyDescriptor, DB, DBCompressionType, DBPinnableSlice,
+    BlockBasedOptions, ColumnFamilyDescriptor, DB, DBCompressionType, DBPinnableSlice,
     DBRecoveryMode, DataBlockIndexType, Env, Options, ReadOptions, WriteBatch, WriteOptions,
 };
 
 pub use self::database_versions::RocksDatabaseVersions;
 use self::files::make_folder;
 use self::latch::Latch;
+pub use self::memory::Memory;
 use self::open::OpenDb;
 pub use self::open::wait_until_closed;
 use self::tail_marker::TailMarker;
 use crate::disk::{self, Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
 
-/// Uncompressed blocks of both databases: map pages and tiles near the roots stay in it.
-const BLOCK_CACHE_BYTES: usize = 256 << 20;
-/// The block cache of a database that is read once, or in order.
-const SMALL_CACHE_BYTES: usize = 32 << 20;
 /// Bounds the table readers that stay open, and with them file handles and memory.
 const MAX_OPEN_FILES: i32 = 512;
-/// A memtable of this size is written to a table, and its write-ahead log is removed.
-const MEMTABLE_BYTES: usize = 32 << 20;
 /// Parallel flushes and compactions. Two leave processor time for apply and for serving.
 const BACKGROUND_JOBS: i32 = 2;
 /// Small blocks, because almost all reads are for one key.
@@ -98,46 +91,9 @@ pub enum Purpose {
 /// values.
 const MEMTABLE_BLOOM_RATIO: f64 = 0.05;
 
-/// The memory that the databases of one process share.
-#[derive(Clone)]
-pub struct Memory(Cache);
-
-impl Memory {
-    /// The block cache in its usual size.
-    pub fn new() -> Self {
-        Self(Cache::new_lru_cache(BLOCK_CACHE_BYTES))
-    }
-
-    /// A separate cache for a database whose files come from another node. RocksDB identifies a
-    /// cached block by an id in the table's own file, so a received file with the same id as one of
-    /// ours would answer reads of ours.
-    pub(crate) fn separate() -> Self {
-        Self(Cache::new_lru_cache(SMALL_CACHE_BYTES))
-    }
-
-    /// Makes `ledger` the cache of the state, and leaves this one to the Raft log.
-    pub(crate) fn shrink_for(&self, ledger: &Memory) {
-        self.0.clone().set_capacity(SMALL_CACHE_BYTES);
-        // Resized last, because both may be the same cache.
-        ledger.0.clone().set_capacity(BLOCK_CACHE_BYTES);
-    }
-}
-
-impl Default for Memory {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
-impl std::fmt::Debug for Memory {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "Memory({} bytes used)", self.0.get_usage())
-    }
-}
-
 fn options(purpose: Purpose, memory: &Memory) -> Options {
     let mut table = BlockBasedOptions::default();
-    table.set_block_cache(&memory.0);
+    table.set_block_cache(&memory.cache);
     table.set_block_size(BLOCK_BYTES);
     table.set_bloom_filter(BLOOM_BITS_PER_KEY, false);
     table.set_cache_index_and_filter_blocks(true);
@@ -149,14 +105,14 @@ fn options(purpose: Purpose, memory: &Memory) -> Options {
     // The write-ahead log holds what is in the memtables and is replayed at the start; 64 MiB take
     // about 0.3 s. With one column family, only the memtable size limits it: `max_total_wal_size`
     // has no effect.
-    options.set_write_buffer_size(MEMTABLE_BYTES);
+    options.set_write_buffer_size(memory.memtable_bytes);
     match purpose {
         Purpose::RaftLog => {
-            options.set_max_write_buffer_number(3);
+            options.set_max_write_buffer_number(memory::LOG_MEMTABLES.into());
             options.set_track_and_verify_wals_in_manifest(true);
         }
         Purpose::Ledger => {
-            options.set_max_write_buffer_number(4);
+            options.set_max_write_buffer_number(memory::STATE_MEMTABLES.into());
             table.set_data_block_index_type(DataBlockIndexType::BinaryAndHash);
             // Rules mostly read keys that do not exist yet (tags, ids). A filter avoids the search.
             options.set_memtable_whole_key_filtering(true);

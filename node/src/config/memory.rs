@@ -1,0 +1,150 @@
+//! The memory budget of a node, and how it is divided between caches and memtables.
+//!
+//! The budget covers the whole process. A part of it is left for what has no fixed size: the program,
+//! connections, entries on their way, and the allocator's free pages. Requests and queues have their
+//! own limits, so a node that is flooded with large entries can exceed the budget.
+
+use std::path::Path;
+
+use super::ConfigError;
+
+const MIB: u64 = 1 << 20;
+/// Below this, the caches would be too small to help.
+const MIN_MIB: u64 = 256;
+/// The default is at most this, which holds the map of about 13 million health codes.
+const MAX_DEFAULT_MIB: u64 = 8_192;
+/// The default if the system does not say how much memory there is.
+const FALLBACK_MIB: u64 = 512;
+/// What is left out of the caches: this much, and an eighth of the budget.
+const RESERVED_MIB: u64 = 144;
+
+/// How much memory a node may use.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct MemoryBudget {
+    mib: u64,
+}
+
+impl MemoryBudget {
+    /// The budget of the setting, or else half of the memory that this process can get. The other half
+    /// is for the system's file cache and for backups.
+    pub(super) fn new(setting: Option<u64>) -> Result<MemoryBudget, ConfigError> {
+        let default = || {
+            let half = available(Path::new("/")).map(|bytes| bytes / 2 / MIB);
+            half.map_or(FALLBACK_MIB, |mib| mib.clamp(MIN_MIB, MAX_DEFAULT_MIB))
+        };
+        match setting.unwrap_or_else(default) {
+            mib @ MIN_MIB.. => Ok(MemoryBudget { mib }),
+            mib => Err(ConfigError::Invalid {
+                key: "memory_mib",
+                detail: format!("{mib} MiB are too few for a node: set at least {MIN_MIB}"),
+            }),
+        }
+    }
+
+    /// The whole budget.
+    pub fn mib(self) -> u64 {
+        self.mib
+    }
+
+    /// The bytes for the cache of the map.
+    pub fn map_cache(self) -> usize {
+        self.caches() / 2
+    }
+
+    /// The bytes for RocksDB's block cache and memtables.
+    pub fn databases(self) -> usize {
+        self.caches() - self.map_cache()
+    }
+
+    fn caches(self) -> usize {
+        let mib = self.mib - self.mib / 8 - RESERVED_MIB;
+        usize::try_from(mib.saturating_mul(MIB)).unwrap_or(usize::MAX)
+    }
+}
+
+/// The machine's memory in bytes, or the lowest limit of this process's cgroups. `root` has `proc` and
+/// `sys`.
+fn available(root: &Path) -> Option<u64> {
+    let read = |path: &Path| cairn_platform::own_file::read_to_string(path).ok();
+    let machine = read(&root.join("proc/meminfo")).and_then(|text| {
+        let total = text
+            .lines()
+            .find_map(|line| line.strip_prefix("MemTotal:"))?;
+        let kib: u64 = total.split_whitespace().next()?.parse().ok()?;
+        kib.checked_mul(1024)
+    });
+    let mut limits = Vec::from_iter(machine);
+    for line in read(&root.join("proc/self/cgroup"))
+        .unwrap_or_default()
+        .lines()
+    {
+        let (folder, files, group): (_, &[&str], _) =
+            match line.splitn(3, ':').collect::<Vec<_>>()[..] {
+                [_, "", group] => ("sys/fs/cgroup", &["memory.max", "memory.high"], group),
+                [_, "memory", group] => ("sys/fs/cgroup/memory", &["memory.limit_in_bytes"], group),
+                _ => continue,
+            };
+        // A limit of any group above counts, too. In a container, only the top one may be mounted.
+        for group in Path::new(group.trim_start_matches('/')).ancestors() {
+            let limit = |file| {
+                read(&root.join(folder).join(group).join(file))?
+                    .trim()
+                    .parse::<u64>()
+                    .ok()
+            };
+            limits.extend(files.iter().filter_map(limit));
+        }
+    }
+    limits.into_iter().min()
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_lowest_limit_of_machine_and_cgroups_counts() {
+        let root = tempfile::tempdir().unwrap();
+        let after_writing = |path: &str, text: &str| {
+            let path = root.path().join(path);
+            std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+            std::fs::write(path, text).unwrap();
+            available(root.path())
+        };
+        assert_eq!(
+            after_writing(
+                "proc/self/cgroup",
+                "3:memory:/docker/1\n0::/system.slice/cairn\n"
+            ),
+            None
+        );
+        assert_eq!(
+            after_writing("proc/meminfo", "MemTotal:  8000 kB\nMemFree: 1 kB\n"),
+            Some(8_192_000)
+        );
+        assert_eq!(
+            after_writing("sys/fs/cgroup/system.slice/cairn/memory.max", "max\n"),
+            Some(8_192_000)
+        );
+        assert_eq!(
+            after_writing("sys/fs/cgroup/system.slice/memory.max", "5000\n"),
+            Some(5_000)
+        );
+        assert_eq!(
+            after_writing("sys/fs/cgroup/memory/memory.limit_in_bytes", "4000\n"),
+            Some(4_000)
+        );
+    }
+
+    #[test]
+    fn caches_leave_room_in_every_budget() {
+        for mib in [MIN_MIB, 512, 1_024, MAX_DEFAULT_MIB, u64::MAX >> 21] {
+            let budget = MemoryBudget::new(Some(mib)).unwrap();
+            let caches = (budget.map_cache() + budget.databases()) as u64 / MIB;
+            assert!(caches >= 64 && caches + RESERVED_MIB < mib, "{mib}");
+        }
+        let error = MemoryBudget::new(Some(100)).unwrap_err().to_string();
+        assert!(error.contains("at least 256"), "{error}");
+    }
+}

@@ -1,0 +1,71 @@
+//! The memory that the databases of one process share: a block cache, and the size of memtables.
+
+use rocksdb::Cache;
+
+/// The most memtables of the Raft log and of the state: one takes writes, the others are flushed.
+pub(super) const LOG_MEMTABLES: u8 = 3;
+pub(super) const STATE_MEMTABLES: u8 = 4;
+/// Larger memtables make a start slower: their write-ahead log is replayed, 64 MiB in about 0.3 s.
+const MAX_MEMTABLE_BYTES: usize = 32 << 20;
+/// A database that is read once, or in order, gets this fraction of the block cache.
+const SMALL_CACHE_DIVISOR: usize = 8;
+
+/// The memory that the databases of one process share.
+#[derive(Clone)]
+pub struct Memory {
+    /// Uncompressed blocks, with indexes and filters.
+    pub(super) cache: Cache,
+    /// The capacity of the cache of the state that is in use.
+    cache_bytes: usize,
+    /// A memtable of this size is written to a table, and its write-ahead log is removed.
+    pub(super) memtable_bytes: usize,
+}
+
+impl Memory {
+    /// Memory for programs that have no budget.
+    pub fn new() -> Self {
+        Self::within(256 << 20)
+    }
+
+    /// Divides `bytes` between the memtables of both databases and the block cache.
+    pub fn within(bytes: usize) -> Self {
+        let memtables = usize::from(LOG_MEMTABLES + STATE_MEMTABLES);
+        let memtable_bytes = (bytes / 2 / memtables).min(MAX_MEMTABLE_BYTES);
+        let cache_bytes = bytes - memtables * memtable_bytes;
+        Self {
+            cache: Cache::new_lru_cache(cache_bytes),
+            cache_bytes,
+            memtable_bytes,
+        }
+    }
+
+    /// A separate, small cache for a database whose files come from another node. RocksDB identifies
+    /// a cached block by an id in the table's own file, so a received file with the same id as one of
+    /// ours would answer reads of ours.
+    pub(crate) fn separate(&self) -> Self {
+        Self {
+            cache: Cache::new_lru_cache(self.cache_bytes / SMALL_CACHE_DIVISOR),
+            ..*self
+        }
+    }
+
+    /// Makes `ledger` the cache of the state, and leaves this one to the Raft log.
+    pub(crate) fn shrink_for(&self, ledger: &Memory) {
+        let small = self.cache_bytes / SMALL_CACHE_DIVISOR;
+        self.cache.clone().set_capacity(small);
+        // Resized last, because both may be the same cache.
+        ledger.cache.clone().set_capacity(self.cache_bytes);
+    }
+}
+
+impl Default for Memory {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
+impl std::fmt::Debug for Memory {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "Memory({} bytes used)", self.cache.get_usage())
+    }
+}
