@@ -68,6 +68,8 @@ pub struct ApiServer {
     pub pools: WorkerPools,
     /// TLS for clients; without it, connections are not encrypted.
     pub tls: Option<Tls>,
+    /// TLS for auditors, if it is not that for all clients.
+    pub auditors_tls: Option<Tls>,
     /// Addresses of proxies, behind which there are many clients.
     pub proxies: Proxies,
     /// The connections to the other members.
@@ -122,7 +124,8 @@ impl ApiServer {
             }
             _ => (dispatcher, KNOWN_CALLS),
         };
-        let tls = match (callers, &self.tls, &auditors) {
+        let own = self.auditors_tls.as_ref().filter(|_| auditors.is_some());
+        let tls = match (callers, own.or(self.tls.as_ref()), &auditors) {
             // The system knows who opens the socket.
             (Callers::Operator, ..) | (_, None, None) => None,
             (_, Some(tls), None) => Some(tls.acceptor.clone()),

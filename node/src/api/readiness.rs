@@ -1,13 +1,26 @@
-//! Whether clients should be sent to this node: it has a certified view, takes part in consensus, and
-//! lacks no blocks. The gRPC health service and `/readyz` report it.
+//! Whether clients should be sent to this node: it is a member, has a certified view, takes part in
+//! consensus, and lacks no blocks. The gRPC health service and `/readyz` report it.
 
 use cairn_consensus::{Core, Lag};
+use cairn_ledger::epochs::Standing;
 use tokio_util::sync::CancellationToken;
 use tonic_health::ServingStatus;
 
 /// Why clients should be sent to other nodes. `None`: there is a view to answer from, the node takes
 /// part, and it lacks no blocks. Without a quorum, there is nothing newer elsewhere.
 pub fn not_ready_reason(core: &Core) -> Option<String> {
+    match core.standing() {
+        Standing::Member => {}
+        Standing::NotListed => return Some("this node is no member yet".to_owned()),
+        Standing::Removed { height } => {
+            return Some(format!("the members removed this node in block {height}"));
+        }
+        Standing::KeysReplaced { height } => {
+            return Some(format!(
+                "the members replaced this node's keys in block {height}"
+            ));
+        }
+    }
     if core.stopped().borrow().is_some() {
         return Some("this node has stopped taking part".to_owned());
     }
@@ -46,6 +59,7 @@ pub async fn follow_health(
     let mut certified = core.certified();
     let mut stopped = core.stopped();
     let mut lag = core.lag();
+    let mut epochs = core.epochs();
     let mut reported = None;
     loop {
         let serving = not_ready_reason(&core).is_none() && !stop.is_cancelled();
@@ -70,6 +84,7 @@ pub async fn follow_health(
             changed = certified.changed() => if changed.is_err() { return },
             changed = stopped.changed() => if changed.is_err() { return },
             changed = lag.changed() => if changed.is_err() { return },
+            changed = epochs.changed() => if changed.is_err() { return },
             () = stop.cancelled() => {}
         }
     }

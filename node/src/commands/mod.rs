@@ -4,7 +4,7 @@
 //! cluster, once. Commands for authors and auditors are in the program `cairn`.
 //!
 //! - `admin_client`: calls to the running node, over its socket.
-//! - `status`, `doctor`: report problems of the node and of its machine.
+//! - `status`, `doctor`: report problems of the node and of its machine, in a format of `output`.
 //! - `rehearse`: measures the node's capacity.
 //! - `backup`: makes, lists and restores backups; also the subcommands repair and uncertified.
 //! - `fsck`: checks the data of a stopped node.
@@ -13,17 +13,20 @@ mod admin_client;
 mod backup;
 mod doctor;
 mod fsck;
+mod output;
 mod rehearse;
 mod status;
 
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use self::admin_client::AdminClient;
+use self::output::Output;
 use crate::config::setup::Setup;
-use crate::config::{Config, Flags};
+use crate::config::{Config, Flags, VERSION};
 use crate::server::process;
 use crate::{log, tls};
 
@@ -33,7 +36,7 @@ use crate::{log, tls};
 /// itself, and answers clients with proofs. Settings come from a TOML file; every flag has an
 /// environment variable, and both win over the file.
 #[derive(Debug, Parser)]
-#[command(name = "cairn-node", version, after_help = EXAMPLE)]
+#[command(name = "cairn-node", version = VERSION, after_help = EXAMPLE)]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -63,13 +66,20 @@ enum Command {
         /// Fail only if the node does not answer, for health checks of containers
         #[arg(long)]
         alive: bool,
+        #[command(flatten)]
+        output: Output,
     },
     /// Find problems of the node and its machine, and say how to solve them
     #[command(
         after_help = "Changes nothing, and works whether the node runs or not.\n\n  cairn-node doctor --config \
                       node.toml"
     )]
-    Doctor(Flags),
+    Doctor {
+        #[command(flatten)]
+        flags: Flags,
+        #[command(flatten)]
+        output: Output,
+    },
     /// Change the log levels of the running node until it stops
     #[command(
         after_help = "Levels are as in the setting \"log\": error, warn, info, debug, trace, also by module.\n\n  \
@@ -153,6 +163,18 @@ enum Command {
         #[command(flatten)]
         args: backup::UncertifiedArgs,
     },
+    /// Print a script with which a shell completes commands and flags
+    #[command(after_help = "Example:\n  source <(cairn-node completion bash)")]
+    Completion {
+        /// The shell
+        shell: clap_complete::Shell,
+    },
+    /// Write the man pages into a folder, for packages
+    #[command(hide = true)]
+    Man {
+        /// An existing folder
+        folder: PathBuf,
+    },
 }
 
 const SOCKET_HELP: &str = "\
@@ -175,16 +197,12 @@ const EXAMPLE: &str = "\
 Example, node.toml:
   genesis = \"genesis.bin\"          # paths are relative to this file
   data = \"data\"
-  raft_id = 1                      # this member's number in the genesis
   listen = \"0.0.0.0:7601\"          # for the other members
   grpc = \"0.0.0.0:7401\"            # for clients
-  network_key = \"network.key\"      # made with: cairn key
+  network_key = \"network.key\"      # made with: cairn member init
   cosign_key = \"cosign.key\"
-  peers = [
-    { raft_id = 2, address = \"two.example:7601\" },
-    { raft_id = 3, address = \"three.example:7601\" },
-    { raft_id = 4, address = \"four.example:7601\" },
-  ]
+  # raft_id = 5  joining = true    # for a member that is not in the genesis
+  # peers = [{ raft_id = 2, address = \"two.example:7601\" }]   # if a member has moved
   # log = \"debug\"  log_json = true  metrics = \"127.0.0.1:7701\"
   # offices = \"10.0.0.7:7451\"       # for offices and gates, whatever the public does
   # proxies = [\"10.0.0.9\"]          # many clients come from these addresses
@@ -197,14 +215,18 @@ Example, node.toml:
 
 /// Runs the subcommand that the process's arguments name.
 pub fn main() -> ExitCode {
-    let command = Cli::command().mut_subcommands(without_empty_variables);
+    let command = command().mut_subcommands(without_empty_variables);
     let cli = Cli::from_arg_matches(&command.get_matches());
     let result = match cli.unwrap_or_else(|error| error.exit()).command {
         Command::Run(flags) => run(flags),
         Command::Check(flags) => check(flags),
         Command::Init { flags, wait } => init(flags, Duration::from_secs(wait)),
-        Command::Status { flags, alive } => status(flags, alive),
-        Command::Doctor(flags) => doctor::run(flags),
+        Command::Status {
+            flags,
+            alive,
+            output,
+        } => status::run(flags, alive, output),
+        Command::Doctor { flags, output } => doctor::run(flags, output),
         Command::LogLevels { levels, flags } => log_levels(flags, levels),
         Command::Rehearse { flags, range } => rehearse(flags, &range),
         Command::Backup { flags, destination } => run_backup(flags, &destination),
@@ -223,6 +245,17 @@ pub fn main() -> ExitCode {
             .and_then(|config| fsck::run(&config)),
         Command::Repair { flags, source } => repair(flags, &source),
         Command::Uncertified { flags, args } => uncertified(flags, &args),
+        Command::Completion { shell } => {
+            let mut script = Vec::new();
+            clap_complete::generate(shell, &mut self::command(), "cairn-node", &mut script);
+            String::from_utf8_lossy(&script)
+                .lines()
+                .for_each(log::print);
+            Ok(())
+        }
+        Command::Man { folder } => {
+            clap_mangen::generate_to(self::command(), folder).map_err(anyhow::Error::from)
+        }
     };
     match result {
         Ok(()) => ExitCode::SUCCESS,
@@ -231,6 +264,22 @@ pub fn main() -> ExitCode {
             ExitCode::FAILURE
         }
     }
+}
+
+/// The command line. Every subcommand takes the flags that override settings, but only those that are
+/// about the settings list them with `-h`.
+fn command() -> clap::Command {
+    Cli::command().mut_subcommands(|command| {
+        let is_about_settings = ["run", "check"].contains(&command.get_name());
+        command.mut_args(
+            |arg| match arg.get_env().is_some() && arg.get_id() != "config" {
+                true => arg
+                    .help_heading("Settings")
+                    .hide_short_help(!is_about_settings),
+                false => arg,
+            },
+        )
+    })
 }
 
 /// An empty variable is one that is not set: files of containers can only empty it.
@@ -267,12 +316,14 @@ fn check(flags: Flags) -> anyhow::Result<()> {
     }
     if let Some(auditors) = &config.auditors {
         tls::Auditors::load(&auditors.certificates)?;
+        auditors.tls.clone().map(tls::Tls::load).transpose()?;
     }
     let member = setup.member(config.raft_id);
     log::print(format_args!("chain      {}", setup.chain.id));
     log::print(format_args!("ledger     {}", setup.chain.genesis.name));
     log::print(format_args!("member     {} ({member})", config.raft_id));
     log::print(format_args!("data       {}", config.data.display()));
+    log::print(format_args!("memory     {} MiB", config.memory.mib()));
     log::print(format_args!("peers      {} (listens)", config.listen));
     for (raft_id, address) in &config.peers {
         let member = setup.member(*raft_id);
@@ -304,11 +355,6 @@ fn init(flags: Flags, timeout: Duration) -> anyhow::Result<()> {
         false => "the cluster was formed before; there is nothing to do",
     });
     Ok(())
-}
-
-fn status(flags: Flags, alive: bool) -> anyhow::Result<()> {
-    let config = Config::load(flags)?;
-    process::runtime()?.block_on(status::run(&config, alive))
 }
 
 fn log_levels(flags: Flags, levels: String) -> anyhow::Result<()> {

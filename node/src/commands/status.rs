@@ -9,32 +9,76 @@ use std::time::Duration;
 
 use anyhow::bail;
 use cairn_proto::v1;
+use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::admin_client::AdminClient;
-use crate::config::Config;
+use super::output::Output;
+use crate::config::{Config, Flags};
+use crate::disk;
 use crate::monitoring::faults::{self, lost_quorum};
-use crate::{disk, log};
+use crate::monitoring::standing;
+use crate::server::process;
 
 /// Digits of a chain id by which people tell ledgers apart.
 const SHORT_ID: usize = 12;
 
 /// Prints the node's status. Fails if somebody has to do something or, with `alive`, only if the node
 /// does not answer.
-pub async fn run(config: &Config, alive: bool) -> anyhow::Result<()> {
-    let status = AdminClient::connect(&config.admin, Duration::ZERO)
-        .await?
-        .status()
-        .await?;
-    for line in lines(&status) {
-        log::print(line);
-    }
+pub fn run(flags: Flags, alive: bool, output: Output) -> anyhow::Result<()> {
+    let asked = || {
+        let config = Config::load(flags)?;
+        let status = process::runtime()?.block_on(async {
+            let mut node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
+            node.status().await
+        })?;
+        anyhow::Ok((config, status))
+    };
+    let (config, mut status) = asked().inspect_err(|error| {
+        output.json(&json!({"healthy": false, "answers": false, "error": format!("{error:#}")}));
+    })?;
     // Another user than the node's may not see the folder.
-    let faults = faults::all(&status, disk::free(&config.data).ok());
-    if alive || faults.is_empty() {
+    status.faults = faults::all(&status, disk::free(&config.data).ok());
+    for line in lines(&status) {
+        output.line(line);
+    }
+    output.json(&to_json(&status));
+    if alive || status.faults.is_empty() {
         return Ok(());
     }
-    bail!("{}", faults::texts(&faults).join("\n"))
+    bail!("{}", faults::texts(&status.faults).join("\n"))
+}
+
+/// The status for programs, with the names of `GetNodeStatusResponse`.
+fn to_json(status: &v1::GetNodeStatusResponse) -> Value {
+    macro_rules! fields {
+        ($message:expr, $($field:ident),+) => {
+            Value::from_iter([$((stringify!($field), json!($message.$field))),+])
+        };
+    }
+    let peers = status.peers.iter().map(|peer| {
+        fields! {
+            peer, raft_id, institution, address, connected, trouble, takes_no_part, cosigned_height,
+            clock_ahead_ms, round_trip_ms
+        }
+    });
+    let mut json = fields! {
+        status, ledger, raft_id, institution, version, standing, standing_height, still_votes,
+        raft_state, term, leader, voting_members, answering_members, needed_members, applied_height,
+        certified_height, tree_size, missing_blocks, comparing, uncertified_ms, queued_entries,
+        pending_entries, oldest_pending_ms, rules_version, next_rules_version, next_rules_height,
+        newest_known_rules, equivocations, log_fork, stopped, clock_ahead_ms, longest_round_trip_ms
+    };
+    json["chain_id"] = hex::encode(&status.chain_id).into();
+    json["peers"] = peers.collect();
+    json["faults"] = status
+        .faults
+        .iter()
+        .map(|fault| fields!(fault, text, text_zh))
+        .collect();
+    json["answers"] = true.into();
+    json["healthy"] = status.faults.is_empty().into();
+    json
 }
 
 /// The status for people: this node first, and a line for each other member.
@@ -42,6 +86,9 @@ fn lines(status: &v1::GetNodeStatusResponse) -> Vec<String> {
     let chain = hex::encode(&status.chain_id);
     let chain = chain.get(..SHORT_ID).unwrap_or(&chain);
     let leader = match (lost_quorum(status), status.leader) {
+        _ if standing::has_ended(status) => {
+            format!("{} in block {}", status.standing, status.standing_height)
+        }
         (Some(lost), _) => lost,
         (None, 0) => "no leader is known".to_owned(),
         (None, leader) if leader == status.raft_id => "it leads".to_owned(),
@@ -57,7 +104,7 @@ fn lines(status: &v1::GetNodeStatusResponse) -> Vec<String> {
             "this node  member {}, {}, version {}",
             status.raft_id,
             match &status.institution[..] {
-                "" => "which the ledger does not list",
+                "" => "which has not joined yet",
                 institution => institution,
             },
             status.version

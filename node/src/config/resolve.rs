@@ -8,8 +8,8 @@ use std::time::Duration;
 use cairn_consensus::{SnapshotRules, Timing};
 
 use super::{
-    AuditorsConfig, Config, ConfigError, File, FileSnapshots, FileTiming, FileWitness, Flags,
-    PeerFlag, TlsFiles, Witness, addresses, hints,
+    AuditorsConfig, Config, ConfigError, File, FileSnapshots, FileTiming, FileTls, FileWitness,
+    Flags, MemoryBudget, PeerFlag, TlsFiles, Witness, addresses, hints, number,
 };
 
 /// Our own news; the libraries' warnings repeat, several times a second, what ours say once.
@@ -41,14 +41,18 @@ pub(super) fn resolve(flags: Flags, file: File, path: &Path) -> Result<Config, C
         }
     }
     peers.extend(flags.peers.into_iter().map(|PeerFlag(id, at)| (id, at)));
-    let raft_id = flags.raft_id.or(file.raft_id);
-    let raft_id = raft_id.ok_or_else(|| missing("raft_id"))?;
-    // One list may serve all members: a node's own line in it is no peer.
-    peers.remove(&raft_id);
     let path_of = |flag: Option<PathBuf>, found: Option<PathBuf>, key| {
         flag.or(here(found)).ok_or_else(|| missing(key))
     };
     let data = path_of(flags.data, file.data, "data")?;
+    let genesis = path_of(flags.genesis, file.genesis, "genesis")?;
+    let cosign_key = path_of(flags.cosign_key, file.cosign_key, "cosign_key")?;
+    let raft_id = match flags.raft_id.or(file.raft_id) {
+        Some(raft_id) => raft_id,
+        None => number::find(&data, &genesis, &cosign_key)?,
+    };
+    // One list may serve all members: a node's own line in it is no peer.
+    peers.remove(&raft_id);
     let admin = flags.admin.or(here(file.admin));
     let mut named = file.auditors.iter().flat_map(|all| &all.certificates);
     // An auditor may have the name of a setting: then there is a certificate.
@@ -60,18 +64,27 @@ pub(super) fn resolve(flags: Flags, file: File, path: &Path) -> Result<Config, C
             detail: hints::above_tables(key),
         });
     }
+    let tls_files = |tls: FileTls| TlsFiles {
+        certificate: folder.join(tls.certificate),
+        key: folder.join(tls.key),
+    };
     let auditors = file.auditors.map(|auditors| AuditorsConfig {
         listen: auditors.listen.0,
+        tls: auditors.tls.map(tls_files),
         certificates: auditors
             .certificates
             .into_iter()
             .map(|(name, path)| (name, folder.join(path)))
             .collect(),
     });
-    if auditors.is_some() && file.tls.is_none() {
+    if auditors
+        .as_ref()
+        .is_some_and(|auditors| auditors.tls.is_none())
+        && file.tls.is_none()
+    {
         return Err(ConfigError::Invalid {
             key: "auditors",
-            detail: "what is restricted travels over TLS only: add [tls]".to_owned(),
+            detail: "what is restricted travels over TLS only: add [tls], or [auditors.tls] for this listener alone".to_owned(),
         });
     }
     let listen = (flags.listen.or(file.listen)).ok_or_else(|| missing("listen"))?;
@@ -95,7 +108,7 @@ pub(super) fn resolve(flags: Flags, file: File, path: &Path) -> Result<Config, C
     }
     Ok(Config {
         flags: given,
-        genesis: path_of(flags.genesis, file.genesis, "genesis")?,
+        genesis,
         admin: socket(admin.unwrap_or_else(|| data.join(SOCKET)))?,
         auditors,
         data,
@@ -110,12 +123,10 @@ pub(super) fn resolve(flags: Flags, file: File, path: &Path) -> Result<Config, C
         witnesses: witnesses(file.witnesses)?,
         web: (flags.web.or(here(file.web))).unwrap_or_else(|| WEB.into()),
         web_nodes: web_nodes(file.web_nodes)?,
-        tls: file.tls.map(|tls| TlsFiles {
-            certificate: folder.join(tls.certificate),
-            key: folder.join(tls.key),
-        }),
+        tls: file.tls.map(tls_files),
         network_key: path_of(flags.network_key, file.network_key, "network_key")?,
-        cosign_key: path_of(flags.cosign_key, file.cosign_key, "cosign_key")?,
+        cosign_key,
+        memory: MemoryBudget::new(flags.memory_mib.or(file.memory_mib))?,
         log: flags
             .log
             .or(file.log)

@@ -3,6 +3,7 @@
 use cairn_proto::v1::{self, Fault};
 use indicatif::HumanBytes;
 
+use super::standing;
 use crate::disk::full_disk;
 
 /// A block that waits for longer misses members: a certificate takes a round trip.
@@ -46,6 +47,9 @@ fn low_space(free: u64) -> Option<Fault> {
 
 /// What is wrong with a member or the link to it.
 pub fn of_peer(peer: &v1::PeerStatus, status: &v1::GetNodeStatusResponse) -> Option<Fault> {
+    if standing::has_ended(status) {
+        return None;
+    }
     absent_peer(peer).or_else(|| slow_link(peer, status))
 }
 
@@ -98,7 +102,11 @@ pub fn lost_quorum(status: &v1::GetNodeStatusResponse) -> Option<String> {
 
 /// What is wrong with a node that answers, each with what to do.
 pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
-    let mut faults = Vec::new();
+    let mut faults = Vec::from_iter(standing::fault(status));
+    if standing::has_ended(status) {
+        // Everything else follows from this, and other advice would mislead.
+        return faults;
+    }
     let mut add = |zh: String, en: String| faults.push(fault(zh, en));
     if full_disk::is_cause(&status.stopped) {
         add(
@@ -157,7 +165,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
             ),
             format!("{lost}: start the members that are away; reads go on"),
         );
-    } else if takes_part && status.leader == 0 {
+    } else if takes_part && status.leader == 0 && status.standing != standing::JOINING {
         let Fault { text, text_zh } = no_leader(status);
         add(text_zh, text);
     }
@@ -224,10 +232,9 @@ fn fault(zh: String, en: String) -> Fault {
 fn no_leader(status: &v1::GetNodeStatusResponse) -> Fault {
     let (zh, en) = match status.applied_height {
         0 => (
-            "没有领导者，所以不能记入新内容。请启动其他成员的节点；如果集群从未建立，请运行 cairn-node init；新成员要等其他\
-             成员接纳。",
+            "没有领导者，所以不能记入新内容。请启动其他成员的节点；如果集群从未建立，请运行 cairn-node init。",
             "no leader is known, so nothing is recorded: start the other members; form the cluster if that was \
-             never done (cairn-node init); a new member waits until the others have let it in",
+             never done (cairn-node init)",
         ),
         _ => (
             "没有领导者，所以不能记入新内容。只要有足够多的成员在运行，几秒内就会选出。请启动没有运行的节点。",

@@ -2,8 +2,10 @@
 //!
 //! - `metrics`: counters and gauges for Prometheus.
 //! - `faults`: the problems that a node's status shows, each with advice, in English and Chinese.
+//! - `standing`: what to do if the node is no member.
 //! - `machine`: adds the problems of disk, backup and certificate.
 
 pub mod faults;
 pub mod machine;
 pub mod metrics;
+pub mod standing;

@@ -18,29 +18,25 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use anyhow::{Context as _, anyhow};
-use cairn_consensus::{Core, CoreConfig, Io, SnapshotRules, SystemClock, Timing};
+use cairn_consensus::Core;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::members;
-use cairn_storage::{
-    DatabaseVersions, Disk, Memory, Purpose, RocksDatabaseVersions, RocksDisk, StateStore,
-    wait_until_closed,
-};
-use ed25519_dalek::SigningKey;
+use cairn_storage::{StateStore, wait_until_closed};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-use tokio::runtime::{Builder, Runtime};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio_util::sync::CancellationToken;
 
+pub use super::member::runtime;
+use super::member::{Disks, Member, RaftThread};
 use super::reload::Reloader;
 use super::systemd;
 use crate::api::{ApiServer, AuditLog, Callers, Site, WorkerPools, pools};
 use crate::config::Config;
 use crate::config::setup::Setup;
-use crate::disk::data_folder::{self, DataError, DataFolder};
+use crate::disk::data_folder::{DataError, DataFolder};
 use crate::disk::{backup_lock, full_disk, integrity, mount};
 use crate::monitoring::metrics::{self, Metrics};
-use crate::peers::{Peers, PeersConfig};
 use crate::tls::{Auditors, Tls};
 use crate::transparency::publisher::Publisher;
 
@@ -65,6 +61,12 @@ enum Exit {
 
 /// Runs the node until a signal.
 pub fn run(config: Config) -> anyhow::Result<()> {
+    tracing::info!(
+        version = crate::config::VERSION,
+        member = config.raft_id,
+        memory_mib = config.memory.mib(),
+        "starting cairn-node"
+    );
     set_limits();
     ignore_sighup()?;
     let ended = match run_once(&config) {
@@ -119,8 +121,13 @@ fn run_once(config: &Config) -> anyhow::Result<Exit> {
 fn run_in(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Result<Exit> {
     let chain = setup.chain.clone();
     let tls = config.tls.clone().map(Tls::load).transpose()?;
+    let auditors_tls = config
+        .auditors
+        .as_ref()
+        .and_then(|auditors| auditors.tls.clone());
+    let auditors_tls = auditors_tls.map(Tls::load).transpose()?;
     let listeners = Listeners::bind(config)?;
-    let disks = Disks::open(folder)?;
+    let disks = Disks::open(folder, config.memory.databases())?;
     let state = StateStore::open(disks.ledger.current()?, &chain.id)?;
     integrity::check(&state)?;
     // Members that came after the genesis have keys, too.
@@ -135,6 +142,7 @@ fn run_in(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Result<
         chain: chain.clone(),
         cosign_key: setup.cosign_key,
         disks,
+        map_cache_bytes: config.memory.map_cache(),
         snapshots: config.snapshots,
         timing: config.timing.clone(),
         data: config.data.clone(),
@@ -161,6 +169,7 @@ fn run_in(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Result<
             exports: exports.handle().clone(),
         },
         tls,
+        auditors_tls,
         peers: raft.peers,
         audit_log: Arc::new(AuditLog::new(folder.path())),
         proxies: reloader.proxies.clone(),
@@ -234,11 +243,6 @@ fn ignore_sighup() -> io::Result<()> {
     runtime()?.block_on(async { signal(SignalKind::hangup()).map(drop) })
 }
 
-/// For one thread, which is where it was asked for.
-pub fn runtime() -> io::Result<Runtime> {
-    Builder::new_current_thread().enable_all().build()
-}
-
 fn join(name: &str, thread: JoinHandle<()>) -> anyhow::Result<()> {
     thread
         .join()
@@ -301,28 +305,6 @@ async fn wait_for_exit(
         });
     });
     exit
-}
-
-/// The databases.
-struct Disks {
-    raft: Arc<dyn Disk>,
-    ledger: Arc<dyn DatabaseVersions>,
-}
-
-impl Disks {
-    fn open(folder: &DataFolder) -> anyhow::Result<Disks> {
-        let memory = Memory::new();
-        let path = folder.path().join("raft");
-        let raft = RocksDisk::open(&path, Purpose::RaftLog, &memory)
-            .with_context(|| format!("cannot open {}", path.display()))?;
-        let path = folder.path().join("ledger");
-        let ledger = RocksDatabaseVersions::open(&path, &memory)
-            .with_context(|| format!("cannot open {}", path.display()))?;
-        Ok(Disks {
-            raft: Arc::new(raft),
-            ledger: Arc::new(ledger),
-        })
-    }
 }
 
 /// The sockets for clients, the operator and collectors: bound before anything starts, so that a
@@ -423,120 +405,6 @@ pub fn bind(key: &str, address: SocketAddr) -> anyhow::Result<TcpListener> {
     Ok(listener)
 }
 
-/// What a member starts from.
-struct Member {
-    peers: PeersConfig,
-    raft_id: u64,
-    joining: bool,
-    chain: Arc<Chain>,
-    cosign_key: SigningKey,
-    disks: Disks,
-    snapshots: SnapshotRules,
-    timing: Timing,
-    data: PathBuf,
-}
-
-/// The thread of Raft and peers.
-struct RaftThread {
-    core: Core,
-    peers: Arc<Peers>,
-    stop: oneshot::Sender<()>,
-    ended: oneshot::Receiver<()>,
-    thread: JoinHandle<()>,
-}
-
-impl RaftThread {
-    fn start(member: Member) -> anyhow::Result<RaftThread> {
-        let runtime = runtime()?;
-        let (started, starting) = std::sync::mpsc::sync_channel(1);
-        let (stop, stopped) = oneshot::channel();
-        let (ends, ended) = oneshot::channel();
-        let thread = std::thread::Builder::new().name("raft".to_owned());
-        let thread = thread.spawn(move || {
-            // Dropped when the thread ends, whatever the reason.
-            let _ends: oneshot::Sender<()> = ends;
-            runtime.block_on(async {
-                match member.start().await {
-                    Ok((peers, core)) => {
-                        let _ = started.send(Ok((core.clone(), peers.clone())));
-                        let _ = stopped.await;
-                        // First, because messages from peers would otherwise reach a stopped Raft
-                        // and cause errors.
-                        peers.shutdown().await;
-                        core.shutdown().await;
-                    }
-                    Err(error) => {
-                        let _ = started.send(Err(error));
-                    }
-                }
-            });
-        })?;
-        let (core, peers) = starting
-            .recv()
-            .map_err(|_| anyhow!("the Raft thread panicked while starting"))??;
-        Ok(RaftThread {
-            core,
-            peers,
-            stop,
-            ended,
-            thread,
-        })
-    }
-}
-
-impl Member {
-    async fn start(self) -> anyhow::Result<(Arc<Peers>, Core)> {
-        let peers = Peers::start(self.peers).await?;
-        let config = CoreConfig {
-            raft_id: self.raft_id,
-            chain: self.chain,
-            cosign_key: self.cosign_key,
-            raft_disk: self.disks.raft,
-            ledger: self.disks.ledger,
-            snapshots: self.snapshots,
-            network: peers.clone(),
-            clock: Arc::new(SystemClock),
-            timing: self.timing,
-            io: Io::Threads,
-            seed: None,
-        };
-        let core = if self.joining {
-            Core::join(config).await?
-        } else {
-            Core::start(config).await?
-        };
-        tokio::spawn(follow_members(core.clone(), peers.clone(), self.data));
-        peers.serve(Arc::new(core.clone()));
-        Ok((peers, core))
-    }
-}
-
-/// Keeps the peers' side in step with the certified members.
-async fn follow_members(core: Core, peers: Arc<Peers>, data: PathBuf) {
-    let mut reachable = core.reachable();
-    // The handle must not keep the databases open.
-    drop(core);
-    loop {
-        let members = reachable.borrow_and_update().clone();
-        if !members.members.is_empty() {
-            if let Err(error) = peers.update(&members).await {
-                tracing::error!(%error, "the members' peer ids are unusable; keeping the previous ones");
-            }
-            // On another thread, because Raft's heartbeats must not wait for the disk.
-            let data = data.clone();
-            let recorded =
-                tokio::task::spawn_blocking(move || data_folder::record_members(&data, &members))
-                    .await;
-            if let Ok(Err(error)) = recorded {
-                tracing::warn!(%error, "cannot record the members in the data folder");
-            }
-        }
-        if reachable.changed().await.is_err() {
-            return;
-        }
-    }
-}
-
 /// Receives the first error of a listener.
 type ListenerErrors = mpsc::Receiver<anyhow::Error>;
 
@@ -581,8 +449,8 @@ fn serve(
         }
         tokio::spawn(publisher.run());
         tokio::spawn(reloader.follow(config));
-        if let Some(tls) = services.tls.clone() {
-            tokio::spawn(tls.follow());
+        for tls in services.tls.iter().chain(&services.auditors_tls) {
+            tokio::spawn(tls.clone().follow());
         }
         let socket = listeners.admin.listener.try_clone()?;
         let socket = tokio::net::UnixListener::from_std(socket)?;

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use cairn_consensus::{Core, InitError, Lag, Quorum};
 use cairn_ledger::chain::{Chain, NEWEST_RULES};
+use cairn_ledger::epochs::Standing;
 use cairn_proto::v1;
 use cairn_proto::v1::admin_service_server::AdminService;
 use tonic::{Code, Request, Response, Status};
@@ -13,7 +14,7 @@ use super::reader::Reader;
 use crate::api::errors::{Failure, invalid, no_view, reason, unreadable};
 use crate::config::Config;
 use crate::log;
-use crate::monitoring::machine;
+use crate::monitoring::{machine, standing};
 use crate::peers::Peers;
 
 /// Implements `AdminService`.
@@ -30,9 +31,14 @@ impl AdminApi {
     fn institution(&self, raft_id: u64) -> String {
         let epochs = self.core.epochs();
         let epochs = epochs.borrow();
-        epochs
-            .member(raft_id)
-            .map_or_else(String::new, |member| member.institution.clone())
+        // A member that was removed keeps its name.
+        let sets = (0..=epochs.newest().epoch)
+            .rev()
+            .filter_map(|epoch| epochs.set(epoch));
+        let member = sets
+            .flat_map(|set| &set.members)
+            .find(|m| m.raft_id == raft_id);
+        member.map_or_else(String::new, |member| member.institution.clone())
     }
 }
 
@@ -67,6 +73,12 @@ impl AdminService for AdminApi {
         };
         // 0 before anything is certified.
         let tree_size = Reader::newest(&self.core).map_or(0, |r| r.header().tree_size);
+        let (standing, standing_height) = match self.core.standing() {
+            Standing::Member => (standing::MEMBER, 0),
+            Standing::NotListed => (standing::JOINING, 0),
+            Standing::Removed { height } => (standing::REMOVED, height),
+            Standing::KeysReplaced { height } => (standing::KEYS_REPLACED, height),
+        };
         let mut answer = v1::GetNodeStatusResponse {
             raft_id: status.raft_id,
             institution: self.institution(status.raft_id),
@@ -102,6 +114,9 @@ impl AdminService for AdminApi {
             },
             comparing: status.lag == Lag::Unknown,
             faults: Vec::new(),
+            standing: standing.to_owned(),
+            standing_height,
+            still_votes: standing == standing::REMOVED && self.core.still_votes(),
         };
         let (config, reported) = (self.config.clone(), answer.clone());
         // It reads files. It fails where the node stops.

@@ -1,0 +1,38 @@
+//! The flag `--output` of commands that report something.
+
+use std::fmt::Display;
+
+use cairn_ledger::visible;
+use serde_json::Value;
+
+use crate::log;
+
+/// Whether a report is for people or for programs.
+#[derive(Debug, Clone, Copy, clap::Args)]
+pub struct Output {
+    /// The format of the output
+    #[arg(long, short, value_enum, default_value_t = Format::Table, value_name = "FORMAT")]
+    output: Format,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum Format {
+    Table,
+    Json,
+}
+
+impl Output {
+    /// Prints a line of the report for people, if that is wanted.
+    pub fn line(self, line: impl Display) {
+        if self.output == Format::Table {
+            log::print(line);
+        }
+    }
+
+    /// Prints the whole report for programs, if that is wanted.
+    pub fn json(self, report: &Value) {
+        if self.output == Format::Json {
+            log::print(visible::escape_json(report.to_string()));
+        }
+    }
+}

@@ -1,0 +1,50 @@
+//! The values of `standing` in a node's status, and what an operator has to do about each.
+
+use cairn_proto::v1::{self, Fault};
+
+pub const MEMBER: &str = "member";
+pub const JOINING: &str = "joining";
+pub const REMOVED: &str = "removed";
+pub const KEYS_REPLACED: &str = "keys replaced";
+
+/// Whether the node cannot take part again as it is.
+pub fn has_ended(status: &v1::GetNodeStatusResponse) -> bool {
+    [REMOVED, KEYS_REPLACED].contains(&&status.standing[..])
+}
+
+/// What to do if the node is no member.
+pub fn fault(status: &v1::GetNodeStatusResponse) -> Option<Fault> {
+    let height = status.standing_height;
+    let (text_zh, text) = match &status.standing[..] {
+        REMOVED if status.still_votes => (
+            format!("成员机构已在第 {height} 个区块移除这个节点。其他节点暂时还需要它投票，请先不要停止它。"),
+            format!(
+                "the members removed this node in block {height}, but the others may still need its vote: keep it \
+                 running until this message changes"
+            ),
+        ),
+        REMOVED => (
+            format!("成员机构已在第 {height} 个区块移除这个节点。请停止它。"),
+            format!("the members removed this node in block {height}: stop it"),
+        ),
+        KEYS_REPLACED => (
+            format!("成员机构已在第 {height} 个区块更换这个节点的密钥。请用新密钥重启它。"),
+            format!("the members replaced this node's keys in block {height}: restart it with the new ones"),
+        ),
+        JOINING if status.leader != 0 && status.applied_height > 0 => (
+            "这个节点正在复制账本，但还不是成员。如果变更已经准备好，请运行 cairn member activate。".to_owned(),
+            "this node copies the ledger, but is no member yet: if the change is prepared, an office makes it with \
+             cairn member activate"
+                .to_owned(),
+        ),
+        JOINING => (
+            "这个节点还不是成员，正在等待其他成员接纳。如果变更已经提交，请用 cairn member show 核对它的编号和密钥。"
+                .to_owned(),
+            "this node is no member yet, and waits for the change that lets it in. If that was submitted, compare \
+             this node's raft_id and keys with cairn member show"
+                .to_owned(),
+        ),
+        _ => return None,
+    };
+    Some(Fault { text, text_zh })
+}

@@ -1,0 +1,198 @@
+//! The thread on which Raft and the connections to the other members run.
+
+use std::io;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::thread::JoinHandle;
+
+use anyhow::{Context as _, anyhow};
+use cairn_consensus::{Core, CoreConfig, Io, SnapshotRules, SystemClock, Timing};
+use cairn_ledger::chain::Chain;
+use cairn_ledger::epochs::Standing;
+use cairn_storage::{DatabaseVersions, Disk, Memory, Purpose, RocksDatabaseVersions, RocksDisk};
+use ed25519_dalek::SigningKey;
+use tokio::runtime::{Builder, Runtime};
+use tokio::sync::oneshot;
+
+use crate::disk::data_folder::{self, DataFolder};
+use crate::peers::{Peers, PeersConfig};
+
+/// For one thread, which is where it was asked for.
+pub fn runtime() -> io::Result<Runtime> {
+    Builder::new_current_thread().enable_all().build()
+}
+
+/// The databases.
+pub(super) struct Disks {
+    pub(super) raft: Arc<dyn Disk>,
+    pub(super) ledger: Arc<dyn DatabaseVersions>,
+}
+
+impl Disks {
+    /// Opens both, with `bytes` for their caches and memtables.
+    pub(super) fn open(folder: &DataFolder, bytes: usize) -> anyhow::Result<Disks> {
+        let memory = Memory::within(bytes);
+        let path = folder.path().join("raft");
+        let raft = RocksDisk::open(&path, Purpose::RaftLog, &memory)
+            .with_context(|| format!("cannot open {}", path.display()))?;
+        let path = folder.path().join("ledger");
+        let ledger = RocksDatabaseVersions::open(&path, &memory)
+            .with_context(|| format!("cannot open {}", path.display()))?;
+        Ok(Disks {
+            raft: Arc::new(raft),
+            ledger: Arc::new(ledger),
+        })
+    }
+}
+
+/// What a member starts from.
+pub(super) struct Member {
+    pub(super) peers: PeersConfig,
+    pub(super) raft_id: u64,
+    pub(super) joining: bool,
+    pub(super) chain: Arc<Chain>,
+    pub(super) cosign_key: SigningKey,
+    pub(super) disks: Disks,
+    pub(super) map_cache_bytes: usize,
+    pub(super) snapshots: SnapshotRules,
+    pub(super) timing: Timing,
+    pub(super) data: PathBuf,
+}
+
+/// The thread of Raft and peers.
+pub(super) struct RaftThread {
+    pub(super) core: Core,
+    pub(super) peers: Arc<Peers>,
+    pub(super) stop: oneshot::Sender<()>,
+    pub(super) ended: oneshot::Receiver<()>,
+    pub(super) thread: JoinHandle<()>,
+}
+
+impl RaftThread {
+    pub(super) fn start(member: Member) -> anyhow::Result<RaftThread> {
+        let runtime = runtime()?;
+        let (started, starting) = std::sync::mpsc::sync_channel(1);
+        let (stop, stopped) = oneshot::channel();
+        let (ends, ended) = oneshot::channel();
+        let thread = std::thread::Builder::new().name("raft".to_owned());
+        let thread = thread.spawn(move || {
+            // Dropped when the thread ends, whatever the reason.
+            let _ends: oneshot::Sender<()> = ends;
+            runtime.block_on(async {
+                match member.start().await {
+                    Ok((peers, core)) => {
+                        let _ = started.send(Ok((core.clone(), peers.clone())));
+                        let _ = stopped.await;
+                        // First, because messages from peers would otherwise reach a stopped Raft
+                        // and cause errors.
+                        peers.shutdown().await;
+                        core.shutdown().await;
+                    }
+                    Err(error) => {
+                        let _ = started.send(Err(error));
+                    }
+                }
+            });
+        })?;
+        let (core, peers) = starting
+            .recv()
+            .map_err(|_| anyhow!("the Raft thread panicked while starting"))??;
+        Ok(RaftThread {
+            core,
+            peers,
+            stop,
+            ended,
+            thread,
+        })
+    }
+}
+
+impl Member {
+    async fn start(self) -> anyhow::Result<(Arc<Peers>, Core)> {
+        let peer_id = self.peers.keypair.public().to_peer_id().to_bytes();
+        let peers = Peers::start(self.peers).await?;
+        let config = CoreConfig {
+            raft_id: self.raft_id,
+            chain: self.chain,
+            cosign_key: self.cosign_key,
+            peer_id: peer_id.into(),
+            map_cache_bytes: self.map_cache_bytes,
+            raft_disk: self.disks.raft,
+            ledger: self.disks.ledger,
+            snapshots: self.snapshots,
+            network: peers.clone(),
+            clock: Arc::new(SystemClock),
+            timing: self.timing,
+            io: Io::Threads,
+            seed: None,
+        };
+        let core = if self.joining {
+            Core::join(config).await?
+        } else {
+            Core::start(config).await?
+        };
+        tokio::spawn(follow_members(core.clone(), peers.clone(), self.data));
+        tokio::spawn(log_standing(core.clone()));
+        let notified = core.clone();
+        peers.receive_notices(move |changes| notified.accept_notice(changes));
+        peers.serve(Arc::new(core.clone()));
+        Ok((peers, core))
+    }
+}
+
+/// Keeps the peers' side in step with the certified members.
+async fn follow_members(core: Core, peers: Arc<Peers>, data: PathBuf) {
+    let (mut reachable, epochs) = (core.reachable(), core.epochs());
+    // The handle must not keep the databases open.
+    drop(core);
+    loop {
+        let members = reachable.borrow_and_update().clone();
+        if !members.members.is_empty() {
+            let epochs = epochs.borrow().clone();
+            match peers.update(&members).await {
+                Ok(()) => peers.notify_former(&epochs).await,
+                Err(error) => {
+                    tracing::error!(%error, "the members' peer ids are unusable; keeping the previous ones");
+                }
+            }
+            // On another thread, because Raft's heartbeats must not wait for the disk.
+            let data = data.clone();
+            let recorded =
+                tokio::task::spawn_blocking(move || data_folder::record_members(&data, &members))
+                    .await;
+            if let Ok(Err(error)) = recorded {
+                tracing::warn!(%error, "cannot record the members in the data folder");
+            }
+        }
+        if reachable.changed().await.is_err() {
+            return;
+        }
+    }
+}
+
+/// Logs when this node joins the members or leaves them.
+async fn log_standing(core: Core) {
+    let mut epochs = core.epochs();
+    let mut logged = Standing::Member;
+    loop {
+        let standing = core.standing();
+        if std::mem::replace(&mut logged, standing) != standing {
+            match standing {
+                Standing::Member => tracing::info!("this node has joined the members"),
+                Standing::NotListed => {
+                    tracing::info!("joining: the members do not include this node yet")
+                }
+                Standing::Removed { height } => {
+                    tracing::warn!(height, "the members removed this node")
+                }
+                Standing::KeysReplaced { height } => tracing::warn!(
+                    height,
+                    "the members replaced this node's keys; restart it with the new ones"
+                ),
+            }
+        }
+        if epochs.changed().await.is_err() {
+            return;
+        }
+    }
+}
