@@ -13,7 +13,7 @@ use cairn_client::{file, system};
 use cairn_ledger::chain::{Chain, NEWEST_RULES};
 use cairn_ledger::code::DAY_MS;
 use cairn_ledger::lottery::beacon;
-use cairn_ledger::{canonical, policy};
+use cairn_ledger::{address, canonical, policy};
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 
@@ -51,6 +51,8 @@ pub fn create(from: Sources, out: &Path) -> Result<Chain, Failure> {
     }
     let bytes = canonical::encode(&plan.genesis().map_err(failed)?);
     let chain = Chain::from_bytes(&bytes).map_err(|error| failed(error.to_string()))?;
+    address::check_members(&chain.members.members, &[])
+        .map_err(|error| failed(error.to_string()))?;
     file::create(out, &bytes).map_err(|error| {
         let out = out.display();
         Failure::Failed(match error.kind() {

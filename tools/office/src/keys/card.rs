@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::file;
+use cairn_ledger::address::Address;
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 
@@ -16,7 +17,7 @@ use crate::keys::key_file::{self, Purpose};
 use crate::keys::public_part::PublicPart;
 
 /// What a card says, in its spelling.
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Card {
     /// The institution's name.
     pub institution: String,
@@ -57,6 +58,7 @@ pub fn create(
     keys: &KeyFiles,
     out: &Path,
 ) -> Result<Card, Failure> {
+    check_address(&address)?;
     let [network, cosign, seed, office] = [
         public_part(Purpose::Network, &keys.network)?,
         public_part(Purpose::Cosign, &keys.cosign)?,
@@ -73,15 +75,34 @@ pub fn create(
         seed_key_proof: seed.proof_of_possession.unwrap_or_default(),
         office_key: office.public_key.unwrap_or_default(),
     };
-    let failed = |error: &dyn std::fmt::Display| {
-        Failure::Failed(format!("cannot write {}: {error}", out.display()))
-    };
-    let text = toml::to_string(&CardFile { member: &card }).map_err(|error| failed(&error))?;
-    file::create(out, text.as_bytes()).map_err(|error| failed(&error))?;
+    write(&card, out)?;
     Ok(card)
 }
 
-fn public_part(purpose: Purpose, path: &Path) -> Result<PublicPart, Failure> {
+/// Fails unless other members can dial the address. A member that only dials out may have none.
+pub(crate) fn check_address(address: &str) -> Result<(), Failure> {
+    if !address.is_empty() {
+        Address::to_dial(address).map_err(|error| Failure::Failed(error.to_string()))?;
+    }
+    Ok(())
+}
+
+/// Writes a card to a new file.
+pub(crate) fn write(card: &Card, out: &Path) -> Result<(), Failure> {
+    let failed = |error: &dyn std::fmt::Display| {
+        Failure::Failed(format!("cannot write {}: {error}", out.display()))
+    };
+    let text = toml::to_string(&CardFile { member: card }).map_err(|error| failed(&error))?;
+    file::create(out, text.as_bytes()).map_err(|error| failed(&error))
+}
+
+/// Reads a card as it is written.
+pub(crate) fn read_text(path: &Path) -> Result<Card, Failure> {
+    let CardFile { member } = toml_file::read(path)?;
+    Ok(member)
+}
+
+pub(crate) fn public_part(purpose: Purpose, path: &Path) -> Result<PublicPart, Failure> {
     PublicPart::of(purpose, key_file::of_purpose(purpose, path)?, path)
 }
 

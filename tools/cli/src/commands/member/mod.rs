@@ -5,16 +5,19 @@
 //! certified members. The rules decide whether a change is allowed.
 
 mod recover;
+mod setup;
 mod status;
 mod view;
 
 use std::path::PathBuf;
 
-use cairn_client::{drafts, session};
+use cairn_client::drafts;
+use cairn_client::session::{self, Session};
 use cairn_ledger::{canonical, epochs};
-use cairn_office::members::{self, Change};
+use cairn_office::key_file;
+use cairn_office::members::{self, Change, Edits, prepared};
 use cairn_proto::v1;
-use clap::{Args, Subcommand};
+use clap::{ArgGroup, Args, Subcommand};
 
 use crate::commands::entry;
 use crate::drafts::Proposal;
@@ -22,15 +25,18 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::output;
 use recover::Recover;
-use view::{MembersView, print_change, print_restart};
+use view::{print_change, print_ended, print_members, print_restart};
 
 /// The example in `cairn member propose --help`.
-const EXAMPLE: &str = r#"Example:
-  cairn member propose --plan next.toml --key notary.key --out change.draft --genesis genesis.bin
-The other institutions read and sign it, and one of them submits it:
-  cairn member diff change.draft --genesis genesis.bin
-  cairn entry sign change.draft --key institute.key --genesis genesis.bin
-  cairn entry submit change.draft --genesis genesis.bin
+const EXAMPLE: &str = r#"Examples:
+  cairn member propose --card court/member.card --threshold 4 --key office.key --out change.draft
+  cairn member propose --remove 3 --card new/member.card --prepare --key office.key --out change.draft
+  cairn member propose --rotate new/member.card --key office.key --out change.draft
+  cairn member propose --move 2=10.0.0.9:7601 --key office.key --out change.draft
+  cairn member propose --plan next.toml --key office.key --out change.draft
+The other institutions read and sign it, and the last one submits it:
+  cairn entry sign change.draft --key office.key
+  cairn entry sign change.draft --key office.key --submit
 
 A plan (all parts are optional):
   remove = [4]                    # by raft_id
@@ -61,9 +67,33 @@ pub enum Command {
     /// Show whether the ledger, each member and each --node are healthy; exit code 1 if not
     #[command(after_help = status::EXAMPLE)]
     Status,
-    /// Draft a membership change from a plan, and sign it
+    /// Create an institution's keys, its card and its node's settings in a new folder
+    #[command(after_help = setup::INIT_EXAMPLE)]
+    Init(setup::Init),
+    /// Create new keys for a member, and a card with them, in a new folder
+    #[command(after_help = setup::REKEY_EXAMPLE)]
+    Rekey(setup::Rekey),
+    /// Draft a change of members, and sign it
     #[command(after_help = EXAMPLE)]
-    Propose(Propose),
+    Propose(Box<Propose>),
+    /// Make the prepared change of members, once its new nodes have caught up
+    #[command(
+        after_help = "Example:\n  cairn member activate --key office.key --genesis genesis.bin"
+    )]
+    Activate {
+        /// The governance key of any member
+        #[arg(long, value_name = "FILE")]
+        key: PathBuf,
+    },
+    /// Withdraw the prepared change of members
+    #[command(
+        after_help = "Example:\n  cairn member withdraw --key office.key --genesis genesis.bin"
+    )]
+    Withdraw {
+        /// The governance key of a member that signed it
+        #[arg(long, value_name = "FILE")]
+        key: PathBuf,
+    },
     /// Draft a recovery: new nodes continue the ledger after the loss of the quorum
     #[command(after_help = recover::EXAMPLE)]
     Recover(Recover),
@@ -78,51 +108,105 @@ pub enum Command {
 
 /// `cairn member propose`
 #[derive(Debug, Args)]
+#[command(group = ArgGroup::new("change").required(true).multiple(true))]
 pub struct Propose {
     /// The membership change, as TOML
-    #[arg(long, value_name = "FILE", required_unless_present = "card")]
+    #[arg(long, value_name = "FILE", group = "change")]
     plan: Option<PathBuf>,
-    /// Card of an institution to add, written by cairn key card; repeat the flag
-    #[arg(long, value_name = "FILE")]
+    /// Card of an institution to add, written by cairn member init; repeat the flag
+    #[arg(long, value_name = "FILE", group = "change")]
     card: Vec<PathBuf>,
+    /// Number of a member to remove; repeat the flag
+    #[arg(long, value_name = "N", group = "change")]
+    remove: Vec<u64>,
+    /// Card with a member's new keys, written by cairn member rekey; repeat the flag
+    #[arg(long, value_name = "FILE", group = "change")]
+    rotate: Vec<PathBuf>,
+    /// Number and new address of a member whose node has moved; repeat the flag
+    #[arg(long = "move", value_name = "N=HOST:PORT", value_parser = parse_move, group = "change")]
+    moves: Vec<(u64, String)>,
+    /// How many members a certificate needs from then on (default: as many as now)
+    #[arg(long, value_name = "N", group = "change")]
+    threshold: Option<u32>,
+    /// Only prepare the change: new nodes catch up, and cairn member activate makes it; needs edition 5
+    #[arg(long)]
+    prepare: bool,
     #[command(flatten)]
     draft: Proposal,
 }
 
+fn parse_move(text: &str) -> Result<(u64, String), &'static str> {
+    let parts = text.split_once('=');
+    let parts =
+        parts.and_then(|(number, address)| Some((number.parse().ok()?, address.to_owned())));
+    parts.ok_or("write the member's number and its address, such as 2=10.0.0.9:7601")
+}
+
 /// Runs a command.
 pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
-    if let Command::Recover(recover) = command {
-        return recover::recover(global, recover).await;
-    }
-    if let Command::Status = command {
-        return status::status(global).await;
-    }
-    let session = session::connect(&global.settings()?).await?;
-    let in_force = members::in_force(&session).await?;
+    let session = async || session::connect(&global.settings()?).await;
     match command {
-        Command::Show => {
-            output::print(global, &MembersView::of(&in_force), MembersView::table);
-            output::note_age("this is", session.ledger_time_ms().await);
+        Command::Init(init) => setup::init(global, init).await,
+        Command::Rekey(rekey) => setup::rekey(global, &rekey),
+        Command::Recover(recover) => recover::recover(global, recover).await,
+        Command::Status => status::status(global).await,
+        Command::Show => show(global, &session().await?).await,
+        Command::Propose(args) => propose(global, &session().await?, *args).await,
+        Command::Activate { key } => {
+            let key = key_file::author(&key)?;
+            let ended = prepared::activate(&session().await?, &key).await?;
+            print_ended(global, &ended, "made");
             Ok(())
         }
-        Command::Propose(propose) => {
-            let change = Change {
-                plan: propose.plan,
-                cards: propose.card,
-            };
-            let body = canonical::encode(&v1::MembershipChange {
-                next_members: Some(members::next(in_force, &change)?),
-            });
-            let kind = v1::EntryKind::MembershipChange;
-            entry::propose(global, &session, kind, body, &propose.draft).await
+        Command::Withdraw { key } => {
+            let key = key_file::author(&key)?;
+            let ended = prepared::withdraw(&session().await?, &key).await?;
+            print_ended(global, &ended, "withdrawn");
+            Ok(())
         }
         Command::Diff { draft } => {
-            let draft = drafts::read(&draft)?;
+            let (session, draft) = (session().await?, drafts::read(&draft)?);
+            let in_force = members::in_force(&session).await?;
             match epochs::restart_of(&draft) {
                 Ok(restart) => print_restart(global, &session, &in_force, (&draft, restart)).await,
-                Err(_) => print_change(global, &in_force, &draft),
+                Err(_) => print_change(global, &session, &in_force, &draft).await,
             }
         }
-        Command::Recover(_) | Command::Status => Ok(()),
     }
+}
+
+async fn show(global: &Global, session: &Session) -> Result<(), Failure> {
+    let in_force = members::in_force(session).await?;
+    let prepared = prepared::current(session, &in_force).await?;
+    print_members(global, &in_force, prepared.as_ref());
+    output::note_age("this is", session.ledger_time_ms().await);
+    Ok(())
+}
+
+async fn propose(global: &Global, session: &Session, args: Propose) -> Result<(), Failure> {
+    let change = Change {
+        plan: args.plan,
+        cards: args.card,
+    };
+    let mut edits = Edits::default();
+    edits.remove = args.remove;
+    edits.rotate = args.rotate;
+    edits.addresses = args.moves;
+    edits.threshold = args.threshold;
+    let in_force = members::in_force(session).await?;
+    let next_members = Some(members::next_with(in_force, &change, &edits)?);
+    let (kind, body) = match args.prepare {
+        true => (
+            v1::EntryKind::MembershipPreparation,
+            canonical::encode(&v1::MembershipPreparation {
+                next_members,
+                withdraw: false,
+            }),
+        ),
+        false => (
+            v1::EntryKind::MembershipChange,
+            canonical::encode(&v1::MembershipChange { next_members }),
+        ),
+    };
+    entry::propose(global, session, kind, body, &args.draft).await
 }

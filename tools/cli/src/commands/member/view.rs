@@ -7,7 +7,8 @@ use cairn_client::peer_id;
 use cairn_client::session::Session;
 use cairn_client::submit::entry_id;
 use cairn_client::text::many;
-use cairn_office::members;
+use cairn_office::members::prepared::Ended;
+use cairn_office::members::{self, review};
 use cairn_proto::v1;
 use serde::Serialize;
 
@@ -15,36 +16,105 @@ use crate::certificate::{node_label, role_label};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, ledger_time, line};
+use crate::review::ReviewView;
 
 /// A membership change, as it is printed.
 #[derive(Debug, Serialize)]
 struct ChangeView {
     entry_id: String,
-    changes: Vec<String>,
+    #[serde(flatten)]
+    review: ReviewView,
     next: MembersView,
 }
 
-pub(super) fn print_change(
+pub(super) async fn print_change(
     global: &Global,
+    session: &Session,
     in_force: &v1::MemberSet,
     entry: &v1::SignedEntry,
 ) -> Result<(), Failure> {
-    let next = members::proposed(entry, in_force)?;
     let view = ChangeView {
         entry_id: entry_id(entry).to_string(),
-        changes: members::differences(in_force, &next)
-            .into_iter()
-            .map(|change| change.en)
-            .collect(),
-        next: MembersView::of(&next),
+        next: MembersView::of(&members::proposed(entry, in_force)?),
+        review: ReviewView::of(&review::review(session, entry).await?),
     };
     output::print(global, &view, |view| {
-        let mut lines = vec![line("changes", view.changes.join("\n"))];
+        let mut lines = view.review.table();
         lines.extend(view.next.table());
         lines.push(line("entry", &view.entry_id));
         lines
     });
     Ok(())
+}
+
+/// The members in force, and a prepared change of them.
+#[derive(Debug, Serialize)]
+struct ShowView {
+    #[serde(flatten)]
+    in_force: MembersView,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    prepared: Option<MembersView>,
+}
+
+pub(super) fn print_members(
+    global: &Global,
+    in_force: &v1::MemberSet,
+    prepared: Option<&v1::MemberSet>,
+) {
+    let view = ShowView {
+        in_force: MembersView::of(in_force),
+        prepared: prepared.map(MembersView::of),
+    };
+    output::print(global, &view, |view| {
+        let mut lines = view.in_force.table();
+        if let Some(next) = prepared {
+            let changes = members::differences(in_force, next).into_iter();
+            let mut changes: Vec<String> = changes.map(|change| change.en).collect();
+            let new = next.members.iter().filter(|new| {
+                in_force
+                    .members
+                    .iter()
+                    .all(|old| old.raft_id != new.raft_id)
+            });
+            changes
+                .extend(new.map(|new| format!("{} has raft_id {}", new.institution, new.raft_id)));
+            changes.push(
+                "make it with cairn member activate, or end it with cairn member withdraw"
+                    .to_owned(),
+            );
+            lines.push(line("prepared", changes.join("\n")));
+        }
+        lines
+    });
+}
+
+/// A prepared change that was made or withdrawn.
+#[derive(Debug, Serialize)]
+struct EndedView {
+    entry_id: String,
+    height: u64,
+    result: &'static str,
+    changes: Vec<String>,
+}
+
+pub(super) fn print_ended(global: &Global, ended: &Ended, result: &'static str) {
+    let view = EndedView {
+        entry_id: hex::encode(&ended.status.entry_id),
+        height: ended.status.height,
+        result,
+        changes: ended
+            .changes
+            .iter()
+            .map(|change| change.en.clone())
+            .collect(),
+    };
+    output::print(global, &view, |view| {
+        vec![
+            line(view.result, view.changes.join("\n")),
+            line("block", count(view.height)),
+            line("entry", &view.entry_id),
+        ]
+    });
 }
 
 /// The effect of a restart on the ledger of the node that was asked.

@@ -3,13 +3,16 @@
 //! An unknown key, or a member that does not exist, is an error. Values that are left out do not
 //! change. The rules decide whether the change is allowed.
 
+use std::path::Path;
+
 use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_proto::v1;
 use serde::Deserialize;
 
+use super::Edits;
 use crate::files::toml_file::{hex_bytes, peer_id};
-use crate::keys::card::Member;
+use crate::keys::card::{self, Member};
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -20,7 +23,7 @@ pub(super) struct Plan {
     policy: Policy,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Rotate {
     raft_id: u64,
@@ -49,6 +52,23 @@ struct Policy {
 }
 
 impl Plan {
+    /// Adds what was given without a plan, for the members `set`.
+    pub(super) fn add_edits(&mut self, edits: &Edits, set: &v1::MemberSet) -> Result<(), Failure> {
+        self.remove.extend(&edits.remove);
+        for card in &edits.rotate {
+            self.rotate.push(Rotate::from_card(card, set)?);
+        }
+        for (raft_id, address) in &edits.addresses {
+            self.rotate.push(Rotate {
+                raft_id: *raft_id,
+                address: Some(address.clone()),
+                ..Rotate::default()
+            });
+        }
+        self.policy.threshold = edits.threshold.or(self.policy.threshold);
+        Ok(())
+    }
+
     /// Applies the plan to the member set `set`.
     pub(super) fn next(self, mut set: v1::MemberSet) -> Result<v1::MemberSet, Failure> {
         set.epoch += 1;
@@ -77,6 +97,34 @@ impl Plan {
 }
 
 impl Rotate {
+    /// Gives the card's keys to the member of its institution. The address stays, because the one on a
+    /// card may be older than that on the ledger.
+    fn from_card(path: &Path, set: &v1::MemberSet) -> Result<Rotate, Failure> {
+        let card = card::read(path)?.format();
+        let of_institution = |member: &&v1::Member| member.institution == card.institution;
+        let mut members: Vec<&v1::Member> = set.members.iter().filter(of_institution).collect();
+        if members.len() > 1 {
+            members.retain(|m| m.office_key == card.office_key || m.seed_key == card.seed_key);
+        }
+        let [member] = members[..] else {
+            return Err(Failure::Failed(format!(
+                "{}: no single member is named \"{}\"; see the names with cairn member show, or name the \
+                 member's raft_id in a plan",
+                path.display(),
+                card.institution
+            )));
+        };
+        Ok(Rotate {
+            raft_id: member.raft_id,
+            cosign_key: card.cosign_key,
+            peer_id: Some(PeerIdText(card.peer_id)),
+            office_key: card.office_key,
+            seed_key: card.seed_key,
+            seed_key_proof: card.seed_key_proof,
+            address: None,
+        })
+    }
+
     fn apply(self, member: &mut v1::Member) {
         let set = |field: &mut Bytes, key: Bytes| {
             if !key.is_empty() {

@@ -15,7 +15,7 @@ use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::{members, policy};
 use cairn_proto::v1;
 
-use super::in_force;
+use super::{check_addresses, in_force};
 use crate::keys::card;
 
 /// Timeout for each node. Some are expected to be down.
@@ -77,6 +77,7 @@ pub async fn prepare(
         let member = card::read(card)?.format();
         next.members.push(v1::Member { raft_id, ..member });
     }
+    check_addresses(&before, &next)?;
     let count = next.members.len();
     let agreed = before.policy.unwrap_or_default().threshold;
     next.policy.get_or_insert_default().threshold = match recovery.threshold {

@@ -9,7 +9,7 @@
 //! Only public calls are used. What a node knows of itself and of its links is in `cairn-node
 //! status`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use cairn_client::age::is_old;
@@ -29,6 +29,8 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 /// How often a node is asked for its newest certificate, if that may be too new to have all
 /// cosignatures.
 const MAX_POLLS: usize = 5;
+/// A member that runs renews its cosignature every 3 s, and its clock is at most 2 s off.
+const COSIGNED_WITHIN_MS: u64 = 6_000;
 /// Pause between two of these questions.
 const PAUSE: Duration = Duration::from_millis(500);
 
@@ -174,13 +176,29 @@ struct Cosigned {
 
 async fn ask(settings: &Settings, node: &str) -> Result<Answer, Failure> {
     let session = session::connect(&settings.alone(node, ANSWER_WITHIN)).await?;
-    let mut answer = poll_node(&session).await?;
+    poll_until_complete(&session).await
+}
+
+/// The members that have cosigned lately, as far as the session's node shows.
+pub(super) async fn cosigning(session: &Session) -> Result<BTreeSet<u64>, Failure> {
+    let Answer { view, at_ms, .. } = poll_until_complete(session).await?;
+    // Compared with the other members' times, because this machine's clock may be some seconds off.
+    let is_recent = |at: u64| at + COSIGNED_WITHIN_MS > view.latest_as_of_ms && !is_old(at, at_ms);
+    let recent = view
+        .cosigned
+        .iter()
+        .filter(|(_, last)| is_recent(last.at_ms));
+    Ok(recent.map(|(raft_id, _)| *raft_id).collect())
+}
+
+async fn poll_until_complete(session: &Session) -> Result<Answer, Failure> {
+    let mut answer = poll_node(session).await?;
     for _ in 1..MAX_POLLS {
         if !may_lack_cosignatures(&answer) {
             break;
         }
         sleep(PAUSE).await;
-        let Ok(next) = poll_node(&session).await else {
+        let Ok(next) = poll_node(session).await else {
             break;
         };
         answer = next.after(&answer);

@@ -1,0 +1,113 @@
+//! What people need to know before they sign a change of members: what it changes, and whether the
+//! ledger would go on after it.
+
+use cairn_client::drafts;
+use cairn_client::failure::Failure;
+use cairn_client::session::Session;
+use cairn_ledger::members::{self as rules, Shortfall};
+use cairn_proto::v1::{self, EntryKind};
+
+use super::{differences, in_force, proposed, status};
+use crate::text::language::Both;
+
+/// A draft about members, compared with the members in force.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Review {
+    /// What it changes, prepares or withdraws.
+    pub changes: Vec<Both>,
+    /// Why the ledger would stop. The leader refuses the change as long as that is so.
+    pub warning: Option<Both>,
+}
+
+/// Whether an entry changes the members, or prepares or withdraws a change.
+pub fn is_about_members(entry: &v1::SignedEntry) -> bool {
+    drafts::envelope(entry).is_ok_and(|envelope| {
+        [
+            EntryKind::MembershipChange,
+            EntryKind::MembershipPreparation,
+        ]
+        .contains(&envelope.kind())
+    })
+}
+
+/// Reviews a draft about members. Fails if the members have changed since it was written.
+pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review, Failure> {
+    let current = in_force(session).await?;
+    let mut next = proposed(entry, &current)?;
+    let mut changes = differences(&current, &next);
+    let kind = drafts::envelope(entry)?.kind();
+    let is_preparation = kind == EntryKind::MembershipPreparation;
+    if is_preparation {
+        if drafts::body_of::<v1::MembershipPreparation>(entry, kind)?.withdraw {
+            changes.insert(
+                0,
+                Both::of("撤回已准备的变更", "withdraws this prepared change:"),
+            );
+            let warning = None;
+            return Ok(Review { changes, warning });
+        }
+        changes.push(Both::of(
+            "这只是准备；新节点同步后，任何一家成员机构都可以使它生效",
+            "this only prepares the change; once new nodes have caught up, any member can make it",
+        ));
+        // They will have numbers, and run, before the change is made.
+        let new = next.members.iter_mut().filter(|member| member.raft_id == 0);
+        new.for_each(|member| member.raft_id = u64::MAX);
+    }
+    let cosigning = status::cosigning(session).await?;
+    let is_member = |id| current.members.iter().any(|member| member.raft_id == id);
+    let runs = |id| !is_member(id) || cosigning.contains(&id);
+    let warning = rules::shortfall(&current, &next, runs).map(|found| describe(&found));
+    Ok(Review { changes, warning })
+}
+
+/// Fails if a draft about members has a new address that cannot work.
+pub(crate) async fn check_addresses(
+    session: &Session,
+    entry: &v1::SignedEntry,
+) -> Result<(), Failure> {
+    if !is_about_members(entry) {
+        return Ok(());
+    }
+    let current = in_force(session).await?;
+    // The rules say what is wrong with a draft for another epoch.
+    proposed(entry, &current).map_or(Ok(()), |next| super::check_addresses(&current, &next))
+}
+
+fn describe(shortfall: &Shortfall) -> Both {
+    let (running, needed) = (shortfall.running, shortfall.needed);
+    let (roles, roles_needed) = (shortfall.roles, shortfall.roles_needed);
+    let (mut zh, mut en) = match running < needed {
+        true => (
+            format!("变更后账本会停止：需要 {needed} 家成员机构，而只有 {running} 家在运行。"),
+            format!(
+                "after this change the ledger would stop: it needs {needed} members, and {running} would run."
+            ),
+        ),
+        false => (
+            format!(
+                "变更后账本会停止：需要 {roles_needed} 种角色，而在运行的成员机构只有 {roles} 种。"
+            ),
+            format!(
+                "after this change the ledger would stop: it needs {roles_needed} roles, and those that run have {roles}."
+            ),
+        ),
+    };
+    for member in &shortfall.absent {
+        let (id, name) = (member.raft_id, &member.institution);
+        if id == 0 {
+            zh += &format!("{name}是新成员，它的节点还没有同步；可以先准备这项变更。");
+            en += &format!(
+                "\n{name} is new, and cannot start before the change: prepare it first (--prepare)."
+            );
+        } else {
+            zh += &format!("{name}（{id}）最近没有签名；请先启动它的节点。");
+            en += &format!("\n{name} ({id}) has not cosigned lately: start its node first.");
+        }
+    }
+    Both::of(
+        zh + "在此之前，节点会拒绝这项变更。",
+        en + "\nUntil then, nodes refuse the change.",
+    )
+}
