@@ -74,7 +74,9 @@ struct Up {
 }
 
 #[derive(Debug, Args)]
-#[command(after_help = "Example:\n  testnet/down\n  testnet/down demo --delete")]
+#[command(
+    after_help = "Example:\n  testnet/down\n  testnet/down --node 2\n  testnet/down demo --delete"
+)]
 struct Down {
     /// The cluster's name
     #[arg(default_value = "local")]
@@ -82,15 +84,21 @@ struct Down {
     /// Delete its keys, databases and logs too
     #[arg(long)]
     delete: bool,
+    /// Stop only this node; testnet/up starts it again
+    #[arg(long, value_name = "N", conflicts_with = "delete")]
+    node: Option<u64>,
 }
 
 #[derive(Debug, Args)]
-#[command(after_help = "Example:\n  testnet/status\n  testnet/status demo --json")]
+#[command(after_help = "Example:\n  testnet/status\n  testnet/status demo -o json")]
 struct Status {
     /// The cluster's name
     #[arg(default_value = "local")]
     name: String,
-    /// Print JSON
+    /// The format of the output
+    #[arg(long, short, value_parser = ["table", "json"], default_value = "table")]
+    output: String,
+    /// The same as --output json
     #[arg(long)]
     json: bool,
 }
@@ -128,8 +136,13 @@ async fn run(cli: Cli) -> anyhow::Result<()> {
             granters,
             rules,
         }) => manage::up(layout(&name)?, nodes, granters, rules).await,
-        Command::Down(Down { name, delete }) => manage::down(layout(&name)?, delete).await,
-        Command::Status(Status { name, json }) => manage::status(layout(&name)?, json).await,
+        Command::Down(Down { name, delete, node }) => match node {
+            Some(node) => manage::stop_node(layout(&name)?, node).await,
+            None => manage::down(layout(&name)?, delete).await,
+        },
+        Command::Status(Status { name, output, json }) => {
+            manage::status(layout(&name)?, json || output == "json").await
+        }
     }
 }
 

@@ -5,6 +5,7 @@ use std::time::Instant;
 use anyhow::{Context as _, bail};
 use serde_json::json;
 
+use crate::harness::auditors;
 use crate::harness::cairn::{Cairn, args};
 use crate::harness::cluster::Cluster;
 use crate::harness::genesis::{Overrides, create_cluster};
@@ -71,7 +72,10 @@ pub async fn up(
                 rules_version,
                 ..Overrides::default()
             };
-            create_cluster(&layout, &programs, PortBlock::reserve(nodes)?, overrides).await?
+            let ports = PortBlock::reserve(nodes)?;
+            let cluster = create_cluster(&layout, &programs, ports, overrides).await?;
+            auditors::enable(&layout, &cluster.plan)?;
+            cluster
         }
     };
     let certified =
@@ -154,6 +158,13 @@ fn print_commands(layout: &Layout, programs: &Programs, plan: &ClusterPlan, code
     println!("  {cairn} checkpoint show {shared}");
     println!("  {second}");
     println!("  grpcurl -plaintext {at} cairn.v1.LedgerService/GetCheckpoint");
+    if let Some(flags) = auditors::flags(layout, first) {
+        println!("\nas an auditor, who also reads restricted entries:");
+        println!(
+            "  {cairn} audit replay {flags} --chain-id {}",
+            plan.chain_id
+        );
+    }
     let nodes: Vec<String> = plan
         .nodes
         .iter()
@@ -186,6 +197,25 @@ pub async fn down(layout: Layout, delete: bool) -> anyhow::Result<()> {
     if delete {
         layout.delete()?;
         println!("{} is deleted", layout.root().display());
+    }
+    Ok(())
+}
+
+/// Stops one node of a cluster.
+pub async fn stop_node(layout: Layout, raft_id: u64) -> anyhow::Result<()> {
+    let (name, mut cluster) = (layout.name(), attach(&layout, load_plan(&layout)?)?);
+    if !cluster.ids().contains(&raft_id) {
+        bail!(
+            "\"{name}\" has no node {raft_id}; its nodes are {:?}",
+            cluster.ids()
+        );
+    }
+    if cluster.pid(raft_id).is_none() {
+        println!("node {raft_id} of \"{name}\" does not run");
+    } else if cluster.stop(raft_id).await?.is_some() {
+        println!("node {raft_id} of \"{name}\" stopped; start it again with: testnet/up {name}");
+    } else {
+        bail!("node {raft_id} did not end after SIGTERM and was killed; its log says why");
     }
     Ok(())
 }

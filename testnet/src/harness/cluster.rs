@@ -32,6 +32,9 @@ const STOP_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(15);
 /// What a node of any version logs once it serves.
 const SERVING: &str = "serving grpc=";
+/// The memory budget of each node, unless the environment has another one.
+const MEMORY_MIB: &str = "1024";
+const MEMORY_VARIABLE: &str = "CAIRN_MEMORY_MIB";
 /// Lines of a node's log that an error quotes.
 const QUOTED_LINES: usize = 8;
 
@@ -222,6 +225,10 @@ impl Cluster {
         };
         if !self.kill_on_drop {
             command.process_group(0);
+        }
+        // Each would take half of the machine. Older programs reject the setting, but not its variable.
+        if std::env::var_os(MEMORY_VARIABLE).is_none() {
+            command.env(MEMORY_VARIABLE, MEMORY_MIB);
         }
         let child = command
             .args(["run", "--config"])

@@ -1,13 +1,14 @@
 //! Creates and runs clusters of real `cairn-node` processes. It knows nothing of what is done with them.
 //!
 //! - Files: `layout` names them, `keys` and `genesis` create keys and the genesis of the `institutions`,
-//!   and `plan` writes `cluster.json` and the nodes' settings.
+//!   and `plan` writes `cluster.json` and the nodes' settings. `auditors` adds listeners for auditors.
 //! - Nodes: `ports` reserves their addresses, `cluster` starts, watches, kills and stops them, and
 //!   `admin` asks for their status.
 //! - Programs: `programs` finds them, and `cairn` runs the command.
 //! - The system: `process`, `signals` and `clock`.
 
 pub mod admin;
+pub mod auditors;
 pub mod cairn;
 pub mod clock;
 pub mod cluster;

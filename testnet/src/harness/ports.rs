@@ -10,8 +10,8 @@ use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 
 use anyhow::{Context as _, bail};
 
-/// The first block, unless [`BASE_VARIABLE`] says otherwise: gRPC from 7401, for offices from 7451, peers
-/// from 7601, metrics from 7701.
+/// The first block, unless [`BASE_VARIABLE`] says otherwise: gRPC from 7401, for offices from 7451, for
+/// auditors from 7501, peers from 7601, metrics from 7701.
 const DEFAULT_BASE: u16 = 7_400;
 /// Names another first block, where those from 7400 on are somebody else's.
 const BASE_VARIABLE: &str = "CAIRN_TESTNET_PORTS";
@@ -43,8 +43,19 @@ impl Ports {
         }
     }
 
+    /// For auditors.
+    pub(crate) fn auditors(&self) -> SocketAddr {
+        SocketAddr::new(self.grpc.ip(), self.grpc.port() + 100)
+    }
+
     fn are_free(&self) -> bool {
-        let all = [self.grpc, self.offices, self.peers, self.metrics];
+        let all = [
+            self.grpc,
+            self.offices,
+            self.auditors(),
+            self.peers,
+            self.metrics,
+        ];
         all.iter().all(|at| TcpListener::bind(at).is_ok())
     }
 }

@@ -19,6 +19,7 @@ use std::time::Instant;
 use anyhow::{Context as _, anyhow, bail};
 use clap::Args;
 
+use crate::harness::auditors;
 use crate::harness::cairn::Cairn;
 use crate::harness::cluster::{self, Cluster, Exit};
 use crate::harness::genesis::{Overrides, create_cluster};
@@ -141,6 +142,7 @@ async fn prepare(
         ..Default::default()
     };
     let cluster = create_cluster(layout, programs, ports, overrides).await?;
+    auditors::enable(layout, &cluster.plan)?;
     let detail = format!("for {} institutions and their offices", options.nodes);
     steps.done_since("keys and genesis", detail, began);
 

@@ -1,0 +1,6 @@
+//! What operators do, with the commands of the documents and real nodes.
+
+mod addresses;
+mod conventions;
+mod members;
+mod site;
