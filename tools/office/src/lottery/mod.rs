@@ -6,6 +6,8 @@
 //! | [`report`] | the report that the notary seals |
 //! | `queries` | reading and checking: results, one applicant, the roster, the public record |
 //! | `files` | rules, lists of applicants, tags, receipts |
+//! | [`told`] | the ledger's facts about a lottery, as sentences in Chinese and English |
+//! | `likeness` | names of units that probably mean one flat |
 //! | [`row_name`] | the serials and numbers by which people name rows |
 //! | [`state`] | a lottery's proven state, from which nearly everything starts |
 //!
@@ -13,6 +15,7 @@
 //! public modules are exported here.
 
 mod files;
+mod likeness;
 mod queries;
 pub mod report;
 pub mod row_name;
@@ -20,13 +23,14 @@ pub mod state;
 mod steps;
 #[cfg(test)]
 mod testing;
+pub mod told;
 
 pub use files::{
     applicants, choices_file, cohort, receipt_file, receipts, record, tag_files, tag_key,
 };
 pub use queries::{
     applicant, audit_roster, check, choices, compare_roster, counter, export, fetch, history,
-    ledger_rows, list, listed, public_list, results, watch, winners,
+    ledger_rows, list, listed, public_list, results, units, watch, winners,
 };
 pub use steps::{
     certify, choose, close, contribute, correct, dice, draw, freeze, issue, objections, open,

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use cairn_client::age::is_old;
+use cairn_client::authors::Names;
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
@@ -14,12 +15,14 @@ use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::beacon::round_time_ms;
 use cairn_ledger::lottery::identity::IdentityRule;
+use cairn_ledger::lottery::others::OtherDraws;
 use cairn_ledger::lottery::schedule::{self, Moment, Wait};
 use cairn_ledger::lottery::{NAMESPACE, PLACE_NAMESPACE, close, place_key};
 use cairn_ledger::verify::VerifiedValue;
 use cairn_proto::v1::{self, LotteryStage, SeedProfile};
 
 use crate::text::beacon::{self, Beacon};
+use crate::text::terms;
 use crate::wait;
 
 /// How long a node may be behind after a step, while it catches up.
@@ -38,6 +41,8 @@ pub struct Proven {
     pub checkpoint: CertifiedCheckpoint,
     /// The proof of the state.
     pub receipt: v1::MapReceipt,
+    /// The organiser's other draws, as far as the record with this state proves them.
+    pub(super) others: OtherDraws,
 }
 
 impl Proven {
@@ -58,7 +63,8 @@ impl Proven {
             let height = value.checkpoint.header().height;
             let absent = Failure::NotFound(format!(
                 "there is no lottery {id}; the certified map of block {height} proves it"
-            ));
+            ))
+            .in_chinese("账本上没有这次摇号。");
             return Err(absent.because(Cause::NoLottery).as_of(&value.checkpoint));
         };
         let state: v1::LotteryState = canonical::decode(&bytes).map_err(|error| {
@@ -75,6 +81,7 @@ impl Proven {
             beacon: beacon.flatten().cloned(),
             checkpoint: value.checkpoint,
             receipt,
+            others: OtherDraws::Unknown,
         })
     }
 
@@ -154,6 +161,7 @@ impl Proven {
                 "this program does not know the lottery's identity rule \"{rule}\"; install a \
                  newer version"
             ))
+            .in_chinese("这个版本的程序不认识这次摇号识别申请人的方式。请安装新版本。")
         })
     }
 
@@ -232,7 +240,9 @@ impl Proven {
         let message = format!(
             "lottery {id} has no winners: its current attempt was not drawn, or was voided"
         );
-        let none = Failure::NotFound(message).because(Cause::StateOf(id));
+        let none = Failure::NotFound(message)
+            .in_chinese("还没有中签者：这一次还没有摇号，或已作废。")
+            .because(Cause::StateOf(id));
         Err(none.as_of(&self.checkpoint))
     }
 
@@ -247,7 +257,9 @@ impl Proven {
             "the notice period of lottery {id} lasts until {until}: the roster is public and can be \
              corrected, and the seed cannot begin before. Run the same command again after that"
         );
-        Err(Failure::Failed(message).as_of(&self.checkpoint))
+        Err(Failure::Failed(message)
+            .in_chinese("公示期还没有结束。请等公示期满再做这一步。")
+            .as_of(&self.checkpoint))
     }
 
     /// Fails if the lottery is in another stage.
@@ -256,15 +268,38 @@ impl Proven {
             return Ok(());
         }
         let (id, is) = (self.id, stage_label(self.state.stage()));
+        let zh = format!(
+            "这次摇号现在的阶段是“{}”，这一步要在“{}”时才能做。",
+            terms::stage(self.state.stage()).zh,
+            terms::stage(wanted).zh
+        );
         let wanted = stage_label(wanted);
         let message = format!("lottery {id} is {is}, but this step needs it to be {wanted}");
-        let failure = Failure::Failed(message).because(Cause::StateOf(id));
+        let failure = Failure::Failed(message)
+            .in_chinese(zh)
+            .because(Cause::StateOf(id));
         Err(failure.as_of(&self.checkpoint))
     }
 
     fn incomplete(&self, part: &str) -> Failure {
         let id = self.id;
         Failure::InvalidProof(format!("the proven state of lottery {id} has no {part}"))
+    }
+}
+
+/// The name of the author with this id or key, if it is proven.
+pub(super) fn name_in(names: &Names, key: &[u8]) -> Option<String> {
+    let name = names.get(key);
+    (!name.is_empty()).then(|| name.to_owned())
+}
+
+/// The organiser's other draws, from those that were found. Nothing proves that there are no others, so
+/// without any the answer is unknown.
+pub(super) fn found_draws(id: &Hash, found: &[Proven]) -> OtherDraws {
+    let others = OtherDraws::among(Some(id), found.iter().map(|other| (other.id, &other.state)));
+    match others.draws() {
+        [] => OtherDraws::Unknown,
+        _ => others,
     }
 }
 

@@ -19,13 +19,15 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::epochs::Epochs;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::facts::LotteryFacts;
+use cairn_ledger::lottery::others::{self, OtherDraws};
 use cairn_ledger::lottery::recorded::{Act, Recorded};
-use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, NAMESPACE, attempt_key};
+use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key};
 use cairn_ledger::{canonical, verify};
 use cairn_proto::v1::{self, EntryKind};
 
 use crate::cores;
-use crate::lottery::state::Proven;
+use crate::lottery::state::{Proven, found_draws, name_in};
 
 /// The first bytes of a record file.
 const MAGIC: &[u8] = b"cairn-lottery-v1\n";
@@ -48,13 +50,23 @@ pub struct Record {
 impl Record {
     /// Verifies a record from a node or a file.
     pub fn of(chain: &Chain, file: v1::LotteryFile) -> Result<Record, Failure> {
-        let lottery = lottery_of(chain, file.lottery.unwrap_or_default())?;
+        let mut lottery = lottery_of(chain, file.lottery.unwrap_or_default())?;
         let voided = voided_of(chain, &lottery, &file.attempts)?;
         let names = Names::of(chain, &file.authors)?;
+        lottery.others = match others::key(&lottery.state) {
+            Some(key) => listed_beside(chain, &lottery, key, file.uncertified.as_ref())?,
+            None => found_beside(chain, &lottery, &names, &file.authors)?,
+        };
         let followed = Epochs::follow(chain, &lottery.receipt.epoch_changes);
         let mut entries = Vec::new();
         let mut sources = Vec::new();
         for page in file.pages {
+            if page.entries.is_empty() {
+                return Err(Failure::InvalidProof(
+                    "the record has a page without entries, so it was edited; export it again"
+                        .to_owned(),
+                ));
+            }
             let checkpoint = page.checkpoint.unwrap_or_default();
             let epochs = Epochs::follow(chain, &page.epoch_changes);
             let epochs = epochs.map_err(|error| rejected(error.into()))?;
@@ -86,6 +98,13 @@ impl Record {
             names,
             epochs: followed.map_err(|error| rejected(error.into()))?,
         })
+    }
+
+    /// What people have to know about the lottery besides its result, and what the record does not show.
+    pub fn facts(&self, chain: &Chain) -> LotteryFacts {
+        let name_of = |key: &[u8]| name_in(&self.names, key);
+        let (state, others) = (&self.lottery.state, self.lottery.others.clone());
+        LotteryFacts::of_record(chain, state, &self.entries, &name_of, others)
     }
 
     /// All chunks of the roster, in order.
@@ -142,6 +161,49 @@ fn lottery_of(chain: &Chain, receipt: v1::MapReceipt) -> Result<Proven, Failure>
             "the record does not prove a lottery's state".to_owned(),
         )),
     }
+}
+
+/// The organiser's other draws, from the ledger's list of them, which the record must prove.
+fn listed_beside(
+    chain: &Chain,
+    lottery: &Proven,
+    key: &[u8],
+    receipt: Option<&v1::MapReceipt>,
+) -> Result<OtherDraws, Failure> {
+    let value = receipt.map(|receipt| verify::map_receipt(chain, receipt));
+    let value = value.transpose().map_err(rejected)?.filter(|value| {
+        let is_recent = value.checkpoint.header().height >= lottery.checkpoint.header().height;
+        is_recent && value.namespace == UNCERTIFIED_NAMESPACE && value.key == key
+    });
+    let value = value.ok_or_else(|| {
+        Failure::InvalidProof(
+            "the record is incomplete: it does not prove which other lotteries the organiser has \
+             drawn; export it again"
+                .to_owned(),
+        )
+    })?;
+    Ok(OtherDraws::from_map(
+        &lottery.id,
+        &lottery.state,
+        value.value.as_deref(),
+    ))
+}
+
+/// The organiser's other draws that follow the authors in the record of a lottery from before edition 5.
+fn found_beside(
+    chain: &Chain,
+    lottery: &Proven,
+    names: &Names,
+    receipts: &[v1::MapReceipt],
+) -> Result<OtherDraws, Failure> {
+    let states = receipts
+        .iter()
+        .filter(|receipt| receipt.namespace == NAMESPACE);
+    let states = states.map(|receipt| lottery_of(chain, receipt.clone()));
+    let mut found = states.collect::<Result<Vec<Proven>, Failure>>()?;
+    let organiser = names.get(&lottery.state.organiser);
+    found.retain(|other| names.get(&other.state.organiser) == organiser);
+    Ok(found_draws(&lottery.id, &found))
 }
 
 /// The states of the attempts that the lottery's state lists as voided.

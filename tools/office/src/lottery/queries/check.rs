@@ -77,9 +77,14 @@ impl Asked {
 
     /// Verifies the present proof from a node.
     pub async fn ask(&self, session: &Session) -> Result<Proven, Failure> {
-        self.expect_chain(&session.chain.id)?;
-        let proof = applicant::fetch(session, &self.lottery_id, self.receipt.serial).await?;
+        let proof = self.fetch(session).await?;
         self.verify(&session.chain, &proof, Some(session.node().to_owned()))
+    }
+
+    /// Fetches the present proof from a node, without verifying it.
+    pub async fn fetch(&self, session: &Session) -> Result<v1::ApplicantProof, Failure> {
+        self.expect_chain(&session.chain.id)?;
+        applicant::fetch(session, &self.lottery_id, self.receipt.serial).await
     }
 
     /// Verifies a proof, which `node` returned, or which was in the receipt.

@@ -3,19 +3,27 @@
 //! Rows that moved up from a waiting list choose after the winners. All ranks and prizes are
 //! proven. The rules of the ledger decide which choices count; here they are only foreseen.
 
+use std::collections::HashSet;
+
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::choices::{ChoiceHistory, of_record};
 use cairn_ledger::lottery::places::{is_contestable, reached};
 use cairn_ledger::lottery::rounds::{self, choice_tier};
 use cairn_ledger::lottery::rows::RowName;
-use cairn_ledger::lottery::unit_key;
+use cairn_ledger::lottery::unit::plain_name;
 use cairn_proto::v1::{self, ChoiceResult, LotteryStage, PlaceStatus};
 
+use super::fetch::fetch;
 use super::results::certified_ranking;
+use crate::lottery::files::record::Record;
+use crate::lottery::likeness::likeness;
 use crate::lottery::state::Proven;
+use crate::lottery::told;
+use crate::text::language::Both;
 
 /// A row that has a prize, or had one.
 #[derive(Debug, Clone, PartialEq)]
@@ -31,6 +39,13 @@ pub struct Chooser {
     pub had_turn: bool,
     /// The state of its prize.
     pub place: v1::PlaceState,
+}
+
+impl Chooser {
+    /// What was recorded for the row: its absence, the units that were replaced, its renunciation.
+    pub fn history(&self, lottery: &v1::LotteryState) -> ChoiceHistory {
+        ChoiceHistory::of_place(lottery, &self.place)
+    }
 }
 
 /// All rows that choose, in their order.
@@ -55,7 +70,9 @@ pub async fn order_of_choice(
             "lottery {lottery_id} has no order of choice: its rules do not let winners choose in \
              turn"
         );
-        return Err(Failure::NotFound(message).because(Cause::StateOf(*lottery_id)));
+        return Err(Failure::NotFound(message)
+            .in_chinese("这次摇号的规则没有规定选房。")
+            .because(Cause::StateOf(*lottery_id)));
     }
     let choosers = read(session, &lottery, None, progress).await?;
     Ok((lottery, choosers))
@@ -168,6 +185,41 @@ impl Choosers {
         next.into_iter().map(|row| row.serial).collect()
     }
 
+    /// What was recorded for each row, in the order of the rows. Before edition 5, the state of a prize
+    /// has only the last unit, so the lottery's entries are read. The progress then counts blocks.
+    pub async fn histories(
+        &self,
+        session: &Session,
+        lottery: &Proven,
+        progress: &dyn Progress,
+    ) -> Result<Vec<ChoiceHistory>, Failure> {
+        let state = &lottery.state;
+        let mut histories: Vec<ChoiceHistory> =
+            self.rows.iter().map(|row| row.history(state)).collect();
+        let is_untouched = self.rows.iter().all(|row| row.place.leaf_index == 0);
+        if is_untouched || histories.iter().all(|history| history.is_complete) {
+            return Ok(histories);
+        }
+        let record = Record::of(&session.chain, fetch(session, &lottery.id, progress).await?)?;
+        let mut recorded = of_record(&record.lottery.state, &record.entries);
+        for (row, history) in self.rows.iter().zip(&mut histories) {
+            if let Some(whole) = recorded.remove(&row.serial) {
+                *history = whole;
+            }
+        }
+        Ok(histories)
+    }
+
+    /// Those of the `listed` units that nobody has, in their order.
+    pub fn free<'a>(&self, listed: &'a [String]) -> Vec<&'a str> {
+        let taken = self.rows.iter().map(|row| plain_name(&row.place.unit));
+        let taken: HashSet<String> = taken.collect();
+        let listed = listed.iter().map(String::as_str);
+        listed
+            .filter(|unit| !taken.contains(&plain_name(unit)))
+            .collect()
+    }
+
     /// The unit that a row has chosen.
     pub(crate) fn unit(&self, serial: u64) -> Option<&str> {
         let row = self.rows.iter().find(|row| row.serial == serial)?;
@@ -198,23 +250,22 @@ impl Choosers {
         lottery: &v1::LotteryState,
         choice: &v1::UnitChoice,
         corrects: bool,
-    ) -> Result<(), String> {
+    ) -> Result<(), Both> {
         let (serial, result) = (choice.serial, choice.result());
-        let name = |serial: u64| RowName::of(lottery, serial);
-        let (winner, next) = (name(serial), self.whose_turn());
-        let mut others = self.rows.iter();
-        let holder = others.find(|row| row.serial != serial && is_unit(&row.place, &choice.unit));
-        let holder = holder.map(|row| name(row.serial));
+        let name = |serial: u64| told::row(RowName::of(lottery, serial));
+        let (Both { zh, en }, next) = (name(serial), self.whose_turn());
+        let taken = self.taken(lottery, choice);
         let mut rows = self.rows.iter_mut();
         let row = rows.find(|row| row.serial == serial && is_contestable(row.place.status()));
         let row = row.ok_or_else(|| {
-            let what = format!("{winner} has no prize, or has it no more");
-            match corrects {
-                true => what,
-                false => format!(
-                    "{what}; correct the number or, if the prize was lost since, delete the line"
-                ),
-            }
+            let advice = match corrects {
+                true => "",
+                false => "; correct the number or, if the prize was lost since, delete the line",
+            };
+            Both::of(
+                format!("{zh}没有名额，或名额已失效。请核对编号。"),
+                format!("{en} has no prize, or has it no more{advice}"),
+            )
         })?;
         if result == ChoiceResult::Renounced {
             row.place = v1::PlaceState::default();
@@ -223,29 +274,42 @@ impl Choosers {
         }
         let has_chosen = !row.place.unit.is_empty();
         if has_chosen && (result == ChoiceResult::Absent || !corrects) {
-            return Err(format!(
-                "{winner} has chosen {}; if that is wrong, record the right unit by itself, without a \
-                 list",
-                row.place.unit
+            let unit = &row.place.unit;
+            return Err(Both::of(
+                format!("{zh}已选 {unit}。如果记错了，请单独更正这一户的房号。"),
+                format!(
+                    "{en} has chosen {unit}; if that is wrong, record the right unit by itself, \
+                     without a list"
+                ),
             ));
         }
         let had_turn = has_chosen || row.place.absent_at_ms > 0;
         let needs_turn = result == ChoiceResult::Absent || !had_turn;
         if needs_turn && !next.contains(&serial) {
-            return Err(match next.first() {
-                Some(next) => format!(
-                    "it is the turn of {}, not of {winner}; if a winner did not come, record the \
-                     absence first",
-                    name(*next)
+            return Err(match next.first().map(|next| name(*next)) {
+                Some(next) => Both::of(
+                    format!(
+                        "现在轮到{}，不是{zh}。有人没有来的，请先记为未到场。",
+                        next.zh
+                    ),
+                    format!(
+                        "it is the turn of {}, not of {en}; if a winner did not come, record the \
+                         absence first",
+                        next.en
+                    ),
                 ),
-                None if self.order.is_none() => {
-                    "the lottery has no order of choice, so prizes can only be renounced".to_owned()
-                }
-                None => format!("nobody has a turn left, and {winner} had one"),
+                None if self.order.is_none() => Both::of(
+                    "这次摇号没有选房顺序，只能记录放弃名额。",
+                    "the lottery has no order of choice, so prizes can only be renounced",
+                ),
+                None => Both::of(
+                    format!("所有人都已轮到，{zh}也已轮到过。"),
+                    format!("nobody has a turn left, and {en} had one"),
+                ),
             });
         }
-        if let Some(holder) = holder {
-            return Err(format!("{holder} has chosen {}", choice.unit));
+        if let Some(taken) = taken {
+            return Err(taken);
         }
         row.had_turn = true;
         match result {
@@ -255,12 +319,30 @@ impl Choosers {
         }
         Ok(())
     }
+
+    /// Says who else has the unit of a choice. Without a list of units, nothing else shows that two
+    /// names mean one flat, so a name that is alike counts, too.
+    fn taken(&self, lottery: &v1::LotteryState, choice: &v1::UnitChoice) -> Option<Both> {
+        let key = match lottery.listed_units {
+            0 => likeness,
+            _ => plain_name,
+        };
+        let wanted = key(&choice.unit);
+        let others = self.rows.iter().filter(|row| row.serial != choice.serial);
+        let mut holders = others.filter(|row| !row.place.unit.is_empty());
+        let holder = holders.find(|row| key(&row.place.unit) == wanted)?;
+        let Both { zh, en } = told::row(RowName::of(lottery, holder.serial));
+        let unit = &holder.place.unit;
+        Some(Both::of(
+            format!("{unit} 已被{zh}选定。请核对房号。"),
+            format!("{en} has chosen {unit}"),
+        ))
+    }
 }
 
 /// Whether a row chose this unit, however its name is written.
 fn is_unit(place: &v1::PlaceState, unit: &str) -> bool {
-    let plain = |unit: &str| unit_key(&Hash::default(), 0, unit);
-    !place.unit.is_empty() && plain(&place.unit) == plain(unit)
+    !place.unit.is_empty() && plain_name(&place.unit) == plain_name(unit)
 }
 
 #[cfg(test)]
@@ -313,7 +395,8 @@ mod tests {
     fn choices_are_foreseen_as_the_rules_decide_them() {
         let (lottery, mut choosers) = (lottery(), choosers());
         let mut enter = |serial, result, unit: &str| {
-            choosers.enter(&lottery, &choice(serial, result, unit), false)
+            let entered = choosers.enter(&lottery, &choice(serial, result, unit), false);
+            entered.map_err(|why| why.en)
         };
         enter(10, Chosen, "3-1201").unwrap();
         let early = enter(12, Chosen, "3-1").unwrap_err();
@@ -323,6 +406,8 @@ mod tests {
         );
         let taken = enter(11, Chosen, "３\u{2013}1201").unwrap_err();
         assert!(taken.starts_with("number 11 has chosen"), "{taken}");
+        let alike = enter(11, Chosen, "3-1201室").unwrap_err();
+        assert_eq!(alike, "number 11 has chosen 3-1201");
         enter(11, Absent, "").unwrap();
         // Out of turn, too.
         enter(13, Renounced, "").unwrap();
@@ -341,7 +426,8 @@ mod tests {
     fn a_unit_that_was_recorded_wrongly_can_be_replaced() {
         let (lottery, mut choosers) = (lottery(), choosers());
         let mut enter = |serial, result, unit: &str| {
-            choosers.enter(&lottery, &choice(serial, result, unit), true)
+            let entered = choosers.enter(&lottery, &choice(serial, result, unit), true);
+            entered.map_err(|why| why.en)
         };
         enter(10, Chosen, "3-1").unwrap();
         enter(11, Chosen, "3-2").unwrap();
@@ -352,6 +438,8 @@ mod tests {
         assert!(enter(12, Absent, "").is_err());
         let units = [10, 12, 13].map(|serial| choosers.unit(serial));
         assert_eq!(units, [Some("3-3"), Some("3-1"), None]);
+        let listed = ["３-1", "3-2", "3-3", "3-4"].map(str::to_owned);
+        assert_eq!(choosers.free(&listed), ["3-4"]);
     }
 
     #[test]

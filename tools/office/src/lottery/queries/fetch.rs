@@ -3,15 +3,18 @@
 //! Nothing is verified here: `record` verifies fetched records and files in the same way. The
 //! record ends at the block of its state. Which entries must be there is checked in `history`.
 
+use bytes::Bytes;
 use cairn_client::authors;
 use cairn_client::entries;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, ledger_client};
+use cairn_client::streams::Blocks;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, attempt_key};
+use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key, others};
 use cairn_proto::v1;
 
+use super::list;
 use crate::lottery::files::record::kind_of;
 use crate::lottery::state::Proven;
 
@@ -34,18 +37,24 @@ pub async fn fetch(
     let entries = entries_of(session, &lottery, progress).await?;
     let signatures = entries.iter().flat_map(|(_, entry)| &entry.signatures);
     let signers = signatures.map(|signature| signature.public_key.clone());
-    let rules = lottery.rules()?;
-    let offices = [&rules.notary, &rules.registrar, &rules.institute];
-    let offices = offices
-        .into_iter()
-        .chain([&lottery.state.organiser])
-        .cloned();
-    let authors = authors::receipts(session, signers.chain(offices)).await?;
+    let mut keys: Vec<Bytes> = signers.chain(list::offices(&lottery)?).collect();
+    let (mut uncertified, mut drawn) = (None, Vec::new());
+    if let Some(key) = others::key(&lottery.state) {
+        uncertified = Some(session.map_receipt(UNCERTIFIED_NAMESPACE, key).await?.0);
+    } else {
+        let organiser = authors::name(session, &lottery.state.organiser).await?;
+        drawn = list::uncertified(session, &organiser, id).await?;
+        keys.extend(drawn.iter().map(|other| other.state.organiser.clone()));
+    }
+    let mut authors = authors::receipts(session, keys).await?;
+    // Older programs verify these proofs and ignore them. They would reject a new field.
+    authors.extend(drawn.into_iter().map(|other| other.receipt));
     Ok(v1::LotteryFile {
         genesis: session.chain.bytes.clone(),
         attempts,
         pages: prove(session, entries).await?,
         authors,
+        uncertified,
         lottery: Some(lottery.receipt),
     })
 }
@@ -64,18 +73,10 @@ async fn entries_of(
     let first_height = opening.height;
     let last_height = lottery.checkpoint.header().height;
     let blocks_in_all = last_height - first_height.min(last_height);
-    let request = v1::StreamBlocksRequest {
-        first_height,
-        last_height,
-    };
-    let stream = session.retry("reading the lottery's blocks", async |channel| {
-        let mut client = ledger_client(channel);
-        client.stream_blocks(request).await
-    });
-    let mut blocks = stream.await?.into_inner();
+    let mut blocks = Blocks::new(session, first_height, last_height);
     let mut found = Vec::new();
     let mut done = 0;
-    while let Some(answer) = blocks.message().await? {
+    while let Some(answer) = blocks.next().await? {
         let block = answer.block.unwrap_or_default();
         let entries = block.proposal.unwrap_or_default().entries;
         for (signed, outcome) in entries.into_iter().zip(block.outcomes) {

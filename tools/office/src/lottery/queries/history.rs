@@ -3,13 +3,11 @@
 //! Everything is computed again by the ledger's own rules
 //! ([`replay`]): the roster's root, its corrections, contributions, the beacon's round, seed, tickets,
 //! ranking, cut-offs, published results, rulings, promotions and choices. An entry that the certified
-//! states require but the record lacks is an error. Three things cannot be detected:
+//! states require but the record lacks is an error. That a prize which expired was not
+//! redeemed before cannot be checked, because a record contains no redemptions. Nodes check this.
 //!
-//! - a missing promotion that found nobody on the waiting list, because it does not change the state;
-//! - missing choices that ended nobody's turn, because the state contains only how far the turns went:
-//!   a winner who had not come chose later, or somebody gave up a prize that nobody has got since;
-//! - whether a prize that expired was redeemed before, because a record contains no redemptions. Nodes
-//!   check this.
+//! From edition 5 on, the state counts choices and promotions. In the record of an older lottery, those
+//! that did not change its state can be missing: [`Record::facts`] says so.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};

@@ -1,7 +1,7 @@
 //! Reading a lottery from the ledger, and checking it. Nothing here submits an entry.
 //!
 //! - Lotteries: [`list`], [`watch`].
-//! - Results: [`results`] with `ranking`, and [`choices`]; joined with the office's list in
+//! - Results: [`results`] with `ranking`, and [`choices`] with [`units`]; joined with the office's list in
 //!   [`winners`] and [`public_list`].
 //! - One applicant: [`applicant`] (the proof), [`check`] (the result), [`listed`] (tier and tickets),
 //!   [`counter`] (a redemption code).
@@ -23,5 +23,6 @@ pub mod listed;
 pub mod public_list;
 pub(super) mod ranking;
 pub mod results;
+pub mod units;
 pub mod watch;
 pub mod winners;

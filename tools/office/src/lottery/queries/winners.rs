@@ -14,14 +14,14 @@ use cairn_ledger::lottery::identity::IdentityRule;
 use cairn_ledger::lottery::places::reached;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_proto::v1::{LotteryStage, PlaceStatus};
-use csv::StringRecord;
 
 use super::choices::serials_in_order;
 use super::results::certified_ranking;
+use crate::files::beside;
 use crate::files::spreadsheet::push_text;
 use crate::files::table::{Table, TableError};
 use crate::lottery::files::applicants::Applicants;
-use crate::lottery::files::own_list::{self, Joined};
+use crate::lottery::files::own_list::{self, Joined, Line};
 use crate::lottery::files::receipts::ReceiptsError;
 use crate::lottery::state::Proven;
 
@@ -31,6 +31,11 @@ const COLUMNS: [&str; 3] = ["tier", "rank", "serial"];
 const NUMBER: &str = "number";
 /// Behind them, if winners choose in an order.
 const POSITION: &str = "choice_position";
+/// Behind them in a test draw. The mark is a column, because a line above the header would break programs
+/// that read the file, and would be lost when somebody copies rows.
+const TEST_DRAW: &str = "测试摇号，结果无效 test draw: nobody gets a prize";
+/// What each row says in that column.
+const TEST_MARK: &str = "测试 test";
 
 /// A winner.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -60,7 +65,8 @@ pub struct Listed {
 }
 
 /// Writes the rows of the list that belong to winners to the CSV file `out`, by tier and rank.
-/// `receipts` is the file that `register` wrote.
+/// Each ends with its line in the list and the masked identity. `receipts` is the file that `register`
+/// wrote.
 pub async fn winners(
     session: &Session,
     lottery_id: &Hash,
@@ -72,20 +78,24 @@ pub async fn winners(
     let lottery = Proven::read(session, lottery_id).await?;
     let rule = lottery.identity_rule()?;
     // Read the files first, because asking about many prizes takes a while.
-    let table = list.table()?;
+    let table = list.table(progress)?;
     let drawn = drawn(session, &lottery, progress).await?;
     let people = identities(receipts, lottery_id, drawn);
-    let people = people.map_err(|error| Failure::Failed(error.to_string()))?;
+    let people = people.map_err(ReceiptsError::failure)?;
     let tiers = &lottery.rules()?.tiers;
     let tiers: Vec<&str> = tiers.iter().map(|tier| tier.name.as_str()).collect();
     let found = join(&table, &list.columns.identity, rule, people, &tiers);
     let (rows, missing) = found.map_err(|error| list.read_error(&error))?;
-    let written = write(out, table.header(), &rows);
-    written.map_err(|error| Failure::Failed(format!("{}: {error}", out.display())))?;
+    let test_draw = lottery.rules()?.test_draw;
+    let written = write(out, table.header(), &rows, test_draw);
+    written.map_err(|error| {
+        Failure::Failed(format!("{}: {error}", out.display()))
+            .in_chinese("无法写入中签者名单。请检查磁盘空间。")
+    })?;
     Ok(Listed {
         winners: rows.len(),
         missing,
-        test_draw: lottery.rules()?.test_draw,
+        test_draw,
     })
 }
 
@@ -142,7 +152,7 @@ fn identities(
     own_list::by_identity(receipts, lottery_id, winners.collect())
 }
 
-type Rows = Vec<(Winner, StringRecord)>;
+type Rows = Vec<(Winner, Line)>;
 
 /// The winners' rows by tier, in the order of `tiers`, and rank; and the winners without a row.
 fn join(
@@ -166,14 +176,16 @@ fn join(
     Ok((found, missing))
 }
 
-fn write(out: &Path, header: &[String], rows: &Rows) -> std::io::Result<()> {
+fn write(out: &Path, header: &[String], rows: &Rows, test_draw: bool) -> std::io::Result<()> {
     let any = |holds: fn(&Winner) -> bool| rows.iter().any(|(winner, _)| holds(winner));
     let numbered = any(|winner| winner.name.number().is_some());
     let in_order = any(|winner| winner.choice_position.is_some());
     let names = COLUMNS.into_iter().chain(numbered.then_some(NUMBER));
     let names = names.chain(in_order.then_some(POSITION));
-    let names: Vec<&str> = names.chain(header.iter().map(String::as_str)).collect();
-    own_list::write(out, &names, rows, |record, (winner, row)| {
+    let names = names.chain(test_draw.then_some(TEST_DRAW));
+    let names = names.chain(header.iter().map(String::as_str));
+    let names: Vec<&str> = names.chain(beside::COLUMNS).collect();
+    own_list::write(out, &names, rows, |record, (winner, line)| {
         push_text(record, &winner.tier);
         record.push_field(winner.rank.to_string().as_bytes());
         record.push_field(winner.serial.to_string().as_bytes());
@@ -184,7 +196,16 @@ fn write(out: &Path, header: &[String], rows: &Rows) -> std::io::Result<()> {
             let position = winner.choice_position.map(|position| position.to_string());
             record.push_field(position.unwrap_or_default().as_bytes());
         }
-        row.iter().for_each(|field| push_text(record, field));
+        if test_draw {
+            push_text(record, TEST_MARK);
+        }
+        // A line that is shorter or longer than the header must not move the added columns.
+        let field = |column| line.fields.get(column).unwrap_or_default();
+        (0..header.len()).for_each(|column| push_text(record, field(column)));
+        record.push_field(line.number.to_string().as_bytes());
+        push_text(record, &line.masked);
+        let beyond = line.fields.iter().skip(header.len());
+        beyond.for_each(|field| push_text(record, field));
     })
 }
 
@@ -224,9 +245,10 @@ mod tests {
         let tiers = ["homes", "flats"];
         let (rows, missing) = join(&table, "name", IdentityRule::Name, people, &tiers).unwrap();
         assert_eq!(missing, missing_winners);
-        write(&out, table.header(), &rows).unwrap();
-        let expected = "\u{feff}tier,rank,serial,number,choice_position,name,phone\n\
-                        homes,1,2,3,3,Ann  Sample,\"2,3\"\nflats,2,1,2,,古丽·买买提,'+86 1\n";
+        write(&out, table.header(), &rows, false).unwrap();
+        let expected = "\u{feff}tier,rank,serial,number,choice_position,name,phone,list_line,masked_identity\n\
+                        homes,1,2,3,3,Ann  Sample,\"2,3\",4,A****E\n\
+                        flats,2,1,2,,古丽·买买提,'+86 1,3,古***提\n";
         assert_eq!(fs::read_to_string(&out).unwrap(), expected);
     }
 }

@@ -1,0 +1,310 @@
+//! The ledger's facts about a lottery, as sentences in Chinese and English.
+//!
+//! Commands, the report and the desk say the same, because all take their sentences from here. Nothing
+//! is derived here: see `cairn_ledger::lottery::facts`. English sentences are clauses without a final
+//! stop, as in the tables of a command.
+
+use std::collections::BTreeMap;
+
+use cairn_client::text::{count, ledger_time, many, timestamp};
+use cairn_ledger::lottery::caveat::Caveat;
+use cairn_ledger::lottery::choices::{ChoiceHistory, Hearing, Replacement, Source};
+use cairn_ledger::lottery::facts::{LotteryFacts, Voided};
+use cairn_ledger::lottery::influence::{Influence, Party, SeedSource};
+use cairn_ledger::lottery::others::{OtherDraw, OtherDraws};
+use cairn_ledger::lottery::rows::RowName;
+use cairn_proto::v1;
+
+use super::likeness::likeness;
+use crate::text::language::Both;
+use crate::text::terms;
+
+/// Beijing's offset from UTC in milliseconds.
+pub(super) const BEIJING_MS: u64 = 8 * 3_600_000;
+
+/// What somebody has to know before relying on the result. Nothing if no institution could choose it,
+/// and it is the first attempt of the organiser's only draw.
+pub fn warnings(facts: &LotteryFacts) -> Vec<Both> {
+    let mut warnings = Vec::new();
+    if !facts.voided.is_empty() {
+        warnings.push(attempt(facts));
+    }
+    // The result of a test draw is of use to nobody.
+    if !facts.is_test_draw {
+        if facts.influence.source != SeedSource::PublicBeacon {
+            warnings.push(influence(&facts.influence));
+        }
+        warnings.extend(others(&facts.others));
+    }
+    warnings
+}
+
+/// Which attempt it is, and which ones were voided.
+pub fn attempt(facts: &LotteryFacts) -> Both {
+    let number = facts.attempt;
+    let this = Both::of(
+        format!("这是第 {number} 次摇号。"),
+        format!("this is attempt {number}"),
+    );
+    joined(
+        std::iter::once(this).chain(facts.voided.iter().map(voided)),
+        "",
+        "; ",
+    )
+}
+
+fn voided(voided: &Voided) -> Both {
+    let number = voided.attempt;
+    let (zh, en) = match voided.was_drawn {
+        Some(true) => ("在摇出结果后", " after it was drawn"),
+        Some(false) => ("在摇出结果前", " before it was drawn"),
+        None => ("", ""),
+    };
+    let why = voided.reason.as_ref().map_or_else(nothing, |reason| {
+        Both::of(format!("，理由：{reason}"), format!(": {reason}"))
+    });
+    Both::of(
+        format!("第 {number} 次已{zh}作废{}。", why.zh),
+        format!("attempt {number} was voided{en}{}", why.en),
+    )
+}
+
+/// Who together could have chosen the result, and who can know it first.
+pub fn influence(influence: &Influence) -> Both {
+    let parties: Vec<String> = influence.could_choose.iter().map(party).collect();
+    let first = match influence.source {
+        SeedSource::Closed => "最后提交随机数的单位",
+        _ => "持有随机数来源密钥的人",
+    };
+    let zh = match &parties[..] {
+        [] => "种子最后由公共随机数决定，任何单位都不能预知或挑选结果。".to_owned(),
+        [only] => format!("{only}一家就能挑选结果；{first}可以最先知道结果。"),
+        _ => format!(
+            "{}联手就能挑选结果；{first}可以最先知道结果。",
+            parties.join("、")
+        ),
+    };
+    Both::of(zh, influence.to_string())
+}
+
+fn party(party: &Party) -> String {
+    let name = party.name().map(str::to_owned);
+    name.unwrap_or_else(|| terms::PARTY.name(party.key()).zh)
+}
+
+/// The organiser's other draws that are not certified. None if there is none, or that is unknown.
+pub fn others(others: &OtherDraws) -> Option<Both> {
+    let all = others.count().filter(|all| *all > 0)?;
+    let unnamed = all.saturating_sub(others.draws().len() as u64);
+    let unnamed = (unnamed > 0).then(|| {
+        let more = count(unnamed);
+        Both::of(format!("另有 {more} 场"), format!("and {more} more"))
+    });
+    let named = others.draws().iter().map(other_draw);
+    let Both { zh, en } = joined(named.chain(unnamed), "；", "\n");
+    Some(Both::of(
+        format!(
+            "主办方另有 {} 场正式摇号已经摇出，但公证处没有确认：{zh}。如果它们为同一件事而摇，\
+             就可能有人在几个结果中作了挑选。",
+            count(all)
+        ),
+        format!(
+            "the organiser has {} that the notary has not certified; if one is for the same event, \
+             somebody may have picked the better result:\n{en}",
+            many(all, "other real draw")
+        ),
+    ))
+}
+
+fn other_draw(draw: &OtherDraw) -> Both {
+    let (id, title) = (draw.id, &draw.title);
+    let (zh, en) = match draw.is_drawn {
+        true => ("", ""),
+        false => (
+            "，只差种子的最后一部分",
+            ", which lacks only the last part of its seed",
+        ),
+    };
+    Both::of(
+        format!("“{title}”（摇号 ID {id}{zh}）"),
+        format!("{id} \"{title}\"{en}"),
+    )
+}
+
+/// That periods were moved. None if they were not.
+pub fn postponements(facts: &LotteryFacts) -> Option<Both> {
+    let times = facts.postponements;
+    (times > 0).then(|| {
+        Both::of(
+            format!("有 {times} 个区块的认证远晚于区块上的时间，由它开始的期限从认证时起算。"),
+            format!(
+                "periods that began with {} count from the certificate, which came much later than \
+                 the block's time",
+                many(times, "block")
+            ),
+        )
+    })
+}
+
+/// What was recorded for a winner besides one choice at its turn, in the order in which it happened.
+pub fn choice(history: &ChoiceHistory) -> Vec<Both> {
+    let mut events = Vec::new();
+    if let Some(act) = &history.absence {
+        let Both { zh, en } = source(act);
+        let later = match (history.chose_as, &history.unit) {
+            (Some(turn), _) => Both::of(
+                format!("，后来补选，是第 {turn} 个选房的"),
+                format!(
+                    ", and chose later, after {}",
+                    many(turn.saturating_sub(1), "other winner")
+                ),
+            ),
+            (None, Some(_)) => Both::of("，后来补选", ", and chose later"),
+            (None, None) => nothing(),
+        };
+        events.push(Both::of(
+            format!("轮到时被记为未到场{zh}{}。", later.zh),
+            format!("was recorded as absent{en}{}", later.en),
+        ));
+    }
+    events.extend(history.replacements.iter().map(replacement));
+    if let Some(act) = &history.renunciation {
+        let Both { zh, en } = source(act);
+        let had = history.replacements.last().map(|last| &last.to);
+        let had = had.or(history.first_unit.as_ref());
+        let had = had.map_or_else(nothing, |unit| {
+            Both::of(format!("和已选的 {unit}"), format!(" of {unit}"))
+        });
+        events.push(Both::of(
+            format!(
+                "两家单位记录：放弃名额{}{zh}。账本不能证明中签者写过放弃书。",
+                had.zh
+            ),
+            format!("two institutions recorded a renunciation{}{en}", had.en),
+        ));
+    }
+    events
+}
+
+fn replacement(replacement: &Replacement) -> Both {
+    let (from, to) = (&replacement.from, &replacement.to);
+    let (how_zh, how_en) = match (replacement.after_others, replacement.after_hearing) {
+        (_, true) => ("经过申辩期后", "after a hearing"),
+        (true, false) => (
+            "在别人选房之后，没有经过申辩期",
+            "after others had chosen, without a hearing",
+        ),
+        (false, false) => ("在下一户选房之前", "before the next winner chose"),
+    };
+    let Both { zh, en } = source(&replacement.act);
+    Both::of(
+        format!("两家单位{how_zh}把房号 {from} 换成了 {to}{zh}。"),
+        format!("two institutions replaced {from} by {to} {how_en}{en}"),
+    )
+}
+
+/// When and by which entry something was recorded, in brackets. Nothing if that is unknown.
+fn source(source: &Source) -> Both {
+    let at = source.at_ms.map(time);
+    let entry = source
+        .leaf_index
+        .map(|leaf| Both::of(format!("记录位置 {leaf}"), format!("entry at leaf {leaf}")));
+    let document = source
+        .document_hash
+        .map(|hash| Both::of(format!("文件指纹 {hash}"), format!("document {hash}")));
+    match joined([at, entry, document].into_iter().flatten(), "，", ", ") {
+        Both { en, .. } if en.is_empty() => nothing(),
+        Both { zh, en } => Both::of(format!("（{zh}）"), format!(" [{en}]")),
+    }
+}
+
+/// Rows whose units have names that probably mean one flat. A list of units in the rules excludes that.
+pub fn alike(lottery: &v1::LotteryState, choices: &BTreeMap<u64, ChoiceHistory>) -> Vec<Both> {
+    let mut holders: BTreeMap<String, Vec<Both>> = BTreeMap::new();
+    for (serial, history) in choices.iter().filter(|_| lottery.listed_units == 0) {
+        let Some(unit) = &history.unit else { continue };
+        let Both { zh, en } = row(RowName::of(lottery, *serial));
+        let holder = Both::of(format!("{zh}的 {unit}"), format!("{unit} of {en}"));
+        holders.entry(likeness(unit)).or_default().push(holder);
+    }
+    let shared = holders.into_values().filter(|holders| holders.len() > 1);
+    let sentence = |holders: Vec<Both>| {
+        let Both { zh, en } = joined(holders, " 和 ", " and ");
+        Both::of(
+            format!("{zh} 可能是同一套房源：规则中没有房源清单。"),
+            format!("{en} may be one flat: the rules have no list of units"),
+        )
+    };
+    shared.map(sentence).collect()
+}
+
+/// How far the hearing is that a winner gets before its unit is taken. None if it needs none.
+pub fn hearing(hearing: Hearing) -> Option<Both> {
+    Some(match hearing {
+        Hearing::NotNeeded => return None,
+        Hearing::Missing => Both::of(
+            "之后已有别人选房，更换或收回房号须经过申辩期：请公证处先对这一户记录一项异议。",
+            "others have chosen since, so it is taken only after a hearing, which begins with an \
+             objection against the row",
+        ),
+        Hearing::Running { until_ms } => {
+            let Both { zh, en } = time(until_ms);
+            Both::of(
+                format!("申辩期到{zh} 为止，此前不能更换或收回房号。"),
+                format!("the hearing lasts until {en}"),
+            )
+        }
+        Hearing::Held => Both::of(
+            "申辩期已满，可以更换或收回房号。之后请驳回这项异议。",
+            "the hearing is over, so the unit can be changed; dismiss the objection afterwards",
+        ),
+    })
+}
+
+/// Something that is not proven, as a clause that follows "not proven:".
+pub fn caveat(caveat: Caveat) -> Both {
+    let zh = terms::CAVEAT.get(caveat.key());
+    Both::of(zh.map_or(caveat.text(), |text| text.zh), caveat.text())
+}
+
+/// How people name a row.
+pub fn row(name: RowName) -> Both {
+    let zh = match name {
+        RowName::Number(number) => format!("{number} 号"),
+        RowName::Serial(serial) => format!("序号 {serial} "),
+    };
+    Both::of(zh, name.to_string())
+}
+
+/// A ledger time: in Beijing for Chinese readers, and otherwise in UTC.
+fn time(ms: u64) -> Both {
+    let beijing = timestamp(ms.saturating_add(BEIJING_MS));
+    let second = beijing.split('.').next().unwrap_or_default();
+    Both::of(
+        format!("北京时间 {}", second.replace('T', " ")),
+        ledger_time(ms),
+    )
+}
+
+/// Several texts as one, with a separator for each language.
+pub(super) fn joined(parts: impl IntoIterator<Item = Both>, zh: &str, en: &str) -> Both {
+    let parts = parts.into_iter().map(|part| (part.zh, part.en));
+    let (chinese, english): (Vec<String>, Vec<String>) = parts.unzip();
+    Both::of(chinese.join(zh), english.join(en))
+}
+
+fn nothing() -> Both {
+    Both::of("", "")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_caveat_has_its_chinese_in_the_table_of_terms() {
+        for one in Caveat::ALL {
+            assert!(terms::CAVEAT.get(one.key()).is_some(), "{}", one.key());
+        }
+    }
+}
