@@ -47,7 +47,8 @@ pub async fn certify_after_objections(
         return Err(Failure::Failed(format!(
             "{} has changed during the wait, and nothing was certified: read it, and certify again",
             document.display()
-        )));
+        ))
+        .in_chinese("文件在等待期间被改动了，结果没有确认。请重新阅读后再确认。"));
     }
     certify_hash(session, lottery_id, notary, chosen).await
 }
@@ -101,5 +102,6 @@ fn expect_no_test_draw(lottery: &Proven) -> Result<(), Failure> {
     Err(Failure::Failed(format!(
         "lottery {id} is a test draw: its result does not count and is never certified. For the \
          real draw, open a lottery whose rules do not have test_draw = true"
-    )))
+    ))
+    .in_chinese("这是测试摇号，结果不会确认。请另行开设正式摇号。"))
 }

@@ -11,19 +11,28 @@ use std::path::{Path, PathBuf};
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
+use cairn_client::system;
+use cairn_client::text::nearest;
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::choices::{Hearing, hearing};
 use cairn_ledger::lottery::rounds::choice_tier;
+use cairn_ledger::lottery::rows::RowName;
 use cairn_ledger::lottery::rules::MAX_CHOICES;
+use cairn_ledger::lottery::schedule::Moment;
+use cairn_ledger::lottery::units::is_listed;
 use cairn_proto::v1::{self, ChoiceResult, EntryKind, LotteryStage};
 
 use crate::entries::{self, Approvals};
 use crate::evidence::{self, document_hash};
 use crate::lottery::files::choices_file::Choice;
-use crate::lottery::queries::choices;
+use crate::lottery::queries::choices::{self, Choosers};
+use crate::lottery::queries::units;
 use crate::lottery::row_name::serial_in;
 use crate::lottery::state::Proven;
+use crate::lottery::told;
+use crate::text::language::Both;
 
 /// Choices to record.
 #[derive(Debug)]
@@ -106,7 +115,8 @@ async fn next_choices(
 ) -> Result<Next, Failure> {
     if choices.is_empty() {
         let message = "there is nothing to draft: the list contains no choices yet";
-        return Err(Failure::NotFound(message.to_owned()));
+        return Err(Failure::NotFound(message.to_owned())
+            .in_chinese("表格里还没有任何选择，没有可以起草的内容。"));
     }
     let mut given = Vec::with_capacity(choices.len());
     for choice in choices {
@@ -133,7 +143,8 @@ async fn next_choices(
     given.retain(|(_, choice)| !renounced.contains(&choice.serial) && !choosers.has(choice));
     if given.is_empty() {
         let message = "there is nothing to draft: all of these choices are recorded";
-        return Err(Failure::NotFound(message.to_owned()));
+        return Err(Failure::NotFound(message.to_owned())
+            .in_chinese("这些选择都已经记入账本，没有可以起草的内容。"));
     }
     let left = given.len().saturating_sub(MAX_CHOICES);
     given.truncate(MAX_CHOICES);
@@ -141,11 +152,17 @@ async fn next_choices(
     let chosen = chosen.filter(|choice| choice.result() == ChoiceResult::Chosen);
     let replaced = chosen.filter_map(|choice| choosers.unit(choice.serial));
     let replaced: Vec<String> = replaced.map(str::to_owned).collect();
+    let listed = units::listed(session, lottery).await?;
+    let now_ms = Moment::of(&lottery.checkpoint, system::now_ms()).next_block_ms();
+    let mut state = lottery.state.clone();
     for (line, choice) in &given {
         // A list may be older than a correction, which it must not undo.
         let corrects = line.is_none();
-        let entered = choosers.enter(&lottery.state, choice, corrects);
-        entered.map_err(|why| in_line(*line, Failure::Failed(why)))?;
+        let unheard = lacks_hearing(&mut state, &mut choosers, choice, now_ms);
+        let entered = expect_listed(&listed, choice)
+            .and_then(|()| choosers.enter(&state, choice, corrects))
+            .and_then(|()| unheard.map_or(Ok(()), Err));
+        entered.map_err(|why| refused(*line, why))?;
     }
     let made = given.into_iter().map(|(_, choice)| choice);
     Ok(Next {
@@ -153,6 +170,71 @@ async fn next_choices(
         left,
         replaced,
     })
+}
+
+/// Fails if the rules list the units, and the chosen one is not among them.
+fn expect_listed(listed: &[String], choice: &v1::UnitChoice) -> Result<(), Both> {
+    let unit = &choice.unit;
+    if listed.is_empty() || choice.result() != ChoiceResult::Chosen || is_listed(listed, unit) {
+        return Ok(());
+    }
+    let (zh, en) = match nearest(listed.iter().map(String::as_str), unit) {
+        Some(near) => (format!("相近的有 {near}。"), format!("; there is: {near}")),
+        None => (String::new(), String::new()),
+    };
+    Err(Both::of(
+        format!("房源清单上没有“{unit}”。{zh}请核对房号。"),
+        format!("the unit \"{unit}\" is not in the list of units in the lottery's rules{en}"),
+    ))
+}
+
+/// Says why a choice cannot take the row's unit yet. A first choice is counted in `lottery` and in the
+/// row, as the ledger will count it, because it makes hearings necessary for those who chose before.
+fn lacks_hearing(
+    lottery: &mut v1::LotteryState,
+    choosers: &mut Choosers,
+    choice: &v1::UnitChoice,
+    now_ms: u64,
+) -> Option<Both> {
+    let row = choosers
+        .rows
+        .iter_mut()
+        .find(|row| row.serial == choice.serial)?;
+    if row.place.unit.is_empty() {
+        if choice.result() == ChoiceResult::Chosen {
+            lottery.choosers += 1;
+            row.place.chose_as = lottery.choosers;
+        }
+        return None;
+    }
+    let hearing = hearing(lottery, &row.place, now_ms);
+    let why = told::hearing(hearing).filter(|_| !hearing.allows_change())?;
+    let name = RowName::of(lottery, row.serial);
+    let advice = match hearing {
+        Hearing::Missing => format!(
+            "; record it with: cairn lottery object ID --{}s {} --notary-key KEY --document FILE",
+            name.noun(),
+            name.value()
+        ),
+        _ => "; run the same command again after that".to_owned(),
+    };
+    let (Both { zh, en }, unit) = (told::row(name), &row.place.unit);
+    Some(Both::of(
+        format!("{zh}已选 {unit}。{}", why.zh),
+        format!("{en} has {unit}, and {}{advice}", why.en),
+    ))
+}
+
+/// The failure for a choice that the ledger would reject, with its line if it is from a list.
+fn refused(line: Option<u64>, why: Both) -> Failure {
+    let why = match line {
+        Some(line) => Both::of(
+            format!("第 {line} 行：{}", why.zh),
+            format!("line {line}: {}", why.en),
+        ),
+        None => why,
+    };
+    why.into_failure(Failure::Failed)
 }
 
 /// Adds the line of the list to a failure.

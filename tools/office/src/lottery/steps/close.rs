@@ -1,8 +1,11 @@
 //! Waits until contributions close, and until the chain proves that they closed in time.
 //!
 //! A beacon's round counts only if contributions closed before the round could be known. The proof
-//! is a certificate, in a later block, of a checkpoint after the close. On a quiet ledger, this step
-//! submits the entries that produce it.
+//! is a certificate, in a later block, of a checkpoint after the close. The leader makes these blocks by
+//! itself. An older leader does not, so this step submits entries if the proof is missing.
+//!
+//! The close and the round move if the block that began the period was certified late. So both are
+//! taken from the newest state.
 
 use std::time::Duration;
 
@@ -47,9 +50,7 @@ pub async fn close(
 ) -> Result<Closed, Failure> {
     let lottery = Proven::read_in(session, lottery_id, LotteryStage::Contributing).await?;
     expect_beacon(&lottery)?;
-    let notes = prove(session, &lottery, author, progress).await?;
-    let lottery = Proven::read(session, lottery_id).await?;
-    Ok(Closed { lottery, notes })
+    prove(session, &lottery, author, progress).await
 }
 
 /// Fails for a closed lottery, which has no beacon, and names the missing contributors.
@@ -66,41 +67,50 @@ pub(super) fn expect_beacon(lottery: &Proven) -> Result<(), Failure> {
          contribute {id}. If one will never contribute, members void the attempt and name it as \
          absent: cairn lottery void {id}",
         missing.join(", ")
+    ))
+    .in_chinese(format!(
+        "这是封闭式摇号，各参与单位都提交随机数后就会摇出。还缺：{}。",
+        missing.join("、")
     )))
 }
 
 /// Waits for the close, and submits entries until the chain contains a certificate that proves it in
-/// time. Returns their number.
+/// time.
 pub(super) async fn prove(
     session: &Session,
-    lottery: &Proven,
+    before: &Proven,
     author: &dyn Signer,
     progress: &dyn Progress,
-) -> Result<u32, Failure> {
-    let close_ms = lottery.state.contributions_close_ms;
-    let at_ms = close_ms + wait::CLOCK_MARGIN_MS;
-    wait::until(at_ms, "seconds to the close", progress).await;
-    let latest = close::show_before_ms(lottery.rules()?, lottery.round_time_ms()?);
+) -> Result<Closed, Failure> {
+    let id = before.id;
+    let mut close_ms = before.state.contributions_close_ms;
     let (mut notes, mut height) = (0, 0);
     loop {
-        let now = Proven::read(session, &lottery.id).await?;
-        if let Some(what) = why_superseded(&lottery.state, &now.state) {
-            let id = lottery.id;
+        let at_ms = close_ms + wait::CLOCK_MARGIN_MS;
+        wait::until(at_ms, "seconds to the close", progress).await;
+        let lottery = Proven::read(session, &id).await?;
+        if let Some(what) = why_superseded(&before.state, &lottery.state) {
             return Err(Failure::Failed(format!(
                 "lottery {id}: {what}; see: cairn lottery show {id}"
-            )));
+            ))
+            .in_chinese("等待期间，这一次摇号已作废，或名单已更正。请按页面上的下一步办理。"));
         }
-        if now.state.close_certified {
-            return Ok(notes);
+        if lottery.state.close_certified {
+            return Ok(Closed { lottery, notes });
         }
+        if lottery.state.contributions_close_ms > close_ms {
+            close_ms = lottery.state.contributions_close_ms;
+            continue;
+        }
+        let latest = close::show_before_ms(lottery.rules()?, lottery.round_time_ms()?);
         // A node that is behind does not show what the last entry proved.
-        let is_newest = now.checkpoint.header().height >= height;
+        let is_newest = lottery.checkpoint.header().height >= height;
         if is_newest && notes >= LAST_NOTES && system::now_ms() > latest {
-            return Err(too_late(lottery, latest));
+            return Err(too_late(&lottery, latest));
         }
         // The first block after the close is a checkpoint; the next block carries its certificate.
         clock::check_now(session).await?;
-        let note = note(session, lottery, author)?;
+        let note = note(session, &lottery, author)?;
         height = session.submit(&note, WaitFor::Certified).await?.height;
         notes += 1;
         tokio::time::sleep(NOTE_PAUSE * notes.saturating_sub(1).min(10)).await;
@@ -148,10 +158,14 @@ fn too_late(lottery: &Proven, latest: u64) -> Failure {
     Failure::Failed(format!(
         "no certificate on the chain proves that contributions to lottery {id} were closed before \
          {latest}, in time before round {round}: this attempt cannot be drawn. After the time of \
-         the round, members can end it with: cairn lottery void {id}. In the next attempt, start \
-         cairn lottery beacon or cairn lottery close before contributions close; a new lottery may \
-         need a longer beacon_margin_ms"
+         the round, members can end it with: cairn lottery void {id}. Enough nodes have to run when \
+         contributions close; if they run an older program, start cairn lottery close before that. \
+         A new lottery may need a longer beacon_margin_ms"
     ))
+    .in_chinese(
+        "账本不能证明提交随机数在公共随机数公布之前已经截止，这一次不能再摇。请成员机构在该期公共随机数\
+         公布后作废这一次；下一次截止时，须有足够的节点在运行。",
+    )
 }
 
 #[cfg(test)]

@@ -45,6 +45,7 @@ pub async fn contribute(
              they name: {}",
             names.join(", ")
         ))
+        .in_chinese("本机参与摇号的密钥不属于规则列出的任何一家参与单位。")
     })?;
     let message = contribution_message(&session.chain.id, lottery_id, &lottery.state)
         .map_err(|error| Failure::InvalidProof(error.to_string()))?;

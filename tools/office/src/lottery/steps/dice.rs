@@ -61,7 +61,9 @@ pub async fn record_dice(
     let status = submitted.map_err(|failure| {
         let out_of_range = reject_reason(RejectReason::FieldOutOfRange);
         match failure.refused_for() == Some(out_of_range) {
-            true => failure.during(&wanted),
+            true => failure.during(&wanted).in_chinese(
+                "数字或报数字的人与规则不符，没有记录任何内容。请核对个数：每位申请人报一个 0 到 9 的数字；骰子是 1 到 6。",
+            ),
             false => failure,
         }
     })?;
@@ -76,12 +78,12 @@ pub async fn record_dice(
 /// Fails if somebody is named twice, or takes no part. Nodes would only say that one of them is wrong.
 fn check_callers(lottery: &v1::LotteryState, callers: &[u64]) -> Result<(), Failure> {
     for (at, serial) in callers.iter().enumerate() {
-        let why = if *serial >= lottery.rows {
-            "is not on the roster"
+        let (zh, why) = if *serial >= lottery.rows {
+            ("不在名单上", "is not on the roster")
         } else if !takes_part(lottery, *serial) {
-            "was removed from the roster"
+            ("已从名单移除", "was removed from the roster")
         } else if callers[..at].contains(serial) {
-            "is named twice"
+            ("填了两次", "is named twice")
         } else {
             continue;
         };
@@ -89,7 +91,7 @@ fn check_callers(lottery: &v1::LotteryState, callers: &[u64]) -> Result<(), Fail
         return Err(Failure::Failed(format!(
             "callers: {row} {why}, and nothing was recorded; each digit needs another applicant who \
              takes part"
-        )));
+        )).in_chinese(format!("{} 号{zh}，没有记录任何内容。每个数字须由名单上不同的申请人报出。", row.value())));
     }
     Ok(())
 }

@@ -11,7 +11,7 @@ use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, LotteryStage};
 
-use super::close;
+use super::close::{self, Closed};
 use super::round::Source;
 use super::step::{Recorded, Step};
 use crate::lottery::state::{Proven, has_passed};
@@ -33,6 +33,7 @@ pub struct Drawn {
 }
 
 /// Waits for the close and for the pinned round, and submits the round as any registered author.
+/// Nobody has to wait with it: the round can be submitted at any later time.
 /// `early` is for tests with a private beacon: the round is submitted before its time. The progress
 /// counts seconds.
 pub async fn draw(
@@ -52,7 +53,9 @@ pub async fn draw(
     close::expect_beacon(&lottery)?;
     source.check(&lottery)?;
 
-    let notes = close::prove(session, &lottery, author, progress).await?;
+    let Closed { lottery, notes } = close::prove(session, &lottery, author, progress).await?;
+    // The round may have moved with the close.
+    source.check(&lottery)?;
     let round_time_ms = lottery.round_time_ms()?;
     if !early {
         wait::until(round_time_ms, "seconds to the round", progress).await;

@@ -1,29 +1,146 @@
 //! Opens a lottery: records its rules, which nobody can change afterwards.
+//!
+//! Whoever signs them reads their [`review`] first.
 
 use std::path::Path;
 
-use cairn_client::drafts;
+use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_client::single;
 use cairn_client::submit::{entry_id, new_draft};
+use cairn_client::{drafts, file, single};
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
-use cairn_proto::v1::{self, EntryKind};
+use cairn_ledger::lottery::influence::{Influence, SeedSource, check_closed};
+use cairn_ledger::lottery::others::OtherDraws;
+use cairn_ledger::lottery::units::without_list;
+use cairn_proto::schema::Described as _;
+use cairn_proto::v1::{self, EntryKind, Role, SignaturePurpose};
 
 use super::step::Recorded;
+use crate::lottery::files::choices_file::Offer;
 use crate::lottery::files::rules_file;
-use crate::lottery::state::Proven;
+use crate::lottery::queries::list;
+use crate::lottery::state::{Proven, found_draws, name_in};
+use crate::lottery::told;
+use crate::text::language::Both;
+
+/// What the ledger says about an opening that is not recorded yet.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Review {
+    /// The registered names of notary, registrar, institute and organiser. An author that is not
+    /// registered has its key instead.
+    pub offices: Vec<(Role, String)>,
+    /// Who together could choose the result.
+    pub influence: Influence,
+    /// The organiser's real lotteries that were drawn and are not certified.
+    pub others: OtherDraws,
+    /// What everybody has to read before signing.
+    pub warnings: Vec<Both>,
+}
 
 /// Reads rules from a TOML file, and checks them as nodes do, as far as that needs no other state than
-/// the edition of the ledger's rules.
+/// the edition of the ledger's rules. A list of units that they name is read from their folder.
 pub async fn read_rules(session: &Session, path: &Path) -> Result<v1::LotteryOpen, Failure> {
-    let name = path.display();
-    let text = std::fs::read_to_string(path)
-        .map_err(|error| Failure::Failed(format!("{name}: {error}")))?;
+    read_rules_with(session, path, |units| Offer::read(units, None)).await
+}
+
+/// Like [`read_rules`]. `read_offer` reads the list of units, with what a person has decided about it.
+pub async fn read_rules_with(
+    session: &Session,
+    path: &Path,
+    read_offer: impl Fn(&Path) -> Result<Offer, Failure>,
+) -> Result<v1::LotteryOpen, Failure> {
+    let text = file::read_toml(path)?;
     let edition = session.checkpoint().await?.header().rules_version;
-    rules_file::parse(&session.chain.genesis.beacons, edition, &text)
-        .map_err(|error| Failure::Failed(format!("{name}: {error}")))
+    let folder = path.parent().unwrap_or(Path::new(""));
+    let mut unreadable = None;
+    let mut read_units = |name: &str| match read_offer(&folder.join(name)) {
+        Ok(offer) => Ok(offer.units().to_vec()),
+        Err(failure) => Err(unreadable.insert(failure).to_string()),
+    };
+    let beacons = &session.chain.genesis.beacons;
+    let rules = rules_file::parse_with(beacons, edition, &text, &mut read_units);
+    // The list's own failure says what the person can decide about it.
+    let failed = |error| Failure::Failed(format!("{}: {error}", path.display()));
+    rules.map_err(|error| unreadable.unwrap_or_else(|| failed(error)))
+}
+
+/// Reviews an opening that the organiser has signed. Fails for a closed lottery whose result one
+/// institution could choose, also if the ledger's edition of the rules still accepts it.
+pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review, Failure> {
+    let rules: v1::LotteryOpen = drafts::body_of(entry, EntryKind::LotteryOpen)?;
+    let mut signatures = entry.signatures.iter();
+    let author = signatures.find(|signature| signature.purpose() == SignaturePurpose::Author);
+    let organiser = author.map(|signature| signature.public_key.clone());
+    let organiser = organiser.unwrap_or_default();
+    let offices = [
+        (Role::Notary, &rules.notary),
+        (Role::Registrar, &rules.registrar),
+        (Role::Institute, &rules.institute),
+        (Role::Organiser, &organiser),
+    ];
+    let names = list::names(session, offices.map(|(_, key)| key.clone())).await?;
+    let name = |key: &Bytes| name_in(&names, key).unwrap_or_else(|| hex::encode(key));
+    let (organiser_name, registrar_name) = (name(&organiser), name(&rules.registrar));
+    if let Err(error) = check_closed(&rules, &organiser_name, &registrar_name) {
+        return Err(too_few_contributors(&rules, &registrar_name, &error));
+    }
+    let influence = Influence::of_rules(&session.chain, &rules, &|key| name_in(&names, key));
+    let id = entry_id(entry);
+    let drawn = list::uncertified(session, &organiser_name, &id).await?;
+    let others = found_draws(&id, &drawn);
+    let edition = session.checkpoint().await?.header().rules_version;
+    let mut warnings = Vec::new();
+    if !rules.test_draw {
+        if influence.source != SeedSource::PublicBeacon {
+            warnings.push(told::influence(&influence));
+        }
+        warnings.extend(told::others(&others));
+        warnings.extend(without_units(&rules, edition));
+    }
+    Ok(Review {
+        offices: offices.map(|(role, key)| (role, name(key))).into(),
+        influence,
+        others,
+        warnings,
+    })
+}
+
+fn too_few_contributors(
+    rules: &v1::LotteryOpen,
+    registrar: &str,
+    error: &dyn std::fmt::Display,
+) -> Failure {
+    let contributors = rules.contributors.iter().map(|c| c.institution.as_str());
+    let contributors: Vec<&str> = contributors.collect();
+    let (zh, en) = (contributors.join("、"), contributors.join(", "));
+    Both::of(
+        format!(
+            "封闭式摇号须有至少两家单位提交随机数，其中一家既不是主办方，也不是登记单位，否则结果可以被挑选。\
+             现在提交随机数的是：{zh}；登记单位是：{registrar}。请增加一家单位，或改用公共随机数。"
+        ),
+        format!(
+            "these rules would let too few institutions choose the result ({error}). The contributors \
+             are: {en}; the registrar is: {registrar}. Add a contributor of another institution, or \
+             use a public beacon"
+        ),
+    )
+    .into_failure(Failure::Failed)
+}
+
+/// Warns if winners choose, and the rules could say from what but do not.
+fn without_units(rules: &v1::LotteryOpen, edition: u32) -> Option<Both> {
+    let mut fields = v1::LotteryOpen::schema().fields.iter();
+    let is_possible = fields.any(|field| field.name == "units" && field.since <= edition);
+    (is_possible && rules.order_of_choice && rules.units.is_empty()).then(|| {
+        Both::of(
+            "规则中没有房源清单：账本会接受不存在的房号，也会把同一套房源的两种写法当作两套。请在开设前加上房源清单。",
+            "the rules have no list of units, so the ledger would accept a flat that does not exist, \
+             or one flat under two names; add units_file to the rules",
+        )
+    })
 }
 
 /// Opens a lottery where organiser and notary are one program, as in a rehearsal. With the same
@@ -49,13 +166,15 @@ pub async fn sign(
     Ok(entry.entry)
 }
 
-/// Signs an opening as the notary that its rules name, and submits it.
+/// Signs an opening as the notary that its rules name, and submits it. Fails if its [`review`] does.
 pub async fn submit(
     session: &Session,
     mut entry: v1::SignedEntry,
     notary: &dyn Signer,
 ) -> Result<Recorded, Failure> {
     let rules: v1::LotteryOpen = drafts::body_of(&entry, EntryKind::LotteryOpen)?;
+    review(session, &entry).await?;
+    let rules = without_list(&rules);
     drafts::sign(&session.chain.id, &mut entry, notary)?;
     let id = entry_id(&entry);
     let entry = single::of(session, entry).await?;

@@ -181,7 +181,8 @@ impl Sequence for Batches<'_> {
             return Err(Failure::Failed(format!(
                 "attempt {attempt} of lottery {id} was voided, so its results are not published; \
                  see: cairn lottery show {id}"
-            )));
+            ))
+            .in_chinese(format!("第 {attempt} 次摇号已作废，它的结果不再公布。")));
         }
         let missing = |place: &usize| !self.is_published(&self.plan[*place], &state);
         let missing: Vec<usize> = (0..self.last).filter(missing).collect();

@@ -8,6 +8,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use cairn_client::failure::Failure;
+use cairn_client::file;
 use cairn_client::session::Patience;
 use cairn_ledger::bls::SeedSecret;
 use cairn_ledger::lottery::beacon;
@@ -56,9 +57,14 @@ impl Source {
                 Err(Failure::Failed(format!(
                     "the rules of lottery {id} name another beacon than the one with this key; \
                      submit a round of that beacon, from a file or a relay"
-                )))
+                ))
+                .in_chinese("本机的密钥不属于规则中的随机数来源。"))
             }
-            Source::File(round) => round.verify(lottery).map_err(Failure::Failed),
+            Source::File(round) => round.verify(lottery).map_err(|what| {
+                let pinned = lottery.state.beacon_round;
+                let zh = format!("这个文件不是本次摇号约定的第 {pinned} 期随机数。请重新索取。");
+                Failure::Failed(what).in_chinese(zh)
+            }),
             Source::Own(_) | Source::Relay(_) => Ok(()),
         }
     }
@@ -86,7 +92,7 @@ impl Source {
                         Err(what) if !backoff.pause().await => {
                             return Err(Failure::Failed(format!(
                                 "{what}; try another relay, or read the round from a file"
-                            )));
+                            )).in_chinese("没有从随机数来源取得这一期的随机数。请再试一次，或者选择这一期随机数的文件。"));
                         }
                         Err(_) => {}
                     }
@@ -155,10 +161,11 @@ struct RoundFile {
 }
 
 fn read_round(path: &Path) -> Result<Round, Failure> {
-    let with_source =
-        |what: &dyn std::fmt::Display| Failure::Failed(format!("{}: {what}", path.display()));
-    let text = std::fs::read_to_string(path).map_err(|error| with_source(&error))?;
-    parse_round(&text).map_err(|what| with_source(&what))
+    let with_source = |what: &dyn std::fmt::Display| {
+        Failure::Failed(format!("{}: {what}", path.display()))
+            .in_chinese("这不是一期随机数的文件。请向随机数来源重新索取。")
+    };
+    parse_round(&file::read_text(path)?).map_err(|what| with_source(&what))
 }
 
 fn parse_round(text: &str) -> Result<Round, String> {

@@ -9,11 +9,14 @@ use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_client::system;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::influence::check_closed;
 use cairn_ledger::lottery::schedule::Wait;
 use cairn_proto::v1;
 
 use crate::evidence::document_hash;
+use crate::lottery::queries::list;
 use crate::lottery::state::Proven;
+use crate::text::language::Both;
 
 /// Why an attempt ends.
 #[derive(Debug)]
@@ -45,6 +48,39 @@ pub async fn proposal(
         absentees: absentees(&lottery, &what.absent)?,
     };
     Ok((lottery, void))
+}
+
+/// Warns if too few contributors remain without the absentees of this void.
+pub async fn warning(
+    session: &Session,
+    lottery: &Proven,
+    void: &v1::LotteryVoid,
+) -> Result<Option<Both>, Failure> {
+    if void.absentees.is_empty() {
+        return Ok(None);
+    }
+    let (mut rules, state) = (lottery.rules()?.clone(), &lottery.state);
+    let is_dropped = |key: &Bytes| state.dropped.contains(key) || void.absentees.contains(key);
+    rules.contributors.retain(|c| !is_dropped(&c.seed_key));
+    let names = list::names(session, list::offices(lottery)?).await?;
+    let (organiser, registrar) = (names.get(&state.organiser), names.get(&rules.registrar));
+    if check_closed(&rules, organiser, registrar).is_ok() {
+        return Ok(None);
+    }
+    let (zh, en) = match state.institutions {
+        Some(_) => (
+            "这次作废会使整场摇号终止，不再有下一次。",
+            "this void ends the lottery, and no attempt follows",
+        ),
+        None => (
+            "下一次摇号的结果可以被挑选。请考虑另开一场摇号。",
+            "the result of the next attempt could be chosen; consider a new lottery instead",
+        ),
+    };
+    Ok(Some(Both::of(
+        format!("除去缺席的单位后，提交随机数的单位太少：{zh}"),
+        format!("too few institutions contribute without the absentees, so {en}"),
+    )))
 }
 
 /// From when a certified block can show that the close of this attempt was missed, if it was and the
