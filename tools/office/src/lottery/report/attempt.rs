@@ -10,7 +10,7 @@ use cairn_proto::v1::{self, LotteryStage};
 
 use super::html::{Cell, Html};
 use super::subject::{Subject, fact, hash, number, place};
-use super::words::{self, Both};
+use super::words::Both;
 use crate::lottery::queries::history::{Attempt, Entry, Objected};
 
 /// Maximum number of batches in the table. If there are more, only the first and the last are
@@ -22,7 +22,7 @@ pub fn section(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     let (state, all) = (attempt.state, subject.rules.max_attempts);
     let number = state.attempt;
     page.section(Both::of(
-        format!("第 {number} 次抽签（最多 {all} 次）"),
+        format!("第 {number} 次摇号（最多 {all} 次）"),
         format!("Attempt {number} of at most {all}"),
     ));
     void(page, subject, attempt);
@@ -51,11 +51,11 @@ fn void(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     page.markup("<div class=\"box bad\">");
     page.paragraph(match attempt.state.seed.is_empty() {
         true => Both::of(
-            "本次抽签在产生结果之前被成员机构作废。",
+            "本次摇号在产生结果之前被成员机构作废。",
             "Members voided this attempt before it was drawn.",
         ),
         false => Both::of(
-            "本次抽签在产生结果之后被成员机构作废；结果仍保留在账本上，供人比较。",
+            "本次摇号在产生结果之后被成员机构作废；结果仍保留在账本上，供人比较。",
             "Members voided this attempt after it was drawn; what was drawn stays on the ledger, for \
              all to compare.",
         ),
@@ -64,7 +64,7 @@ fn void(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     let mut facts = vec![
         fact("理由", "Reason", Cell::Text(void.reason.clone())),
         fact(
-            "依据文件的哈希",
+            "依据文件的指纹",
             "Hash of the document",
             hash(&void.evidence_hash),
         ),
@@ -117,14 +117,14 @@ fn digits(
         let called = Cell::Bilingual(called(subject, lottery));
         return [
             fact("申请人所报数字", "Digits that applicants called", called),
-            fact("报数录像的哈希", "Hash of the recording", recording),
+            fact("报数录像的指纹", "Hash of the recording", recording),
             fact("报数记录", "Leaf and entry id of the digits", place(entry)),
         ];
     }
     let digits: Vec<String> = roll.digits.iter().map(u8::to_string).collect();
     [
         fact("骰子点数", "Dice as thrown", Cell::Text(digits.join("  "))),
-        fact("掷骰录像的哈希", "Hash of the recording", recording),
+        fact("掷骰录像的指纹", "Hash of the recording", recording),
         fact("掷骰记录", "Leaf and entry id of the throw", place(entry)),
     ]
 }
@@ -149,7 +149,7 @@ fn round(chain: &v1::BeaconChain, attempt: &Attempt<'_>) -> Vec<(Both, Cell)> {
     };
     let mut facts = vec![
         fact(
-            "截止经会签证明",
+            "截止经认证证明",
             "The close is certified",
             Cell::Bilingual(certified),
         ),
@@ -320,24 +320,24 @@ fn objections(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     if attempt.objections.is_empty() {
         return;
     }
-    page.heading(Both::of("异议与裁定", "Objections and rulings"));
+    page.heading(Both::of("异议及其处理", "Objections and rulings"));
     for objected in &attempt.objections {
         page.facts(&objection(subject, objected));
     }
     if attempt.state.objections_open > 0 && attempt.void.is_some() {
         page.paragraph(match attempt.state.rules_version {
             0 => Both::of(
-                "本次抽签作废时，未裁定的异议随之终止。",
+                "本次摇号作废时，未处理的异议随之终止。",
                 "The objections without a ruling ended with this attempt.",
             ),
             _ => Both::of(
-                "本次抽签作废时尚未裁定的异议，由下一次抽签继续处理。",
+                "本次摇号作废时尚未处理的异议，由下一次摇号继续处理。",
                 "The objections without a ruling stay open in the next attempt, if there is one.",
             ),
         });
     } else if attempt.state.objections_open > 0 {
         page.paragraph(subject.by_number(
-            "尚有异议未裁定：所涉序号暂保留其名额；异议期届满之前，不得裁定剥夺。各人可用 cairn lottery \
+            "尚有异议未处理：所涉序号暂保留其名额；异议期届满之前，不得决定剥夺。各人可用 cairn lottery \
              check 查询起止时间，并向公证处和登记处提交反证。",
             "Some objections wait for a ruling. The rows concerned keep their prizes, and none can \
              be struck before the period for objections has passed since. Applicants concerned can \
@@ -347,7 +347,7 @@ fn objections(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     }
     if attempt.state.tainted {
         page.paragraph(Both::of(
-            "对整次抽签的异议成立：本次抽签只能作废。",
+            "对整次摇号的异议成立：本次摇号只能作废。",
             "An objection against the attempt as a whole was upheld, so it can only be voided.",
         ));
     }
@@ -356,7 +356,7 @@ fn objections(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
 fn objection(subject: &Subject<'_>, objected: &Objected<'_>) -> Vec<(Both, Cell)> {
     let (entry, objection) = objected.objection;
     let about = match objection.serials.is_empty() {
-        true => Cell::Bilingual(Both::of("整次抽签", "the attempt as a whole")),
+        true => Cell::Bilingual(Both::of("整次摇号", "the attempt as a whole")),
         false => subject.numbers(objection.serials.iter().copied()),
     };
     let mut facts = vec![
@@ -367,25 +367,29 @@ fn objection(subject: &Subject<'_>, objected: &Objected<'_>) -> Vec<(Both, Cell)
         ),
         (subject.by_number("涉及序号", "About the serials"), about),
         fact(
-            "异议文件的哈希",
+            "异议文件的指纹",
             "Hash of the objection",
             hash(&objection.document_hash),
         ),
         fact(
-            "裁定",
+            "异议处理决定",
             "Ruling",
-            Cell::Bilingual(words::decision(objected.decision())),
+            Cell::Bilingual(subject.form.decision(objected.decision())),
         ),
     ];
     if let Some((entry, ruling)) = objected.ruling {
         facts.extend([
             fact(
-                "裁定文件的哈希",
+                "异议处理决定文件的指纹",
                 "Hash of the ruling",
                 hash(&ruling.document_hash),
             ),
-            fact("裁定签署", "Ruled by", subject.signers(entry)),
-            fact("裁定记录", "Leaf and entry id of the ruling", place(entry)),
+            fact("异议处理决定签署", "Ruled by", subject.signers(entry)),
+            fact(
+                "异议处理决定记录",
+                "Leaf and entry id of the ruling",
+                place(entry),
+            ),
         ]);
     }
     facts
@@ -434,7 +438,7 @@ fn certificate(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
             Cell::Time(attempt.state.certified_at_ms),
         ),
         fact(
-            "公证书的哈希",
+            "公证书的指纹",
             "Hash of the document",
             hash(&certificate.document_hash),
         ),

@@ -1,12 +1,14 @@
 //! The sections about how to check a report, and what it does not prove.
 
+use super::form::Form;
 use super::html::Html;
 use super::subject::Subject;
 use super::words::Both;
+use crate::lottery::told;
 
 /// Writes both sections.
 pub fn section(page: &mut Html, subject: &Subject<'_>) {
-    let is_whole = subject.has_new_rules();
+    let is_whole = subject.has_full_layout();
     if is_whole {
         // On one page together: otherwise the last page can contain the end of a sentence only.
         page.markup("<div class=\"whole\">\n");
@@ -19,23 +21,43 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
              cairn lottery recompute --from; only the chain id has to be trusted.",
         ),
         Both::of(
-            "文件哈希均为 BLAKE3；除会签时间外，时间均为账本时间，即当时主持账本的机构所设的时间，可能偏慢。",
+            "文件指纹均为 BLAKE3；除认证时间外，时间均为账本时间，即当时主持账本的机构所设的时间，可能偏慢。",
             "Hashes of documents are BLAKE3. Times are ledger time, which the leader sets and \
              which may be behind, except for the times of cosignatures.",
         ),
     ]);
     page.section(Both::of("本报告不能证明", "What this does not show"));
+    page.list(&match subject.form {
+        Form::First => of_first_form(subject),
+        Form::Second => of_record(subject),
+    });
+    if is_whole {
+        page.markup("</div>\n");
+    }
+}
+
+/// What the ledger's rules say that this record does not prove.
+fn of_record(subject: &Subject<'_>) -> Vec<Both> {
+    let caveats = subject.facts.caveats.iter().copied().map(told::caveat);
+    let documents = Both::of(
+        "所引文件的内容属实：账本只有其指纹",
+        "that the content of the documents is true: the ledger contains only their hashes",
+    );
+    caveats.chain([documents]).collect()
+}
+
+fn of_first_form(subject: &Subject<'_>) -> Vec<Both> {
     let mut unproven = vec![
         Both::of(
-            "名册所列之人确有资格，且无人被漏登；",
+            "名单所列之人确有资格，且无人被漏登；",
             "that the roster contains the right people, and leaves nobody out;",
         ),
         Both::of(
-            "所引文件的内容属实：账本只有其哈希；",
+            "所引文件的内容属实：账本只有其指纹；",
             "that the content of the documents is true: the ledger contains only their hashes;",
         ),
         Both::of(
-            "中签者是否已领取：兑付记录不在本报告之内；",
+            "中签者是否已领取：领取记录不在本报告之内；",
             "who redeemed a prize: redemptions are not in this report;",
         ),
         Both::of(
@@ -54,8 +76,5 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
             ),
         );
     }
-    page.list(&unproven);
-    if is_whole {
-        page.markup("</div>\n");
-    }
+    unproven
 }

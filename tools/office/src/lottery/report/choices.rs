@@ -1,19 +1,22 @@
 //! The section about choosing: the drawn order, which unit each winner chose, who gave up a prize, who
 //! did not come, and who moved up.
 //!
-//! It shows the last thing that the record says about each winner. Objections, rulings and promotions
-//! are in the section about the attempt.
+//! It shows the last thing that the record says about each winner. What came before is in `notes`;
+//! objections, rulings and promotions are in the section about the attempt.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use cairn_client::text::count;
+use cairn_ledger::lottery::choices::ChoiceHistory;
 use cairn_ledger::lottery::rounds::order_of_choice;
 use cairn_proto::v1::{self, ChoiceResult, LotteryStage, RulingDecision};
 
+use super::form::Form;
 use super::html::{Cell, Html};
 use super::subject::{Subject, hash, number, place};
 use super::words::Both;
 use crate::lottery::queries::history::{Attempt, Entry, History};
+use crate::lottery::told;
 
 /// Maximum number of rows in a table, more than a hundred pages. The public record contains all.
 const LISTED: usize = 5_000;
@@ -30,7 +33,7 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
     }
     let last = last_choices(attempt);
     page.section(match order {
-        Some(_) => Both::of("选择顺序与选定结果", "Order of choice, and what was chosen"),
+        Some(_) => Both::of("选房顺序与选定结果", "Order of choice, and what was chosen"),
         None => Both::of("放弃名额", "Prizes that were given up"),
     });
     page.facts(&changes(subject, attempt, &last));
@@ -76,13 +79,13 @@ fn changes(
     };
     let promotions = attempt.promotions.iter();
     let promoted = promotions.flat_map(|(_, body)| body.serials.iter().copied());
+    let (zh, en) = match subject.form {
+        Form::First => ("书面放弃", "Gave up in writing"),
+        Form::Second => ("被记为放弃", "Recorded as having given up"),
+    };
     let mut facts = Vec::new();
     for (zh, en, serials) in [
-        (
-            "书面放弃",
-            "Gave up in writing",
-            who(ChoiceResult::Renounced),
-        ),
+        (zh, en, who(ChoiceResult::Renounced)),
         ("未到场", "Did not come", who(ChoiceResult::Absent)),
         ("递补", "Moved up", promoted.collect()),
     ] {
@@ -139,14 +142,16 @@ fn struck(history: &History<'_>) -> BTreeSet<u64> {
 /// Writes what each winner chose.
 fn chosen(page: &mut Html, subject: &Subject<'_>, choosers: &[Chooser<'_>]) {
     let stage = subject.record.lottery.state.stage();
+    let is_remarkable = |history: &ChoiceHistory| !remarks_on(history).is_empty();
+    let has_remarks = subject.form != Form::First && subject.choices.values().any(is_remarkable);
     let row = |chooser: &Chooser<'_>| {
-        vec![
+        let mut cells = vec![
             match chooser.rank {
                 Some(rank) => number(rank),
                 None => Cell::Bilingual(Both::of("递补", "moved up")),
             },
             number(subject.number_of(chooser.serial)),
-            match chooser.outcome() {
+            match chooser.outcome(subject.form) {
                 Some(outcome) => outcome,
                 None if stage == LotteryStage::Certified => {
                     Cell::Bilingual(Both::of("尚未选择", "has not chosen yet"))
@@ -154,16 +159,38 @@ fn chosen(page: &mut Html, subject: &Subject<'_>, choosers: &[Chooser<'_>]) {
                 // Nobody can choose before the notary's certificate, and after a test draw at all.
                 None => Cell::Text(String::new()),
             },
-        ]
+        ];
+        cells.extend(has_remarks.then(|| remarks(subject.choices.get(&chooser.serial))));
+        cells
     };
     let rows: Vec<Vec<Cell>> = choosers.iter().take(LISTED).map(row).collect();
-    let header = [
+    let mut header = vec![
         Both::of("顺序", "Turn"),
         subject.by_number("序号", "Serial"),
         Both::of("选定", "Chosen"),
     ];
+    header.extend(has_remarks.then(|| Both::of("备注，详见“须知”", "Remarks; details are above")));
     page.table(&header, &rows);
     note_truncation(page, choosers.len());
+}
+
+/// Why the unit beside it is not one that the winner chose at its turn.
+fn remarks(history: Option<&ChoiceHistory>) -> Cell {
+    let remarks = history.map(remarks_on).unwrap_or_default();
+    Cell::Bilingual(told::joined(remarks, "；", "; "))
+}
+
+fn remarks_on(history: &ChoiceHistory) -> Vec<Both> {
+    let is_late = history.absence.is_some() && history.first_unit.is_some();
+    let late = is_late.then(|| Both::of("未到场，后来补选", "absent, and chose later"));
+    let first = history.replacements.first().map(|first| {
+        let unit = &first.from;
+        Both::of(
+            format!("原选 {unit}，被两家单位更换"),
+            format!("chose {unit}, which two institutions replaced"),
+        )
+    });
+    late.into_iter().chain(first).collect()
 }
 
 /// Says that a table does not contain everything.
@@ -181,19 +208,20 @@ fn note_truncation(page: &mut Html, all: usize) {
 
 impl Chooser<'_> {
     /// What became of the right to choose. None if nothing is recorded.
-    fn outcome(&self) -> Option<Cell> {
+    fn outcome(&self, form: Form) -> Option<Cell> {
         let result = self.last.map(v1::UnitChoice::result);
         // Nobody can lose a prize that was given up.
         if self.is_struck && result != Some(ChoiceResult::Renounced) {
-            let ruled = Both::of("名额经裁定取消", "lost the prize by a ruling");
+            let ruled = Both::of("名额经异议处理决定取消", "lost the prize by a ruling");
             return Some(Cell::Bilingual(ruled));
         }
         Some(match (self.last?, result?) {
             (_, ChoiceResult::Unspecified) => return None,
             (choice, ChoiceResult::Chosen) => Cell::Text(choice.unit.clone()),
-            (_, ChoiceResult::Renounced) => {
-                Cell::Bilingual(Both::of("书面放弃", "gave up the prize in writing"))
-            }
+            (_, ChoiceResult::Renounced) => Cell::Bilingual(match form {
+                Form::First => Both::of("书面放弃", "gave up the prize in writing"),
+                Form::Second => Both::of("被记为放弃", "recorded as having given up the prize"),
+            }),
             (_, ChoiceResult::Absent) => Cell::Bilingual(Both::of("未到场", "did not come")),
         })
     }
@@ -214,9 +242,9 @@ fn entries(page: &mut Html, subject: &Subject<'_>, entries: &[Entry<'_, v1::Unit
     };
     let rows: Vec<Vec<Cell>> = entries.iter().take(LISTED).map(row).collect();
     let header = [
-        Both::of("人数", "People"),
+        Both::of(subject.counting("人数"), "People"),
         Both::of("签署", "Signed by"),
-        Both::of("笔录或放弃书的哈希", "Hash of the minutes or renunciation"),
+        Both::of("笔录或放弃书的指纹", "Hash of the minutes or renunciation"),
         Both::of("记录位置与编号", "Leaf and entry id"),
     ];
     page.heading(Both::of("选定记录", "Where it is recorded"))
@@ -243,7 +271,7 @@ mod tests {
             last: choice.as_ref(),
             is_struck,
         };
-        match chooser.outcome() {
+        match chooser.outcome(Form::Second) {
             Some(Cell::Bilingual(both)) => both.en,
             Some(Cell::Text(text)) => text,
             other => format!("{other:?}"),
@@ -256,7 +284,10 @@ mod tests {
         assert_eq!(outcome(chosen, false), "3-1201");
         assert_eq!(outcome(chosen, true), "lost the prize by a ruling");
         assert_eq!(outcome(None, true), "lost the prize by a ruling");
-        assert_eq!(outcome(renounced, true), "gave up the prize in writing");
+        assert_eq!(
+            outcome(renounced, true),
+            "recorded as having given up the prize"
+        );
         assert_eq!(outcome(None, false), "None");
     }
 }

@@ -10,22 +10,20 @@ use cairn_proto::v1::{self, ChoiceResult, LotteryStage, RulingDecision};
 
 use super::html::{self, Cell, Html};
 use super::subject::{Subject, fact, number};
-use super::words::{self, Both};
-use super::{attempt, choices};
+use super::words::Both;
+use super::{attempt, choices, notes};
 use crate::lottery::queries::history::Attempt;
 use crate::lottery::state;
 use crate::print::qr::Qr;
 
-/// Number of winners that fit on the first page.
-const ON_COVER: usize = 54;
 /// Maximum number of winners in the report, about fifty pages. The public record contains all.
 const LISTED: usize = 20_000;
 
 /// Writes the page. `link` is the address at which anybody can check the lottery with a browser.
 pub fn page(page: &mut Html, subject: &Subject<'_>, link: Option<&str>) {
     let heading = match subject.rules.test_draw {
-        false => Both::of("抽签事实报告", "Facts of one lottery"),
-        true => Both::of("测试抽签事实报告", "Facts of a test draw"),
+        false => Both::of("摇号事实报告", "Facts of one lottery"),
+        true => Both::of("测试摇号事实报告", "Facts of a test draw"),
     };
     page.markup("<section class=\"cover\">\n<h1>")
         .bilingual(heading)
@@ -35,13 +33,14 @@ pub fn page(page: &mut Html, subject: &Subject<'_>, link: Option<&str>) {
     let attempt = subject.history.attempts.last();
     let mut facts = summary(subject);
     facts.extend(preparation(subject));
+    facts.extend(notes::on_cover(subject));
     page.facts(&facts);
     if let Some(attempt) = attempt {
         times(page, subject, attempt);
         rounds(page, subject, attempt);
         if !subject.rules.order_of_choice {
             let winners = Winners::of(subject, attempt);
-            winners.show(page, subject, ON_COVER);
+            winners.show(page, subject, subject.form.winners_on_cover());
             changes(page, attempt);
         }
     }
@@ -61,11 +60,11 @@ pub fn winners(page: &mut Html, subject: &Subject<'_>) {
     let winners = Winners::of(subject, attempt);
     let on_cover = match subject.rules.order_of_choice {
         true => 0,
-        false => ON_COVER,
+        false => subject.form.winners_on_cover(),
     };
     if winners.count() > on_cover {
-        if subject.has_new_rules() {
-            page.section(subject.by_number("抽签当时的中签序号", "Winners as drawn"));
+        if subject.has_full_layout() {
+            page.section(subject.by_number("摇号当时的中签序号", "Winners as drawn"));
             page.paragraph(not_current(attempt));
         } else {
             page.section(subject.by_number("全部中签序号", "All winners"));
@@ -78,13 +77,13 @@ pub fn winners(page: &mut Html, subject: &Subject<'_>) {
 fn not_current(attempt: &Attempt<'_>) -> Both {
     match choices::published_order(attempt) {
         Some(_) => Both::of(
-            "以下为抽签当时的中签结果，并非现有名额者的名单。现有名额者，以及其后的放弃、裁定取消和递补，\
-             见“选择顺序与选定结果”一节的表格。",
+            "以下为摇号当时的中签结果，并非现有名额者的名单。现有名额者，以及其后的放弃、异议处理决定取消和递补，\
+             见“选房顺序与选定结果”一节的表格。",
             "This is what was drawn, not the list of those who have a prize now. For them, and for who gave \
              up or lost a prize or moved up, see the table under “Order of choice, and what was chosen”.",
         ),
         None => Both::of(
-            "以下为抽签当时的中签结果，并非现有名额者的名单。其后如有放弃、裁定取消或递补，本报告另行列明。",
+            "以下为摇号当时的中签结果，并非现有名额者的名单。其后如有放弃、异议处理决定取消或递补，本报告另行列明。",
             "This is what was drawn, not the list of those who have a prize now. If anybody gave up or lost \
              a prize or moved up later, this report says so separately.",
         ),
@@ -101,26 +100,30 @@ fn summary(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
     };
     let drawn = match (state.stage(), state.seed.is_empty()) {
         (LotteryStage::Voided, _) => Cell::Bilingual(Both::of("无：已作废", "nobody: voided")),
-        (_, true) => Cell::Bilingual(Both::of("尚未抽签", "not drawn yet")),
+        (_, true) => Cell::Bilingual(Both::of("尚未摇号", "not drawn yet")),
         (_, false) if rules.order_of_choice && state.completed_at_ms > 0 => {
             number("名，名单见后页", "winners: see the next pages", won)
         }
         (_, false) => number("名", "winners", won),
     };
     vec![
-        fact("参加", "Took part", number("人", "people", people)),
+        fact(
+            "参加",
+            "Took part",
+            number(&subject.counting("人"), "people", people),
+        ),
         fact("中签", "Won", drawn),
         fact(
             "状态",
             "Stage",
-            Cell::Bilingual(words::stage(state.stage())),
+            Cell::Bilingual(subject.form.stage(state.stage())),
         ),
         fact(
             "主办方",
             "Organiser",
             Cell::Text(name(&subject.history.opening.author)),
         ),
-        fact("公证机构", "Notary", Cell::Text(name(&rules.notary))),
+        fact("公证处", "Notary", Cell::Text(name(&rules.notary))),
         fact(
             "共同产生随机数",
             "Made the random number",
@@ -137,7 +140,7 @@ fn preparation(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
     if let Some(notice) = journey::notices(state, subject.now_ms()).last() {
         let period = html::period(notice.from_ms, notice.until_ms);
         facts.push(fact(
-            "名册公示",
+            "名单公示",
             "The list was public",
             Cell::Bilingual(period),
         ));
@@ -148,11 +151,11 @@ fn preparation(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
         let all = [corrections.len() as u64, state.removed.len() as u64, added];
         let [times, removed, added] = all.map(count);
         let corrected = Both::of(
-            format!("{times} 次：删除 {removed} 人，增加 {added} 人"),
+            subject.counting(&format!("{times} 次：移除 {removed} 人，增加 {added} 人")),
             format!("{times}: {removed} removed, {added} added"),
         );
         facts.push(fact(
-            "名册更正",
+            "名单更正",
             "Corrections of the list",
             Cell::Bilingual(corrected),
         ));
@@ -239,7 +242,7 @@ fn rounds(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
     page.table(&header, &rows);
 }
 
-/// The winners' serials, by tier. They ascend, or are in order of rank if the lottery uses no new rules.
+/// The winners' serials, by tier. They ascend, or are in order of rank without the full layout.
 struct Winners<'a>(Vec<(&'a str, Vec<u64>)>);
 
 impl<'a> Winners<'a> {
@@ -251,7 +254,7 @@ impl<'a> Winners<'a> {
         let of_tier = |(at, (tier, result)): (u32, (&'a v1::Tier, &v1::TierResult))| {
             let won = usize::try_from(result.winners).unwrap_or(usize::MAX);
             let mut serials: Vec<u64> = attempt.published(at).take(won).collect();
-            if subject.has_new_rules() {
+            if subject.has_full_layout() {
                 serials.sort_unstable();
             }
             (tier.name.as_str(), serials)
@@ -296,7 +299,7 @@ fn changes(page: &mut Html, attempt: &Attempt<'_>) {
     let mut results = choices.map(v1::UnitChoice::result);
     if results.any(|result| result == ChoiceResult::Renounced) {
         page.paragraph(Both::of(
-            "抽签之后，因放弃、裁定或递补，名额有变动：见后文。",
+            "摇号之后，因放弃、异议处理决定或递补，名额有变动：见后文。",
             "After the draw, winners gave up prizes, or rulings or promotions changed who has one: \
              see below.",
         ));
@@ -308,16 +311,16 @@ fn changes(page: &mut Html, attempt: &Attempt<'_>) {
     });
     if struck || !attempt.promotions.is_empty() {
         page.paragraph(Both::of(
-            "抽签之后，因裁定或递补，名额有变动：见附录。",
+            "摇号之后，因异议处理决定或递补，名额有变动：见附录。",
             "After the draw, rulings or promotions changed who has a prize: see the appendix.",
         ));
     }
 }
 
 fn signatures(page: &mut Html, subject: &Subject<'_>) {
-    if subject.has_new_rules() {
+    if subject.has_full_layout() {
         page.paragraph(Both::of(
-            "公证员签名及印章的效力及于本报告全部页面；各页页脚均载有同一抽签编号及页码。",
+            "公证员签名及印章的效力及于本报告全部页面；各页页脚均载有同一摇号 ID 及页码。",
             "Signature and seal cover all pages. Each has the same lottery id and its page number at the \
              foot.",
         ));
@@ -341,7 +344,7 @@ fn check(page: &mut Html, link: Option<&str>) {
         .qr(&qr)
         .markup("<div>");
     page.paragraph(Both::of(
-        "任何人都可以扫描此码，在自己的手机上核对本次抽签，或把它重做一遍。",
+        "任何人都可以扫描此码，在自己的手机上核对本次摇号，或把它重做一遍。",
         "Anybody can scan this code to check this lottery on their own phone, or to draw it again.",
     ));
     page.markup("<p class=\"hash\">").text(link);

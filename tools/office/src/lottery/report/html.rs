@@ -8,11 +8,10 @@ use cairn_client::text::{count, timestamp};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::visible;
 
+use super::form::Form;
 use super::words::{Both, duration};
+use crate::lottery::told::BEIJING_MS;
 use crate::print::qr::Qr;
-
-/// Beijing's offset from UTC in milliseconds.
-const BEIJING_MS: u64 = 8 * 3_600_000;
 
 /// The beginning of a page. The content security policy forbids scripts, frames, fonts and external
 /// images.
@@ -93,6 +92,7 @@ const FOOT: &str = r#""; font: 7pt sans-serif; } }
 #[derive(Debug)]
 pub struct Html {
     written: String,
+    form: Form,
     /// What closes the elements around all sections.
     end: &'static str,
 }
@@ -117,9 +117,10 @@ pub enum Cell {
 impl Html {
     /// Begins a page with this title. A mark is at the top of each printed page, and a lottery's id at its
     /// foot.
-    pub fn new(title: &str, mark: Option<Both>, id: Option<Hash>) -> Html {
+    pub fn new(form: Form, title: &str, mark: Option<Both>, id: Option<Hash>) -> Html {
         let mut page = Html {
             written: String::new(),
+            form,
             end: "</body>\n</html>\n",
         };
         page.markup(HEAD);
@@ -127,7 +128,8 @@ impl Html {
             page.markup(MARK);
         }
         if let Some(id) = id {
-            page.markup("<style>\n@page { @bottom-left { content: \"抽签编号 Lottery ")
+            page.markup("<style>\n@page { @bottom-left { content: \"")
+                .chinese("摇号 ID Lottery ")
                 .text(&id.to_string())
                 .markup(FOOT);
         }
@@ -174,9 +176,15 @@ impl Html {
         self
     }
 
+    /// Adds Chinese text of this program, in the words of the form.
+    fn chinese(&mut self, text: &str) -> &mut Html {
+        let text = self.form.chinese(text);
+        self.text(&text)
+    }
+
     /// Adds a text in both languages.
     pub fn bilingual(&mut self, both: Both) -> &mut Html {
-        self.markup("<span lang=\"zh-Hans\">").text(&both.zh);
+        self.markup("<span lang=\"zh-Hans\">").chinese(&both.zh);
         self.markup("</span> <span class=\"en\" lang=\"en\">")
             .text(&both.en);
         self.markup("</span>")
@@ -184,7 +192,7 @@ impl Html {
 
     /// Adds a paragraph in each language.
     pub fn paragraph(&mut self, both: Both) -> &mut Html {
-        self.markup("<p lang=\"zh-Hans\">").text(&both.zh);
+        self.markup("<p lang=\"zh-Hans\">").chinese(&both.zh);
         self.markup("</p>\n<p class=\"en\" lang=\"en\">")
             .text(&both.en);
         self.markup("</p>\n")
@@ -318,6 +326,7 @@ mod tests {
     fn text_is_never_markup() {
         let evil = "</td><script src='//x'>&\"\u{202e}\u{7}";
         let mut page = Html::new(
+            Form::Second,
             "<script>alert(1)</script>",
             Some(Both::of(evil, evil)),
             None,
@@ -340,7 +349,7 @@ mod tests {
     #[test]
     fn a_page_asks_for_nothing() {
         for mark in [None, Some(Both::of("测试", "test"))] {
-            let page = Html::new("Masks", mark, Some(Hash::ZERO)).finish();
+            let page = Html::new(Form::Second, "Masks", mark, Some(Hash::ZERO)).finish();
             for word in [
                 "http:", "https:", "url(", "@import", "<link", "<img", "<script", "src=",
             ] {
@@ -352,13 +361,17 @@ mod tests {
 
     #[test]
     fn a_mark_stands_in_a_header_around_the_whole_page() {
-        let mut page = Html::new("Masks", Some(Both::of("测试", "test")), None);
+        let mut page = Html::new(Form::Second, "Masks", Some(Both::of("测试", "test")), None);
         page.paragraph(Both::of("正文", "text"));
         let page = page.finish();
         let [mark, text] = ["测试", "正文"].map(|word| page.find(word));
         assert!(mark.is_some() && mark < text, "{page}");
         assert_eq!(page.matches("<div").count(), page.matches("</div>").count());
-        assert!(!Html::new("Masks", None, None).finish().contains("marked"));
+        assert!(
+            !Html::new(Form::Second, "Masks", None, None)
+                .finish()
+                .contains("marked")
+        );
     }
 
     #[test]

@@ -9,7 +9,10 @@ mod attempt;
 mod caveats;
 mod choices;
 mod cover;
+mod first_form;
+mod form;
 mod html;
+mod notes;
 mod page;
 mod roster;
 mod subject;
@@ -19,6 +22,7 @@ pub mod words;
 use cairn_client::failure::Failure;
 use cairn_ledger::chain::Chain;
 
+pub use self::form::Form;
 use crate::lottery::files::record::Record;
 use crate::lottery::queries::history::History;
 
@@ -30,5 +34,24 @@ pub fn html(
     history: &History<'_>,
     node: Option<&str>,
 ) -> Result<String, Failure> {
-    page::of(chain, record, history, node)
+    html_in(Form::default(), chain, record, history, node)
+}
+
+/// Like [`html`], in any form. Fails for a lottery that is newer than the form.
+pub fn html_in(
+    form: Form,
+    chain: &Chain,
+    record: &Record,
+    history: &History<'_>,
+    node: Option<&str>,
+) -> Result<String, Failure> {
+    let edition = record.lottery.state.rules_version;
+    if form == Form::First && edition > first_form::LAST_EDITION {
+        let id = record.lottery.id;
+        return Err(Failure::Usage(format!(
+            "lottery {id} was opened in edition {edition} of the rules, so no report on it was sealed \
+             in form 1, which would leave out facts; use the present form"
+        )));
+    }
+    page::of(form, chain, record, history, node)
 }

@@ -3,19 +3,23 @@
 use cairn_client::failure::Failure;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::lottery::beacon::round_time_ms;
+use cairn_ledger::lottery::choices::of_record;
+use cairn_ledger::lottery::recorded::Act;
 use cairn_ledger::lottery::rounds;
 use cairn_proto::v1::{self, LotteryStage};
 
+use super::form::Form;
 use super::html::{Cell, Html};
 use super::subject::{Subject, fact, hash, number, place};
 use super::words::{self, Both};
-use super::{attempt, caveats, choices, cover, roster};
+use super::{attempt, caveats, choices, cover, notes, roster};
 use crate::lottery::files::record::Record;
 use crate::lottery::queries::history::History;
 use crate::text::beacon::completing;
 
 /// Writes the report on a lottery that was recomputed. `node` is the URL of the page for browsers.
 pub fn of(
+    form: Form,
     chain: &Chain,
     record: &Record,
     history: &History<'_>,
@@ -23,31 +27,37 @@ pub fn of(
 ) -> Result<String, Failure> {
     let opened = record.lottery.rules()?;
     let subject = Subject {
+        form,
         record,
         history,
         rules: opened,
         beacon: completing(chain, opened)?,
+        facts: record.facts(chain),
+        choices: of_record(&record.lottery.state, &record.entries),
     };
     let title = &opened.title;
     let id = record.lottery.id;
-    let foot = subject.has_new_rules().then_some(id);
-    let mut page = match opened.test_draw {
-        false => Html::new(&format!("抽签事实报告 {title}"), None, foot),
-        true => Html::new(
-            &format!("测试抽签 Test draw: 抽签事实报告 {title}"),
+    let foot = subject.has_full_layout().then_some(id);
+    let (name, mark) = match opened.test_draw {
+        false => ("摇号事实报告", None),
+        true => (
+            "测试摇号 Test draw: 摇号事实报告",
             Some(Both::of(
-                "测试抽签，结果无效",
+                "测试摇号，结果无效",
                 "Test draw: the result has no effect",
             )),
-            foot,
         ),
     };
+    let name = form.chinese(name);
+    let mut page = Html::new(form, &format!("{name} {title}"), mark, foot);
     let link = node.map(|node| format!("{}/#/lottery/{id}", node.trim_end_matches('/')));
     cover::page(&mut page, &subject, link.as_deref());
+    notes::section(&mut page, &subject);
     choices::section(&mut page, &subject);
     head(&mut page, chain, &subject);
     rules(&mut page, &subject);
     tiers(&mut page, &subject);
+    units(&mut page, &subject);
     roster::section(&mut page, &subject);
     for attempt in &history.attempts {
         attempt::section(&mut page, &subject, attempt);
@@ -63,13 +73,13 @@ fn head(page: &mut Html, chain: &Chain, subject: &Subject<'_>) {
     page.section(Both::of("附录：事实依据", "Appendix: the facts behind it"));
     let header = lottery.checkpoint.header();
     page.facts(&[
-        fact("抽签编号", "Lottery", Cell::Hash(lottery.id.to_string())),
+        fact("摇号 ID", "Lottery", Cell::Hash(lottery.id.to_string())),
         fact("账本", "Ledger", Cell::Text(chain.genesis.name.clone())),
         fact("账本编号", "Chain id", Cell::Hash(chain.id.to_string())),
         fact(
             "状态",
             "Stage",
-            Cell::Bilingual(words::stage(lottery.state.stage())),
+            Cell::Bilingual(subject.form.stage(lottery.state.stage())),
         ),
         fact("截至区块", "As of block", number(header.height)),
         fact(
@@ -78,7 +88,7 @@ fn head(page: &mut Html, chain: &Chain, subject: &Subject<'_>) {
             Cell::Time(header.timestamp_ms),
         ),
         fact(
-            "至迟此时已存在（会签方时钟）",
+            "至迟此时已存在（认证方时钟）",
             "It existed by, by the cosigners' clocks",
             Cell::Time(lottery.checkpoint.certified_by_ms()),
         ),
@@ -88,10 +98,14 @@ fn head(page: &mut Html, chain: &Chain, subject: &Subject<'_>) {
             Cell::Time(lottery.checkpoint.latest_as_of_ms()),
         ),
     ]);
+    if subject.form != Form::First {
+        let form = number(subject.form.number());
+        page.facts(&[fact("报告格式", "Form of this report", form)]);
+    }
     page.markup("<div class=\"box\">");
     let drawn = match subject.history.is_drawn() {
         true if subject.rules.representatives > 0 => Both::of(
-            "本报告的每一个数字均取自经会签的账本状态或经证明已记入账本的记录。生成本报告时，名册及其更正、\
+            "本报告的每一个数字均取自经认证的账本状态或经证明已记入账本的记录。生成本报告时，名单及其更正、\
              申请人所报数字、种子、签号、排名、分界、各批结果、递补及选择均已重新计算，结果与账本一致。",
             "Every figure here is from a certified state of the ledger or from an entry that is proven \
              to be recorded. When this report was made, roster, corrections, digits, seed, tickets, \
@@ -99,22 +113,30 @@ fn head(page: &mut Html, chain: &Chain, subject: &Subject<'_>) {
              ledger says.",
         ),
         true => Both::of(
-            "本报告的每一个数字均取自经会签的账本状态或经证明已记入账本的记录。生成本报告时，名册、骰子、\
+            "本报告的每一个数字均取自经认证的账本状态或经证明已记入账本的记录。生成本报告时，名单、骰子、\
              种子、签号、排名、分界、各批结果及递补均已重新计算，结果与账本一致。",
             "Every figure here is from a certified state of the ledger or from an entry that is proven \
              to be recorded. When this report was made, roster, dice, seed, tickets, ranking, \
              cut-offs, batches and promotions were computed again and are what the ledger says.",
         ),
         false => Both::of(
-            "本报告的每一个数字均取自经会签的账本状态或经证明已记入账本的记录。抽签尚未进行。",
+            "本报告的每一个数字均取自经认证的账本状态或经证明已记入账本的记录。摇号尚未进行。",
             "Every figure here is from a certified state of the ledger or from an entry that is proven \
              to be recorded. Nothing was drawn yet.",
         ),
     };
-    page.paragraph(drawn).markup("</div>\n");
+    page.paragraph(drawn);
+    if notes::may_lack_choices(subject) {
+        page.paragraph(Both::of(
+            "就选房而言，这只说明公开记录中的各项符合规则；账本上可能还有其他各项。",
+            "For choices, this means only that those in the record obey the rules. The ledger may have \
+             others.",
+        ));
+    }
+    page.markup("</div>\n");
     if lottery.state.stage() == LotteryStage::Voided {
         page.markup("<div class=\"box bad\">").paragraph(Both::of(
-            "最后一次抽签已作废，不再有下一次：无人中签。",
+            "最后一次摇号已作废，不再有下一次：无人中签。",
             "The last attempt was voided, and there is no further one: nobody won.",
         ));
         page.markup("</div>\n");
@@ -131,10 +153,10 @@ fn rules(page: &mut Html, subject: &Subject<'_>) {
     let mut facts = vec![
         fact("记录位置与编号", "Leaf and entry id", place(opening)),
         fact("主办方", "Organiser", subject.office(&opening.author)),
-        fact("公证机构", "Notary", subject.office(&rules.notary)),
-        fact("登记方", "Registrar", subject.office(&rules.registrar)),
+        fact("公证处", "Notary", subject.office(&rules.notary)),
+        fact("登记单位", "Registrar", subject.office(&rules.registrar)),
         fact(
-            "公布方",
+            "公布单位",
             "Publishes the results",
             subject.office(&rules.institute),
         ),
@@ -143,7 +165,7 @@ fn rules(page: &mut Html, subject: &Subject<'_>) {
             "How identities are written",
             Cell::Text(rules.identity_rule.clone()),
         ),
-        fact("名册上限", "Maximum number of rows", number(rules.max_rows)),
+        fact("名单上限", "Maximum number of rows", number(rules.max_rows)),
         fact("每批行数", "Rows per batch", number(rules.rows_per_batch)),
         fact(
             "公布全部名次",
@@ -168,7 +190,7 @@ fn rules(page: &mut Html, subject: &Subject<'_>) {
             ),
         },
         fact(
-            "提交种子期限",
+            "提交随机数期限",
             "Period for contributions",
             Cell::Duration(rules.contribution_window_ms),
         ),
@@ -186,17 +208,17 @@ fn rules(page: &mut Html, subject: &Subject<'_>) {
             window(rules.objection_window_ms),
         ),
         fact(
-            "兑付期",
+            "领取期限",
             "Period for redemption",
             window(rules.redemption_window_ms),
         ),
         fact(
-            "登记方标签密钥的承诺",
+            "登记单位标签密钥的承诺",
             "Commitment to the registrar's tag key",
             hash(&rules.registrar_tag_key_commitment),
         ),
         fact(
-            "公证机构标签密钥的承诺",
+            "公证处标签密钥的承诺",
             "Commitment to the notary's tag key",
             hash(&rules.notary_tag_key_commitment),
         ),
@@ -210,11 +232,11 @@ fn list_and_choice(rules: &v1::LotteryOpen) -> Vec<(Both, Cell)> {
     let mut facts = Vec::new();
     if rules.notice_ms > 0 {
         let notice = Cell::Duration(rules.notice_ms);
-        facts.push(fact("名册公示期", "Notice period of the roster", notice));
+        facts.push(fact("名单公示期", "Notice period of the roster", notice));
     }
     if rules.first_number > 0 {
         facts.push(fact(
-            "名册首行的编号",
+            "名单首行的编号",
             "Number of the roster's first row",
             number(rules.first_number),
         ));
@@ -312,7 +334,7 @@ fn tiers(page: &mut Html, subject: &Subject<'_>) {
     };
     page.heading(heading).table(&header, &rows);
     let header = [
-        Both::of("可提交种子的机构", "May contribute to the seed"),
+        Both::of("可提交随机数的机构", "May contribute to the seed"),
         Both::of("公钥", "Public key"),
     ];
     let contributor =
@@ -321,12 +343,31 @@ fn tiers(page: &mut Html, subject: &Subject<'_>) {
     page.table(&header, &rows);
 }
 
+/// The list of units, which is in the opening and not in the state.
+fn units(page: &mut Html, subject: &Subject<'_>) {
+    let Act::Open(rules) = &subject.history.opening.act else {
+        return;
+    };
+    if rules.units.is_empty() {
+        return;
+    }
+    page.heading(Both::of("房源清单", "List of units"));
+    page.facts(&[
+        fact("套数", "Units", number(rules.units.len() as u64)),
+        fact(
+            "只能从中选择，每套一次",
+            "Only these can be chosen, each once",
+            Cell::Text(rules.units.join(", ")),
+        ),
+    ]);
+}
+
 fn cosigners(page: &mut Html, subject: &Subject<'_>) {
     let checkpoint = &subject.record.lottery.checkpoint;
     let header = checkpoint.header();
-    page.section(Both::of("会签", "Who cosigned"));
+    page.section(Both::of("认证", "Who cosigned"));
     page.paragraph(Both::of(
-        "下列成员机构会签了本报告所依据的账本状态。",
+        "下列成员机构认证了本报告所依据的账本状态。",
         "These members cosigned the state of the ledger that this report is made from.",
     ));
     let cosignatures = checkpoint.to_proto().cosignatures;
@@ -336,7 +377,7 @@ fn cosigners(page: &mut Html, subject: &Subject<'_>) {
         .map(|(member, cosignature)| {
             vec![
                 Cell::Text(member.institution.clone()),
-                Cell::Bilingual(words::role(member.role())),
+                Cell::Bilingual(subject.form.role(member.role())),
                 Cell::Time(cosignature.cosigned_at_ms),
             ]
         })
@@ -344,13 +385,13 @@ fn cosigners(page: &mut Html, subject: &Subject<'_>) {
     let columns = [
         Both::of("机构", "Institution"),
         Both::of("类别", "Role"),
-        Both::of("会签时间（其自身时钟）", "Cosigned at, by its own clock"),
+        Both::of("认证时间（其自身时钟）", "Cosigned at, by its own clock"),
     ];
     page.table(&columns, &rows);
     page.facts(&[
         fact("区块高度", "Block", number(header.height)),
         fact(
-            "区块头哈希",
+            "区块头指纹",
             "Header hash",
             Cell::Hash(checkpoint.header_hash().to_string()),
         ),
@@ -369,14 +410,14 @@ fn cosigners(page: &mut Html, subject: &Subject<'_>) {
     ]);
     if checkpoint.detect_only() {
         page.paragraph(Both::of(
-            "注意：按此账本的会签规则，单一机构可使同一高度出现另一份状态；这会被发现，但不能事先阻止。",
+            "注意：按此账本的认证规则，单一机构可使同一高度出现另一份状态；这会被发现，但不能事先阻止。",
             "Note: under this ledger's policy a single institution could get another state certified \
              at this height; that would be detected, but not prevented.",
         ));
     }
     if checkpoint.members_detect_only() {
         page.paragraph(Both::of(
-            "注意：按此账本早先的会签规则，单一机构可自行选定其后的全部成员。",
+            "注意：按此账本早先的认证规则，单一机构可自行选定其后的全部成员。",
             "Note: under an earlier policy of this ledger, a single institution could have chosen all \
              later members.",
         ));

@@ -16,20 +16,20 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
     // A correction opens the roster again.
     let freeze = subject.history.freezes.last();
     let freeze = freeze.filter(|_| state.stage() != LotteryStage::Open);
-    page.section(Both::of("名册", "Roster"));
+    page.section(Both::of("名单", "Roster"));
     page.paragraph(Both::of(
-        "账本上没有身份信息，只有加盐承诺与去重标签。",
+        "账本上没有身份信息，只有加密指纹与去重标签。",
         "The ledger contains no identities, only salted commitments, and tags that reveal \
          duplicates.",
     ));
     if freeze.is_some() {
         page.paragraph(match corrections.is_empty() {
             true => Both::of(
-                "冻结之后没有增删。",
+                "锁定之后没有增删。",
                 "After the freeze, no row was added or removed.",
             ),
             false => Both::of(
-                "最后一次冻结之后没有增删。此前的更正见下。",
+                "最后一次锁定之后没有增删。此前的更正见下。",
                 "After the last freeze, no row was added or removed. The corrections before it are \
                  listed below.",
             ),
@@ -39,7 +39,7 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
     let mut facts = vec![fact("行数", "Rows", number(state.rows))];
     if !state.removed.is_empty() {
         let removed = number(state.removed.len() as u64);
-        facts.push(fact("其中已删除", "Of these, removed", removed));
+        facts.push(fact("其中已移除", "Of these, removed", removed));
     }
     facts.extend([
         match state.removed.is_empty() {
@@ -49,23 +49,23 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
                 number(state.tickets),
             ),
             false => fact(
-                "签数（按权重，含已删除的行）",
+                "签数（按权重，含已移除的行）",
                 "Tickets, by weight, with those of removed rows",
                 number(state.tickets),
             ),
         },
-        fact("名册根", "Roster root", hash(&state.roster_root)),
+        fact("名单根", "Roster root", hash(&state.roster_root)),
         fact("登记记录数", "Entries that registered it", number(chunks)),
     ]);
     match freeze {
         Some(freeze) => facts.extend([
-            fact("冻结记录", "Leaf and entry id of the freeze", place(freeze)),
-            fact("冻结签署", "Frozen by", subject.signers(freeze)),
+            fact("锁定记录", "Leaf and entry id of the freeze", place(freeze)),
+            fact("锁定签署", "Frozen by", subject.signers(freeze)),
         ]),
         None => facts.push(fact(
-            "冻结",
+            "锁定",
             "Freeze",
-            Cell::Bilingual(Both::of("尚未冻结", "not frozen yet")),
+            Cell::Bilingual(Both::of("尚未锁定", "not frozen yet")),
         )),
     }
     page.facts(&facts);
@@ -94,13 +94,13 @@ fn public_times(page: &mut Html, subject: &Subject<'_>) {
         Both::of("公示时间", "Public from – to"),
         Both::of("终止原因", "What ended it"),
     ];
-    page.heading(Both::of("名册公示", "Notice periods"))
+    page.heading(Both::of("名单公示", "Notice periods"))
         .table(&header, &rows);
 }
 
 fn end(notice: &Notice, now_ms: u64) -> Both {
     match notice.end {
-        Some(NoticeEnd::Correction) => Both::of("名册更正", "the roster was corrected"),
+        Some(NoticeEnd::Correction) => Both::of("名单更正", "the roster was corrected"),
         Some(NoticeEnd::Seed) => Both::of("开始产生种子", "the seed began"),
         None if notice.until_ms <= now_ms => Both::of("公示期满", "the notice period ended"),
         None => Both::of("公示期将满", "the notice period will end"),
@@ -125,17 +125,21 @@ fn corrected(
             Cell::Time(correction.state.at_ms),
         ),
         fact(
-            "删除人数",
+            &subject.counting("移除人数"),
             "People removed",
             number(correction.state.removed),
         ),
-        fact("增加人数", "People added", number(correction.added)),
+        fact(
+            &subject.counting("增加人数"),
+            "People added",
+            number(correction.added),
+        ),
         (
             subject.by_number("增加的序号", "Serials added"),
             added(subject, correction),
         ),
         fact(
-            "依据文件的哈希",
+            "依据文件的指纹",
             "Hash of the document",
             hash(&body.document_hash),
         ),
@@ -145,7 +149,7 @@ fn corrected(
     if !body.removed.is_empty() {
         let removed = body.removed.iter().map(|serial| subject.number_of(*serial));
         page.markup("<p>")
-            .bilingual(subject.by_number("删除的序号", "Serials removed"))
+            .bilingual(subject.by_number("移除的序号", "Serials removed"))
             .markup("</p>\n")
             .numbers(removed);
     }

@@ -1,12 +1,17 @@
 //! What the sections of a report share: the lottery, and how its parts are shown.
 
+use std::collections::BTreeMap;
+
 use cairn_client::text::count;
+use cairn_ledger::lottery::choices::ChoiceHistory;
+use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_ledger::lottery::recorded::Recorded;
 use cairn_ledger::lottery::rounds;
 use cairn_ledger::lottery::rows::number_of;
 use cairn_ledger::lottery::schedule::seed_begins;
 use cairn_proto::v1::{self, SeedProfile};
 
+use super::form::Form;
 use super::html::Cell;
 use super::words::Both;
 use crate::lottery::files::record::Record;
@@ -14,11 +19,15 @@ use crate::lottery::queries::history::{Attempt, History};
 
 /// Data that the sections share.
 pub struct Subject<'a> {
+    pub form: Form,
     pub record: &'a Record,
     pub history: &'a History<'a>,
     pub rules: &'a v1::LotteryOpen,
     /// The beacon, from the genesis. None in a closed lottery.
     pub beacon: Option<&'a v1::BeaconChain>,
+    pub facts: LotteryFacts,
+    /// What was recorded for winners, by serial.
+    pub choices: BTreeMap<u64, ChoiceHistory>,
 }
 
 impl Subject<'_> {
@@ -87,9 +96,20 @@ impl Subject<'_> {
         }
     }
 
-    /// Whether the lottery uses anything that edition 4 of the rules added. Reports on all others keep their
-    /// form, so that a new copy can be compared with a sealed one.
-    pub fn has_new_rules(&self) -> bool {
+    /// A Chinese text that counts applicants. Those who choose flats are families.
+    pub fn counting(&self, zh: &str) -> String {
+        match self.rules.order_of_choice && self.form != Form::First {
+            true => zh.replace('人', "户"),
+            false => zh.to_owned(),
+        }
+    }
+
+    /// Whether pages are tied to the seal by their footer, and winners are listed by number. The first
+    /// form has this only for lotteries that use something that edition 4 of the rules added.
+    pub fn has_full_layout(&self) -> bool {
+        if self.form != Form::First {
+            return true;
+        }
         let rules = self.rules;
         let is_prepared = rules.notice_ms > 0 || rules.representatives > 0;
         let is_numbered = rules.first_number > 0;
@@ -112,7 +132,7 @@ impl Subject<'_> {
     /// The name of a tier, or of the order of choice behind the last one.
     pub fn tier_name(&self, tier: u32) -> Cell {
         if rounds::choice_tier(self.rules) == Some(tier) {
-            return Cell::Bilingual(Both::of("选择顺序", "order of choice"));
+            return Cell::Bilingual(Both::of("选房顺序", "order of choice"));
         }
         let tier = self.rules.tiers.get(tier as usize);
         Cell::Text(tier.map(|tier| tier.name.clone()).unwrap_or_default())

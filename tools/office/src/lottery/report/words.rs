@@ -1,45 +1,23 @@
-//! Terms of the report, in Chinese and English.
+//! Terms of the report, in Chinese and English. Names are from the table of [`terms`].
 
 use cairn_proto::v1::{LotteryStage, Role, RulingDecision};
 
 pub use crate::text::language::Both;
+use crate::text::terms;
 
 /// The stage of a lottery.
 pub fn stage(stage: LotteryStage) -> Both {
-    match stage {
-        LotteryStage::Unspecified => Both::of("未知", "unknown"),
-        LotteryStage::Open => Both::of("登记中", "open: rows are registered"),
-        LotteryStage::Frozen => Both::of("名册已冻结", "frozen: no rows can be added"),
-        LotteryStage::Contributing => Both::of("提交种子中", "contributing to the seed"),
-        LotteryStage::Drawing => Both::of("已抽签，公布中", "drawn, being published"),
-        LotteryStage::Complete => Both::of("已全部公布", "complete: all is published"),
-        LotteryStage::Certified => Both::of("已公证", "certified by the notary"),
-        LotteryStage::Voided => Both::of("已作废", "voided"),
-    }
+    terms::stage(stage).into()
 }
 
 /// The role of an institution.
 pub fn role(role: Role) -> Both {
-    match role {
-        Role::Unspecified => Both::of("无", "no role"),
-        Role::Notary => Both::of("公证机构", "notary"),
-        Role::Government => Both::of("政府部门", "government"),
-        Role::Institute => Both::of("研究机构", "institute"),
-        Role::Organiser => Both::of("主办方", "organiser"),
-        Role::Registrar => Both::of("登记方", "registrar"),
-        Role::Authority => Both::of("主管机关", "authority"),
-        Role::Health => Both::of("卫生部门", "health"),
-        Role::PointOfSale => Both::of("销售点", "point of sale"),
-    }
+    terms::role(role).into()
 }
 
 /// The decision about an objection.
 pub fn decision(decision: RulingDecision) -> Both {
-    match decision {
-        RulingDecision::Unspecified => Both::of("待裁定", "waits for a ruling"),
-        RulingDecision::Dismissed => Both::of("驳回", "dismissed"),
-        RulingDecision::Upheld => Both::of("成立", "upheld"),
-    }
+    terms::decision(decision).into()
 }
 
 /// Yes or no.

@@ -1,0 +1,72 @@
+//! The forms of a report: today's, and the earlier one that notaries have sealed.
+
+use cairn_proto::v1::{LotteryStage, Role, RulingDecision};
+
+use super::first_form;
+use super::words::{self, Both};
+
+/// The form of a report. One record always gives the same bytes in one form, so a change of the text
+/// needs a new form once reports in the present one are sealed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[non_exhaustive]
+pub enum Form {
+    /// Only to compare with a sealed report that names no form. It leaves out replaced units, earlier
+    /// absences, other draws, and who could have chosen the result.
+    First,
+    /// With everything that the record shows, in the terms of the desk.
+    #[default]
+    Second,
+}
+
+impl Form {
+    /// The form with this number, which a report states in its appendix.
+    pub fn numbered(number: u32) -> Option<Form> {
+        let mut all = [Form::First, Form::Second].into_iter();
+        all.find(|form| form.number() == number)
+    }
+
+    /// The form's number.
+    pub fn number(self) -> u32 {
+        match self {
+            Form::First => 1,
+            Form::Second => 2,
+        }
+    }
+
+    /// A Chinese text of this program, in the words of this form.
+    pub(super) fn chinese(self, text: &str) -> String {
+        match self {
+            Form::First => first_form::chinese(text),
+            Form::Second => text.to_owned(),
+        }
+    }
+
+    /// Number of winners that fit on the first page.
+    pub(super) fn winners_on_cover(self) -> usize {
+        match self {
+            Form::First => 54,
+            Form::Second => 27,
+        }
+    }
+
+    pub(super) fn stage(self, stage: LotteryStage) -> Both {
+        match self {
+            Form::First => first_form::stage(stage),
+            Form::Second => words::stage(stage),
+        }
+    }
+
+    pub(super) fn role(self, role: Role) -> Both {
+        match self {
+            Form::First => first_form::role(role),
+            Form::Second => words::role(role),
+        }
+    }
+
+    pub(super) fn decision(self, decision: RulingDecision) -> Both {
+        match self {
+            Form::First => first_form::decision(decision),
+            Form::Second => words::decision(decision),
+        }
+    }
+}
