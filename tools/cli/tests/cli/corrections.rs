@@ -181,7 +181,6 @@ fn contributions_count_from_the_end_of_the_notice_period() {
     let stderr = public.fails(&public.contribution());
     assert!(stderr.contains("the notice period of lottery"), "{stderr}");
 
-    // The only contributor completes the seed, too.
     let over = frozen(1);
-    assert_eq!(over.run(&over.contribution())["stage"], "drawing");
+    assert_eq!(over.run(&over.contribution())["stage"], "contributing");
 }

@@ -144,13 +144,14 @@ fn every_winner_is_listed_once_with_the_position_to_choose() {
     let mut lines = text.trim_start_matches('\u{feff}').lines();
     assert_eq!(
         lines.next(),
-        Some("tier,rank,serial,number,choice_position,id")
+        Some("tier,rank,serial,number,choice_position,id,list_line,masked_identity")
     );
     let lines: Vec<&str> = lines.collect();
     for position in [1, 3, 4, 5] {
         let serial = order[position - 1];
-        let person = identity(lottery.people[usize::try_from(serial).unwrap()]);
-        let end = format!(",{serial},{},{position},{person}", serial + 1);
+        let person = lottery.people[usize::try_from(serial).unwrap()];
+        let (line, person) = (person + 2, identity(person));
+        let end = format!(",{serial},{},{position},{person},{line},****", serial + 1);
         assert!(lines.iter().any(|line| line.ends_with(&end)), "{text}");
     }
     let results = office.run("results", &["--tier", "2"]);

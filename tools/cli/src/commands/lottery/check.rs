@@ -8,11 +8,13 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_client::json;
 use cairn_client::session::{self, Session, parse_hash, read_genesis};
 use cairn_client::system;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::lottery::facts::ApplicantFacts;
 use cairn_ledger::lottery::rows::RowName;
-use cairn_office::lottery::check::Asked;
+use cairn_office::lottery::check::{self, Asked};
 use cairn_office::lottery::receipt_file::ReceiptFile;
 use cairn_office::lottery::row_name::serial_in;
 use cairn_office::lottery::state::Proven;
@@ -22,7 +24,7 @@ use clap::{ArgGroup, Args};
 use super::standing::Standing;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
-use crate::output;
+use crate::output::{self, WithFacts};
 
 /// Arguments of `cairn lottery check`.
 #[derive(Debug, Args)]
@@ -50,8 +52,8 @@ pub async fn run(global: &Global, args: Check) -> Result<(), Failure> {
     let started = Instant::now();
     let mut session = None;
     let applicant = find_applicant(global, &args, &mut session).await?;
-    let proven = match offline_chain(global, &applicant, args.online)? {
-        Some((chain, proof)) => applicant.verify(&chain, proof, None)?,
+    let (proven, facts) = match offline_chain(global, &applicant, args.online)? {
+        Some((chain, proof)) => verify(&applicant, &chain, proof, None)?,
         None => {
             if applicant.proof.is_some() && global.genesis.is_none() && !args.online {
                 output::note(format_args!(
@@ -63,12 +65,28 @@ pub async fn run(global: &Global, args: Check) -> Result<(), Failure> {
                 Some(session) => session,
                 None => session::connect(&global.settings()?).await?,
             };
-            applicant.ask(&session).await?
+            let proof = applicant.fetch(&session).await?;
+            let node = session.node().to_owned();
+            verify(&applicant, &session.chain, &proof, Some(node))?
         }
     };
-    let standing = Standing::of(&applicant, &proven, started.elapsed(), system::now_ms());
-    output::print(global, &standing, Standing::table);
+    let (took, now_ms) = (started.elapsed(), system::now_ms());
+    let standing = Standing::of(&applicant, &proven, &facts, took, now_ms);
+    let standing = WithFacts::new(standing, json::lottery::facts(&facts.lottery));
+    output::print(global, &standing, |standing| standing.table());
     Ok(())
+}
+
+/// Verifies a proof, and returns it with its facts.
+fn verify(
+    applicant: &Asked,
+    chain: &Chain,
+    proof: &v1::ApplicantProof,
+    node: Option<String>,
+) -> Result<(check::Proven, ApplicantFacts), Failure> {
+    let proven = applicant.verify(chain, proof, node)?;
+    let facts = ApplicantFacts::of(chain, proof, &proven.checked);
+    Ok((proven, facts))
 }
 
 /// The applicant to check. Only a number needs a node: `session` is then the connection to it.

@@ -1,17 +1,22 @@
 //! `cairn lottery choices`: the order in which winners choose, and what they chose.
 
+use cairn_client::json;
 use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::choices::ChoiceHistory;
 use cairn_office::lottery::choices::{Chooser, Turn, order_of_choice};
 use cairn_office::lottery::state::{Proven, ranking_label};
+use cairn_office::lottery::{list, told};
 use clap::Args;
 use serde::Serialize;
 
+use super::assurance;
 use super::preparation::TEST_DRAW;
 use super::rows::RowView;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::{output, progress};
+use crate::output::{self, WithFacts};
+use crate::progress;
 
 /// Arguments of `cairn lottery choices`.
 #[derive(Debug, Args)]
@@ -26,20 +31,29 @@ pub async fn run(global: &Global, args: Choices) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let bar = progress::bar(global, 0, "prizes");
     let (lottery, choosers) = order_of_choice(&session, &args.id, &bar).await?;
+    let histories = choosers.histories(&session, &lottery, &bar).await?;
     bar.finish();
     let turns = choosers.turns(&lottery.state);
-    let views = choosers.rows.iter().zip(turns);
-    let views = views.map(|(row, turn)| {
+    let mut views = Vec::with_capacity(turns.len());
+    for ((row, turn), history) in choosers.rows.iter().zip(turns).zip(&histories) {
         let moved_up = Some(row.tier) != choosers.order;
-        ChoiceView::of(&lottery, row, turn, moved_up)
-    });
-    let views: Vec<ChoiceView> = views.collect::<Result<_, _>>()?;
+        let view = ChoiceView::of(&lottery, row, turn, moved_up, history)?;
+        views.push(WithFacts::new(view, json::lottery::choice(history)));
+    }
     if lottery.rules()?.test_draw {
         output::note(format_args!("note: {TEST_DRAW}"));
     }
+    assurance::warn(&list::facts(&session, &lottery).await?);
     output::note_age("this list is", session.ledger_time_ms().await);
-    let header = ["position", "number", "result", "unit"];
-    output::rows(global, &views, &header, ChoiceView::cells);
+    let mut header = vec!["position", "number", "result", "unit"];
+    if views.iter().any(|view| !view.changes.is_empty()) {
+        header.push("changes");
+    }
+    output::rows(global, &views, &header, |view| {
+        let mut cells = view.cells();
+        cells.truncate(header.len());
+        cells
+    });
     Ok(())
 }
 
@@ -59,6 +73,11 @@ struct ChoiceView {
     result: &'static str,
     /// What was chosen. Empty for other results.
     unit: String,
+    attempt: u32,
+    test_draw: bool,
+    /// The row's absence, replaced units and renunciation, in words.
+    #[serde(skip)]
+    changes: Vec<String>,
 }
 
 impl ChoiceView {
@@ -67,6 +86,7 @@ impl ChoiceView {
         row: &Chooser,
         turn: Turn,
         moved_up: bool,
+        history: &ChoiceHistory,
     ) -> Result<ChoiceView, Failure> {
         Ok(ChoiceView {
             tier: row.tier,
@@ -76,6 +96,12 @@ impl ChoiceView {
             row: RowView::of(&lottery.state, row.serial),
             result: name(turn),
             unit: row.place.unit.clone(),
+            attempt: lottery.state.attempt,
+            test_draw: lottery.rules()?.test_draw,
+            changes: told::choice(history)
+                .into_iter()
+                .map(|event| event.en)
+                .collect(),
         })
     }
 
@@ -97,6 +123,7 @@ impl ChoiceView {
             self.row.name().value().to_string(),
             result.to_owned(),
             self.unit.clone(),
+            self.changes.join("; "),
         ]
     }
 }
@@ -129,6 +156,9 @@ mod tests {
             row: RowView::new(17, RowName::Number(18)),
             result: name(Turn::Now),
             unit: String::new(),
+            attempt: 1,
+            test_draw: false,
+            changes: Vec::new(),
         };
         assert_eq!(view.cells()[..2], ["5", "18"]);
         assert!(view.cells()[2].starts_with("next"));
@@ -136,6 +166,6 @@ mod tests {
         (view.result, view.unit) = (name(Turn::Chosen), "3-1201".to_owned());
         let cells = view.cells();
         assert_eq!(cells[0], "moved up, rank 5 in \"everybody\"");
-        assert_eq!(cells[2..], ["chosen", "3-1201"]);
+        assert_eq!(cells[2..4], ["chosen", "3-1201"]);
     }
 }

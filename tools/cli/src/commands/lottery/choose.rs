@@ -16,7 +16,7 @@ use super::facts::Facts;
 use super::register::Encoding;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::list::{self, List};
+use crate::list::{self, List, Workbook};
 use crate::progress;
 
 /// Arguments of `cairn lottery choose`.
@@ -36,16 +36,23 @@ pub struct Choose {
     /// unit and, if somebody did not come or renounced, result
     #[arg(long, value_name = "FILE", group = "choices")]
     csv: Option<PathBuf>,
-    /// CSV file with the units on offer in its column unit; a choice of any other unit is refused
+    /// For a lottery whose rules have no list of units: a CSV file with those on offer in its column
+    /// unit; a choice of any other unit is refused
     #[arg(long, value_name = "FILE")]
     units: Option<PathBuf>,
+    /// If --units is a workbook with several sheets: the sheet to read
+    #[arg(long, value_name = "NAME", requires = "units")]
+    units_sheet: Option<String>,
     /// Character encoding of the CSV files (default: detected)
-    #[arg(long, value_name = "NAME", requires = "csv")]
+    #[arg(long, value_name = "NAME")]
     encoding: Option<Encoding>,
+    #[command(flatten)]
+    workbook: Workbook,
     /// Number of one winner who chose
     #[arg(long, value_name = "N", group = "choices", requires = "unit")]
     number: Option<u64>,
-    /// What this winner chose, such as the number of a flat; replaces a unit that was recorded wrongly
+    /// What this winner chose, such as the number of a flat; replaces a unit that was recorded wrongly,
+    /// which stays visible, and needs a hearing once another winner has chosen
     #[arg(long, requires = "number")]
     unit: Option<String>,
     /// Numbers of winners who did not come, separated by commas; they can choose later
@@ -97,15 +104,19 @@ pub async fn run(global: &Global, args: Choose) -> Result<(), Failure> {
 impl Choose {
     fn choosing(self) -> Result<Choosing, Failure> {
         let named = self.encoding.map(encoding::Encoding::from);
-        let offer = self.units.as_deref().map(|path| Offer::read(path, named));
-        let offer = offer.transpose()?;
+        let sheet = self.units_sheet.as_deref();
+        let units = self
+            .units
+            .as_deref()
+            .map(|path| self.workbook.of_sheet(path, sheet));
+        let offer = units.map(|path| Offer::read(&path, named)).transpose()?;
         let choices = match (&self.csv, self.number) {
-            (Some(path), _) => choices_file::read(path, named, offer.as_ref())?,
+            (Some(path), _) => choices_file::read(&self.workbook.of(path), named, offer.as_ref())?,
             (None, Some(number)) => {
                 // clap requires the unit.
                 let unit = self.unit.unwrap_or_default();
                 let row = RowName::Number(number);
-                let choice = Choice::new(row, ChoiceResult::Chosen, &unit);
+                let choice = Choice::checked(row, ChoiceResult::Chosen, &unit)?;
                 if let Some(offer) = &offer {
                     offer.check(&choice).map_err(Failure::Failed)?;
                 }

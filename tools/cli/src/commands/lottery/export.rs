@@ -4,10 +4,12 @@ use std::path::PathBuf;
 
 use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::journey::is_test_draw;
 use cairn_office::lottery::export::export;
 use cairn_office::lottery::state::stage_label;
 use clap::Args;
 
+use super::assurance;
 use super::facts::Facts;
 use crate::exit::Failure;
 use crate::global::Global;
@@ -31,8 +33,9 @@ pub async fn run(global: &Global, args: Export) -> Result<(), Failure> {
     let exported = export(&session, &args.id, &args.out, &bar).await?;
     bar.finish();
     let (record, path) = (&exported.record, args.out.display());
+    assurance::warn(&record.facts(&session.chain));
     let (state, header) = (&record.lottery.state, record.lottery.checkpoint.header());
-    Facts::default()
+    Facts::about_test(is_test_draw(state))
         .with("lottery_id", args.id.to_string())
         .with("stage", stage_label(state.stage()))
         .with("rows", state.rows)

@@ -6,6 +6,7 @@ use std::borrow::Cow;
 
 use cairn_client::session::{EntryKey, Session};
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::journey::is_test_draw;
 use cairn_office::lottery::state::stage_label;
 use cairn_office::lottery::step::Recorded;
 use cairn_proto::v1;
@@ -26,6 +27,14 @@ const CLOSE_MS: &str = "contributions_close_ms";
 pub struct Facts(Vec<(Cow<'static, str>, Value)>);
 
 impl Facts {
+    /// Begins the facts about a lottery: a test draw says so first.
+    pub fn about_test(test_draw: bool) -> Facts {
+        match test_draw {
+            true => Facts::default().with("test_draw", true),
+            false => Facts::default(),
+        }
+    }
+
     /// Adds a fact. Names are JSON keys; tables show them with spaces.
     pub fn with(mut self, name: impl Into<Cow<'static, str>>, value: impl Into<Value>) -> Facts {
         self.0.push((name.into(), value.into()));
@@ -120,7 +129,7 @@ impl Serialize for Facts {
 /// The facts that all commands print after recording an entry: lottery, stage and entry.
 pub async fn recorded(session: &Session, step: &Recorded) -> Result<Facts, Failure> {
     let Recorded { lottery, status } = step;
-    let facts = Facts::default()
+    let facts = Facts::about_test(is_test_draw(&lottery.state))
         .with("lottery_id", lottery.id.to_string())
         .with("stage", stage_label(lottery.state.stage()));
     facts.with_entry(session, status).await

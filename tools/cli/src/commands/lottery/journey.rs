@@ -2,7 +2,9 @@
 //! choice, and the notary's certificate.
 
 use cairn_ledger::lottery::check::Checked;
+use cairn_ledger::lottery::choices::ChoiceHistory;
 use cairn_ledger::lottery::journey::{Choice, Journey, Round};
+use cairn_office::lottery::told;
 use serde::Serialize;
 
 use super::preparation::PreparationView;
@@ -56,11 +58,11 @@ struct CertifiedView {
 
 impl JourneyView {
     /// Converts the journey of a verified row, as it is at `now_ms`.
-    pub fn of(checked: &Checked, now_ms: u64) -> JourneyView {
+    pub fn of(checked: &Checked, history: &ChoiceHistory, now_ms: u64) -> JourneyView {
         let (journey, lottery) = (Journey::of(checked), &checked.lottery);
         let mut preparation = PreparationView::of(lottery, now_ms);
         let mut lines = std::mem::take(&mut preparation.lines);
-        lines.extend(journey_lines(&journey));
+        lines.extend(journey_lines(&journey, history));
         // Without a way that leads there, the verdict says enough about the certificate.
         let certified = (!lines.is_empty() && lottery.certified_at_ms > 0).then(|| {
             let document = hex::encode(&lottery.document_hash);
@@ -79,16 +81,6 @@ impl JourneyView {
             certified,
             lines,
         }
-    }
-
-    /// What the proof does not show of all this.
-    pub fn not_proven(&self) -> Vec<&'static str> {
-        let mut missing = self.preparation.not_proven();
-        let choice = self.choice.as_ref();
-        if choice.is_some_and(|choice| choice.unit.is_some()) {
-            missing.push("that the chosen unit was handed over");
-        }
-        missing
     }
 }
 
@@ -116,11 +108,14 @@ impl From<&Choice<'_>> for ChoiceView {
 }
 
 /// The rounds and the choice, as lines of a table.
-fn journey_lines(journey: &Journey<'_>) -> Vec<(String, String)> {
+fn journey_lines(journey: &Journey<'_>, history: &ChoiceHistory) -> Vec<(String, String)> {
     let rounds = journey.rounds.iter();
     let rounds = rounds.map(|round| line(&format!("round {}", round.tier + 1), round_label(round)));
     let choice = journey.choice.as_ref();
-    let choice = choice.map(|choice| line("choice", choice_label(choice)));
+    let turn = choice.map(|choice| choice_label(choice, history));
+    let since = told::choice(history).into_iter().map(|event| event.en);
+    let choice: Vec<String> = turn.into_iter().chain(since).collect();
+    let choice = (!choice.is_empty()).then(|| line("choice", choice.join("\n")));
     rounds.chain(choice).collect()
 }
 
@@ -135,7 +130,7 @@ fn round_label(round: &Round<'_>) -> String {
     format!("{}, {prizes}: {drawn}{rank}", round.name)
 }
 
-fn choice_label(choice: &Choice<'_>) -> String {
+fn choice_label(choice: &Choice<'_>, history: &ChoiceHistory) -> String {
     let of = count(choice.of);
     let turn = match choice.rank {
         Some(rank) => format!(
@@ -145,7 +140,13 @@ fn choice_label(choice: &Choice<'_>) -> String {
         None => format!("after the {of} in the order of choice, as one from the waiting list"),
     };
     let made = match (choice.unit, choice.absent_at_ms) {
-        (Some(unit), _) => format!("; chose {unit}"),
+        (Some(unit), _) if !history.is_complete => {
+            format!("; chose {unit}, or was given it instead of another unit")
+        }
+        (Some(unit), _) => match history.first_unit.as_deref() {
+            Some(first) if first != unit => format!("; chose {first}, and now has {unit}"),
+            _ => format!("; chose {unit}"),
+        },
         (None, Some(at_ms)) => format!(
             "; did not come for it at {}, and can still choose",
             ledger_time(at_ms)
@@ -186,6 +187,7 @@ mod tests {
                 published: true,
             },
             lottery: v1::LotteryState {
+                rules_version: 5,
                 certified_at_ms: 9_000,
                 document_hash: vec![0xde; 32].into(),
                 rules: Some(v1::LotteryOpen {
@@ -213,9 +215,13 @@ mod tests {
         }
     }
 
+    fn history(checked: &Checked) -> ChoiceHistory {
+        ChoiceHistory::of_place(&checked.lottery, &checked.place)
+    }
+
     #[test]
     fn the_whole_journey_is_shown() {
-        let view = JourneyView::of(&housed(), 9_000);
+        let view = JourneyView::of(&housed(), &history(&housed()), 9_000);
         let deed = "de".repeat(32);
         let certified =
             format!("at 1970-01-01T00:00:09.000Z (ledger time), with the notarial document {deed}");
@@ -230,7 +236,6 @@ mod tests {
             ("certified", &*certified),
         ];
         assert_eq!(view.lines, expected.map(|(name, value)| line(name, value)));
-        assert_eq!(view.not_proven().len(), 2);
         let json = serde_json::to_value(&view).unwrap();
         assert_eq!(json["callers"][0]["serial"], 7);
         assert_eq!(json["rounds"][1]["rank"], 36);
@@ -242,7 +247,9 @@ mod tests {
         let mut checked = housed();
         checked.place.unit.clear();
         checked.lottery.results[2].chosen_through = 3;
-        let label = |checked: &Checked| choice_label(&Journey::of(checked).choice.unwrap());
+        let label = |checked: &Checked| {
+            choice_label(&Journey::of(checked).choice.unwrap(), &history(checked))
+        };
         assert!(label(&checked).ends_with("; 3 of them have had their turn"));
         checked.place.absent_at_ms = 9_500;
         assert!(label(&checked).ends_with("and can still choose"));
@@ -258,7 +265,7 @@ mod tests {
         let rules = checked.lottery.rules.as_mut().unwrap();
         rules.order_of_choice = false;
         rules.tiers[0].then = 0;
-        let view = JourneyView::of(&checked, 9_000);
+        let view = JourneyView::of(&checked, &history(&checked), 9_000);
         assert!(view.lines.is_empty());
         let json = serde_json::to_string(&view).unwrap();
         assert_eq!(json, "{}");

@@ -4,6 +4,7 @@
 //! Commands that submit many entries (`register`, `publish`) can be interrupted and run again. The
 //! rules are in `cairn_ledger::lottery`.
 
+mod assurance;
 mod audit_roster;
 mod beacon;
 mod check;
@@ -15,6 +16,7 @@ pub mod facts;
 mod journey;
 mod objections;
 mod open;
+mod opening;
 mod preparation;
 mod present;
 mod promote;
@@ -32,6 +34,7 @@ mod show;
 mod standing;
 mod steps;
 mod tag;
+mod verdict;
 mod void;
 mod waits;
 mod watch;
@@ -86,6 +89,7 @@ A housing draw in two rounds has these keys as well, and other tiers (needs edit
   notice_ms = 259200000            # the frozen list is public for three days, and can be corrected
   representatives = 6              # applicants who call a digit each, instead of dice
   order_of_choice = true           # winners choose in an order that is drawn; no redemption_window_ms
+  units_file = \"flats.csv\"         # the flats, in a column unit or 房号; needs edition 5 of the rules
   [[tier]]
   name = \"no home yet\"
   quota = 30
@@ -95,7 +99,12 @@ A housing draw in two rounds has these keys as well, and other tiers (needs edit
   quota = 66
   waiting_list = 200
 
-With order_of_choice, objection_window_ms cannot be 0: nobody loses a flat without being heard.
+With order_of_choice, objection_window_ms cannot be 0: nobody loses a flat without being heard. The list
+of flats is read from the folder of the rules and recorded with them: only these can be chosen, each once.
+
+With closed = true, at least two institutions must contribute, one of which is neither the organiser's nor
+the registrar's. The command says who together could choose the result, and warns if the organiser has
+another real lottery that was drawn and is not certified.
 
 For a test draw, open another lottery with the same rules and test_draw = true: it is never certified.
 
@@ -212,10 +221,9 @@ If the rules have a notice period, contributions count after its end.")]
 Example:
   cairn lottery close ID --author-key notary.key
 
-Use this only if the round comes later from a file: cairn lottery beacon does the same before it submits
-the round. Start it before contributions close. The round is accepted only if the chain proves that
-contributions closed before anybody could know the round; on a quiet ledger, this command submits the
-entries that are needed for that.")]
+The round is accepted only if the chain proves that contributions closed before anybody could know it.
+Nodes see to that by themselves, so this command is needed only while they run an older program. Then start
+it before contributions close: it submits the entries that produce the proof.")]
     Close(beacon::Close),
     /// Submit the beacon's round, which completes the seed; waits until the round is published
     #[command(after_help = "\
@@ -224,8 +232,9 @@ Examples:
   cairn lottery beacon ID --author-key notary.key --url https://api.drand.sh/CHAIN-HASH
   cairn lottery beacon ID --author-key notary.key --beacon-key beacon.key
 
-Start it before contributions close, because it also does what cairn lottery close does. With --url, it
-fetches the round from a relay. With --beacon-key, it signs the round of a private beacon.")]
+Any registered author can run it, at any time: the round is fixed, and so is the result. It also does what
+cairn lottery close does. With --url, it fetches the round from a relay.
+With --beacon-key, it signs the round of a private beacon.")]
     Beacon(beacon::Submit),
     /// Publish the results in batches; run it again to continue after an interruption
     #[command(after_help = "\
@@ -282,7 +291,7 @@ record an objection instead and uphold it: cairn lottery object.")]
     #[command(after_help = "\
 Examples:
   cairn lottery choose ID --notary-key notary.key --document minutes.pdf --csv choices.csv \\
-    --units flats.csv --out choices.draft
+    --out choices.draft
   cairn lottery choose ID --notary-key notary.key --document minutes.pdf --number 18 --unit 3-1201 \\
     --out choices.draft
   cairn lottery choose ID --notary-key notary.key --document minutes.pdf --absent 18,20 \\
@@ -296,15 +305,17 @@ choices.csv, in the order in which people chose (also with Chinese names: 编号
   44,,absent
   7,,renounced
 
-flats.csv, with all flats on offer, so that a mistyped one is refused (optional; also 房号):
-  unit
-  3-1201
-  3-1202
+A flat that is not in the list of the lottery's rules is refused. If the rules have no list, name a file
+with the column unit or 房号: --units flats.csv.
 
 The registrar or the institute signs the draft with cairn entry sign, whichever is of another
 institution than the notary, and submits it with cairn entry submit. A draft has room for 100 choices.
 Choices that are recorded are left out, so run the command again with the same file for the next ones. If
-a unit was recorded wrongly, record the right one with --number and --unit.")]
+a unit was recorded wrongly, record the right one with --number and --unit. The first one stays visible.
+
+Once another winner has chosen, a flat is replaced or renounced only after a hearing: record an objection
+against the number (cairn lottery object), wait for the period for objections, run this command, and then
+dismiss the objection (cairn lottery rule). Lotteries opened before edition 5 of the rules need no hearing.")]
     Choose(choose::Choose),
     /// Show the order in which winners choose, what they chose, and whose turn it is
     #[command(after_help = "\
@@ -386,7 +397,11 @@ Examples:
     #[command(after_help = "\
 Examples:
   cairn lottery report ID --out report.html --genesis genesis.bin
-  cairn lottery report --from masks.record --out report.html --genesis genesis.bin")]
+  cairn lottery report --from masks.record --out report.html --genesis genesis.bin
+  cairn lottery report --from masks.record --form 1 --out copy.html --genesis genesis.bin
+
+The same record, form and --page give the same bytes, so keep the record with a sealed report. The last
+example reproduces a sealed report that states no form in its appendix.")]
     Report(report::Report),
     /// Write the public record of a lottery to one file, with which anybody can draw again offline
     #[command(after_help = "\

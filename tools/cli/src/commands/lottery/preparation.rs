@@ -86,22 +86,6 @@ impl PreparationView {
     pub fn is_called(&self) -> bool {
         !self.callers.is_empty()
     }
-
-    /// What the ledger does not prove of all this.
-    pub fn not_proven(&self) -> Vec<&'static str> {
-        let missing = [
-            (
-                !self.notices.is_empty(),
-                "that the office published the names on the list in that time",
-            ),
-            (
-                self.is_called(),
-                "who called the digits: the notary recorded it",
-            ),
-        ];
-        let missing = missing.into_iter().filter(|(applies, _)| *applies);
-        missing.map(|(_, what)| what).collect()
-    }
 }
 
 impl From<&Notice> for NoticeView {
@@ -218,7 +202,6 @@ mod tests {
         );
         let digits = "3 1 4, called by numbers 8, 3, 301";
         assert_eq!(view.lines, [line("list", list), line("digits", digits)]);
-        assert_eq!(view.not_proven().len(), 2);
         let json = serde_json::to_value(&view).unwrap();
         assert_eq!(json["callers"][0]["serial"], 7);
         assert_eq!(json["callers"][0]["number"], 8);

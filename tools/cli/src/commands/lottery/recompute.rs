@@ -7,26 +7,34 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
+use cairn_client::json;
 use cairn_client::session::{self, parse_hash};
 use cairn_ledger::chain::Chain;
+use cairn_ledger::facts::not_shown;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::choices::{self, ChoiceHistory};
+use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_ledger::lottery::rounds;
+use cairn_ledger::lottery::rows::RowName;
 use cairn_office::beacon::Beacon;
 use cairn_office::lottery::fetch::fetch;
 use cairn_office::lottery::history::{Attempt, History};
 use cairn_office::lottery::record::{self, Record};
 use cairn_office::lottery::state::{stage_label, winners};
+use cairn_office::lottery::told;
 use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;
+use serde_json::Value;
 
+use super::assurance;
 use super::preparation::{PreparationView, TEST_DRAW};
 use super::rows::{RowView, removed_label};
 use super::show::prizes_label;
 use crate::certificate::Certificate;
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
-use crate::output::{self, count, line, many};
+use crate::output::{self, WithFacts, count, line, many};
 use crate::progress;
 
 /// Number of winners in the order of choice that a table shows.
@@ -96,10 +104,12 @@ pub async fn run(global: &Global, args: Recompute) -> Result<(), Failure> {
             "lottery {id} is {stage}, and was not drawn yet; see: cairn lottery show {id}"
         )));
     }
-    let mut recomputed = Recomputed::of(&record, &history);
+    let facts = record.facts(&chain);
+    let mut recomputed = Recomputed::of(&record, &history, &facts);
     recomputed.compute_seconds = computing.elapsed().as_secs_f64();
     recomputed.seconds = started.elapsed().as_secs_f64();
-    output::print(global, &recomputed, Recomputed::table);
+    let recomputed = WithFacts::new(recomputed, json::lottery::facts(&facts));
+    output::print(global, &recomputed, |recomputed| recomputed.table());
     Ok(())
 }
 
@@ -149,6 +159,14 @@ struct Recomputed {
     compute_seconds: f64,
     /// Duration of the command, including fetching.
     seconds: f64,
+    /// What was recorded for winners besides one choice each, in words.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    changes: Vec<String>,
+    not_shown: Value,
+    #[serde(skip)]
+    not_proven: Vec<String>,
+    #[serde(skip)]
+    facts: Vec<(String, String)>,
     certificate: Certificate,
 }
 
@@ -199,8 +217,24 @@ fn order_of_choice(attempt: &Attempt<'_>) -> Option<Vec<RowView>> {
     Some(attempt.published(order).map(row).collect())
 }
 
+/// Absences, replaced units and renunciations, with their rows.
+fn changes(record: &Record) -> Vec<String> {
+    let state = &record.lottery.state;
+    let histories = choices::of_record(state, &record.entries);
+    let of_row = |(serial, history): (&u64, &ChoiceHistory)| {
+        let (row, events) = (RowName::of(state, *serial), told::choice(history));
+        events
+            .into_iter()
+            .map(move |event| format!("{row}: {}", event.en))
+    };
+    let alike = told::alike(state, &histories)
+        .into_iter()
+        .map(|alike| alike.en);
+    histories.iter().flat_map(of_row).chain(alike).collect()
+}
+
 impl Recomputed {
-    fn of(record: &Record, history: &History<'_>) -> Recomputed {
+    fn of(record: &Record, history: &History<'_>, facts: &LotteryFacts) -> Recomputed {
         let state = &record.lottery.state;
         let as_of_ms = record.lottery.checkpoint.header().timestamp_ms;
         let attempts = &history.attempts;
@@ -232,20 +266,12 @@ impl Recomputed {
             draw_ms: history.draw_took.as_secs_f64() * 1_000.0,
             compute_seconds: 0.0,
             seconds: 0.0,
+            changes: changes(record),
+            not_shown: json::proof::not_shown(&not_shown::of_lottery(facts)),
+            not_proven: facts.caveats.iter().map(ToString::to_string).collect(),
+            facts: assurance::lottery_lines(&record.lottery.id, facts),
             certificate: Certificate::of(&record.lottery.checkpoint),
         }
-    }
-
-    fn not_proven(&self) -> String {
-        let mut caveats = vec!["that the roster contains the right people"];
-        if self.beacon.as_ref().is_some_and(|beacon| beacon.private) {
-            caveats.push("that nobody knew the seed in advance: the beacon is private");
-        }
-        caveats.extend(self.preparation.not_proven());
-        if self.choices.is_some() {
-            caveats.push("that nobody else gave up a prize, or came later and chose");
-        }
-        caveats.join("\n")
     }
 
     fn rows(&self) -> String {
@@ -316,13 +342,17 @@ impl Recomputed {
         if self.objections + self.promotions > 0 || self.choices.is_some() {
             lines.push(line("afterwards", self.afterwards()));
         }
+        if !self.changes.is_empty() {
+            lines.push(line("changes", self.changes.join("\n")));
+        }
+        lines.extend(self.facts.iter().cloned());
         lines.extend([
             line(
                 "result",
                 "the same: roster, dice, contributions, beacon, seed, ranking, cut-offs, \
                  batches\nand promotions match the certified states",
             ),
-            line("not proven", self.not_proven()),
+            line("not proven", self.not_proven.join("\n")),
             line(
                 "time",
                 format!(
@@ -353,8 +383,6 @@ fn order_label(order: &[RowView]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use cairn_ledger::lottery::rows::RowName;
-
     use super::*;
 
     #[test]

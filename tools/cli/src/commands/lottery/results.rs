@@ -1,20 +1,24 @@
 //! `cairn lottery results`: lists the ranks of any attempt.
 
+use cairn_client::json;
 use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_ledger::lottery::rounds::choice_tier;
 use cairn_office::lottery::results::read_ranking;
+use cairn_office::lottery::{list, told};
 use cairn_proto::v1::LotteryStage;
 use clap::Args;
 use serde::Serialize;
 
+use super::assurance;
 use super::preparation::TEST_DRAW;
 use super::rows::RowsView;
 use crate::age::{OTHER_NODE, as_of};
 use crate::certificate::Certificate;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output::{self, count, line};
+use crate::output::{self, WithFacts, count, line};
 
 /// Arguments of `cairn lottery results`.
 #[derive(Debug, Args)]
@@ -56,7 +60,9 @@ pub async fn run(global: &Global, args: Results) -> Result<(), Failure> {
         test_draw: rules.test_draw,
         certificate: Certificate::of(&ranking.lottery.checkpoint),
     };
-    output::print(global, &view, RankingView::table);
+    let facts = list::facts(&session, &ranking.lottery).await?;
+    let view = WithFacts::new(view, json::lottery::facts(&facts));
+    output::print(global, &view, |view| view.table(&facts));
     Ok(())
 }
 
@@ -84,7 +90,7 @@ struct RankingView {
 }
 
 impl RankingView {
-    fn table(&self) -> Vec<(String, String)> {
+    fn table(&self, facts: &LotteryFacts) -> Vec<(String, String)> {
         let (winners, entrants) = (count(self.winners), count(self.entrants));
         let mut lines = vec![
             line("lottery", &self.lottery_id),
@@ -97,6 +103,10 @@ impl RankingView {
         if self.test_draw {
             lines.insert(0, line("test draw", TEST_DRAW));
         }
+        if !facts.voided.is_empty() {
+            lines.push(line("voided", told::attempt(facts).en));
+        }
+        lines.extend(assurance::draw_lines(facts));
         lines.extend(as_of(self.certificate.latest_as_of_ms, OTHER_NODE));
         for (rank, name) in (1..).zip(self.rows.names()) {
             lines.push(line(&format!("rank {rank}"), name));

@@ -1,10 +1,12 @@
 //! `cairn lottery show` and `list`: show the state of lotteries, proven by the certified map.
 
+use cairn_client::json;
 use cairn_client::session::{self, parse_hash};
 use cairn_client::system;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::duration;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_ledger::lottery::places::objections_until;
 use cairn_ledger::lottery::publication;
 use cairn_ledger::lottery::rounds::{choice_tier, next_tier};
@@ -16,7 +18,8 @@ use cairn_proto::v1::{self, SeedProfile};
 use clap::Args;
 use serde::Serialize;
 
-use super::open::hearing_label;
+use super::assurance;
+use super::opening::hearing_label;
 use super::preparation::{PreparationView, TEST_DRAW};
 use super::rows::removed_label;
 use super::waits::what_comes_next;
@@ -24,7 +27,7 @@ use crate::age::{OTHER_NODE, as_of};
 use crate::certificate::Certificate;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output::{self, count, ledger_time, line, many};
+use crate::output::{self, WithFacts, count, ledger_time, line, many};
 
 /// Arguments of `cairn lottery show`.
 #[derive(Debug, Args)]
@@ -39,7 +42,9 @@ pub async fn show(global: &Global, args: Show) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let lottery = Proven::read(&session, &args.id).await?;
     let view = LotteryView::of(&session.chain, &lottery)?;
-    output::print(global, &view, LotteryView::table);
+    let facts = list::facts(&session, &lottery).await?;
+    let view = WithFacts::new(view, json::lottery::facts(&facts));
+    output::print(global, &view, |view| view.table(&facts));
     Ok(())
 }
 
@@ -224,7 +229,7 @@ impl LotteryView {
         })
     }
 
-    fn table(&self) -> Vec<(String, String)> {
+    fn table(&self, facts: &LotteryFacts) -> Vec<(String, String)> {
         let mut lines = vec![
             line("lottery", &self.lottery_id),
             line("title", &self.title),
@@ -264,6 +269,7 @@ impl LotteryView {
         let beacon = self.beacon.as_ref().map(Beacon::label);
         known("beacon", beacon.unwrap_or_default(), self.beacon.is_some());
         known("seed", self.seed.clone(), !self.seed.is_empty());
+        lines.extend(assurance::draw_lines(facts));
         for tier in &self.tiers {
             lines.push(line(&format!("tier {}", tier.name), tier.label()));
         }

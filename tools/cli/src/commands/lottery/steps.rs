@@ -16,6 +16,7 @@ use cairn_office::lottery::{contribute, freeze};
 use cairn_proto::v1::{self, EntryKind};
 use clap::Args;
 
+use super::assurance;
 use super::facts::recorded;
 use crate::commands::entry;
 use crate::exit::Failure;
@@ -207,6 +208,7 @@ pub async fn certify(global: &Global, args: Certify) -> Result<(), Failure> {
     let notary = key_file::author(&args.notary_key)?;
     let session = session::connect(&global.settings()?).await?;
     let (id, document) = (&args.id, &args.document);
+    assurance::warn_about(&session, id).await?;
     let certified = if args.wait {
         let bar = progress::bar(global, 0, "seconds");
         let certified = certify_after_objections(&session, id, &notary, document, &bar).await;

@@ -15,7 +15,7 @@ use crate::commands::entry;
 use crate::drafts;
 use crate::exit::Failure;
 use crate::global::Global;
-use crate::output::timestamp;
+use crate::output::{self, timestamp};
 
 /// Arguments of `cairn lottery void`.
 #[derive(Debug, Args)]
@@ -48,6 +48,9 @@ pub async fn run(global: &Global, args: Void) -> Result<(), Failure> {
         absent: args.absent,
     };
     let (lottery, void) = void::proposal(&session, &what).await?;
+    if let Some(warning) = void::warning(&session, &lottery, &void).await? {
+        output::note(format_args!("warning: {}", warning.en));
+    }
     let (kind, body) = (EntryKind::LotteryVoid, canonical::encode(&void));
     let proposed = entry::propose(global, &session, kind, body, &args.draft).await;
     let Err(failure) = proposed else {

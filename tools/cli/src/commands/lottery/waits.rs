@@ -29,7 +29,7 @@ pub fn what_comes_next(wait: &Wait<'_>, lottery: &v1::LotteryState) -> &'static 
              attempt and continue without it"
         }
         Wait::Close { .. } => {
-            "contributions are closed; the chain must prove it in time before the beacon's round"
+            "contributions are closed; the nodes certify that before the beacon's round"
         }
         Wait::Round { .. } => "contributions are closed; the beacon's round completes the seed",
         Wait::Draw => "the beacon's round is public; recording it starts the draw",

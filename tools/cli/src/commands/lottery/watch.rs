@@ -22,6 +22,7 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 
+use super::assurance;
 use super::waits::what_comes_next;
 use crate::age;
 use crate::exit::Failure;
@@ -44,6 +45,7 @@ pub struct Watch {
 /// Prints every change until the lottery is over.
 pub async fn run(global: &Global, args: Watch) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
+    assurance::warn_about(&session, &args.id).await?;
     let mut screen = Screen::new(global, session.chain.clone());
     watch(&session, &args.id, &mut screen).await
 }

@@ -7,6 +7,7 @@ use cairn_ledger::hash::Hash;
 use cairn_office::lottery::winners::{Winner, winners};
 use clap::Args;
 
+use super::assurance;
 use super::facts::Facts;
 use super::preparation::TEST_DRAW;
 use super::register::Applicants;
@@ -28,8 +29,8 @@ pub struct Winners {
     /// The receipts of all applicants, written by cairn lottery register
     #[arg(long, value_name = "FILE")]
     receipts: PathBuf,
-    /// CSV file for the winners: tier, rank, serial, all columns of the list and, if the lottery
-    /// has them, number and position in the order of choice
+    /// CSV file for the winners: tier, rank, serial, number and position in the order of choice if
+    /// the lottery has them, all columns of the list, the line in the list, and the masked identity
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
@@ -54,8 +55,9 @@ pub async fn run(global: &Global, args: Winners) -> Result<(), Failure> {
             "not in the list: the winner with {name}, rank {rank} in \"{tier}\""
         ));
     }
+    assurance::warn_about(&session, &args.id).await?;
     output::note_age("this list is", session.ledger_time_ms().await);
-    Facts::default()
+    Facts::about_test(listed.test_draw)
         .with("lottery_id", args.id.to_string())
         .with("winners", listed.winners)
         .with("missing", listed.missing.len())

@@ -56,13 +56,17 @@ impl Live {
         json(&self.args(args))
     }
 
-    /// Writes the rules of a closed lottery, in which only `government-seed` contributes.
+    /// Writes the rules of a closed lottery, in which `government-seed` and a second member contribute.
     pub fn lottery_rules(&self, title: &str) -> String {
         let [notary, registrar, institute] =
             [OFFICES[0], REGISTRAR, OFFICES[3]].map(|n| hex::encode(public(n)));
         let [registrar_tag, notary_tag] = TAG_KEYS.map(|key| tag_key_commitment(&key));
-        let member = &self.ledger.chain.members.members[1];
-        let (institution, seed_key) = (&member.institution, hex::encode(&member.seed_key));
+        let contributors = self.ledger.chain.members.members[1..3].iter();
+        let contributors = contributors.map(|member| {
+            let (institution, seed_key) = (&member.institution, hex::encode(&member.seed_key));
+            format!("[[contributor]]\ninstitution = \"{institution}\"\nseed_key = \"{seed_key}\"\n")
+        });
+        let contributors = contributors.collect::<Vec<_>>().concat();
         let rules = format!(
             r#"title = "{title}"
             closed = true
@@ -79,9 +83,7 @@ impl Live {
             [[tier]]
             name = "everybody"
             quota = 1
-            [[contributor]]
-            institution = "{institution}"
-            seed_key = "{seed_key}""#
+            {contributors}"#
         );
         self.write("rules.toml", rules)
     }

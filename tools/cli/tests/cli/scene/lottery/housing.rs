@@ -55,7 +55,11 @@ impl Lottery {
 
     /// Until the notary certified the results.
     pub fn housing() -> Lottery {
-        let mut lottery = Lottery::published();
+        Lottery::housing_in(NEWEST_RULES)
+    }
+
+    pub fn housing_in(edition: u32) -> Lottery {
+        let mut lottery = Lottery::published(edition);
         lottery.ledger.now += 2_000;
         lottery.certify();
         lottery
@@ -64,7 +68,11 @@ impl Lottery {
     /// Until winners chose: the first one of the first round lost the prize by a ruling, and of the others
     /// one did not come, and one gave up the prize.
     pub fn housed() -> Lottery {
-        let mut lottery = Lottery::published();
+        Lottery::housed_in(NEWEST_RULES)
+    }
+
+    pub fn housed_in(edition: u32) -> Lottery {
+        let mut lottery = Lottery::published(edition);
         let objection = lottery.object();
         lottery.rule(&objection);
         lottery.certify();
@@ -87,7 +95,11 @@ impl Lottery {
 
     /// A test draw with all results.
     pub fn test_draw() -> Lottery {
-        let lottery = Lottery::opened(Ledger::in_edition(NEWEST_RULES), |rules| {
+        Lottery::test_draw_in(NEWEST_RULES)
+    }
+
+    pub fn test_draw_in(edition: u32) -> Lottery {
+        let lottery = Lottery::opened(Ledger::in_edition(edition), |rules| {
             rules.seed_profile = v1::SeedProfile::Closed.into();
             rules.test_draw = true;
             rules.order_of_choice = true;
@@ -97,8 +109,8 @@ impl Lottery {
         lottery
     }
 
-    fn published() -> Lottery {
-        let mut lottery = Lottery::corrected(Ledger::in_edition(NEWEST_RULES));
+    fn published(edition: u32) -> Lottery {
+        let mut lottery = Lottery::corrected(Ledger::in_edition(edition));
         lottery.ledger.now += NOTICE_MS;
         lottery.roll(&[7, 0], &[0, 9]);
         lottery.contribute(&MEMBERS);

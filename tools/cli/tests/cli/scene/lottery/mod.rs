@@ -7,7 +7,10 @@ mod results;
 use bytes::Bytes;
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::lottery::roster::{TagKey, commitment, tag_key_commitment};
-use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, NAMESPACE, attempt_key, beacon, recompute, seed};
+use cairn_ledger::lottery::{
+    ATTEMPT_NAMESPACE, NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key, beacon, others, recompute,
+    seed,
+};
 use cairn_ledger::{apply, evidence, map};
 use cairn_proto::v1::{self, EntryKind};
 use prost::Message;
@@ -289,6 +292,8 @@ impl Lottery {
         };
         v1::LotteryFile {
             authors: Vec::new(),
+            uncertified: others::key(&self.state())
+                .map(|key| ledger.map_receipt(UNCERTIFIED_NAMESPACE, key)),
             genesis: ledger.chain.bytes.clone(),
             lottery: Some(ledger.map_receipt(NAMESPACE, self.id.as_bytes())),
             attempts: self.state().voids.iter().map(voided).collect(),

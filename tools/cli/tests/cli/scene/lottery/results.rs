@@ -60,10 +60,14 @@ impl Lottery {
 
     /// Somebody objects against the first winner.
     pub fn object(&mut self) -> Hash {
+        self.object_to(self.ranking()[0])
+    }
+
+    pub fn object_to(&mut self, serial: u64) -> Hash {
         let objection = v1::Objection {
             lottery_id: self.id.to_bytes(),
             attempt: self.state().attempt,
-            serials: vec![self.ranking()[0]],
+            serials: vec![serial],
             document_hash: self.document(b"letter"),
         };
         self.step(EntryKind::Objection, &OFFICES[..1], &objection)

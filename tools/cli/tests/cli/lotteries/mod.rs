@@ -1,5 +1,12 @@
 //! A lottery's public record as a file: computed again offline, made into a report, and rejected
 //! where anything of it is missing. The lottery was voided once, had an objection and a promotion.
+//!
+//! `influence` tests what is said about who could choose or repeat a result, `changes` what stays visible
+//! of replaced flats, and `forms` the words of reports.
+
+mod changes;
+mod forms;
+mod influence;
 
 use std::path::{Path, PathBuf};
 
@@ -69,6 +76,16 @@ fn a_record_that_lacks_any_entry_or_attempt_is_exit_10() {
         let stderr = fails(&with(&["lottery", "recompute"], &args), 10);
         assert!(!stderr.is_empty(), "without the entry at leaf {leaf}");
     }
+    let mut record = whole.clone();
+    let empty = v1::LotteryPage {
+        entries: Vec::new(),
+        ..whole.pages[0].clone()
+    };
+    record.pages.push(empty);
+    let args = written(folder.path(), &lottery, &record);
+    let stderr = fails(&with(&["lottery", "recompute"], &args), 10);
+    assert!(stderr.contains("a page without entries"), "{stderr}");
+
     let record = v1::LotteryFile {
         attempts: vec![],
         ..whole
@@ -205,14 +222,14 @@ fn a_report_holds_both_languages_and_no_markup_of_the_ledgers() {
     assert!(!page.contains("<b>"));
     let state = lottery.state();
     for expected in [
-        "抽签事实报告",
+        "摇号事实报告",
         "附录：事实依据",
         "公证员签名",
         &format!("{node}/#/lottery/{}", lottery.id),
         "Facts of one lottery",
         "Attempt 1 of at most 2",
         "a person stands in it twice",
-        "第 2 次抽签",
+        "第 2 次摇号",
         "Promotions from the waiting list",
         &hex::encode(&state.seed),
         &hex::encode(&state.results[0].cutoff_ticket),
@@ -254,6 +271,24 @@ fn a_report_says_who_contributed_and_gives_no_close_where_there_was_none() {
     assert!(!page.contains("Contributions close"), "{page}");
 }
 
+/// What `recompute` prints for people about the lottery's record.
+fn recomputed(lottery: &Lottery) -> String {
+    let folder = tempfile::tempdir().unwrap();
+    let args = written(folder.path(), lottery, &lottery.record());
+    stdout_of(
+        &cairn(&with(&["lottery", "recompute"], &args))
+            .assert()
+            .success(),
+    )
+}
+
+#[track_caller]
+fn assert_says(text: &str, expected: &[&str]) {
+    for expected in expected {
+        assert!(text.contains(expected), "no \"{expected}\" in: {text}");
+    }
+}
+
 fn report_on(lottery: &Lottery) -> String {
     let folder = tempfile::tempdir().unwrap();
     let out = folder.path().join("report.html");
@@ -276,12 +311,12 @@ fn a_report_on_a_housing_draw_is_complete_and_uses_the_numbers_that_people_know(
         "no home yet",
         "5 winners: see the next pages",
         "The notary&#39;s signature",
-        "选择顺序与选定结果",
+        "选房顺序与选定结果",
         "3-1201",
         "3-1202",
         "5-101",
         "did not come",
-        "gave up the prize in writing",
+        "recorded as having given up the prize",
         "lost the prize by a ruling",
         "moved up",
         "has not chosen yet",
@@ -314,7 +349,7 @@ fn a_report_on_a_housing_draw_is_complete_and_uses_the_numbers_that_people_know(
     // The signature is on the first page only. Each printed page has the id that ties it to that one.
     assert!(cover.contains("Signature and seal cover all pages"));
     let foot = format!(
-        "@bottom-left {{ content: \"抽签编号 Lottery {}\";",
+        "@bottom-left {{ content: \"摇号 ID Lottery {}\";",
         lottery.id
     );
     assert!(page.contains(&foot), "{page}");
@@ -326,12 +361,12 @@ fn a_report_on_a_housing_draw_is_complete_and_uses_the_numbers_that_people_know(
 fn a_report_on_a_test_draw_says_so_and_has_no_place_for_a_seal() {
     let page = report_on(&Lottery::test_draw());
     let (title, rest) = page.split_once("</title>").unwrap();
-    assert!(title.contains("测试抽签 Test draw"), "{title}");
+    assert!(title.contains("测试摇号 Test draw"), "{title}");
     // Browsers repeat this header on every printed page.
     let (mark, rest) = rest.split_once("</p>").unwrap();
     for expected in [
         "class=\"marked\"",
-        "测试抽签，结果无效",
+        "测试摇号，结果无效",
         "Test draw: the result",
     ] {
         assert!(mark.contains(expected), "{expected}");

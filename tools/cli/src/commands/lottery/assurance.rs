@@ -1,0 +1,63 @@
+//! What people read beside a result: its attempt, who could have chosen it, and other draws.
+//!
+//! The facts are the ledger's, and the sentences those of the report and the desk. All commands that
+//! show a result print these lines.
+
+use std::fmt::Display;
+
+use cairn_client::session::Session;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::facts::LotteryFacts;
+use cairn_office::lottery::state::Proven;
+use cairn_office::lottery::{list, told};
+
+use crate::exit::Failure;
+use crate::output::{self, line, many};
+
+/// The facts of a lottery.
+pub(super) fn lottery_lines(id: &dyn Display, facts: &LotteryFacts) -> Vec<(String, String)> {
+    let mut lines = vec![attempt_line(id, facts)];
+    lines.extend(draw_lines(facts));
+    lines
+}
+
+/// Which attempt it is, and how to see the results of the voided ones.
+pub(super) fn attempt_line(id: &dyn Display, facts: &LotteryFacts) -> (String, String) {
+    let mut lines = vec![told::attempt(facts).en];
+    let voided = facts.voided.iter();
+    let drawn = voided.filter(|voided| voided.was_drawn != Some(false));
+    lines.extend(drawn.map(|voided| {
+        let attempt = voided.attempt;
+        format!("see: cairn lottery results {id} --attempt {attempt}")
+    }));
+    line("attempt", lines.join("\n"))
+}
+
+/// The facts of a lottery without its attempt.
+pub(super) fn draw_lines(facts: &LotteryFacts) -> Vec<(String, String)> {
+    let mut lines = vec![line("influence", told::influence(&facts.influence).en)];
+    lines.extend(told::others(&facts.others).map(|others| line("other draws", others.en)));
+    if let Some(units) = facts.listed_units {
+        let units = many(units.into(), "unit");
+        lines.push(line(
+            "units",
+            format!("only the {units} in the rules can be chosen"),
+        ));
+    }
+    lines.extend(told::postponements(facts).map(|moved| line("postponed", moved.en)));
+    lines
+}
+
+/// Warns of what the output of a command has no place for.
+pub(super) fn warn(facts: &LotteryFacts) {
+    for warning in told::warnings(facts) {
+        output::note(format_args!("warning: {}", warning.en));
+    }
+}
+
+/// Like [`warn`], for a lottery that the command has not read.
+pub(super) async fn warn_about(session: &Session, id: &Hash) -> Result<(), Failure> {
+    let lottery = Proven::read(session, id).await?;
+    warn(&list::facts(session, &lottery).await?);
+    Ok(())
+}

@@ -1,0 +1,85 @@
+//! The forms of a report: sealed ones come out again, and new ones use the common terms.
+
+use std::fs;
+
+use cairn_ledger::hash;
+use cairn_office::terms::REPLACED;
+
+use super::{report_on, with, written};
+use crate::command::{fails, json};
+use crate::fake::Ledger;
+use crate::scene::lottery::Lottery;
+
+/// Lotteries that together have all sections of a report, with the hashes of the reports that release
+/// 428b0821 writes on them.
+fn sealed() -> [(Lottery, &'static str); 6] {
+    let mut objected = Lottery::with_dice(Ledger::in_edition(3)).contributed();
+    objected.close();
+    objected.beacon_round();
+    objected.publish_all();
+    objected.object();
+    [
+        (
+            Lottery::whole(Ledger::new()),
+            "67aea70ae6e53546c8dab332fe1ca2d67fba5f31f768f8ecb675be6d9bd14311",
+        ),
+        (
+            objected,
+            "d94fe34c50c6e88f38def23ddcd0c3c0fee0f0236b5dc429ac90f4503ef997f9",
+        ),
+        (
+            Lottery::corrected(Ledger::in_edition(4)),
+            "f1fdc6e3f76f116c3929fdd652abef9320bc1bc8432b4c55e5667a52b68e1b0c",
+        ),
+        (
+            Lottery::housing_in(4),
+            "e45c3fc1f80a95fbb98fe1b01586a2e3305f612937c36fe891c832a7b2077eb6",
+        ),
+        (
+            Lottery::housed_in(4),
+            "75d028a73c3cbb2c0231584749360188098464931e0d0452c46c8acae465a749",
+        ),
+        (
+            Lottery::test_draw_in(4),
+            "4c29324088b0fb27318fcb9f04e4dcd47f879bcbc15c86c5c2372f4b06fbd621",
+        ),
+    ]
+}
+
+#[test]
+fn a_sealed_report_of_the_first_form_is_reproduced_byte_for_byte() {
+    let folder = tempfile::tempdir().unwrap();
+    let out = folder.path().join("report.html");
+    let command = [
+        "lottery",
+        "report",
+        "--form",
+        "1",
+        "--page",
+        "https://notary.example",
+        "--out",
+        out.to_str().unwrap(),
+    ];
+    for (lottery, expected) in sealed() {
+        let args = written(folder.path(), &lottery, &lottery.record());
+        json(&with(&command, &args));
+        assert_eq!(hash::plain(&fs::read(&out).unwrap()).to_string(), expected);
+    }
+
+    let newer = Lottery::housing();
+    let args = written(folder.path(), &newer, &newer.record());
+    let stderr = fails(&with(&command, &args), 2);
+    assert!(stderr.contains("would leave out facts"), "{stderr}");
+}
+
+#[test]
+fn a_new_report_has_no_word_that_the_table_of_terms_replaces() {
+    for (lottery, _) in sealed() {
+        let page = report_on(&lottery);
+        assert!(page.contains("Form of this report"));
+        for (word, _) in REPLACED {
+            assert!(!page.contains(word), "{word}");
+        }
+    }
+    assert!(report_on(&Lottery::housed()).contains("9 户"));
+}
