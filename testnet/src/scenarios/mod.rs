@@ -15,6 +15,7 @@ mod henan;
 mod housing;
 mod lost;
 mod surge;
+mod unattended;
 mod upgrade;
 mod voided;
 mod vouchers;
@@ -50,6 +51,8 @@ enum Scenario {
     Voided,
     /// A contributor is absent: with a beacon the draw goes on, without one it waits for the members
     Absent,
+    /// All contribute and leave; the ledger is quiet, and anybody draws later
+    Unattended,
     /// 100,000 codes turned yellow by one order and released by check-ins on two days
     District,
     /// 1,317 codes turned red: without mandate, without the health office, and on a pretext
@@ -164,6 +167,7 @@ impl Scenario {
             Scenario::Draw => "100,000 applicants, 10,000 winners.",
             Scenario::Voided => "An attempt that its members void, and the one after it.",
             Scenario::Absent => "A contributor who does not come.",
+            Scenario::Unattended => "Everybody contributes, and nobody waits for the draw.",
             Scenario::District => "A district of 100,000, yellow, and released by check-ins.",
             Scenario::Henan => "1,317 codes turned red.",
             Scenario::Gate => "A gate with no network.",
@@ -197,6 +201,7 @@ async fn run_steps(
         (Scenario::Draw, _) => draw::run(&mut scene).await,
         (Scenario::Voided, _) => voided::run(&mut scene).await,
         (Scenario::Absent, _) => absent::run(&mut scene).await,
+        (Scenario::Unattended, _) => unattended::run(&mut scene).await,
         (Scenario::District, _) => district::run(&mut scene, options.codes).await,
         (Scenario::Henan, _) => henan::run(&mut scene).await,
         (Scenario::Gate, _) => gate::run(&mut scene, cluster).await,

@@ -40,6 +40,9 @@ pub struct LotteryRules {
     pub representatives: u32,
     pub notice_ms: u64,
     pub test_draw: bool,
+    /// The name of the list of flats, in the folder of the rules.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub units_file: Option<&'static str>,
     pub identity_rule: String,
     pub notary: String,
     pub registrar: String,
@@ -86,6 +89,7 @@ impl LotteryRules {
             representatives: 0,
             notice_ms: 0,
             test_draw: false,
+            units_file: None,
             identity_rule: "resident-id".to_owned(),
             notary: offices.notary.public_key,
             registrar: offices.registrar.public_key,

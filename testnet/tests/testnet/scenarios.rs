@@ -34,6 +34,11 @@ fn who_does_not_come_is_listed_and_holds_up_a_closed_lottery_only() {
 }
 
 #[test]
+fn a_draw_for_which_nobody_waited_is_made_later() {
+    scenario("unattended");
+}
+
+#[test]
 fn a_district_is_released_by_check_ins_on_two_days() {
     scenario("district");
 }

@@ -2,10 +2,11 @@
 //!
 //! After a test draw, the list is public and is corrected. Six applicants call digits, the families are
 //! drawn in two rounds, and choose flats in the drawn order. The notary's computer fails in the middle.
-//! `checks` has what anybody can check afterwards.
+//! `checks` has what anybody can check afterwards, and in `hearing` a flat is replaced.
 
 mod checks;
 mod families;
+mod hearing;
 mod notary;
 
 use std::ffi::OsString;
@@ -44,6 +45,8 @@ const CALLERS: &str = "18,4,7,20,39,12";
 const LATE: usize = 4;
 /// The turn of the family that renounces.
 const RENOUNCES: usize = 9;
+/// The list of flats, beside the rules.
+const UNITS: &str = "flats.csv";
 /// Files on the notary's computer.
 const CHOICES: &str = "choices.draft";
 const MINUTES: &str = "minutes-of-the-choice.txt";
@@ -85,7 +88,8 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     checks::results(scene, &id, (&lists, &receipts), &changed, &flats).await?;
     let again = scene.recompute(&id).await?;
     Field(&again, "winners").is(FLATS)?;
-    Field(&again["corrections"][0], "removed").is(1)
+    Field(&again["corrections"][0], "removed").is(1)?;
+    hearing::replace_first_flat(scene, &id).await
 }
 
 async fn rules(scene: &Scene) -> anyhow::Result<LotteryRules> {
@@ -105,6 +109,10 @@ async fn rules(scene: &Scene) -> anyhow::Result<LotteryRules> {
         },
     ];
     rules.order_of_choice = true;
+    // One flat more than there are winners, so that a replacement finds one.
+    let flats: Vec<String> = (0..=FLATS).map(flat).collect();
+    scene.document(UNITS, &format!("unit\n{}\n", flats.join("\n")))?;
+    rules.units_file = Some(UNITS);
     rules.representatives = 6;
     rules.notice_ms = NOTICE.as_millis() as u64;
     rules.objection_window_ms = OBJECTIONS.as_millis() as u64;
@@ -376,7 +384,7 @@ fn choosing(scene: &Scene, notary: &Notary, id: &str, list: &str) -> anyhow::Res
     ])
 }
 
-/// The flat that the family with this turn chooses: 4 houses with 12 floors and 2 flats on each.
+/// The flat that the family with this turn chooses: houses have 12 floors and 2 flats on each.
 fn flat(turn: usize) -> String {
     let (house, floor, door) = (turn / 24 + 1, turn % 24 / 2 + 1, turn % 2 + 1);
     format!("{house}-{floor}{door:02}")
