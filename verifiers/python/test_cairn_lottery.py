@@ -10,13 +10,27 @@ from typing import Any
 from cairn_applicant import explain, tell
 from cairn_crypto import domain_parts
 from cairn_ledger import Certified
-from cairn_lottery import Standing, check_applicant, check_receipt, find_ticket, spellings, u32, u64
+from cairn_lottery import (
+    Standing,
+    chain_hash,
+    check_applicant,
+    check_receipt,
+    find_ticket,
+    spellings,
+    u32,
+    u64,
+)
 from cairn_messages import InvalidProof, Message, decode, open_file, walk
 from test_support import Map, build, changed, proof_in_tree, unwrap, vectors
 
 LOTTERY_ID, CHAIN_ID, SALT, HOLDER_KEY = (bytes([n]) * 32 for n in (6, 5, 1, 2))
 FROZEN, BEGAN, DRAWN, DAY = 1_800_000_000_000, 1_800_259_200_000, 1_800_260_000_000, 86_400_000
 HELD = {"promoted": 1, "struck": 2, "vacated": 3, "redeemed": 4, "renounced": 5}
+PUBLIC, PRIVATE = (build("BeaconChain", period_s=3, id=str(private), private=private) for private in (0, 1))
+PUBLIC_HASH, PRIVATE_HASH = (chain_hash(decode("BeaconChain", beacon)) for beacon in (PUBLIC, PRIVATE))
+GENESIS = Message(name="Test", authors=[], beacons=[decode("BeaconChain", beacon) for beacon in (PUBLIC, PRIVATE)])
+HEADER = Message(chain_id=CHAIN_ID, height=9, tree_size=30, epoch=0, timestamp_ms=DRAWN)
+CERTIFIED = Certified(GENESIS, HEADER, DRAWN, DRAWN + 2 * DAY, ["Notary", "Institute"], False, False)
 
 
 def identity(serial: int) -> str:
@@ -31,7 +45,8 @@ def row(serial: int, tier: int, weight: int) -> bytes:
 
 class Housing:
     """A certified lottery with the published rounds. `state` and `rules` change fields of its state in brief,
-    `places` has the PlaceState of serials, and `results` changes the result of a tier."""
+    `places` has the PlaceState of serials, `results` changes the result of a tier, and `others` has the fields of the
+    organiser's UncertifiedDraws."""
 
     def __init__(
         self,
@@ -39,6 +54,7 @@ class Housing:
         rules: dict[str, Any] | None = None,
         places: dict[int, dict[str, Any]] | None = None,
         results: dict[int, dict[str, Any]] | None = None,
+        others: dict[str, Any] | None = None,
     ) -> None:
         self.draw = vectors("lottery.json")["rounds"]
         self.rows = [row(serial, r["tier"], r["weight"]) for serial, r in enumerate(self.draw["rows"])]
@@ -49,7 +65,7 @@ class Housing:
         terms = {
             "title": "Homes", "tiers": tiers, "rows_per_batch": 10, "contribution_window_ms": 60_000,
             "max_attempts": 2, "identity_rule": "text: family", "order_of_choice": 1, "first_number": 1,
-            **(rules or {}),
+            "beacon": PUBLIC_HASH, **(rules or {}),
         }  # fmt: skip
         correction = build(
             "RosterCorrected", leaf_index=4, at_ms=FROZEN - DAY, frozen_at_ms=FROZEN - 2 * DAY, rows=9,
@@ -64,18 +80,24 @@ class Housing:
             "callers": [2, 0], **(state or {}),
         }  # fmt: skip
         self.is_corrected = fields["corrections"] != []
+        self.attempt = fields["attempt"]
+        self.has_names = "institutions" in fields
         removed = build("RemovedRow", leaf_index=4, at_ms=FROZEN - DAY)
         self.map = Map(
             {
                 ("lottery in brief", LOTTERY_ID): build("LotteryState", **fields),
                 ("another", b""): b"value",
+                **({("draws uncertified", b"Housing"): build("UncertifiedDraws", **others)} if others else {}),
                 **{("removed row", LOTTERY_ID + u64(serial)): removed for serial in self.draw["removed"]},
                 **{
-                    ("place", LOTTERY_ID + u32(1) + u64(serial)): build("PlaceState", **place)
+                    ("place", self.place_key(serial)): build("PlaceState", **place)
                     for serial, place in (places or {}).items()
                 },
             }
         )
+
+    def place_key(self, serial: int) -> bytes:
+        return LOTTERY_ID + u32(self.attempt) + u64(serial)
 
     def result(self, tier: int) -> dict[str, Any]:
         """The TierResult, whose cut-off is the last winner's."""
@@ -112,11 +134,12 @@ class Housing:
             lottery=self.map.prove("lottery in brief", LOTTERY_ID),
             rank=rank,
             ranking_inclusion=ranking_inclusion,
-            place=self.map.prove("place", LOTTERY_ID + u32(1) + u64(serial)) if is_drawn else None,
+            place=self.map.prove("place", self.place_key(serial)) if is_drawn else None,
             whole_lottery=None,
             removed=self.map.prove("removed row", LOTTERY_ID + u64(serial)) if self.is_corrected else None,
             choice_rank=choice_rank,
             choice_inclusion=choice_inclusion,
+            uncertified=self.map.prove("draws uncertified", b"Housing") if self.has_names else None,
         )
         return changed(proof, **changes)
 
@@ -124,10 +147,7 @@ class Housing:
         return check_applicant(self.prove(serial, **changes), self.map.root, lambda *_: None)
 
     def tell(self, serial: int, is_opened: bool = False) -> list[str]:
-        genesis = Message(beacons=[])
-        header = Message(timestamp_ms=DRAWN)
-        certified = Certified(genesis, header, DRAWN, DRAWN + 2 * DAY, ["Notary", "Institute"], False, False)
-        return list(tell(self.check(serial), certified, is_opened))
+        return list(tell(self.check(serial), CERTIFIED, is_opened))
 
 
 class WayTest(unittest.TestCase):
@@ -195,6 +215,12 @@ class WayTest(unittest.TestCase):
         for rules, reason in (({"tiers": [loop] * 2}, "leads back"), ({"tiers": []}, "no result")):
             with self.subTest(reason=reason), self.assertRaisesRegex(InvalidProof, f"14.8: .*{reason}"):
                 Housing(rules=rules).check(2)
+
+    def test_a_cut_off_has_32_bytes(self) -> None:
+        whole = Housing().result(1)["cutoff_ticket"]
+        for ticket in (whole[:31], whole + b"\0", b""):
+            with self.subTest(ticket=ticket), self.assertRaisesRegex(InvalidProof, "14.8: the cutoff_ticket"):
+                Housing(results={1: {"cutoff_ticket": ticket}}).check(6)
 
     def test_the_state_of_a_prize_has_to_fit_the_rank(self) -> None:
         """Rank 3 of tier 1 is the first one on the waiting list, and was promoted or not."""
@@ -293,20 +319,26 @@ A correction at 2027-01-14 08:00:00.000 UTC removed 1 row, and opened the list a
 The list has 10 rows, of which 9 take part.
 It was public from 2027-01-15 08:00:00.000 UTC until the draw began at 2027-01-18 08:00:00.000 UTC.
 Applicants called the digits 0 and 9: those with the numbers 3 and 1, in this order.
+A public beacon completes the seed, so no institution can choose the result.
 Round 1, "no home": 2 of 5 rows won. This row did not win, and entered a later round.
 Round 2, "all": 3 of 7 rows won. This row got rank 2, and won.
 The institute has published this rank, in batch 1.
 In the order of choice, it is number 4 of 5.
-It chose "3-1201".
+The unit that was recorded last for it is "3-1201".
 The notary certified the result at 2027-01-19 08:13:20.000 UTC. The deed has the BLAKE3 hash {SALT.hex()}.
 This was the latest state at 2027-01-20 08:13:20.000 UTC, certified by: Notary, Institute.
 This proof does not show:
-- that the list names the right people, and nobody under two identities;
-- that the rows that corrections removed were wrong;
-- that the applicants with these numbers called the digits;
+- that the list names the right people, and nobody under two identities, or that removed rows were wrong;
 - that all other ranks are right: cairn lottery recompute repeats the whole draw;
-- that the prize was handed over;
-- what happened after the time of this state. Times are those of the ledger's blocks, which can be behind.
+- that the office published the names on the list during the notice period;
+- that the applicants with these numbers called the digits;
+- that the unit was handed over;
+- that no unit of this row was replaced: before edition 5, a proof has only the last one;
+- that the organiser has no other real draw without the notary's certificate;
+- that what was recorded is true;
+- that no submitted entry was left out;
+- that the times are right: they are those of the ledger's blocks, which can be behind;
+- what happened after the time of this state.
 """
         self.assertEqual(housing.tell(9, is_opened=True), expected.strip().split("\n"))
 
@@ -335,8 +367,12 @@ This proof does not show:
             (Housing(), second[3], "It is number 1 on the waiting list."),
             (Housing(), second[6], "It is not on the waiting list."),
             (Housing(), second[0], "It has not chosen yet. 0 of 5 have had their turn."),
-            (Housing(places={6: {"absent_at_ms": DRAWN}}), 6, "It did not come to choose"),
-            (Housing(places={6: {"status": 5, "since_ms": DRAWN}}), 6, "It gave up its prize in writing"),
+            (
+                Housing(places={6: {"absent_at_ms": DRAWN}}),
+                6,
+                "that it did not come to choose at its turn.\nIt keeps its prize",
+            ),
+            (Housing(places={6: {"status": 5, "since_ms": DRAWN}}), 6, "UTC (leaf 0) that it gave up its prize."),
             (Housing(places={6: {"status": 2, "since_ms": DRAWN}}), 6, "It was struck"),
             (Housing(places={6: {"status": 3, "since_ms": DRAWN}}), 6, "its prize went to the waiting list"),
             (
@@ -413,7 +449,7 @@ class VectorsTest(unittest.TestCase):
         if standing["verdict"] == "waiting":
             return [f"{rank} did not win.", f"It is number {standing['place']} on the waiting list."]
         rounds = [f"Round {tier + 1}, " for tier in standing["tiers"]] if len(standing["tiers"]) > 1 else []
-        unit = [f'It chose "{standing["unit"]}".'] if standing["unit"] else []
+        unit = [f'recorded last for it is "{standing["unit"]}".'] if standing["unit"] else []
         return [f"{rank} won.", f"in batch {standing['batch'] + 1}.", *rounds, *unit]
 
 

@@ -7,9 +7,9 @@ import unittest
 from typing import Any
 
 from cairn_crypto import domain
-from cairn_map import explain
+from cairn_map import explain, find_facts
 from cairn_messages import InvalidProof, Message, decode, open_file
-from test_support import Map, changed, encode, multiply_base, sign, vectors, wrap
+from test_support import Map, build, changed, encode, multiply_base, sign, vectors, wrap
 
 FLIPS = 60  # of each receipt
 AT, DAY = 1_800_000_000_000, 86_400_000
@@ -89,13 +89,17 @@ class Ledger:
         signed = b"cairn v1 cosignature" + self.chain_id + domain("cairn v1 header", header) + AT.to_bytes(8, "big")
         return encode({1: header, 2: encode({1: multiply_base(secret), 2: AT, 3: sign(secret, signed)})})
 
-    def tell(self, namespace: str, key: bytes, proof: Message | None = None, checkpoint: bytes = b"") -> list[str]:
-        """What a receipt about this key shows, with its own proof and certificate or with others."""
-        proof = proof or self.map.prove(namespace, key)
-        names = ("sibling_bitmap", "depth", "siblings", "value", "other_key", "other_value_hash")
-        encoded = encode({number: getattr(proof, name) for number, name in enumerate(names, 1)})
+    def file(self, namespace: str, key: bytes, proof: Message | None = None, checkpoint: bytes = b"") -> Message:
+        """The ProofFile about this key, with its own proof and certificate or with others."""
+        encoded = build("MapProof", **vars(proof or self.map.prove(namespace, key)))
         receipt = encode({1: namespace, 2: key, 3: encoded, 4: checkpoint or self.certify(self.map.root)})
-        return tell(encode({1: self.genesis, 3: receipt}), self.chain_id)
+        return open_file(wrap(encode({1: self.genesis, 3: receipt})))
+
+    def tell(self, namespace: str, key: bytes, *others: Any, now_ms: int = 0) -> list[str]:
+        return list(explain(self.file(namespace, key, *others), self.chain_id, lambda *_: None, now_ms))
+
+    def facts(self, namespace: str, key: bytes, now_ms: int = 0) -> dict[str, Any]:
+        return find_facts(self.file(namespace, key), self.chain_id, lambda *_: None, now_ms)
 
 
 def ledger(code: dict[int, Any] | None = None) -> Ledger:
@@ -197,13 +201,44 @@ class WordsTest(unittest.TestCase):
             ({5: AT + 1, 6: 1}, "red"),
             ({5: AT, 6: 1}, "green"),
             ({3: AT}, "red"),
-            ({3: AT + 1}, "not valid"),
+            ({3: AT + 1}, "not valid yet"),
             ({4: AT + 1}, "red"),
-            ({4: AT}, "not valid"),
+            ({4: AT}, "expired"),
         ):
             with self.subTest(state=state):
                 told = ledger(state).tell("code", CODE)
                 self.assertEqual(told[1], f'This health code of "suzhou" was {status} at 2027-01-15 08:00:00.000 UTC.')
+
+    def test_a_status_that_has_ended_since_the_proof_is_not_told_as_the_present_one(self) -> None:
+        order = (b"\3" * 32).hex()
+        lapsing = ledger({5: AT + 10, 6: 1, 8: bytes.fromhex(order)})
+        released = ledger({1: 1, 8: bytes.fromhex(order), 12: 40})
+        names = ("effective_status", "effective_until_ms", "set_by", "set_by_order", "ended_order")
+        for known, now_ms, expected in (
+            (lapsing, 0, ("red", AT + 10, "order", order, None)),
+            (lapsing, AT + 9, ("red", AT + 10, "order", order, None)),
+            (lapsing, AT + 10, ("green", AT + DAY, "lapse", None, order)),
+            (lapsing, AT + DAY, ("expired", None, "lapse", None, order)),
+            (released, AT, ("green", AT + DAY, "check-ins", None, order)),
+            (ledger(), AT, ("red", AT + DAY, "issue", None, None)),
+        ):
+            with self.subTest(now_ms=now_ms, expected=expected):
+                facts = known.facts("code", CODE, now_ms)
+                self.assertEqual(tuple(facts[name] for name in names), expected)
+                self.assertRegex(known.tell("code", CODE, now_ms=now_ms)[1], f'"suzhou" (is|was) {expected[0]} at')
+        self.assertEqual(ledger().facts("code", UNKNOWN)["effective_status"], "never-issued")
+        self.assertNotIn("effective_status", ledger().facts("code", CODE[:31]))
+
+    def test_the_state_of_an_old_lottery_names_the_contributors_that_count(self) -> None:
+        contributors = [build("Contributor", institution=name, seed_key=name.encode()) for name in ("A", "B", "C")]
+        rules = build("LotteryOpen", title="Homes", contributors=contributors, seed_profile=1)
+        state = build("LotteryState", stage=3, attempt=2, rules=rules, dropped=[b"B"])
+        known = Ledger({("lottery", CODE): state, ("lottery", UNKNOWN): b"damaged"})
+        told = known.tell("lottery", CODE)
+        self.assertIn('Together, "A", "C" and the registrar could have chosen the result.', told)
+        self.assertIn("Members voided attempt 1", "".join(told))
+        self.assertIsNone(known.facts("lottery", CODE)["other_lotteries"]["count"])
+        self.assertNotIn("attempt", known.facts("lottery", UNKNOWN))
 
     def test_other_namespaces_have_their_value_only(self) -> None:
         told = ledger().tell("rules", b"")

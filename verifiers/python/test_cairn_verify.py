@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import contextlib
 import io
+import json
 import random
 import re
 import shutil
@@ -148,6 +149,14 @@ class CommandLineTest(unittest.TestCase):
         self.assertIn("2025-11-22 08:26:45.400", out)
         self.assertIn("Its kind is EVIDENCE.", out)
         self.assertIn("the BLAKE3 hash 084185105ade7351", out)
+
+    def test_json(self) -> None:
+        status, out, err = self.run_main(str(RECEIPT), "--chain-id", CHAIN_ID.hex(), "--json")
+        facts = json.loads(out)
+        self.assertEqual((status, err), (0, ""))
+        self.assertEqual((facts["kind"], facts["entry_kind"], facts["leaf_index"]), ("entry", "evidence", 0))
+        self.assertEqual(facts["certificate"]["certified_by_ms"], 1763800005400)
+        self.assertEqual(self.run_main(str(RECEIPT), "--chain-id", "00" * 32, "--json")[:2], (1, ""))
 
     def test_a_proof_about_the_map(self) -> None:
         published = vectors("formats.json")
