@@ -12,6 +12,8 @@ export type Why =
   | "busy"
   /** The nodes that answered do not have it. Their word proves nothing: they may be behind. */
   | "missing"
+  /** The nodes that answered prove only how it was some time ago. */
+  | "behind"
   /** An answer was not proven. */
   | "unproven"
   /** This page failed, for example because the device has too little memory. */
@@ -32,7 +34,7 @@ export class Unknown {
 export type Answer<T> = T | Unknown;
 
 /** From the least to the most that is known: the reason to name when several nodes were asked. */
-const ORDER: Why[] = ["offline", "unproven", "busy", "missing"];
+const ORDER: Why[] = ["offline", "unproven", "busy", "missing", "behind"];
 
 /** The reason of the two that says more. */
 export function telling(one: Unknown | undefined, other: Unknown): Unknown {

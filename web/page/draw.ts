@@ -11,6 +11,7 @@ import {
 } from "../generated/cairn.js";
 import { type Answer, Unknown, fault } from "./answer.js";
 import { type Child, fill, h } from "./dom.js";
+import { attempts, influence, limits } from "./facts.js";
 import { CallError } from "./grpc.js";
 import { Spot } from "./kept.js";
 import type { Place } from "./main.js";
@@ -147,7 +148,7 @@ async function load(
   signal: AbortSignal,
   show: (part: number, whole: number, words?: string) => void,
 ): Promise<Answer<LockedRoster>> {
-  const first = await session.ask("LedgerService/GetEntry", askEntry(state.openedBy), heightOf);
+  const first = await session.fetch("LedgerService/GetEntry", askEntry(state.openedBy), heightOf);
   if (first instanceof Unknown) return first;
   for (let tries = session.nodes.length; ; tries--) {
     const node = session.node;
@@ -186,6 +187,7 @@ async function load(
 }
 
 function told(state: Lottery, drawn: Drawn, loading: number, computing: number): Child {
+  const { facts } = state;
   const rate = count(Math.round(state.people / Math.max(0.001, computing / 1000)));
   return h(
     "div",
@@ -203,6 +205,8 @@ function told(state: Lottery, drawn: Drawn, loading: number, computing: number):
         ),
       ),
     ),
+    attempts(facts),
+    influence(facts),
     ...state.tiers.map((tier, at) =>
       h(
         "section",
@@ -219,14 +223,8 @@ function told(state: Lottery, drawn: Drawn, loading: number, computing: number):
         t("每家单位的随机数都是真的。", "Every institution's part of the random number is genuine."),
         t("排名由这些数字算出，没有改动。", "The ranks follow from these numbers, and nothing else."),
       ],
-      [
-        t("名单上的人是否都符合条件。", "Whether everybody on the list was entitled to be there."),
-        state.beaconIsPrivate &&
-          t(
-            "没有人能提前知道公共随机数：这里由一家机构产生。",
-            "That nobody knew the public random number beforehand: one institution makes it here.",
-          ),
-      ].filter(Boolean),
+      limits(facts.notShown),
+      limits(facts.neverShown),
     ),
     signed(state.certificate),
     details(

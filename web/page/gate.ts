@@ -7,7 +7,8 @@ import { type Child, fill, h } from "./dom.js";
 import type { Place } from "./main.js";
 import { details, notice, page, refused, unknown } from "./parts.js";
 import { type Shape, shape } from "./shapes.js";
-import { age, moment, t } from "./words.js";
+import { status } from "./terms.js";
+import { age, moment, t, titled } from "./words.js";
 
 /** The trust file that this device has. */
 const KEPT = "cairn.trust";
@@ -195,19 +196,10 @@ const REASONS: { [reason: string]: [string, string] } = {
   CLOCK_BEHIND: ["本设备的时间不对，请校准", "This device's clock is wrong: set it"],
 };
 
-const STATUS: { [status: string]: [string, string] } = {
-  green: ["绿码", "Green"],
-  yellow: ["黄码", "Yellow"],
-  red: ["红码", "Red"],
-};
-
 /** Read from two metres: a shape, a word, a colour. */
 function told(judged: GateResult): HTMLElement {
   const [zh, en] = REASONS[judged.reason] ?? [judged.message, judged.message];
-  const [status, colour] = [
-    STATUS[judged.status],
-    judged.accepted ? "green" : judged.status === "yellow" ? "amber" : "red",
-  ];
+  const colour = judged.accepted ? "green" : judged.status === "yellow" ? "amber" : "red";
   const kind: Shape = judged.accepted ? "yes" : colour === "amber" ? "care" : "no";
   return h(
     "div",
@@ -217,7 +209,7 @@ function told(judged: GateResult): HTMLElement {
     h(
       "p",
       null,
-      [status && t(status[0], status[1]), !judged.accepted && judged.reason !== "STATUS" && t(zh, en)]
+      [judged.status && titled(status, judged.status), !judged.accepted && judged.reason !== "STATUS" && t(zh, en)]
         .filter(Boolean)
         .join(t("：", ": ")),
     ),

@@ -4,12 +4,15 @@
 // of the certificate's time. Without newer certificates, the page says so, and shows the last proven
 // state as that: what has followed since is not known. If the node stops, the next one is asked.
 
-import type { Lottery, Preparation, Tier, Wait } from "../generated/cairn.js";
+import type { Wait } from "../generated/cairn.js";
 import { Unknown } from "./answer.js";
+import { contributors, countdown, dice, heading, rounds } from "./board.js";
 import { type Child, fill, h } from "./dom.js";
+import { attempts, influence } from "./facts.js";
 import { CallError } from "./grpc.js";
 import { Spot, keep } from "./kept.js";
 import type { Place } from "./main.js";
+import { OtherDraws } from "./others.js";
 import {
   busy,
   cautions,
@@ -29,7 +32,8 @@ import { type Seen, type Session, isLottery, pause } from "./session.js";
 import { shape } from "./shapes.js";
 import { number } from "./standing.js";
 import { said, steps } from "./steps.js";
-import { digits, tierName, tierTerms } from "./way.js";
+import { OLD_MS } from "./time.js";
+import { tierName } from "./way.js";
 import { Winners } from "./winners.js";
 import { clock, count, moment, t, timeOfDay } from "./words.js";
 
@@ -39,8 +43,6 @@ const LOOK_MS = 1_000;
 const SILENCE_MS = 10_000;
 /** The same where something is due, or the last update failed. */
 const SOON_MS = 2_000;
-/** An answer that is older is shown as old. Members renew certificates every few seconds. */
-const OLD_MS = 20_000;
 /** The audience reads the winners of one round before those of the next one come. */
 const ROUND_MS = 4_000;
 /** Nobody scrolls on such a screen. As in style.css. */
@@ -89,6 +91,7 @@ class Screen {
   private readonly steps = h("ol", { class: "steps" });
   private readonly now = h("section", { class: "now", "aria-live": "polite" });
   private readonly foot = h("div", { class: "foot" });
+  private readonly others = new OtherDraws();
   private readonly found: Spot;
   /** Made once, so that an update does not take away what somebody types. */
   private readonly search: HTMLElement;
@@ -203,7 +206,7 @@ class Screen {
   private show(): void {
     const { state } = this.seen;
     this.wait = state.waitsFor();
-    fill(this.foot, cautions(this.session), contact(state), signed(state.certificate));
+    fill(this.foot, cautions(this.session, this.wait.what === "nothing" ? state.certificate : undefined), contact(state), signed(state.certificate));
     const all = steps(state, this.wait);
     const looks = JSON.stringify([
       all,
@@ -212,6 +215,7 @@ class Screen {
       state.objectionsOpen,
       state.rows,
       state.attempt,
+      state.stage,
     ]);
     if (looks !== this.shown) {
       this.shown = looks;
@@ -221,6 +225,7 @@ class Screen {
     // What was found before may not hold any more.
     const { number, at } = this.sought;
     if (number !== undefined && at !== this.point()) void this.find(number);
+    void this.others.update(this.session, state);
     this.grow();
     this.tick();
   }
@@ -239,14 +244,10 @@ class Screen {
   /** What happens now, large. */
   private present(): Child[] {
     const { state } = this.seen;
-    const voids = state.voids.map((why, at) =>
-      notice(
-        "care",
-        h("p", null, h("strong", null, t(`第 ${at + 1} 次已作废：`, `Attempt ${at + 1} was declared void: `)), why),
-      ),
-    );
+    const { facts } = state;
     const [title, sentence] = said(this.wait, state);
-    return [...voids, h("h2", null, title), h("p", { class: "lead" }, sentence), ...this.parts()];
+    const lead = [h("h2", null, title), h("p", { class: "lead" }, sentence)];
+    return [attempts(facts), this.others.element, ...lead, influence(facts), ...this.parts()];
   }
 
   private parts(): Child[] {
@@ -385,7 +386,7 @@ class Screen {
         ? t("后公布公共随机数", "until the public random number comes out")
         : what === "notice"
           ? t("后公示期结束", "until the notice period ends")
-          : t("后参与截止", "until they must be done");
+          : t("后提交截止", "until they must be done");
     fill(place, !over && h("strong", null, clock(left)), h("span", null, words));
   }
 
@@ -407,52 +408,4 @@ class Screen {
     const more = t("下面是当时的情况，会自动更新。", "This is how it was then. The page updates by itself.");
     fill(this.age, old && notice("unknown", h("p", null, h("strong", null, what)), h("p", null, more)));
   }
-}
-
-function contributors(state: Lottery, wait: Wait): HTMLElement {
-  const closed = wait.what !== "contributions" && wait.what !== "absentees";
-  return h(
-    "ul",
-    { class: "contributors" },
-    ...state.contributors.map((one) => {
-      const [kind, drawn, words] =
-        one.givenAtMs !== undefined
-          ? (["given", "yes", t("已提供", "has given its part")] as const)
-          : closed
-            ? (["absent", "none", t("缺席", "absent")] as const)
-            : wait.what === "absentees"
-              ? (["late", "care", t("没有按时参与", "is late")] as const)
-              : (["awaited", "wait", t("等待中", "awaited")] as const);
-      return h("li", { class: kind }, shape(drawn), h("span", null, h("strong", null, one.name), h("small", null, words)));
-    }),
-  );
-}
-
-/** What will be drawn, in this order. */
-function rounds({ tiers }: Lottery): HTMLElement[] {
-  return tiers.length > 1 ? tiers.map((tier) => h("section", { class: "tier" }, ...heading(tier))) : [];
-}
-
-/** What a group is called, how many win in it, and where all others go. */
-function heading(tier: Tier): Child[] {
-  return [h("h3", null, tierName(tier.name)), h("p", { class: "hint" }, tierTerms(tier))];
-}
-
-/** Where the time is shown that the lottery waits for. */
-function countdown(): HTMLElement {
-  return h("div", { class: "countdown", role: "timer", "aria-live": "off", "data-clock": "yes" });
-}
-
-/** The notary's dice, or the digits that applicants called. */
-function dice(preparation: Preparation): Child {
-  if (preparation.digits.length === 0) return null;
-  const faces = [...preparation.digits].map((digit) => h("li", null, digit));
-  const [title, all] = digits(preparation);
-  return h(
-    "div",
-    { class: "dice" },
-    h("p", { id: "dice" }, title),
-    h("ol", { "aria-labelledby": "dice" }, ...faces),
-    preparation.callers.length > 0 && h("p", { class: "hint" }, all),
-  );
 }

@@ -9,7 +9,9 @@ import type { Place } from "./main.js";
 import { busy, cautions, details, page, saves, signed, table, terms, unknown } from "./parts.js";
 import type { Session } from "./session.js";
 import { shape } from "./shapes.js";
-import { count, t } from "./words.js";
+import { kind } from "./terms.js";
+import { OLD_MS } from "./time.js";
+import { count, moment, t, titled } from "./words.js";
 
 /** Entries on one page. */
 const SHOWN = 20;
@@ -39,7 +41,7 @@ async function read(session: Session, name: string): Promise<Answer<Found>> {
   const leaves = Array.from({ length: Math.min(SHOWN, last + 1) }, (_, at) => last - at);
   const entries = Promise.all(
     leaves.map((leaf) =>
-      session.ask("LedgerService/GetReceipt", askReceipt(leaf), (answer) => session.ledger.entry(leaf, answer)),
+      session.fetch("LedgerService/GetReceipt", askReceipt(leaf), (answer) => session.ledger.entry(leaf, answer)),
     ),
   );
   // Each node's newest checkpoint must continue the previous one.
@@ -59,9 +61,9 @@ function view(session: Session, { newest, nodes, last, entries }: Found, again: 
   return h(
     "div",
     { class: "page" },
-    cautions(session),
+    cautions(session, newest),
     signed(newest),
-    details(t("各服务器是否一致", "Do the nodes agree?"), terms(nodes.map(([node, found]) => [node, agreed(found)]))),
+    details(t("各服务器是否一致", "Do the nodes agree?"), terms(nodes.map(([node, found]) => [node, agreed(found, newest)]))),
     h(
       "form",
       { class: "field", on: { submit: jump } },
@@ -101,7 +103,7 @@ function view(session: Session, { newest, nodes, last, entries }: Found, again: 
   );
 }
 
-function agreed(certificate: Answer<Certificate>): HTMLElement {
+function agreed(certificate: Answer<Certificate>, newest: Certificate): HTMLElement {
   if (certificate instanceof Unknown) {
     const wrong = certificate.why === "unproven";
     return h(
@@ -111,6 +113,10 @@ function agreed(certificate: Answer<Certificate>): HTMLElement {
       wrong ? t("回答没有通过核对：", "its answer is not proven: ") : t("没有回答：", "no answer: "),
       certificate.detail,
     );
+  }
+  if (newest.asOfMs - certificate.asOfMs > OLD_MS) {
+    const since = moment(certificate.asOfMs);
+    return h("span", null, shape("care"), t(`落后：没有 ${since} 之后的数据`, `is behind: it has nothing after ${since}`));
   }
   return h(
     "span",
@@ -140,7 +146,7 @@ function row(session: Session, entry: Entry): HTMLElement {
     "tr",
     null,
     h("td", null, count(entry.leaf)),
-    h("td", null, entry.kind),
+    h("td", null, titled(kind, entry.kind.replaceAll(" ", "-"))),
     h("td", null, entry.author),
     h("td", null, entry.approvals.join(t("、", ", ")) || "–"),
     h("td", { class: "code" }, entry.id.slice(0, 16)),
@@ -150,12 +156,12 @@ function row(session: Session, entry: Entry): HTMLElement {
 
 /** The file that proves an entry to anybody, with its body where that is public. */
 async function proof(session: Session, leaf: number): Promise<Answer<Uint8Array>> {
-  const receipt = await session.ask("LedgerService/GetReceipt", askReceipt(leaf), (answer) => {
+  const receipt = await session.fetch("LedgerService/GetReceipt", askReceipt(leaf), (answer) => {
     session.ledger.entry(leaf, answer);
     return answer;
   });
   if (receipt instanceof Unknown) return receipt;
-  return session.ask("LedgerService/GetEntry", askEntry(leaf), (entry) => session.ledger.proofFile(receipt, entry));
+  return session.fetch("LedgerService/GetEntry", askEntry(leaf), (entry) => session.ledger.proofFile(receipt, entry));
 }
 
 function plain({ leaf, id, kind, subject, author, approvals, bytes, public: shown }: Entry): Row {

@@ -5,7 +5,7 @@ import { type Lottery, askLotteries, lotteryIds, lotteryTitles, moreLotteries } 
 import { type Answer, Unknown } from "./answer.js";
 import { type Child, fill, h } from "./dom.js";
 import type { Spot } from "./kept.js";
-import { busy, unknown } from "./parts.js";
+import { busy, past, unknown } from "./parts.js";
 import type { Session } from "./session.js";
 import { shape } from "./shapes.js";
 import { publicUntil } from "./way.js";
@@ -24,17 +24,22 @@ export async function lotteries(session: Session, spot: Spot): Promise<void> {
     spot.show(() => busy());
     void lotteries(session, spot);
   };
+  // A list has no time. The checkpoint finds a node that is not behind, which is then asked first.
+  const newest = await session.checkpoint();
+  if (newest instanceof Unknown) return spot.show(() => unknown(newest, again));
   const all = await listed(session);
   if (all instanceof Unknown) return spot.show(() => unknown(all, again));
   const view = { wanted: "", shown: SHOWN };
-  spot.show((signal) => all.length > 0 && list(session, all, view, signal));
+  spot.show((signal) =>
+    h("div", { class: "page" }, past(session, newest), all.length > 0 && list(session, all, view, signal)),
+  );
 }
 
 /** What a node lists, the newest first. */
 async function listed(session: Session): Promise<Answer<Listed[]>> {
   const all: Listed[] = [];
   for (let token = ""; ;) {
-    const page = await session.ask("LotteryService/ListLotteries", askLotteries(token), (answer) => {
+    const page = await session.fetch("LotteryService/ListLotteries", askLotteries(token), (answer) => {
       const titles = lotteryTitles(answer);
       return {
         lotteries: lotteryIds(answer).map((id, at) => ({ id, title: titles[at] ?? "" })),

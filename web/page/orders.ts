@@ -39,12 +39,8 @@ export async function orders(place: Place): Promise<Child> {
     const mine = ++asked;
     found.show(() => busy());
     const [authority, from] = [who.value, since.valueAsNumber];
-    const shown = await session.ask(
-      "CodeStatusService/ListOrders",
-      askActs(authority, from),
-      (answer) => session.ledger.acts(authority, from, answer),
-      (found) => found.certificate,
-    );
+    const judge = (answer: Uint8Array) => session.ledger.acts(authority, from, answer);
+    const shown = await session.ask("CodeStatusService/ListOrders", askActs(authority, from), judge);
     if (mine !== asked) return;
     found.show(() =>
       shown instanceof Unknown ? unknown(shown, () => void look()) : h("div", { class: "page" }, ...acts(session, authority, shown)),
@@ -62,7 +58,7 @@ export async function orders(place: Place): Promise<Child> {
       "p",
       { class: "lead" },
       t(
-        "每个部门的命令都记在账本里。您的设备核对：这里一条不漏。",
+        "每个部门的赋码决定都记在账本里。您的设备核对：这里一条不漏。",
         "Whatever an authority orders stands in the ledger. Your device checks that nothing is left out here.",
       ),
     ),
@@ -85,12 +81,12 @@ function acts(session: Session, authority: string, shown: Acts): Child[] {
   const changed = all.filter(({ kind }) => kind === "took effect").reduce((sum, { codes }) => sum + codes, 0);
   const ordered = all.filter(({ kind }) => kind === "ordered").length;
   return [
-    cautions(session),
-    figure(count(changed), t(`个码被改变，共 ${count(ordered)} 道命令`, `codes changed, by ${count(ordered)} orders`)),
+    cautions(session, shown.certificate),
+    figure(count(changed), t(`个码被改变，共 ${count(ordered)} 项赋码决定`, `codes changed, by ${count(ordered)} orders`)),
     h("p", { class: "progress", role: "status" }, shape("tick"), whole(shown)),
     all.length > 0 &&
       table(
-        t("命令", "Orders"),
+        t("赋码决定", "Orders"),
         [
           t("时间", "When"),
           t("内容", "What"),
@@ -108,7 +104,7 @@ function acts(session: Session, authority: string, shown: Acts): Child[] {
 
 function whole({ acts, more, untilMs }: Acts): string {
   const some = count(acts.length);
-  if (acts.length === 0) return t("这段时间它没有下过命令。", "It did nothing in this time.");
+  if (acts.length === 0) return t("这段时间它没有作出赋码决定。", "It did nothing in this time.");
   return more
     ? t(
         `到 ${moment(untilMs)} 为止一条不漏，共 ${some} 条。之后还有：请选更晚的日期。`,
@@ -118,7 +114,7 @@ function whole({ acts, more, untilMs }: Acts): string {
 }
 
 const KINDS: { [kind: string]: [string, string] } = {
-  ordered: ["下令", "Ordered"],
+  ordered: ["作出决定", "Ordered"],
   "took effect": ["生效", "Took effect"],
   "codes issued": ["发码", "Codes issued"],
   "mandate granted": ["获得授权", "Mandate granted"],

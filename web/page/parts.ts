@@ -53,20 +53,21 @@ export function verdict(kind: Shape, colour: string, word: string, ...children: 
   return h("section", { class: `verdict ${colour}` }, shape(kind), heading, ...children);
 }
 
-/** What a result shows, and what it does not. */
-export function shows(proven: Child[], unproven: Child[]): HTMLElement {
-  const list = (title: string, kind: Shape, items: Child[]) =>
-    h(
-      "section",
-      null,
-      h("h3", null, title),
-      h("ul", { class: "facts" }, ...items.map((item) => h("li", null, shape(kind), h("span", null, item)))),
-    );
+/** What a result shows, what it does not, and on request what no proof does. */
+export function shows(proven: Child[], unproven: Child[], never: Child[]): HTMLElement {
+  const list = (kind: Shape, items: Child[]) =>
+    h("ul", { class: "facts" }, ...items.map((item) => h("li", null, shape(kind), h("span", null, item))));
   return h(
     "div",
     { class: "shows" },
-    list(t("您的设备核对了", "Your device checked"), "tick", proven),
-    list(t("这不能说明", "This does not show"), "none", unproven),
+    h("section", null, h("h3", null, t("您的设备核对了", "Your device checked")), list("tick", proven)),
+    h(
+      "section",
+      null,
+      h("h3", null, t("这不能说明", "This does not show")),
+      list("none", unproven),
+      details(t("任何证明都不能说明的事", "What no proof shows"), list("none", never)),
+    ),
   );
 }
 
@@ -151,6 +152,14 @@ function reason(why: Why): [string, string] {
         t("还不知道：服务器暂时没有这项数据。", "Not known yet: the servers do not have this."),
         t("它可能刚刚记入账本。请过一会儿再试。", "It may have been recorded just now. Try again in a moment."),
       ];
+    case "behind":
+      return [
+        t("还不知道：服务器的数据不是最新的。", "Not known yet: the servers are behind."),
+        t(
+          "请过一会儿再试。如果设备的时间不对，请先校准。",
+          "Try again in a moment. If your device's clock is wrong, set it first.",
+        ),
+      ];
     case "unproven":
       return [
         t("还不知道：服务器的回答没有通过核对。", "Not known yet: no server could prove its answer."),
@@ -188,17 +197,18 @@ export function contact(state: Lottery & { readonly contact?: string }): HTMLEle
  * date.
  */
 export function cautions(session: Session, result?: Certificate): HTMLElement | null {
-  const all = [result && past(result), another(session), restart(session.ledger.restartedFrom), lies(session)];
+  const all = [result && past(session, result), another(session), restart(session.ledger.restartedFrom), lies(session)];
   return all.some(Boolean) ? h("div", { class: "cautions" }, ...all) : null;
 }
 
 /** It was read long ago, the nodes are behind, or the device's clock is fast. */
-function past({ asOfMs }: Certificate): HTMLElement | null {
+export function past(session: Session, certificate: Certificate): HTMLElement | null {
+  const { asOfMs } = certificate;
   const since = Date.now() - asOfMs;
-  if (since < PAST_MS) return null;
+  if (since < PAST_MS && !session.wasOld(certificate)) return null;
   return notice(
     "care",
-    h("p", null, h("strong", null, t(`这是 ${moment(asOfMs)} 的结果。`, `This was the result on ${moment(asOfMs)}. `))),
+    h("p", null, h("strong", null, t(`这是 ${moment(asOfMs)} 的情况。`, `This is how it was on ${moment(asOfMs)}. `))),
     h(
       "p",
       null,

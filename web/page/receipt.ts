@@ -127,7 +127,10 @@ async function judge(place: Place, bytes: Uint8Array, again: () => void): Promis
     );
   }
   const { lotteryId, serial } = receipt;
-  const fresh = await ask(session, lotteryId, serial, (answer) => session.ledger.standing(receipt, answer));
+  const { ledger } = session;
+  // A receipt that does not open its row leaves the result of the number.
+  const row = (answer: Uint8Array) => ledger.standing(receipt, answer) ?? ledger.standingOf(lotteryId, serial, answer);
+  const fresh = await ask(session, lotteryId, serial, row);
   if (fresh instanceof Unknown) {
     const standing = fields.proof ? enclosed(session, receipt, fields.proof) : null;
     if (standing === null) return () => unknown(fresh, again);
@@ -142,7 +145,7 @@ async function judge(place: Place, bytes: Uint8Array, again: () => void): Promis
       );
   }
   if (fresh instanceof Absent) return () => absent(fresh);
-  if (!fresh) return mismatch(session, lotteryId);
+  if (!fresh.opened) return mismatch(session, lotteryId);
   const took = performance.now() - began;
   const time = new LedgerTime(fresh.certificate);
   const beside = () => cautions(session, fresh.certificate);
@@ -156,7 +159,7 @@ async function judge(place: Place, bytes: Uint8Array, again: () => void): Promis
  */
 function enclosed(session: Session, receipt: Receipt, proof: string): Standing | undefined | null {
   try {
-    return session.ledger.standingThen(receipt, proof);
+    return session.ledger.standingThen(receipt, proof, Date.now());
   } catch {
     return null;
   }
@@ -185,7 +188,7 @@ function judgeProof(session: Session | null, bytes: Uint8Array, began: number): 
   let standing: Standing | undefined;
   try {
     file = new ProofFile(bytes, pinned);
-    standing = file.standing();
+    standing = file.standing(Date.now());
   } catch (error) {
     const unread = new Unread(
       () => t("这个证明没有通过核对，或者属于另一个账本。", "This proof did not pass the check, or is of another ledger."),

@@ -1,14 +1,15 @@
 // The ledger that the page shows, and the nodes that it asks.
 //
 // Only verified answers count. If a node does not answer, or its answer is invalid, the next one is
-// asked. If none answers, that is `Unknown` and never an error or a no. On a server, the server names
+// asked. If none answers, that is `Unknown` and never an error or a no. An old answer is compared with
+// those of the other nodes, and what it lacks is not proven to be absent. On a server, the server names
 // the ledger; in a local file, the page's address or an earlier visit does. A link cannot make a
 // server's page show another ledger.
 
 import { type Certificate, Ledger, type Lottery, askCheckpoint, askLottery } from "../generated/cairn.js";
 import { type Answer, Unknown, fault, telling } from "./answer.js";
 import { CallError, call, stream } from "./grpc.js";
-import { LedgerTime } from "./time.js";
+import { LedgerTime, OLD_MS } from "./time.js";
 
 /** The timeout of a node; then the next one is asked. */
 const PATIENCE_MS = 8_000;
@@ -18,8 +19,6 @@ const HEAD_START_MS = 1_000;
 const AT_ONCE = 4;
 /** The timeout of the others where one has answered, and may be behind. */
 const COMPARED_MS = 3_000;
-/** An answer that is older may come from a node that is behind. Members renew certificates every few seconds. */
-const BEHIND_MS = 30_000;
 /** Answers of all nodes are not compared more often: if the whole ledger stands still, that changes nothing. */
 const COMPARE_MS = 10_000;
 /** After this pause, busy nodes are asked once more. */
@@ -28,6 +27,9 @@ const LATER_MS = 1_000;
 const KEPT = "cairn.ledger";
 
 type Known = { chain: string; nodes: string[]; genesis?: string };
+
+/** What is proven as of the time of a certificate. */
+export type Dated = { readonly certificate: Certificate };
 
 /** A lottery as it was proven, and the ledger's time since. */
 export type Seen = { state: Lottery; time: LedgerTime };
@@ -42,6 +44,8 @@ export class Session {
   private newestTime: LedgerTime | undefined;
   /** When the answers of all nodes were compared, by the stopwatch. */
   private compared = Number.NEGATIVE_INFINITY;
+  /** The time of the newest answer that was old when it came, although all nodes were asked. */
+  private oldAsOfMs = Number.NEGATIVE_INFINITY;
   private newest: Promise<unknown> = Promise.resolve();
   private running = 0;
   private readonly waiting: (() => void)[] = [];
@@ -102,40 +106,56 @@ export class Session {
   }
 
   /**
-   * Asks the nodes until an answer is proven. `judge` throws an error for one that is not. With `certificate`, an answer
-   * that may be out of date is compared with those of the other nodes, and the newest one counts.
+   * Asks for something that can change, until an answer is proven. `judge` throws an error for one that is not. An
+   * answer that may be out of date is compared with those of the other nodes, and the newest one counts.
    */
-  async ask<T>(
+  ask<T extends Dated>(method: string, message: Uint8Array, judge: (answer: Uint8Array) => T): Promise<Answer<T>> {
+    return this.askInTurn(method, () => message, judge, (found) => found.certificate);
+  }
+
+  /** Asks for something that never changes, or that is checked against an answer of `ask`. */
+  fetch<T>(method: string, message: Uint8Array, judge: (answer: Uint8Array) => T): Promise<Answer<T>> {
+    return this.askInTurn(method, () => message, judge, null);
+  }
+
+  /** Whether an answer under this certificate was old when it came: no node knew what has happened since. */
+  wasOld({ asOfMs }: Certificate): boolean {
+    return asOfMs <= this.oldAsOfMs;
+  }
+
+  /** `no`, if the answer that lacks something is recent. Otherwise that may have been recorded since. */
+  absence<T>(certificate: Certificate, no: T): Answer<T> {
+    if (!this.wasOld(certificate)) return no;
+    return new Unknown("behind", `no node knows anything after ${new Date(certificate.asOfMs).toISOString()}`);
+  }
+
+  private async askInTurn<T>(
     method: string,
-    message: Uint8Array,
+    message: () => Uint8Array,
     judge: (answer: Uint8Array) => T,
-    certificate?: (found: T) => Certificate | undefined,
+    certificate: ((found: T) => Certificate) | null,
   ): Promise<Answer<T>> {
     for (let again = false; ; again = true) {
       let why: Unknown | undefined;
-      let newest: { found: T; proof: Certificate | undefined; node: string } | undefined;
+      let newest: { found: T; proof: Certificate; node: string } | undefined;
       // Each of them once, whatever other questions find out meanwhile.
       for (const node of [...this.nodes.slice(this.at), ...this.nodes.slice(0, this.at)]) {
-        const answer = await this.askOne(node, method, message, judge, newest ? COMPARED_MS : PATIENCE_MS);
-        if (!(answer instanceof Unknown)) {
-          if (!certificate) return answer;
-          const proof = certificate(answer);
-          if (!this.isBehind(proof)) {
-            this.note(proof);
-            return answer;
-          }
-          if (!newest || (proof?.asOfMs ?? 0) > (newest.proof?.asOfMs ?? 0)) newest = { found: answer, proof, node };
+        const answer = await this.askOne(node, method, message(), judge, newest ? COMPARED_MS : PATIENCE_MS);
+        if (answer instanceof Unknown) {
+          if (answer.why === "fault" && !newest) return answer;
+          if (answer.why === "fault") break;
+          why = telling(why, answer);
+          if (answer.why !== "missing") this.passOver(node);
           continue;
         }
-        if (answer.why === "fault") return newest ? newest.found : answer;
-        why = telling(why, answer);
-        if (answer.why !== "missing") this.passOver(node);
+        if (!certificate) return answer;
+        const proof = certificate(answer);
+        if (!newest || proof.asOfMs > newest.proof.asOfMs) newest = { found: answer, proof, node };
+        if (!this.mayBeBehind(newest.proof)) return this.take(newest);
       }
       if (newest) {
         this.compared = performance.now();
-        this.note(newest.proof);
-        this.at = this.nodes.indexOf(newest.node);
-        return newest.found;
+        return this.take(newest);
       }
       if (why?.why !== "busy" || again) return why ?? new Unknown("offline", "no node is known");
       // Not all visitors at the same moment.
@@ -144,17 +164,20 @@ export class Session {
   }
 
   /** Whether another node may know more than an answer under this certificate. */
-  private isBehind(proof: Certificate | undefined): boolean {
-    // The proof that something does not exist comes without its time.
-    if (!proof) return true;
+  private mayBeBehind({ asOfMs }: Certificate): boolean {
+    const known = this.newestTime;
+    if (known && known.asOfMs - asOfMs > OLD_MS) return true;
     if (performance.now() - this.compared < COMPARE_MS) return false;
-    if (this.newestTime) return this.newestTime.now() - proof.asOfMs > BEHIND_MS;
     // The device's clock can be wrong, but it is a reason to ask the others.
-    return Math.abs(Date.now() - proof.asOfMs) > BEHIND_MS;
+    return Math.abs(Date.now() - asOfMs) > OLD_MS || (known !== undefined && known.now() - asOfMs > OLD_MS);
   }
 
-  private note(proof: Certificate | undefined): void {
-    if (proof && proof.asOfMs > (this.newestTime?.asOfMs ?? 0)) this.newestTime = new LedgerTime(proof);
+  /** Notes the age of the answer that counts. Its node is asked first from now on, also for streams and lists. */
+  private take<T>({ found, proof, node }: { found: T; proof: Certificate; node: string }): T {
+    if (proof.asOfMs > (this.newestTime?.asOfMs ?? 0)) this.newestTime = new LedgerTime(proof);
+    if (Date.now() - proof.asOfMs > OLD_MS) this.oldAsOfMs = Math.max(this.oldAsOfMs, proof.asOfMs);
+    this.at = this.nodes.indexOf(node);
+    return found;
   }
 
   /** The messages of a stream of the present node; whoever reads goes on at the next one. */
@@ -170,24 +193,23 @@ export class Session {
   /** A lottery as the ledger has it now; `undefined` where the ledger proves that there is none. */
   async lottery(id: string): Promise<Answer<Lottery | undefined>> {
     if (!isLottery(id)) return undefined;
-    const judge = (answer: Uint8Array) => this.ledger.lottery(id, answer);
-    const state = await this.ask("LedgerService/GetMapProof", askLottery(id), judge, (found) => found?.certificate);
-    if (state && !(state instanceof Unknown)) {
-      const known = this.seen.get(id);
-      // Another node may be behind, or the ledger stands still.
-      if (known && known.time.asOfMs >= state.certificate.asOfMs) return known.state;
-      this.seen.set(id, { state, time: new LedgerTime(state.certificate) });
-    }
+    const found = await this.ask("LedgerService/GetMapProof", askLottery(id), (answer) => this.ledger.lottery(id, answer));
+    if (found instanceof Unknown) return found;
+    const { certificate, lottery: state } = found;
+    const known = this.seen.get(id);
+    // Another node may be behind, or the ledger stands still.
+    if (known && known.time.asOfMs >= certificate.asOfMs) return known.state;
+    if (!state) return this.absence(certificate, undefined);
+    this.seen.set(id, { state, time: new LedgerTime(certificate) });
     return state;
   }
 
   /** The newest checkpoint, which goes on from all that was seen before: so one after the other. */
   checkpoint(): Promise<Answer<Certificate>> {
-    return this.next(() =>
-      this.ask("LedgerService/GetCheckpoint", askCheckpoint(this.ledger.entries), (answer) =>
-        this.ledger.checkpoint(answer),
-      ),
-    );
+    const judge = (answer: Uint8Array) => this.ledger.checkpoint(answer);
+    // It goes on from the answer of the node before, too.
+    const message = () => askCheckpoint(this.ledger.entries);
+    return this.next(() => this.askInTurn("LedgerService/GetCheckpoint", message, judge, (found) => found));
   }
 
   /** That of one node. */

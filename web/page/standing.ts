@@ -1,8 +1,9 @@
 // Shows an applicant's result, and the redemption code of a winner.
 
-import { type Lottery, type Receipt, type Standing, askApplicant } from "../generated/cairn.js";
+import { type ChoiceHistory, type Lottery, type Receipt, type Standing, askApplicant } from "../generated/cairn.js";
 import { type Answer, Unknown } from "./answer.js";
 import { type Child, fill, h } from "./dom.js";
+import { attempts, influence, limits, others } from "./facts.js";
 import {
   cautions,
   contact,
@@ -18,11 +19,12 @@ import {
   unknown,
   verdict,
 } from "./parts.js";
-import type { Session } from "./session.js";
+import type { Dated, Session } from "./session.js";
 import { unconfirmed } from "./steps.js";
+import { term } from "./terms.js";
 import { words } from "./verdict.js";
 import { way } from "./way.js";
-import { count, moment, stageName, t } from "./words.js";
+import { count, moment, stageName, t, titled } from "./words.js";
 
 /** The largest serial that a list can have. */
 export const MAX_SERIAL = 0xffff_ffff;
@@ -38,19 +40,19 @@ export class Absent {
 }
 
 /** Where a row stands, by the proof that `judge` verifies. */
-export async function ask<T extends Standing | undefined>(
+export async function ask<T extends Dated>(
   session: Session,
   lottery: string,
   serial: number,
   judge: (answer: Uint8Array) => T,
 ): Promise<Answer<T | Absent>> {
-  const asked = askApplicant(lottery, serial);
-  const answer = await session.ask("LotteryService/GetApplicantProof", asked, judge, (found) => found?.certificate);
+  const answer = await session.ask("LotteryService/GetApplicantProof", askApplicant(lottery, serial), judge);
   if (!(answer instanceof Unknown) || answer.why !== "missing") return answer;
   // That a node does not have the row proves nothing; the number of rows does.
   const list = await session.lottery(lottery);
   if (list instanceof Unknown) return list;
-  return list && serial < list.rows ? answer : new Absent(list);
+  if (!list) return new Absent(undefined);
+  return serial < list.rows ? answer : session.absence(list.certificate, new Absent(list));
 }
 
 /** Where a number of the office's list stands, for who knows no more of it. */
@@ -71,13 +73,12 @@ export async function number(session: Session, state: Lottery, wanted: number, a
   const standing = await ask(session, id, serial, (answer) => session.ledger.standingOf(id, serial, answer));
   const took = performance.now() - began;
   if (standing instanceof Unknown) return () => unknown(standing, again);
-  if (standing instanceof Absent || !standing) return () => absent(standing);
+  if (standing instanceof Absent) return () => absent(standing);
   return () => told({ standing, took, session, beside: () => cautions(session, standing.certificate) });
 }
 
 /** A proven no: the list ends before this number. While people are still registered, it is "not yet". */
-export function absent(found: Absent | undefined): HTMLElement {
-  const list = found?.list;
+export function absent({ list }: Absent): HTMLElement {
   return h(
     "div",
     { class: "page" },
@@ -113,8 +114,11 @@ type Told = {
 
 /** A standing in words for everybody. */
 export function told({ standing, took, session, beside, receipt }: Told): Child {
+  const { facts } = standing;
   const said = words(standing);
   const steps = way(standing);
+  // The device's clock may be wrong about a period that has ended since.
+  const mayRedeem = standing.prize === "redeemable" || standing.prize === "unknown";
   const proven: Child[] = [
     standing.opened
       ? t("这个编号确实属于这份凭证。", "The number belongs to this receipt.")
@@ -133,26 +137,6 @@ export function told({ standing, took, session, beside, receipt }: Told): Child 
       ),
     );
   }
-  const unproven: Child[] = [
-    t("名单上的人是否都符合条件。", "Whether everybody on the list was entitled to be there."),
-  ];
-  if (standing.mayBeAnnulled) {
-    unproven.push(
-      t(
-        "没有针对整次摇号的异议成立：摇号页面上可以看到。",
-        "That no objection to the whole draw was upheld: the lottery's page says so.",
-      ),
-    );
-  }
-  if (!standing.opened) unproven.push(t("这个编号是谁的。", "Whose number it is."));
-  if (standing.beaconIsPrivate) {
-    unproven.push(
-      t(
-        "没有人能提前知道结果：这里的随机数由一家机构产生。",
-        "That nobody knew the result beforehand: one institution makes the random number here.",
-      ),
-    );
-  }
   return h(
     "div",
     { class: "result", "data-verdict": standing.verdict, "data-took": took.toFixed(0) },
@@ -162,6 +146,7 @@ export function told({ standing, took, session, beside, receipt }: Told): Child 
       said.colour,
       said.word,
       h("p", null, said.sentence),
+      flat(standing.history),
       prize(standing),
       h("p", { class: "hint" }, t("截至 ", "As of "), moment(standing.certificate.asOfMs)),
     ),
@@ -184,23 +169,27 @@ export function told({ standing, took, session, beside, receipt }: Told): Child 
         ),
       ),
     beside(),
+    attempts(facts),
+    !standing.preparation.isTest && others(facts.others),
     next(standing, session),
-    // One step says no more than the result.
-    steps.length > 1 &&
+    // One step says no more than the result, unless it names an entry.
+    (steps.length > 1 || standing.history.renunciation !== undefined) &&
       h("section", null, h("h3", null, t("经过", "Step by step")), h("ol", { class: "steps" }, ...stepped(steps))),
-    receipt?.receipt.hasSecret && standing.prize === "redeemable" && counter(receipt, standing.attempt),
+    receipt?.receipt.hasSecret && mayRedeem && counter(receipt, facts.attempt),
     h(
       "p",
       { class: "lottery" },
       h("a", { href: `#/lottery/${standing.lotteryId}` }, standing.title),
       ` · ${stageName(standing.stage, standing.preparation, standing.certificate.asOfMs)}`,
     ),
-    shows(proven, unproven),
+    influence(facts),
+    shows(proven, limits(facts.notShown), limits(facts.neverShown)),
     signed(standing.certificate),
     details(
       t("更多数字", "More numbers"),
       terms([
         [t("编号", "Number"), count(standing.number)],
+        [titled(term, "attempt"), count(facts.attempt)],
         [t("组别", "Group"), standing.tier ?? t("只有一组", "there is one")],
         [t("参加人数", "Took part"), count(standing.entrants)],
         [t("区块", "Block"), count(standing.certificate.height)],
@@ -228,7 +217,7 @@ function next(standing: Standing, session: Session | null): HTMLElement {
 }
 
 function follows(standing: Standing, state: Lottery | undefined): string {
-  const { preparation, choice } = standing;
+  const { preparation, choice, position, history } = standing;
   if (preparation.isTest) return t("请等待正式摇号。", "Wait for the real draw.");
   switch (standing.prize) {
     case "uncertified":
@@ -237,33 +226,36 @@ function follows(standing: Standing, state: Lottery | undefined): string {
         : t("结果全部公布后，由公证处确认。请之后再来查看。", "The notary confirms once all results are published. Look here again then.");
     case "redeemable":
       return t("请带上凭证，在期限前到柜台领取。", "Take your receipt to the counter before the time is over.");
-    case "off ledger":
+    case "off-ledger":
       if (choice?.absentAtMs !== undefined)
         return t(
-          `${moment(choice.absentAtMs)} 轮到您选择时，您没有到场。名额仍是您的：请马上询问何时补选。`,
-          `You did not come when it was your turn to choose, on ${moment(choice.absentAtMs)}. The place is still yours: ask at once when you can choose.`,
+          `${moment(choice.absentAtMs)} 轮到您选房时，记录为没有到场。名额仍是您的：请马上询问何时补选。`,
+          `You were recorded as absent when it was your turn to choose, on ${moment(choice.absentAtMs)}. The place is still yours: ask at once when you can choose.`,
         );
-      if (choice && !choice.unit)
-        return choice.position
+      if (history.replacements.length > 0)
+        return t("如果您没有同意更换房号，请马上询问。", "If you did not agree to another flat, ask at once.");
+      if (choice && !history.unit)
+        return position
           ? t(
-              `您排在第 ${count(choice.position)} 位选择。请询问时间和地点。`,
-              `You are number ${count(choice.position)} to choose. Ask when and where.`,
+              `您排在第 ${count(position)} 位选房。请询问时间和地点。`,
+              `You are number ${count(position)} to choose. Ask when and where.`,
             )
-          : t("您在其他中签者之后选择。请询问时间和地点。", "You choose after the other winners. Ask when and where.");
+          : t("您在其他中签者之后选房。请询问时间和地点。", "You choose after the other winners. Ask when and where.");
       return t("请向主办方询问如何领取。保留好您的凭证。", "Ask the organiser how you get your prize. Keep your receipt.");
     case "lapsed":
+    case "unknown":
       return t("请马上询问是否还能领取。", "Ask at once whether you can still get it.");
     case "redeemed":
       return t("您不用再做什么。", "There is nothing left to do.");
   }
   switch (standing.verdict) {
-    case "not drawn": {
+    case "not-drawn-yet": {
       const until = preparation.noticeUntilMs ?? 0;
       if (standing.certificate.asOfMs < until)
         return t(`如果名单有错，请在 ${moment(until)} 之前提出。`, `If something on the list is wrong, say so before ${moment(until)}.`);
       return t("摇号后，用同一份凭证再来查看。", "After the draw, look here again with the same receipt.");
     }
-    case "not won":
+    case "not-won":
       if (standing.stage !== "certified")
         return t(
           "公证处还没有确认结果。请在确认后再来查看。",
@@ -290,16 +282,28 @@ function follows(standing: Standing, state: Lottery | undefined): string {
   }
 }
 
+/** The flat that a winner has. It is called chosen only if it is proven that nobody replaced it. */
+function flat({ unit, firstUnit, replacements, isComplete }: ChoiceHistory): Child {
+  if (!unit) return null;
+  const words =
+    replacements.length > 0
+      ? t(`您选的是 ${firstUnit}，两家单位将它换成了：`, `You chose ${firstUnit}. Two institutions replaced it with `)
+      : isComplete
+        ? t("您选了：", "You chose ")
+        : t("记录的房号是：", "The flat that is recorded for you is ");
+  return h("p", null, words, h("strong", null, unit));
+}
+
 /** What a winner does with the prize, or did. */
-function prize({ prize, prizeMs = 0, choice }: Standing): Child {
+function prize({ prize, prizeMs = 0 }: Standing): Child {
   const at = h("strong", null, moment(prizeMs));
   switch (prize) {
     case "uncertified":
-      return h("p", null, t("公证处确认后才作数。", "It counts once the notary has confirmed it."));
+      return h("p", null, t("公证处确认后才生效。", "It counts once the notary has confirmed it."));
     case "redeemable":
       return h("p", null, t("请在此之前领取：", "Fetch it before "), at);
-    case "off ledger":
-      return choice?.unit && h("p", null, t("您选了：", "You chose "), h("strong", null, choice.unit));
+    case "unknown":
+      return h("p", null, t("还不知道是否已按时领取。期限是：", "It is not known whether it was fetched before "), at);
     case "lapsed":
       return h(
         "p",

@@ -14,9 +14,11 @@ export function steps(state: Lottery, wait: Wait): Step[] {
   // Nothing follows.
   if (state.stage === "voided") return [];
   const given = state.contributors.filter((one) => one.givenAtMs !== undefined).length;
-  const { preparation } = state;
+  const { preparation, facts } = state;
   const counts = !preparation.isTest;
   const order = state.tiers.find(({ name }) => !name);
+  const listed = facts.listedUnits;
+  const flats = listed ? t(` · 房源清单：${count(listed)} 套`, ` · ${count(listed)} flats are listed`) : "";
   // The third value says whether this lottery has the step.
   const all: [string, string, boolean?][] = [
     [t("登记", "Registration"), t(`${count(state.people)} 人`, `${count(state.people)} people`)],
@@ -30,14 +32,14 @@ export function steps(state: Lottery, wait: Wait): Step[] {
             : t("谁也不能再改", "Nobody can change it")),
     ],
     [
-      t("各单位参与", "Institutions take part"),
+      t("提交随机数", "Institutions contribute"),
       t(`${given} / ${state.contributors.length} 家`, `${given} of ${state.contributors.length}`),
     ],
     [
       t("摇号并公布", "Draw and publication"),
       state.roundAtMs !== undefined
         ? moment(state.roundAtMs)
-        : state.beaconName !== undefined
+        : facts.seedSource !== "closed"
           ? t("按公共随机数", "By a public random number")
           : t("按各单位的随机数", "By the random numbers of the institutions"),
     ],
@@ -54,8 +56,8 @@ export function steps(state: Lottery, wait: Wait): Step[] {
       counts,
     ],
     [
-      t("依次选择", "Winners choose"),
-      wait.turns === undefined ? t("按摇出的顺序", "In the drawn order") : share(wait.turns, order?.winners ?? 0),
+      t("选房", "Winners choose"),
+      (wait.turns === undefined ? t("按摇出的顺序", "In the drawn order") : share(wait.turns, order?.winners ?? 0)) + flats,
       counts && order !== undefined,
     ],
   ];
@@ -107,31 +109,34 @@ export function said(wait: Wait, state: Lottery): [string, string] {
       ];
     case "contributions":
       return [
-        t("各单位正在参与", "The institutions take part"),
-        t(
-          "每家单位提供一部分随机数，没有哪一家能决定结果。",
-          "Each adds its part of the random number. None of them can choose the result.",
-        ),
+        t("各单位正在提交随机数", "The institutions contribute"),
+        // Otherwise the screen says below who can.
+        state.facts.seedSource === "public-beacon"
+          ? t(
+              "每家单位提供一部分随机数，没有哪一家能决定结果。",
+              "Each adds its part of the random number. None of them can choose the result.",
+            )
+          : t("每家单位提供一部分随机数。", "Each adds its part of the random number."),
       ];
     case "absentees":
       return [
-        t("还有单位没有参与", "Contributions are missing"),
+        t("还有单位没有提交随机数", "Contributions are missing"),
         t(
-          "时间已过。它们现在仍可参与；成员机构也可以作废这一次，不再等它们。",
-          "The time has passed. Those who are late can still take part, or the members declare this attempt void and go on without them.",
+          "时间已过。它们现在仍可提交；成员机构也可以作废这一次，不再等它们。",
+          "The time has passed. Those who are late can still contribute, or the members declare this attempt void and go on without them.",
         ),
       ];
     case "close":
       return [
-        t("参与已经截止", "The institutions are done"),
+        t("提交已经截止", "The institutions are done"),
         t(
-          "账本还须证明：截止时，没有人能知道公共随机数。",
-          "The ledger still has to show that nobody could know the public random number by then.",
+          "账本还须证明：截止时，公共随机数还没有公布。",
+          "The ledger still has to show that the public random number was not out by then.",
         ),
       ];
     case "round":
       return [
-        t("参与已经截止", "The institutions are done"),
+        t("提交已经截止", "The institutions are done"),
         t("只差公共随机数，它决定结果。", "Only the public random number is missing. It decides the result."),
       ];
     case "draw":
@@ -149,7 +154,7 @@ export function said(wait: Wait, state: Lottery): [string, string] {
       ];
     case "void":
       return [
-        t("这一次不能作数", "This attempt cannot count any more"),
+        t("这一次已经无法继续", "This attempt cannot count any more"),
         t(
           "成员机构须将它作废，并公开理由。之后可以用同一份名单重新摇号。",
           "The members have to declare it void, with a public reason. Then the same list can be drawn anew.",
@@ -158,7 +163,7 @@ export function said(wait: Wait, state: Lottery): [string, string] {
     case "choices": {
       const turns = share(wait.turns ?? 0, state.tiers.at(-1)?.winners ?? 0);
       return [
-        t("中签者正在依次选择", "The winners choose, one after the other"),
+        t("中签者正在按顺序选房", "The winners choose, one after the other"),
         t(`已经轮到 ${turns} 位。`, `${turns} have had their turn.`),
       ];
     }

@@ -6,6 +6,8 @@
 
 import type { Certificate } from "../generated/cairn.js";
 
+/** An answer that is older may come from a node that is behind, as `cairn_client::age` has it. */
+export const OLD_MS = 20_000;
 /** A clock that is less wrong than this is taken as right: certificates are some seconds old. */
 const WRONG_MS = 30_000;
 /** Stopwatch and clock may differ by this. */

@@ -4,15 +4,16 @@
 
 import type { Standing } from "../generated/cairn.js";
 import type { Shape } from "./shapes.js";
+import { verdict } from "./terms.js";
 import { TEST, forTest } from "./way.js";
-import { count, moment, t } from "./words.js";
+import { count, moment, t, titled } from "./words.js";
 
 type Verdict = { shape: Shape; colour: string; word: string; sentence: string };
 
 export function words(standing: Standing): Verdict {
   const { rank = 0, place = 0, winners } = standing;
   const number = count(rank);
-  const since = moment(standing.sinceMs ?? 0);
+  const since = moment(standing.removedAtMs ?? standing.history.renunciation?.atMs ?? 0);
   if (standing.preparation.isTest) return { shape: "care", colour: "amber", word: TEST, sentence: forTest() };
   if (standing.prize === "uncertified")
     return {
@@ -27,7 +28,7 @@ export function words(standing: Standing): Verdict {
               `You are number ${number}, and there are ${count(winners)} places.`,
             ),
     };
-  if (standing.verdict === "not won" && standing.stage !== "certified")
+  if (standing.verdict === "not-won" && standing.stage !== "certified")
     return {
       shape: "wait",
       colour: "amber",
@@ -75,7 +76,7 @@ export function words(standing: Standing): Verdict {
           "You are on the waiting list. Free places are given out in its order.",
         ),
       };
-    case "not won":
+    case "not-won":
       return {
         shape: "none",
         colour: "plain",
@@ -101,16 +102,19 @@ export function words(standing: Standing): Verdict {
         colour: "red",
         word: t("您的名额已失效", "You lost your place"),
         sentence: t(
-          "您曾有名额，但没有按时领取、已书面放弃，或资格已取消。",
-          "You had a place, and did not use it in time, gave it up in writing, or were taken off the list.",
+          "您曾有名额，但没有按时领取、记录为已放弃，或资格已取消。",
+          "You had a place, and did not use it in time, were recorded as giving it up, or were taken off the list.",
         ),
       };
     case "renounced":
       return {
         shape: "none",
         colour: "plain",
-        word: t("您已放弃名额", "You gave up your place"),
-        sentence: t(`${since} 记录了您的书面放弃。`, `That you gave it up in writing was recorded on ${since}.`),
+        word: t("记录为已放弃名额", "Recorded as given up"),
+        sentence: t(
+          `${since}，两家单位记录了您放弃名额。`,
+          `Two institutions recorded on ${since} that you gave up your place.`,
+        ),
       };
     case "removed":
       return {
@@ -126,7 +130,7 @@ export function words(standing: Standing): Verdict {
       return {
         shape: "none",
         colour: "plain",
-        word: t("这次摇号不作数", "This draw does not count"),
+        word: titled(verdict, "annulled"),
         sentence: standing.isLastAttempt
           ? t(
               "对整次摇号的异议成立。各成员机构将宣布它作废，之后不再重新摇号。",
@@ -141,7 +145,7 @@ export function words(standing: Standing): Verdict {
       return {
         shape: "none",
         colour: "plain",
-        word: t("这次摇号已作废", "This lottery was declared void"),
+        word: titled(verdict, "voided"),
         sentence: t("没有人中签。", "Nobody won."),
       };
     default:

@@ -1,25 +1,26 @@
 // What came before a draw, its rounds, and one applicant's way through them, in words.
 
-import type { Preparation, Standing, Tier } from "../generated/cairn.js";
+import type { ChoiceHistory, Preparation, Source, Standing, Tier } from "../generated/cairn.js";
 import type { Step } from "./steps.js";
-import { count, moment, t } from "./words.js";
+import { term } from "./terms.js";
+import { count, moment, t, titled } from "./words.js";
 
 /** What a test draw is called, in both languages: who sees only a photograph of it cannot change the language. */
 export const TEST = "测试摇号 TEST DRAW";
 
 /** What a test draw means. */
 export function forTest(): string {
-  return t("结果不作数，没有人中签。正式摇号另外进行。", "It does not count, and nobody won. The real draw is another one.");
+  return t("结果无效，没有人中签。正式摇号另外进行。", "It does not count, and nobody won. The real draw is another one.");
 }
 
 /** What a group or the order of choice is called. */
 export function tierName(name: string): string {
-  return name || t("选择顺序", "Order of choice");
+  return name || titled(term, "order-of-choice");
 }
 
 /** How many win in a group, and where all others go. */
 export function tierTerms({ name, quota, next }: Tier): string {
-  if (!name) return t("中签者按这个顺序选择。", "Winners choose in this order.");
+  if (!name) return t("中签者按这个顺序选房。", "Winners choose in this order.");
   const others = next && t(`，未中签的人进入“${next}”`, `; whoever is not drawn enters “${next}”`);
   return places(quota) + (others ?? "");
 }
@@ -61,7 +62,7 @@ export function digits({ digits, callers }: Preparation): [string, string] {
 }
 
 /** How an applicant came to a result. */
-export function way({ preparation, rounds, choice, certificate }: Standing): Step[] {
+export function way({ preparation, rounds, choice, position, history, certificate }: Standing): Step[] {
   const all = corrections(preparation);
   const add = (name: string, more: string, state: Step["state"] = "done") => all.push({ name, more, state });
   const until = publicUntil(preparation);
@@ -72,10 +73,32 @@ export function way({ preparation, rounds, choice, certificate }: Standing): Ste
     const drawn = rank ? t(`摇中，第 ${count(rank)} 位`, `drawn as number ${count(rank)}`) : t("没有摇中", "not drawn");
     add(name, `${places(winners)} · ${drawn}`, rank ? "done" : "later");
   }
-  if (choice?.position) {
-    const [position, of] = [choice.position, choice.choosers].map(count);
-    add(tierName(""), t(`第 ${position} 位，共 ${of} 位`, `number ${position} of ${of}`));
+  if (position) {
+    const of = choice ? t(`，共 ${count(choice.choosers)} 位`, ` of ${count(choice.choosers)}`) : "";
+    add(tierName(""), t(`第 ${count(position)} 位`, `number ${count(position)}`) + of);
   }
-  if (choice?.unit) add(t("已选定", "Chosen"), choice.unit);
+  all.push(...recorded(history));
   return all;
+}
+
+/** What two institutions recorded about a winner's choice, oldest first. */
+function recorded({ absence, firstUnit, unit, choseAs, replacements, renunciation, isComplete }: ChoiceHistory): Step[] {
+  const all: Step[] = [];
+  const add = (name: string, ...more: (string | false)[]) =>
+    all.push({ name, more: more.filter(Boolean).join(" · "), state: "done" });
+  if (absence) add(t("两家单位记录：没有到场", "Two institutions recorded you as absent"), ...entry(absence));
+  const turn = choseAs !== undefined && t(`第 ${count(choseAs)} 户选定`, `as number ${count(choseAs)}`);
+  if (firstUnit) add(t("已选定", "Chosen"), firstUnit, turn);
+  else if (unit && !isComplete) add(t("记录的房号", "Recorded flat"), unit);
+  for (const { from, to, afterHearing, source } of replacements) {
+    const heard = afterHearing && t("申辩期之后", "after a hearing");
+    add(t("两家单位更换了房号", "Two institutions replaced the flat"), `${from} → ${to}`, heard, ...entry(source));
+  }
+  if (renunciation) add(t("两家单位记录：放弃名额", "Two institutions recorded a renunciation"), ...entry(renunciation));
+  return all;
+}
+
+/** When something was recorded, and by which entry, as far as the proof says. */
+function entry({ atMs, leaf }: Source): (string | false)[] {
+  return [atMs !== undefined && moment(atMs), leaf !== undefined && t(`第 ${count(leaf)} 条记录`, `entry ${count(leaf)}`)];
 }

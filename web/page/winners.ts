@@ -60,7 +60,7 @@ export class Winners {
     const numbers = serials.map((serial) => h("li", null, count(this.lottery.numberOf(serial))));
     this.list.append(h("ol", { class: "winners", start: this.shown + 1, "aria-label": label }, ...numbers));
     this.shown += serials.length;
-    if (serials.length > 0) await this.grow(this.published);
+    await this.grow(this.published);
   }
 
   private more(): void {
@@ -89,13 +89,16 @@ export class Winners {
     const { session, tier } = this;
     const lottery = this.lottery.id;
     const asked = askResults(lottery, tier, size, this.token);
-    const page = await session.ask("LotteryService/ListResults", asked, (answer) => new ResultsPage(answer));
+    const page = await session.fetch("LotteryService/ListResults", asked, (answer) => new ResultsPage(answer));
     if (page instanceof Unknown) return page;
     const serials = [...page.serials];
     const [first, last] = [serials[0], serials.at(-1)];
-    if (first === undefined || last === undefined) return [];
+    if (first === undefined || last === undefined) {
+      session.passOver(session.node);
+      return new Unknown("missing", "the node does not have the ranks that are published");
+    }
     const prove = (serial: number) =>
-      session.ask("LotteryService/GetApplicantProof", askApplicant(lottery, serial), (answer) => {
+      session.fetch("LotteryService/GetApplicantProof", askApplicant(lottery, serial), (answer) => {
         session.ledger.standingOf(lottery, serial, answer);
         return answer;
       });
@@ -103,7 +106,7 @@ export class Winners {
     if (top instanceof Unknown) return top;
     if (end instanceof Unknown) return end;
     try {
-      const rank = session.ledger.ranks(lottery, tier, page, top, end);
+      const rank = session.ledger.ranks(this.lottery, tier, page, top, end);
       if (rank !== this.shown) throw new Error(`the list begins at rank ${rank}`);
     } catch (error) {
       session.passOver(session.node);

@@ -1,4 +1,6 @@
-// Both languages, side by side where they are used.
+// Both languages. Sentences stand side by side where they are used, and terms come from terms.ts.
+
+import { stage as stages } from "./terms.js";
 
 export type Language = "zh" | "en";
 
@@ -9,6 +11,25 @@ export let language: Language = chosen();
 /** The text in the reader's language. */
 export function t(zh: string, en: string): string {
   return language === "zh" ? zh : en;
+}
+
+/** A group of the table of terms. */
+type Group = { readonly [key: string]: readonly [zh: string, en: string] };
+
+/** A term in the reader's language, or its key if the table lacks it. */
+export function named(group: Group, key: string): string {
+  const [zh, en] = group[key] ?? [key, key];
+  return t(zh, en);
+}
+
+/** The same where it stands alone, or begins a sentence. */
+export function titled(group: Group, key: string): string {
+  return named(group, key).replace(/^[a-z]/, (first) => first.toUpperCase());
+}
+
+/** A, B and C */
+export function listed(items: string[]): string {
+  return new Intl.ListFormat(t("zh-CN", "en-GB")).format(items);
 }
 
 export function speak(next: Language): void {
@@ -60,16 +81,6 @@ export function age(ms: number): string {
     : t(`${Math.floor(hours / 24)} 天`, `${Math.floor(hours / 24)} days`);
 }
 
-const STAGES: { [stage: string]: [string, string] } = {
-  open: ["正在登记", "Registration is open"],
-  frozen: ["名单已锁定", "The list is locked"],
-  contributing: ["各单位正在参与", "Institutions are taking part"],
-  drawing: ["正在公布结果", "Results are coming out"],
-  complete: ["已公布，待公证处确认", "Published, not confirmed yet"],
-  certified: ["公证处已确认", "Confirmed by the notary"],
-  voided: ["已作废", "Declared void"],
-};
-
 /** How far a lottery was at this time. Nobody confirms a test draw. */
 export function stageName(
   stage: string,
@@ -79,8 +90,7 @@ export function stageName(
   if (isTest && stage === "complete") return t("测试已结束", "The test is over");
   // Without digits, a lottery is in the next stage already while its list is public.
   const isEarly = stage === "contributing" && asOfMs < noticeUntilMs;
-  const [zh, en] = STAGES[isEarly ? "frozen" : stage] ?? [stage, stage];
-  return t(zh, en);
+  return titled(stages, isEarly ? "frozen" : stage);
 }
 
 function chosen(): Language {

@@ -11,7 +11,8 @@
 //! - Nodes: `requests` encodes what the page sends. `ledger` has the pinned [`Ledger`], which verifies the
 //!   responses; the modules below add its methods.
 //! - Lotteries: `lottery` (the state), `preparation` (what came before the draw), `standing` (one applicant's
-//!   result), `winners` (pages of a ranking) and `draw` (the whole draw, repeated).
+//!   result), `facts` (attempts, who could choose, replaced flats), `others` (the organiser's other draws),
+//!   `winners` (pages of a ranking) and `draw` (the whole draw, repeated).
 //! - Health codes: `gate` verifies passes, and `acts` lists an authority's acts.
 //! - Audits: `log` proves single entries.
 //! - Shared: `certificate`, `error` and `text`.
@@ -20,10 +21,12 @@ mod acts;
 mod certificate;
 mod draw;
 mod error;
+mod facts;
 mod gate;
 mod ledger;
 mod log;
 mod lottery;
+mod others;
 mod preparation;
 mod requests;
 mod standing;

@@ -4,7 +4,11 @@ use std::sync::Arc;
 
 use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::facts::not_shown;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::facts::LotteryFacts;
+use cairn_ledger::lottery::others::OtherDraws;
 use cairn_ledger::lottery::places::objections_until;
 use cairn_ledger::lottery::recompute::seed_beacon;
 use cairn_ledger::lottery::rows::{number_of, serial_of, taking_part};
@@ -16,13 +20,14 @@ use wasm_bindgen::prelude::*;
 
 use crate::certificate::Certificate;
 use crate::error::Rejected;
+use crate::facts::Facts;
 use crate::ledger::Ledger;
 use crate::preparation::Preparation;
 use crate::text::{escape, hash};
 
 /// A lottery under a certificate.
 #[wasm_bindgen]
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Lottery {
     pub(crate) id: Hash,
     pub(crate) state: v1::LotteryState,
@@ -34,6 +39,18 @@ pub struct Lottery {
     /// The notary's name.
     notary: String,
     certificate: Certificate,
+}
+
+/// What the ledger had under a lottery's id.
+#[wasm_bindgen(getter_with_clone)]
+#[derive(Debug, Clone)]
+pub struct Lookup {
+    /// None where the certified map proves that there was none.
+    #[wasm_bindgen(readonly)]
+    pub lottery: Option<Lottery>,
+    /// As of when.
+    #[wasm_bindgen(readonly)]
+    pub certificate: Certificate,
 }
 
 /// What a lottery waits for.
@@ -124,11 +141,11 @@ impl Lottery {
         self.state.attempt
     }
 
-    /// Why the attempts before were ended.
+    /// Voided attempts, and who could have chosen the result. The organiser's other draws need another proof.
     #[wasm_bindgen(getter)]
-    pub fn voids(&self) -> Vec<String> {
-        let voids = self.state.voids.iter();
-        voids.map(|void| escape(&void.reason)).collect()
+    pub fn facts(&self) -> Facts {
+        let facts = LotteryFacts::of(&self.chain, &self.state, &|_| None, OtherDraws::Unknown);
+        Facts::of(&facts, not_shown::of_lottery(&facts))
     }
 
     /// Rows of the list so far, also those that corrections removed.
@@ -219,18 +236,6 @@ impl Lottery {
             .as_ref()
             .filter(|_| self.state.beacon_round > 0)?;
         Some(beacon::round_time_ms(beacon, self.state.beacon_round) as f64)
-    }
-
-    /// The beacon's name; none where all contributors together make the seed.
-    #[wasm_bindgen(getter, js_name = beaconName)]
-    pub fn beacon_name(&self) -> Option<String> {
-        self.beacon.as_ref().map(|beacon| escape(&beacon.id))
-    }
-
-    /// Whether somebody holds the beacon's key, and knows its rounds beforehand.
-    #[wasm_bindgen(getter, js_name = beaconIsPrivate)]
-    pub fn beacon_is_private(&self) -> bool {
-        self.beacon.as_ref().is_some_and(|beacon| beacon.private)
     }
 
     /// Whether the draw took place: whoever has the roster can repeat it.
@@ -339,33 +344,40 @@ impl Wait {
 
 #[wasm_bindgen]
 impl Ledger {
-    /// The lottery in a node's answer; none where the certified map proves that there is none.
-    pub fn lottery(&self, id: &str, response: &[u8]) -> Result<Option<Lottery>, JsError> {
-        Ok(self.proven_lottery(id, response)?)
+    /// The lottery in a node's answer.
+    pub fn lottery(&self, id: &str, response: &[u8]) -> Result<Lookup, JsError> {
+        let id = hash("the lottery's id", id)?;
+        let proven = self.map_value(response, NAMESPACE, id.as_bytes())?;
+        let value = proven.value.as_deref();
+        let lottery = value.map(|value| self.to_lottery(id, value, &proven.checkpoint));
+        Ok(Lookup {
+            lottery: lottery.transpose()?,
+            certificate: Certificate::of(&proven.checkpoint),
+        })
     }
 }
 
 impl Ledger {
-    fn proven_lottery(&self, id: &str, response: &[u8]) -> Result<Option<Lottery>, Rejected> {
-        let id = hash("the lottery's id", id)?;
-        let proven = self.map_value(response, NAMESPACE, id.as_bytes())?;
-        let Some(value) = &proven.value else {
-            return Ok(None);
-        };
+    fn to_lottery(
+        &self,
+        id: Hash,
+        value: &[u8],
+        checkpoint: &CertifiedCheckpoint,
+    ) -> Result<Lottery, Rejected> {
         let state: v1::LotteryState = canonical::decode(value).map_err(Rejected::new)?;
         let rules = state.rules.clone();
         let rules = rules.ok_or_else(|| Rejected::new("the lottery has no rules"))?;
         let beacon = seed_beacon(&self.chain, &rules).map_err(Rejected::new)?;
-        Ok(Some(Lottery {
+        Ok(Lottery {
             beacon: beacon.cloned(),
             chain: self.chain.clone(),
-            moment: Moment::of(&proven.checkpoint, proven.checkpoint.latest_as_of_ms()),
+            moment: Moment::of(checkpoint, checkpoint.latest_as_of_ms()),
             notary: self.name(&rules.notary),
-            certificate: Certificate::of(&proven.checkpoint),
+            certificate: Certificate::of(checkpoint),
             id,
             state,
             rules,
-        }))
+        })
     }
 }
 

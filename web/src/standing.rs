@@ -5,16 +5,16 @@
 //! about. The secret in a receipt signs redemption codes and is never sent.
 
 use cairn_ledger::canonical;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::facts::{PrizeFacts, not_shown};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::check::{CheckError, Checked, Opening, Verdict};
+use cairn_ledger::lottery::facts::ApplicantFacts;
 use cairn_ledger::lottery::holder::Presented;
 use cairn_ledger::lottery::journey::{self, Journey};
-use cairn_ledger::lottery::recompute::seed_beacon;
 use cairn_ledger::lottery::redemption_code::RedemptionCode;
 use cairn_ledger::lottery::roster;
-use cairn_ledger::lottery::rows::{number_of, taking_part};
-use cairn_ledger::lottery::schedule::Moment;
-use cairn_ledger::lottery::standing::{self, Prize};
+use cairn_ledger::lottery::rows::taking_part;
 use cairn_ledger::verify::{self, ProofFileError, VerifyError};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
@@ -23,6 +23,7 @@ use wasm_bindgen::prelude::*;
 
 use crate::certificate::Certificate;
 use crate::error::Rejected;
+use crate::facts::{ChoiceHistory, Facts};
 use crate::ledger::Ledger;
 use crate::lottery::{stage, title};
 use crate::preparation::Preparation;
@@ -116,19 +117,18 @@ impl Receipt {
 #[wasm_bindgen(getter_with_clone)]
 #[derive(Debug, Clone)]
 pub struct Standing {
-    /// "won", "promoted", "waiting", "not won", "struck", "vacated", "renounced", "removed", "annulled",
-    /// "voided" or "not drawn".
+    /// The key of the verdict, such as "won" or "not-drawn-yet".
     #[wasm_bindgen(readonly)]
     pub verdict: String,
-    /// When it was renounced or removed.
-    #[wasm_bindgen(readonly, js_name = sinceMs)]
-    pub since_ms: Option<f64>,
+    /// When a correction removed the row.
+    #[wasm_bindgen(readonly, js_name = removedAtMs)]
+    pub removed_at_ms: Option<f64>,
     /// If the draw does not count ("annulled"): whether the rules allow no further attempt.
     #[wasm_bindgen(readonly, js_name = isLastAttempt)]
     pub is_last_attempt: bool,
-    /// Whether the proof leaves open if the draw counts.
-    #[wasm_bindgen(readonly, js_name = mayBeAnnulled)]
-    pub may_be_annulled: bool,
+    /// What to know about the lottery, and what the proof does not show.
+    #[wasm_bindgen(readonly)]
+    pub facts: Facts,
     /// The applicant's number, as people see it.
     #[wasm_bindgen(readonly)]
     pub number: f64,
@@ -142,6 +142,12 @@ pub struct Standing {
     /// When the winner chooses; none without a prize, or if the lottery has no order of choice.
     #[wasm_bindgen(readonly)]
     pub choice: Option<Choice>,
+    /// The drawn position in the order of choice, from 1. It stays if the row loses its prize.
+    #[wasm_bindgen(readonly)]
+    pub position: Option<f64>,
+    /// What was recorded about the choice. It stays if the row loses its prize.
+    #[wasm_bindgen(readonly)]
+    pub history: ChoiceHistory,
     /// From 1, within the tier.
     #[wasm_bindgen(readonly)]
     pub rank: Option<f64>,
@@ -157,9 +163,6 @@ pub struct Standing {
     /// The lottery's stage, as `Lottery.stage` names it.
     #[wasm_bindgen(readonly)]
     pub stage: String,
-    /// The lottery's attempt, from 1.
-    #[wasm_bindgen(readonly)]
-    pub attempt: u32,
     /// The name of the last tier that the row entered, where there are several.
     #[wasm_bindgen(readonly)]
     pub tier: Option<String>,
@@ -169,8 +172,8 @@ pub struct Standing {
     /// How many won.
     #[wasm_bindgen(readonly)]
     pub winners: f64,
-    /// The state of the prize, if there is one: "uncertified", "off ledger", "redeemable", "lapsed" or
-    /// "redeemed".
+    /// The state of the prize, if there is one: "uncertified", "off-ledger", "redeemable", "lapsed", "redeemed",
+    /// or "unknown" if its time has run out since a proof from a file was made.
     #[wasm_bindgen(readonly)]
     pub prize: Option<String>,
     /// Until when it can be redeemed, since when it has lapsed, or when it was redeemed.
@@ -185,9 +188,6 @@ pub struct Standing {
     /// Whether a receipt opened the row. Otherwise the result is only about a number.
     #[wasm_bindgen(readonly)]
     pub opened: bool,
-    /// Whether an institution runs the beacon and could know its rounds in advance.
-    #[wasm_bindgen(readonly, js_name = beaconIsPrivate)]
-    pub beacon_is_private: bool,
     /// The certificate of this result.
     #[wasm_bindgen(readonly)]
     pub certificate: Certificate,
@@ -212,20 +212,16 @@ pub struct Round {
 #[wasm_bindgen(getter_with_clone)]
 #[derive(Debug, Clone, PartialEq)]
 pub struct Choice {
-    /// The position in the order of choice, from 1; none for those from a waiting list, who choose after all
-    /// others.
-    #[wasm_bindgen(readonly)]
-    pub position: Option<f64>,
     /// How many choose in this order.
     #[wasm_bindgen(readonly)]
     pub choosers: f64,
-    /// What the winner chose, for example the number of a flat.
-    #[wasm_bindgen(readonly)]
-    pub unit: Option<String>,
     /// When it was the winner's turn, and the winner did not come; none once the winner has chosen.
     #[wasm_bindgen(readonly, js_name = absentAtMs)]
     pub absent_at_ms: Option<f64>,
 }
+
+/// A node's answer is judged as of its certificate: the device's clock may be wrong.
+const AS_PROVEN: f64 = 0.0;
 
 #[wasm_bindgen]
 impl Ledger {
@@ -238,7 +234,7 @@ impl Ledger {
     ) -> Result<Option<Standing>, JsError> {
         let response = v1::GetApplicantProofResponse::decode(response).map_err(Rejected::new)?;
         let proof = response.proof.unwrap_or_default();
-        Ok(self.applicant(proof, Some(receipt))?)
+        Ok(self.applicant(proof, Some(receipt), AS_PROVEN)?)
     }
 
     /// The applicant's result from the proof in the receipt's file, in hex digits.
@@ -247,10 +243,11 @@ impl Ledger {
         &self,
         receipt: &Receipt,
         proof: &str,
+        now_ms: f64,
     ) -> Result<Option<Standing>, JsError> {
         let bytes = hex::decode(proof).map_err(Rejected::new)?;
         let proof = canonical::decode(&bytes).map_err(Rejected::new)?;
-        Ok(self.applicant(proof, Some(receipt))?)
+        Ok(self.applicant(proof, Some(receipt), now_ms)?)
     }
 
     /// The result of a number, without showing whose it is.
@@ -260,7 +257,7 @@ impl Ledger {
         lottery: &str,
         serial: u32,
         response: &[u8],
-    ) -> Result<Option<Standing>, JsError> {
+    ) -> Result<Standing, JsError> {
         let response = v1::GetApplicantProofResponse::decode(response).map_err(Rejected::new)?;
         let proof = response.proof.unwrap_or_default();
         if hash("the lottery's id", lottery)?.0[..] != proof.lottery_id
@@ -268,7 +265,8 @@ impl Ledger {
         {
             return Err(Rejected::new("the node proved another number").into());
         }
-        Ok(self.applicant(proof, None)?)
+        let standing = self.applicant(proof, None, AS_PROVEN)?;
+        Ok(standing.ok_or_else(|| Rejected::new("the node did not prove the row"))?)
     }
 }
 
@@ -277,6 +275,7 @@ impl Ledger {
         &self,
         mut proof: v1::ApplicantProof,
         receipt: Option<&Receipt>,
+        now_ms: f64,
     ) -> Result<Option<Standing>, Rejected> {
         if let Some(receipt) = receipt {
             if receipt.chain_id != self.chain.id {
@@ -307,69 +306,63 @@ impl Ledger {
             }
             checked => checked.map_err(Rejected::new)?,
         };
-        // The proof does not show what happened after its certificate.
-        let now_ms = Moment::of(&checkpoint, checkpoint.latest_as_of_ms()).next_block_ms();
-        let prize = standing::prize(&checked, now_ms);
-        let certificate = Certificate::of(&checkpoint);
+        let facts = ApplicantFacts::of(&self.chain, &proof, &checked);
+        let prize = PrizeFacts::of(&checked, &checkpoint, now_ms as u64);
         let opened = opening.is_some();
-        let standing = self.to_standing(&proof, &checked, prize, opened, certificate)?;
+        let standing = Standing::of(&proof, &checked, &checkpoint, &facts, prize, opened);
         Ok(Some(standing))
     }
+}
 
-    fn to_standing(
-        &self,
+impl Standing {
+    fn of(
         proof: &v1::ApplicantProof,
         checked: &Checked,
-        prize: Option<Prize>,
+        checkpoint: &CertifiedCheckpoint,
+        facts: &ApplicantFacts,
+        prize: Option<PrizeFacts>,
         opened: bool,
-        certificate: Certificate,
-    ) -> Result<Standing, Rejected> {
+    ) -> Standing {
         let lottery = &checked.lottery;
         let rules = lottery.rules.clone().unwrap_or_default();
-        let tier = checked.tier() as usize;
-        let result = lottery.results.get(tier).cloned().unwrap_or_default();
-        let place = match checked.verdict {
-            Verdict::Waiting { place, .. } => Some(place),
-            _ => None,
+        let result = lottery.results.get(facts.tier as usize);
+        let result = result.cloned().unwrap_or_default();
+        let (place, removed_at_ms) = match facts.verdict {
+            Verdict::Waiting { place, .. } => (Some(place), None),
+            Verdict::Removed { at_ms } => (None, Some(at_ms)),
+            _ => (None, None),
         };
-        let (prize, prize_ms) = prize.map(prize_name).unzip();
-        let since_ms = match checked.verdict {
-            Verdict::Removed { at_ms } => Some(at_ms),
-            Verdict::Renounced { .. } => Some(checked.place.since_ms),
-            _ => None,
-        };
-        let beacon = seed_beacon(&self.chain, &rules).map_err(Rejected::new)?;
+        let prize_ms = prize.and_then(|prize| prize.until_ms().or(prize.redeemed_at_ms()));
         let journey = Journey::of(checked);
-        let tier = rules.tiers.get(tier).filter(|_| rules.tiers.len() > 1);
-        Ok(Standing {
-            verdict: verdict_name(&checked.verdict).to_owned(),
-            may_be_annulled: checked.may_be_annulled(),
-            is_last_attempt: checked.verdict == Verdict::Annulled { is_last: true },
-            since_ms: since_ms.map(|at| at as f64),
-            number: number_of(lottery, proof.serial) as f64,
+        Standing {
+            verdict: facts.verdict.key().to_owned(),
+            is_last_attempt: facts.verdict == Verdict::Annulled { is_last: true },
+            removed_at_ms: removed_at_ms.map(|at| at as f64),
+            facts: Facts::of(&facts.lottery, not_shown::of_applicant(facts, opened)),
+            number: facts.number as f64,
             preparation: Preparation::of(lottery),
             rounds: journey.rounds.iter().map(Round::of).collect(),
             choice: journey.choice.as_ref().map(Choice::of),
-            rank: checked.verdict.rank().map(|rank| (rank + 1) as f64),
+            position: facts.position.map(|position| position as f64),
+            history: ChoiceHistory::of(&facts.choice),
+            rank: facts.verdict.rank().map(|rank| (rank + 1) as f64),
             place: place.map(|place| place as f64),
             lottery_id: hex::encode(&proof.lottery_id),
             title: title(&rules),
             stage: stage(lottery.stage()),
-            attempt: lottery.attempt,
-            tier: tier.map(|tier| escape(&tier.name)),
+            tier: (rules.tiers.len() > 1).then(|| escape(&facts.tier_name)),
             entrants: match result.entrants {
                 0 => taking_part(lottery) as f64,
                 entrants => entrants as f64,
             },
             winners: result.winners as f64,
-            prize: prize.map(str::to_owned),
-            prize_ms: prize_ms.flatten().map(|at| at as f64),
+            prize: prize.map(|prize| prize.key().to_owned()),
+            prize_ms: prize_ms.map(|at| at as f64),
             is_contested: checked.is_contested(),
             contested_until_ms: checked.contested_until().map(|at| at as f64),
             opened,
-            beacon_is_private: beacon.is_some_and(|beacon| beacon.private),
-            certificate,
-        })
+            certificate: Certificate::of(checkpoint),
+        }
     }
 }
 
@@ -387,38 +380,9 @@ impl Round {
 impl Choice {
     fn of(choice: &journey::Choice<'_>) -> Choice {
         Choice {
-            position: choice.rank.map(|rank| (rank + 1) as f64),
             choosers: choice.of as f64,
-            unit: choice.unit.map(escape),
             absent_at_ms: choice.absent_at_ms.map(|at| at as f64),
         }
-    }
-}
-
-fn verdict_name(verdict: &Verdict) -> &'static str {
-    match verdict {
-        Verdict::NotDrawnYet { .. } => "not drawn",
-        Verdict::Won { .. } => "won",
-        Verdict::Promoted { .. } => "promoted",
-        Verdict::Waiting { .. } => "waiting",
-        Verdict::NotWon { .. } => "not won",
-        Verdict::Struck { .. } => "struck",
-        Verdict::Vacated { .. } => "vacated",
-        Verdict::Renounced { .. } => "renounced",
-        Verdict::Removed { .. } => "removed",
-        Verdict::Annulled { .. } => "annulled",
-        Verdict::Voided => "voided",
-    }
-}
-
-/// The name of a prize's state, and its time.
-fn prize_name(prize: Prize) -> (&'static str, Option<u64>) {
-    match prize {
-        Prize::Uncertified => ("uncertified", None),
-        Prize::OffLedger => ("off ledger", None),
-        Prize::Redeemable { until_ms } => ("redeemable", Some(until_ms)),
-        Prize::Lapsed { since_ms } => ("lapsed", Some(since_ms)),
-        Prize::Redeemed { at_ms } => ("redeemed", Some(at_ms)),
     }
 }
 
@@ -445,9 +409,9 @@ impl ProofFile {
     }
 
     /// The result of the applicant whom it is about; none where it proves something else.
-    pub fn standing(&self) -> Result<Option<Standing>, JsError> {
+    pub fn standing(&self, now_ms: f64) -> Result<Option<Standing>, JsError> {
         let proof = self.file.applicant.clone();
-        let standing = proof.map(|proof| self.ledger.applicant(proof, None));
+        let standing = proof.map(|proof| self.ledger.applicant(proof, None, now_ms));
         Ok(standing.transpose()?.flatten())
     }
 }
@@ -486,20 +450,6 @@ mod tests {
         assert_eq!(Round::of(&round).rank, Some(37.0));
         round.is_drawn = false;
         assert_eq!(Round::of(&round).rank, None);
-        let choice = journey::Choice {
-            rank: Some(4),
-            of: 96,
-            through: 7,
-            unit: Some("3-1201"),
-            absent_at_ms: None,
-        };
-        let expected = Choice {
-            position: Some(5.0),
-            choosers: 96.0,
-            unit: Some("3-1201".to_owned()),
-            absent_at_ms: None,
-        };
-        assert_eq!(Choice::of(&choice), expected);
     }
 
     /// Of an entry, and so of nobody's standing.
@@ -513,7 +463,7 @@ mod tests {
         let other = ProofFile::read(RECEIPT, &"0".repeat(64)).unwrap_err();
         assert!(other.to_string().contains(&pinned), "{other}");
         assert!(ProofFile::read(b"a photo", "").is_err());
-        assert!(file.standing().is_ok_and(|standing| standing.is_none()));
+        assert!(file.standing(0.0).is_ok_and(|standing| standing.is_none()));
     }
 
     #[test]

@@ -14,7 +14,7 @@ use wasm_bindgen::prelude::*;
 
 use crate::error::Rejected;
 use crate::ledger::Ledger;
-use crate::text::hash;
+use crate::lottery::Lottery;
 
 /// A page of a node's list of results, which is not verified yet.
 #[wasm_bindgen(getter_with_clone)]
@@ -50,17 +50,16 @@ impl ResultsPage {
 #[wasm_bindgen]
 impl Ledger {
     /// Checks that the page has exactly the serials of its ranks, from the applicant's proofs of its
-    /// first and its last one, which must be winners. Returns the first rank, from 0.
+    /// first and its last one, which must be winners in this attempt. Returns the first rank, from 0.
     pub fn ranks(
         &self,
-        lottery: &str,
+        lottery: &Lottery,
         tier: u32,
         page: &ResultsPage,
         first: &[u8],
         last: &[u8],
     ) -> Result<f64, JsError> {
-        let lottery = hash("the lottery's id", lottery)?;
-        self.check_ranks(&lottery, tier, page, [first, last])?;
+        self.check_ranks(lottery, tier, page, [first, last])?;
         Ok(page.first_rank as f64)
     }
 }
@@ -68,7 +67,7 @@ impl Ledger {
 impl Ledger {
     fn check_ranks(
         &self,
-        lottery: &Hash,
+        lottery: &Lottery,
         tier: u32,
         page: &ResultsPage,
         ends: [&[u8]; 2],
@@ -95,14 +94,18 @@ impl Ledger {
     }
 
     /// The verified rank of one applicant.
-    fn ranked(&self, lottery: &Hash, tier: u32, response: &[u8]) -> Result<Ranked, Rejected> {
+    fn ranked(&self, lottery: &Lottery, tier: u32, response: &[u8]) -> Result<Ranked, Rejected> {
         let response = v1::GetApplicantProofResponse::decode(response).map_err(Rejected::new)?;
         let mut proof = response.proof.unwrap_or_default();
         let checkpoint = proof.checkpoint.as_ref();
         self.pinned.complete(&mut proof.epoch_changes, checkpoint);
         let (checked, _) = verify::applicant(&self.chain, &proof, None).map_err(Rejected::new)?;
-        if proof.lottery_id != lottery.as_bytes().as_slice() {
+        if proof.lottery_id != lottery.id.as_bytes().as_slice() {
             return Err(Rejected::new("the node proved another lottery"));
+        }
+        // A node that is behind still proves the winners of an attempt that was voided.
+        if checked.lottery.attempt != lottery.state.attempt {
+            return Err(Rejected::new("the node proved another attempt"));
         }
         let result = usize::try_from(tier).ok();
         let result = result.and_then(|tier| checked.lottery.results.get(tier));

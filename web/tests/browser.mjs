@@ -45,9 +45,9 @@ export async function choose(page, file) {
 }
 
 /** A picture for whoever changes the page, in the folder that CAIRN_TEST_SHOTS names. */
-export async function shot(page, name) {
+export async function shot(page, name, fullPage = false) {
   const folder = process.env.CAIRN_TEST_SHOTS;
-  if (folder) await page.screenshot({ path: `${folder}/${name}.png` });
+  if (folder) await page.screenshot({ path: `${folder}/${name}.png`, fullPage });
 }
 
 /** What somebody cannot use who sees, hears or moves otherwise. */

@@ -100,16 +100,19 @@ export function connection(world) {
       await time.waitFor();
       assert.match(await time.textContent(), /^00:(09|10):\d\d$/);
       assert.equal(await page.locator(".age .notice").count(), 0);
+      // The testnet's beacon is private.
+      assert.match(await page.locator(".now").textContent(), /the holder of its key can know the result/);
+      assert.doesNotMatch(await page.locator(".now").textContent(), /None of them can choose/);
       await shot(page, `${size}-contributing`);
       await context.setOffline(true);
       await page.clock.fastForward(3 * MINUTE);
       await page.locator(".age").getByText(/No connection since \d\d:\d\d/).waitFor();
-      assert.match(await page.locator(".now h2").textContent(), /The institutions take part/);
+      assert.match(await page.locator(".now h2").textContent(), /The institutions contribute/);
       assert.match(await time.textContent(), /^00:0[4-6]:\d\d$/);
       // Contributions have ended by now. What followed is not known.
       await page.clock.fastForward(20 * MINUTE);
       await page.locator(".countdown").getByText("not known without a connection").waitFor();
-      assert.match(await page.locator(".now h2").textContent(), /The institutions take part/);
+      assert.match(await page.locator(".now h2").textContent(), /The institutions contribute/);
       assert.deepEqual(await barriers(page), []);
       await shot(page, `${size}-cut`);
       await context.setOffline(false);
@@ -152,7 +155,7 @@ export function connection(world) {
     t.after(() => [late, alone, both].forEach((server) => server.stop()));
     const before = await phone();
     const page = await open(before, `${alone.address}/#/lottery/${id}`);
-    await page.locator(".now").getByText("The institutions take part").waitFor();
+    await page.locator(".now").getByText("The institutions contribute").waitFor();
     await before.close();
     await world.net.contribute(id);
     const after = await phone();
@@ -161,6 +164,32 @@ export function connection(world) {
     await other.goto(`${both.address}/#/lottery/${id}`);
     await other.locator(".now").getByText("The results are coming out").waitFor();
     await after.close();
+  });
+
+  test("what a node that is behind lacks is listed from another, or unknown, and never absent", async (t) => {
+    const late = await behind(first());
+    const [alone, both] = [
+      await files(world.net.chain, [late.address]),
+      await files(world.net.chain, [late.address, first()]),
+    ];
+    t.after(() => [late, alone, both].forEach((server) => server.stop()));
+    const none = `${alone.address}/#/lottery/${"0".repeat(64)}`;
+    const before = await phone();
+    await (await open(before, `${alone.address}/`)).waitForSelector(".list a");
+    await (await open(before, none)).getByText("The ledger proves that it has none").waitFor();
+    await before.close();
+    await world.net.lottery({ title: "Recent" }, "open");
+    const later = async (address) => {
+      const context = await phone();
+      t.after(() => context.close());
+      const page = await context.newPage();
+      await page.clock.install({ time: Date.now() + MINUTE });
+      await page.goto(address);
+      return page;
+    };
+    await (await later(`${both.address}/`)).locator(".list a").getByText("Recent").waitFor();
+    await (await later(`${alone.address}/`)).getByText("later changes are not known").waitFor();
+    await (await later(none)).waitForSelector('.notice.unknown[data-why="behind"]');
   });
 
   test("the answer to an earlier receipt does not replace that to a later one", async () => {
@@ -181,14 +210,14 @@ export function connection(world) {
     await page.setInputFiles("#file", winner);
     await asked;
     await page.setInputFiles("#file", loser);
-    await page.waitForSelector('.result[data-verdict="not won"]');
+    await page.waitForSelector('.result[data-verdict="not-won"]');
     const answered = page.waitForResponse(/GetApplicantProof/);
     release();
     // The page ends the call after the first message, so the response may never be reported as finished.
     await answered;
     // The page has judged the answer once it has handled another event.
     await page.evaluate(() => new Promise((resume) => setTimeout(resume, 500)));
-    assert.equal(await page.locator(".result").getAttribute("data-verdict"), "not won");
+    assert.equal(await page.locator(".result").getAttribute("data-verdict"), "not-won");
     await context.close();
   });
 
@@ -207,13 +236,26 @@ export function connection(world) {
     await context.close();
   });
 
-  test("an attempt that cannot be drawn any more says so", async () => {
-    // Nothing is recorded between the close of contributions and the beacon's round.
-    const id = await world.net.lottery({ title: "Missed", contribution_window_ms: 1_000 }, "freeze");
+  test("an attempt that nobody attends waits for the beacon's round, and is not lost", async () => {
+    const id = await world.net.lottery({ title: "Unattended", contribution_window_ms: 1_000 }, "freeze");
     const context = await phone();
     const page = await open(context, `${first()}/#/lottery/${id}`);
-    await page.locator(".now").getByText("This attempt cannot count any more").waitFor();
+    await page.locator(".now").getByText("The public random number is out").waitFor();
     assert.equal(await page.locator(".contributors .absent").count(), 4);
+    await context.close();
+  });
+
+  test("a lottery and its applicants name the organiser's other draw that is not certified", async () => {
+    const other = await world.net.lottery({ title: "Abandoned", closed: true }, "publish");
+    const context = await phone();
+    const page = await open(context, `${first()}/#/lottery/${world.lottery}`);
+    const link = `a[href="#/lottery/${other}"]`;
+    await page.locator(`.others ${link}`).getByText("Abandoned").waitFor();
+    await page.fill("#serial", String(world.winner + 1));
+    await page.keyboard.press("Enter");
+    await page.locator(`.search .result ${link}`).waitFor();
+    await page.goto(`${first()}/#/lottery/${other}`);
+    await page.locator(".now > .influence").getByText(/Together, .* could choose the result/).waitFor();
     await context.close();
   });
 

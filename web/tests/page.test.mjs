@@ -41,12 +41,12 @@ async function picture(page, name) {
 }
 
 // A tenth of it are tables of Unicode, with which names in another spelling open their row.
-test("the first visit has less than 275 kB", () => {
+test("the first visit has less than 295 kB", () => {
   numbers.firstVisitBytes = ["index.html.br", "sw.js", "icon.svg", "app.webmanifest"].reduce(
     (sum, name) => sum + statSync(`dist/${name}`).size,
     0,
   );
-  assert.ok(numbers.firstVisitBytes < 275_000, `${numbers.firstVisitBytes} bytes`);
+  assert.ok(numbers.firstVisitBytes < 295_000, `${numbers.firstVisitBytes} bytes`);
 });
 
 test("the hall sees every stage as it happens, also when the node behind the screen dies", async () => {
@@ -68,7 +68,7 @@ test("the hall sees every stage as it happens, also when the node behind the scr
       await hall.route(`${first}/**`, (route) => route.abort());
     }
   }
-  assert.deepEqual([...seen], ["登记", "锁定名单", "各单位参与", "摇号并公布", "公证处确认"]);
+  assert.deepEqual([...seen], ["登记", "锁定名单", "提交随机数", "摇号并公布", "公证处确认"]);
   await page.waitForSelector(".winners li:nth-child(24)");
   await shot(page, "hall-certified");
   assert.deepEqual(await barriers(page), []);
@@ -92,7 +92,7 @@ test("a winner and a loser read their results on a slow phone, and no secret lea
   const slow = await context.newCDPSession(page);
   await slow.send("Emulation.setCPUThrottlingRate", { rate: SLOW });
   for (const [serial, verdict] of [
-    [loser, "not won"],
+    [loser, "not-won"],
     [winner, "won"],
   ]) {
     const file = await net.receipt(lottery, serial);

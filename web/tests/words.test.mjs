@@ -14,7 +14,7 @@ let browser, script, style;
 
 before(async () => {
   const bundle = async (options) => (await build({ ...options, bundle: true, write: false })).outputFiles[0].text;
-  const parts = ["standing", "steps", "parts", "way", "words"];
+  const parts = ["facts", "standing", "steps", "parts", "way", "words"];
   const contents = parts.map((part) => `export * from "./${part}.js";`).join("\n");
   script = await bundle({
     stdin: { contents, resolveDir: "page", loader: "ts" },
@@ -30,6 +30,16 @@ after(closeAll);
 
 const certificate = { height: 7, asOfMs: NOON, entries: 9, signers: ["Notary"], hash: "" };
 const preparation = { isTest: false, corrections: [], digits: [], callers: [] };
+const facts = {
+  attempt: 1,
+  voided: [],
+  seedSource: "public-beacon",
+  couldChoose: [],
+  others: { count: 0, draws: [] },
+  notShown: ["roster"],
+  neverShown: ["later-changes"],
+};
+const history = { replacements: [], isComplete: true };
 
 /** A family that was drawn in the second round, in a lottery in which the winners have begun to choose. */
 const family = {
@@ -39,11 +49,12 @@ const family = {
   lotteryId: "a".repeat(64),
   title: "Lakeside Homes",
   stage: "certified",
-  attempt: 1,
+  facts,
+  history,
   tier: "Everybody",
   entrants: 282,
   winners: 66,
-  prize: "off ledger",
+  prize: "off-ledger",
   isContested: false,
   opened: true,
   certificate,
@@ -58,11 +69,13 @@ const family = {
     { name: "No home yet", winners: 30 },
     { name: "Everybody", winners: 66, rank: 37 },
   ],
-  choice: { position: 5, choosers: 96 },
+  position: 5,
+  choice: { choosers: 96 },
 };
 
 const lottery = {
   stage: "frozen",
+  facts,
   people: 312,
   digitsFrom: "applicants",
   contributors: [],
@@ -90,7 +103,7 @@ async function result(page, standing) {
     document.getElementById("here").replaceChildren(told);
   }, standing);
   const text = async (part) => (await page.locator(part).allTextContents()).join("\n");
-  return { verdict: await text(".verdict"), next: await text(".next"), steps: await text(".steps li") };
+  return { verdict: await text(".verdict"), next: await text(".next"), steps: await text(".steps li"), all: await text(".result") };
 }
 
 test("a family reads its whole way: corrections, notice, digits, both rounds and its place among those who choose", async () => {
@@ -110,7 +123,7 @@ test("a family reads its whole way: corrections, notice, digits, both rounds and
     [
       "zh",
       [/移除 2 人，补登 1 人/, /公示到 2026年5月18日/, /3（201 号）、0（18 号）/, /30 个名额 · 没有摇中/, /摇中，第 37 位/, /第 5 位，共 96 位/],
-      /第 5 位选择/,
+      /第 5 位选房/,
     ],
   ]) {
     const page = await open(language);
@@ -126,24 +139,85 @@ test("a family reads its whole way: corrections, notice, digits, both rounds and
 
 test("whoever chose, did not come to choose, gave up or was removed reads that, and what to do", async () => {
   const page = await open("en");
-  const chosen = await result(page, { ...family, choice: { ...family.choice, unit: "3-1201" } });
+  const chosen = await result(page, { ...family, history: { ...history, unit: "3-1201", firstUnit: "3-1201" } });
   assert.match(chosen.verdict, /You won.*You chose 3-1201/s);
   assert.match(chosen.steps, /Chosen3-1201/);
   const absent = await result(page, { ...family, choice: { ...family.choice, absentAtMs: NOON } });
-  assert.match(absent.next, /did not come when it was your turn to choose, on 20 May 2026.*still yours: ask at once/);
-  const lost = { prize: undefined, sinceMs: NOON };
-  const renounced = await result(page, { ...family, ...lost, verdict: "renounced" });
-  assert.match(renounced.verdict, /gave up your place.*recorded on 20 May 2026/s);
+  assert.match(absent.next, /recorded as absent when it was your turn to choose, on 20 May 2026.*still yours: ask at once/);
+  const lost = { prize: undefined, choice: undefined };
+  const renunciation = { history: { ...history, renunciation: { atMs: NOON, leaf: 61 } } };
+  const renounced = await result(page, { ...family, ...lost, ...renunciation, verdict: "renounced" });
+  assert.match(renounced.verdict, /Two institutions recorded on 20 May 2026 .* that you gave up your place/);
+  assert.match(renounced.steps, /Two institutions recorded a renunciation.*entry 61/);
   const nothing = { rounds: [], choice: undefined };
-  const removed = await result(page, { ...family, ...lost, ...nothing, verdict: "removed" });
+  const removed = await result(page, { ...family, ...lost, ...nothing, verdict: "removed", removedAtMs: NOON });
   assert.match(removed.verdict, /no longer takes part.*20 May 2026.*under another number/s);
   assert.match(removed.next, /If you think that this is wrong, ask at once/);
   assert.doesNotMatch(await page.locator(".result").textContent(), /on the locked list/);
-  const waits = { verdict: "not drawn", stage: "frozen", prize: undefined };
+  const waits = { verdict: "not-drawn-yet", stage: "frozen", prize: undefined };
   const notice = { preparation: { ...preparation, noticeUntilMs: NOON + DAY } };
   const early = await result(page, { ...family, ...nothing, ...waits, ...notice });
   assert.match(early.verdict, /You are on the list, with the number 18/);
   assert.match(early.next, /wrong, say so before 21 May 2026/);
+});
+
+test("a family reads of voided attempts, other draws, its absence, its replaced flat, and who could choose", async () => {
+  const rigged = {
+    ...family,
+    facts: {
+      ...facts,
+      attempt: 2,
+      voided: [{ attempt: 1, reason: "A row was missing", wasDrawn: true }],
+      seedSource: "closed",
+      couldChoose: [{ key: "institution", name: "Institute" }, { key: "registrar" }],
+      others: { count: 1, draws: [{ id: "b".repeat(64), title: "Lakeside Homes, first try" }] },
+      notShown: ["roster", "closed-seed", "other-draws"],
+    },
+    history: {
+      ...history,
+      unit: "1-0103",
+      firstUnit: "1-2801",
+      choseAs: 96,
+      absence: { atMs: NOON - DAY, leaf: 40 },
+      replacements: [{ from: "1-2801", to: "1-0103", afterHearing: true, source: { atMs: NOON, leaf: 58 } }],
+    },
+  };
+  for (const [language, sentences] of Object.entries({
+    en: [
+      /You chose 1-2801\. Two institutions replaced it with 1-0103/,
+      /This is attempt 2\.Attempt 1 was voided after its draw: A row was missing/,
+      /another real draw that the notary has not confirmed\.Lakeside Homes, first try/,
+      /recorded you as absent19 May 2026 .* entry 40Chosen1-2801 · as number 96/,
+      /1-2801 → 1-0103 · after a hearing · 20 May 2026 .* entry 58/,
+      /Together, Institute and the registrar could choose the result\. They may be one institution/,
+    ],
+    zh: [
+      /您选的是 1-2801，两家单位将它换成了：1-0103/,
+      /这是第 2 次摇号。第 1 次在摇出结果后作废/,
+      /主办方另有 1 个正式摇号/,
+      /两家单位记录：没有到场.*第 96 户选定/,
+      /申辩期之后/,
+      /Institute和登记单位如果串通/,
+    ],
+  })) {
+    const page = await open(language);
+    const { all } = await result(page, rigged);
+    for (const sentence of sentences) assert.match(all, sentence);
+    assert.doesNotMatch(all, /closed-seed|undefined/i);
+    assert.deepEqual(await barriers(page), []);
+    await shot(page, `words-replaced-${language}`, true);
+  }
+  const page = await open("en");
+  assert.doesNotMatch((await result(page, family)).all, /voided|another real draw|could choose/);
+  // The proof of an older lottery has only the last flat, and neither names nor reasons.
+  const old = {
+    ...family,
+    facts: { ...facts, attempt: 2, voided: [{ attempt: 1 }], others: { draws: [] } },
+    history: { ...history, unit: "1-0103", isComplete: false },
+  };
+  const { all } = await result(page, old);
+  assert.match(all, /The flat that is recorded for you is 1-0103.*Attempt 1 was voided\./);
+  assert.doesNotMatch(all, /You chose|Chosen/);
 });
 
 test("a result of a test draw is no result, in both languages, on a screen and on paper", async () => {
@@ -184,6 +258,7 @@ test("a hall reads what a housing lottery waits for", async () => {
     [{ what: "registration" }, { stage: "open", preparation: corrected }, /being corrected/, /^done The list was corrected 20 May/m],
     [{ what: "dice" }, {}, /Applicants now call digits/, /^here The list is locked/m],
     [{ what: "notice", untilMs: NOON }, { stage: "contributing" }, /cannot begin earlier/, /^here The list is locked/m],
+    [{ what: "void" }, { stage: "contributing" }, /cannot count any more/, /^here Institutions contribute/m],
     [{ what: "choices", turns: 5 }, { stage: "certified" }, /5 of 96 have had their turn/, /^here Winners choose 5 of 96/m],
     [{ what: "nothing" }, { stage: "certified" }, /notary confirmed/, /^done Winners choose/m],
   ]) {
@@ -191,13 +266,17 @@ test("a hall reads what a housing lottery waits for", async () => {
     assert.match(said, words);
     assert.match(steps, step);
   }
+  for (const seedSource of ["public-beacon", "private-beacon", "closed"]) {
+    const [said] = await told({ what: "contributions" }, { stage: "contributing", facts: { ...facts, seedSource } });
+    assert.equal(said.includes("None of them can choose"), seedSource === "public-beacon", said);
+  }
   const stage = (asOfMs) =>
     page.evaluate(
       ([preparation, asOfMs]) => globalThis.cairn.stageName("contributing", preparation, asOfMs),
       [lottery.preparation, asOfMs],
     );
   assert.equal(await stage(NOON), "The list is locked");
-  assert.equal(await stage(NOON + 3 * DAY), "Institutions are taking part");
+  assert.equal(await stage(NOON + 3 * DAY), "Institutions contribute");
   // Nobody objects to a test, and no notary confirms it.
   const isTest = { stage: "complete", preparation: { ...preparation, isTest: true } };
   const [said, steps] = await told({ what: "nothing" }, isTest);
