@@ -2,17 +2,19 @@
 //!
 //! A program that is run again soon signs the same entry (`cairn_ledger::entry::again`), which the
 //! ledger records only once, and finds the result of the first run. An equal entry is the same one for at least five minutes, or
-//! for a quarter of the longest lifetime that the genesis allows, if that is shorter.
+//! for a quarter of the longest lifetime that the genesis allows, if that is shorter. For longer, see `keyed`.
 
-use cairn_json::{read, words};
+use cairn_json::{lottery_rules, read, words};
+use cairn_ledger::chain::NEWEST_RULES;
 use cairn_ledger::entry::{self, Draft, NotSigned, Signer, again};
-use cairn_proto::v1::{self, EntryState, WaitFor};
+use cairn_ledger::kinds::chosen_visibility;
+use cairn_proto::v1::{self, EntryKind, EntryState, WaitFor};
 use serde_json::{Map, Value};
 
 use crate::clock;
 use crate::failure::Failure;
 use crate::session::Session;
-use crate::submit::{entry_id, new_draft};
+use crate::submit::{self, entry_id};
 
 /// A signed entry, and what a node knows about it.
 #[derive(Debug)]
@@ -86,10 +88,33 @@ pub async fn record_fields(
     fields: Map<String, Value>,
     author: &dyn Signer,
 ) -> Result<v1::EntryStatus, Failure> {
-    let kind = words::parse_kind(kind).map_err(Failure::Usage)?;
-    let body = read::body(kind, fields).map_err(Failure::Usage)?;
-    let draft = new_draft(&session.chain, kind.kind, body.into());
+    let draft = draft_of(session, kind, fields, None).await?;
     record(session, &sign(session, draft, author, &[], 0).await?).await
+}
+
+/// Prepares an entry from the name of its kind and its fields. Those of a lottery's rules may also be the keys
+/// of the rules file, and have its defaults. Without `public`, the kind decides who may read the body.
+pub async fn draft_of(
+    session: &Session,
+    kind: &str,
+    fields: Map<String, Value>,
+    public: Option<bool>,
+) -> Result<Draft, Failure> {
+    let kind = words::parse_kind(kind).map_err(Failure::Usage)?;
+    let genesis = &session.chain.genesis;
+    let body = match kind.kind {
+        EntryKind::LotteryOpen => {
+            let edition = match genesis.rules_version {
+                NEWEST_RULES => NEWEST_RULES,
+                _ => session.checkpoint().await?.header().rules_version,
+            };
+            lottery_rules::body(kind, &genesis.beacons, edition, fields)
+        }
+        _ => read::body(kind, fields),
+    };
+    let body = body.map_err(Failure::Usage)?.into();
+    let visibility = chosen_visibility(kind.kind, public);
+    Ok(submit::draft(&session.chain, kind.kind, visibility, body))
 }
 
 /// Finds out whether a signed entry, such as a draft from a file, was submitted before.

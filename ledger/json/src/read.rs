@@ -5,6 +5,7 @@ use cairn_ledger::kinds;
 use cairn_proto::schema::{Described as _, Field, Kind, Schema};
 use cairn_proto::v1;
 use prost::encoding::{decode_varint, encode_varint};
+use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
 use crate::{DELIMITED, PEER_ID, VARINT, duration, peer_id, words};
@@ -46,6 +47,55 @@ fn keep_known(schema: &Schema, fields: &mut Map<String, Value>) {
         }
         true
     });
+}
+
+/// The first field or word in a node's answer that the schema does not know. If there is one, the node has a
+/// later version, and an answer that does not verify need not be false.
+pub fn newer(schema: &Schema, fields: &Map<String, Value>) -> Option<String> {
+    fields.iter().find_map(|(name, value)| {
+        let Some(field) = schema.fields.iter().find(|field| field.name == name) else {
+            return Some(format!("the field {name} of {}", schema.name));
+        };
+        let is_body = std::ptr::eq(schema, v1::SignedEntry::schema()) && name == "body";
+        let inner = match field.kind {
+            Kind::Message(inner) => Some(inner),
+            _ if is_body => body_schema(fields),
+            _ => field.holds,
+        };
+        let values = value
+            .as_array()
+            .map_or(std::slice::from_ref(value), Vec::as_slice);
+        values.iter().find_map(|value| match (value, &field.kind) {
+            (Value::Object(fields), _) => newer(inner?, fields),
+            (Value::String(word), Kind::Enum(of)) if words::parse_value(of, word).is_err() => {
+                Some(format!("the {name} \"{word}\""))
+            }
+            _ => None,
+        })
+    })
+}
+
+fn body_schema(entry: &Map<String, Value>) -> Option<&'static Schema> {
+    let kind = entry.get("envelope")?.get("kind")?.as_str()?;
+    Some((words::parse_kind(kind).ok()?.body)())
+}
+
+/// Reads the keys of a file of settings from JSON. An error names the key.
+pub(crate) fn settings<T: DeserializeOwned>(fields: Map<String, Value>) -> Result<T, String> {
+    // An error tells only its line, so each key gets a line.
+    let text = format!("{:#}", Value::Object(fields));
+    serde_json::from_str(&text).map_err(|error| {
+        let message = error.to_string();
+        let why = message
+            .rsplit_once(" at line ")
+            .map_or(&message[..], |(why, _)| why);
+        let lines = text.lines().take(error.line());
+        let keys = lines.filter_map(|line| line.trim_start().strip_prefix('"')?.split_once("\": "));
+        match keys.last().filter(|_| !why.contains(" field `")) {
+            Some((key, _)) => format!("{key}: {why}"),
+            None => why.to_owned(),
+        }
+    })
 }
 
 fn encoded(schema: &Schema, mut fields: Map<String, Value>, path: &str) -> Result<Vec<u8>, String> {

@@ -1,22 +1,10 @@
 //! Reads a lottery's rules from a TOML file (`rules.toml`).
 //!
-//! A key that is unknown, missing or malformed is reported with its position. The rules are checked
-//! as nodes check them, as far as that is possible without the ledger's state.
+//! A key that is unknown, missing or malformed is reported with its position. The keys, their defaults
+//! and their checks are in `cairn_json::lottery_rules`.
 
-use std::iter;
-
-use bytes::Bytes;
-use cairn_ledger::lottery::beacon::chain_hash;
-use cairn_ledger::lottery::rules;
-use cairn_proto::schema::Described as _;
+use cairn_client::json::lottery_rules::{self, RulesFile};
 use cairn_proto::v1;
-use serde::{Deserialize, Deserializer, de};
-use toml::{Table, Value};
-
-/// Default for the maximum number of attempts.
-const DEFAULT_ATTEMPTS: u32 = 2;
-/// From this edition of the rules on, a lottery can say which number its first applicant has.
-const NUMBERED_SINCE: u32 = 4;
 
 /// Why a rules file was rejected.
 #[derive(Debug, thiserror::Error)]
@@ -24,288 +12,34 @@ pub enum RulesError {
     /// The file is not valid TOML, or a key is unknown, missing or malformed.
     #[error("{0}")]
     Toml(#[from] toml::de::Error),
-    /// The genesis does not list the beacon.
-    #[error("the ledger's genesis lists no beacon \"{name}\"; it lists: {listed}")]
-    Beacon {
-        /// The beacon's name in the rules.
-        name: String,
-        /// The ids of the listed beacons.
-        listed: String,
-    },
-    /// The ledger's edition of the rules does not know a key.
-    #[error(
-        "{key}: needs edition {needed} of the rules, and the ledger uses edition {edition}; leave it \
-         out, or wait until the members have switched: cairn rules show"
-    )]
-    Edition {
-        /// The key in the file.
-        key: &'static str,
-        /// The first edition that knows it.
-        needed: u32,
-        /// The ledger's edition.
-        edition: u32,
-    },
-    /// A tier's rows enter one that does not exist.
-    #[error("tier \"{tier}\": then = \"{then}\" is the name of no tier")]
-    Then {
-        /// The tier's name.
-        tier: String,
-        /// What `then` says.
-        then: String,
-    },
-    /// Winners choose in order, and there is no period for objections.
-    #[error(
-        "objection_window_ms: 0, and with order_of_choice there must be a period for objections, because \
-         nobody loses a flat without being heard; for three days, write 259200000"
-    )]
-    NoObjectionPeriod,
-    /// All nodes would reject these rules.
+    /// The ledger would not accept the rules.
     #[error(transparent)]
-    OutOfRange(#[from] rules::RulesError),
+    Rules(#[from] lottery_rules::RulesError),
 }
 
 /// Parses the rules in `text`, for a ledger with this edition of the rules whose genesis lists
-/// `beacons`.
-pub fn parse(
+/// `beacons`. `read_units` reads the file that the key `units_file` names.
+pub fn parse_with(
     beacons: &[v1::BeaconChain],
     edition: u32,
     text: &str,
+    read_units: &mut dyn FnMut(&str) -> Result<Vec<String>, String>,
 ) -> Result<v1::LotteryOpen, RulesError> {
-    let file: RulesFile = toml::from_str(text)?;
-    check_edition(edition, &toml::from_str(text)?)?;
-    let tiers = tiers(&file.tier)?;
-    let beacon = file.beacon.as_ref().map(|name| beacon_of(beacons, name));
-    // Offices count applicants from 1.
-    let first_number = file.first_number;
-    let first_number = first_number.unwrap_or(u32::from(edition >= NUMBERED_SINCE));
-    let rules = v1::LotteryOpen {
-        beacon: beacon.transpose()?.unwrap_or_default(),
-        tiers,
-        first_number,
-        ..file.into()
-    };
-    // The general check only names the numbers that are allowed.
-    if rules.order_of_choice && rules.objection_window_ms == 0 {
-        return Err(RulesError::NoObjectionPeriod);
-    }
-    rules::check_rules(&rules)?;
-    Ok(rules)
-}
-
-/// Checks that this edition of the rules knows all keys that are set. They have the names of the
-/// fields in the entry, whose comments say since when they exist.
-fn check_edition(edition: u32, file: &Table) -> Result<(), RulesError> {
-    let tiers = file.get("tier").and_then(Value::as_array);
-    let tiers = tiers.into_iter().flatten().filter_map(Value::as_table);
-    let tiers = tiers.map(|tier| (tier, v1::Tier::schema()));
-    for (table, schema) in iter::once((file, v1::LotteryOpen::schema())).chain(tiers) {
-        let is_set = |key: &str| table.get(key).is_some_and(|value| !is_default(value));
-        let mut later = schema.fields.iter().filter(|field| field.since > edition);
-        if let Some(field) = later.find(|field| is_set(field.name)) {
-            return Err(RulesError::Edition {
-                key: field.name,
-                needed: field.since,
-                edition,
-            });
-        }
-    }
-    Ok(())
-}
-
-/// Whether the rules are the same without this value, because the entry leaves it out.
-fn is_default(value: &Value) -> bool {
-    match value {
-        Value::Boolean(set) => !set,
-        Value::Integer(number) => *number == 0,
-        Value::String(text) => text.is_empty(),
-        _ => false,
-    }
-}
-
-/// The chain hash of the beacon with this id or chain hash.
-fn beacon_of(beacons: &[v1::BeaconChain], name: &str) -> Result<Bytes, RulesError> {
-    let mut hashes = beacons
-        .iter()
-        .map(|b| (&b.id, Bytes::from(chain_hash(b).to_vec())));
-    let found = hashes.find(|(id, hash)| *id == name || hex::encode(hash) == name);
-    found
-        .map(|(_, hash)| hash)
-        .ok_or_else(|| RulesError::Beacon {
-            name: name.to_owned(),
-            listed: beacons
-                .iter()
-                .map(|b| &b.id[..])
-                .collect::<Vec<_>>()
-                .join(", "),
-        })
-}
-
-/// Exactly `N` bytes, written as hex.
-#[derive(Debug, Clone)]
-struct Hex<const N: usize>(Bytes);
-
-impl<'de, const N: usize> Deserialize<'de> for Hex<N> {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let text = String::deserialize(deserializer)?;
-        let bytes = hex::decode(&text)
-            .map_err(|_| de::Error::custom(format_args!("\"{text}\" is not hex")))?;
-        if bytes.len() == N {
-            Ok(Hex(bytes.into()))
-        } else {
-            let (digits, found) = (2 * N, text.len());
-            let message = format_args!("expected {digits} hex digits, found {found}");
-            Err(de::Error::custom(message))
-        }
-    }
-}
-
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct RulesFile {
-    title: String,
-    identity_rule: String,
-    rows_per_batch: u32,
-    max_rows: u32,
-    #[serde(default)]
-    with_dice: bool,
-    contribution_window_ms: u64,
-    #[serde(default)]
-    beacon_margin_ms: u64,
-    /// Whether all contributors must take part and no beacon is used.
-    #[serde(default)]
-    closed: bool,
-    /// 0 disables objections, so there is no default.
-    objection_window_ms: u64,
-    #[serde(default)]
-    redemption_window_ms: u64,
-    #[serde(default)]
-    full_ranking: bool,
-    #[serde(default = "default_attempts")]
-    max_attempts: u32,
-    notary: Hex<32>,
-    registrar: Hex<32>,
-    institute: Hex<32>,
-    registrar_tag_key_commitment: Hex<32>,
-    notary_tag_key_commitment: Hex<32>,
-    tier: Vec<TierTable>,
-    contributor: Vec<ContributorTable>,
-    /// The beacon's id or chain hash.
-    beacon: Option<String>,
-    /// Who answers questions, for people to read.
-    #[serde(default)]
-    contact: String,
-    /// Whether winners choose their prizes in an order that is drawn.
-    #[serde(default)]
-    order_of_choice: bool,
-    /// How many applicants call a digit each, instead of the notary's dice.
-    #[serde(default)]
-    representatives: u32,
-    /// How long the frozen roster is public before the seed can begin.
-    #[serde(default)]
-    notice_ms: u64,
-    #[serde(default)]
-    test_draw: bool,
-    /// The number of the first applicant.
-    first_number: Option<u32>,
-}
-
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct TierTable {
-    name: String,
-    quota: u32,
-    #[serde(default)]
-    waiting_list: u32,
-    /// The name of the later tier that rows enter if they are not drawn.
-    then: Option<String>,
-}
-
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct ContributorTable {
-    institution: String,
-    seed_key: Hex<96>,
-}
-
-fn default_attempts() -> u32 {
-    DEFAULT_ATTEMPTS
-}
-
-impl From<RulesFile> for v1::LotteryOpen {
-    fn from(file: RulesFile) -> Self {
-        v1::LotteryOpen {
-            title: file.title,
-            tiers: Vec::new(),
-            rows_per_batch: file.rows_per_batch,
-            notary: file.notary.0,
-            registrar: file.registrar.0,
-            institute: file.institute.0,
-            contributors: file
-                .contributor
-                .into_iter()
-                .map(v1::Contributor::from)
-                .collect(),
-            with_dice: file.with_dice,
-            contribution_window_ms: file.contribution_window_ms,
-            beacon_margin_ms: file.beacon_margin_ms,
-            beacon: Bytes::new(),
-            max_attempts: file.max_attempts,
-            identity_rule: file.identity_rule,
-            registrar_tag_key_commitment: file.registrar_tag_key_commitment.0,
-            notary_tag_key_commitment: file.notary_tag_key_commitment.0,
-            max_rows: file.max_rows,
-            seed_profile: match file.closed {
-                true => v1::SeedProfile::Closed.into(),
-                false => v1::SeedProfile::Beacon.into(),
-            },
-            objection_window_ms: file.objection_window_ms,
-            redemption_window_ms: file.redemption_window_ms,
-            full_ranking: file.full_ranking,
-            contact: file.contact,
-            order_of_choice: file.order_of_choice,
-            representatives: file.representatives,
-            notice_ms: file.notice_ms,
-            test_draw: file.test_draw,
-            first_number: 0,
-        }
-    }
-}
-
-/// The tiers, with positions instead of the names in `then`.
-fn tiers(tables: &[TierTable]) -> Result<Vec<v1::Tier>, RulesError> {
-    let tier = |table: &TierTable| {
-        let then = table.then.as_ref().map(|name| {
-            let position = tables.iter().position(|other| other.name == *name);
-            position.ok_or_else(|| RulesError::Then {
-                tier: table.name.clone(),
-                then: name.clone(),
-            })
-        });
-        Ok(v1::Tier {
-            name: table.name.clone(),
-            quota: table.quota,
-            waiting_list: table.waiting_list,
-            then: then.transpose()?.map_or(0, |position| position as u32 + 1),
-        })
-    };
-    tables.iter().map(tier).collect()
-}
-
-impl From<ContributorTable> for v1::Contributor {
-    fn from(table: ContributorTable) -> Self {
-        v1::Contributor {
-            institution: table.institution,
-            seed_key: table.seed_key.0,
-        }
-    }
+    let mut file: RulesFile = toml::from_str(text)?;
+    file.read_units(read_units)?;
+    Ok(file.into_rules(beacons, edition)?)
 }
 
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use cairn_client::json::words;
     use cairn_ledger::bls::SeedSecret;
+    use cairn_ledger::canonical;
     use cairn_ledger::chain::NEWEST_RULES;
-    use cairn_ledger::lottery::{beacon, rounds};
+    use cairn_ledger::lottery::beacon::{self, chain_hash};
+    use cairn_ledger::lottery::rounds;
+    use serde_json::{Map, Value, json};
 
     use super::*;
 
@@ -314,7 +48,11 @@ mod tests {
     }
 
     fn parse_in(edition: u32, text: &str) -> Result<v1::LotteryOpen, RulesError> {
-        super::parse(&beacon::public(), edition, text)
+        let mut read_units = |path: &str| match path {
+            "flats.csv" => Ok(vec!["1-101".to_owned(), "1-102".to_owned()]),
+            _ => Err(format!("{path} does not exist")),
+        };
+        parse_with(&beacon::public(), edition, text, &mut read_units)
     }
 
     fn rules() -> String {
@@ -402,6 +140,72 @@ mod tests {
     }
 
     #[test]
+    fn units_are_listed_in_the_rules_or_in_a_file_but_not_in_both() {
+        let (listed, file) = (
+            "units = [\"1-101\", \"1-102\"]\n",
+            "units_file = \"flats.csv\"\n",
+        );
+        let rest = housing_rules()
+            .replace("quota = 30", "quota = 1")
+            .replace("quota = 66", "quota = 1");
+        let with = |edition, keys: &str| parse_in(edition, &format!("{keys}{rest}"));
+        for keys in [listed, file] {
+            assert_eq!(with(5, keys).unwrap().units, ["1-101", "1-102"]);
+        }
+        for (edition, keys, expected) in [
+            (5, &format!("{listed}{file}")[..], "keep one of the two"),
+            (5, "units_file = \"x\"\n", "units_file: x does not exist"),
+            (4, file, "units: needs edition 5"),
+        ] {
+            let error = with(edition, keys).unwrap_err().to_string();
+            assert!(error.contains(expected), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_program_gets_the_same_rules_with_the_keys_of_the_file_and_with_those_of_the_message() {
+        let kind = words::parse_kind("lottery-open").unwrap();
+        let text = rules().replace("86400000", "\"24 hours\"");
+        let file: Map<String, Value> = toml::from_str(&text).unwrap();
+        let mut message = file.clone();
+        for (key, field) in [("tier", "tiers"), ("contributor", "contributors")] {
+            let value = message.remove(key).unwrap();
+            message.insert(field.to_owned(), value);
+        }
+        let body = |edition, fields| lottery_rules::body(kind, &beacon::public(), edition, fields);
+        for edition in 1..=NEWEST_RULES {
+            let expected = canonical::encode(&parse_in(edition, &text).unwrap());
+            for fields in [file.clone(), message.clone()] {
+                assert_eq!(body(edition, fields).unwrap(), expected);
+            }
+        }
+        for (key, value, expected) in [
+            ("max_rows", json!("ten"), "max_rows: invalid type"),
+            (
+                "notice_ms",
+                json!("soon"),
+                "notice_ms: must be milliseconds",
+            ),
+            (
+                "tier",
+                json!([{"name": "all", "quota": -1}]),
+                "quota: invalid value",
+            ),
+            ("tiers", json!([]), "unknown field `tiers`"),
+            (
+                "units_file",
+                json!("flats.csv"),
+                "units_file: only a rules file",
+            ),
+        ] {
+            let mut fields = file.clone();
+            fields.insert(key.to_owned(), value);
+            let error = body(NEWEST_RULES, fields).unwrap_err();
+            assert!(error.starts_with(expected), "{error}");
+        }
+    }
+
+    #[test]
     fn an_order_of_choice_needs_a_period_for_objections() {
         let window = "objection_window_ms = 86400000";
         let without = |rules: String| parse(&rules.replace(window, "objection_window_ms = 0"));
@@ -443,7 +247,7 @@ mod tests {
                 parse_in(needed, &rules).unwrap();
             }
         }
-        let then = rules().replacen("quota", "then = \"later\"\nquota", 1);
+        let then = rules().replacen("quota", "then = \"all\"\nquota", 1);
         let error = parse_in(3, &then).unwrap_err().to_string();
         assert!(error.starts_with("then: needs edition 4"), "{error}");
         // The entry leaves default values out, so every ledger takes them.
