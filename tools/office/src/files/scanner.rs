@@ -4,15 +4,16 @@
 //! scanners add are removed. Codes are ASCII in every encoding, so that UTF-8 and UTF-16 need not be
 //! told apart: in UTF-16, every second byte is zero.
 
-use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Read};
 use std::path::Path;
 
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::redemption_code::TEXT_LEN;
 use cairn_ledger::pass::{PREFIX, Pass};
-use cairn_ledger::spelling::narrow;
 use cairn_ledger::visible::is_hidden;
+use cairn_platform::own_file;
+
+pub use cairn_client::json::scanned::{pass_in, text_in};
 
 /// Read buffer in bytes.
 const BUFFER: usize = 1 << 18;
@@ -25,7 +26,7 @@ const MARKS: [&[u8]; 3] = [b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff"];
 pub fn open(path: &Path) -> io::Result<Box<dyn Read>> {
     match path.to_str() {
         Some("-") => Ok(Box::new(io::stdin())),
-        _ => Ok(Box::new(File::open(path)?)),
+        _ => Ok(Box::new(own_file::open(path)?)),
     }
 }
 
@@ -99,53 +100,10 @@ impl<R: Read> Scans<R> {
     }
 }
 
-/// Extracts the text from a scanned line. Full-width characters come from an active input method;
-/// control characters and `]Q1` (ISO/IEC 15424) from the scanner's settings. Blanks stay, because a
-/// redemption code may begin with one.
-pub fn text_in(typed: &[u8]) -> String {
-    let text = String::from_utf8_lossy(typed);
-    let text = text.trim_matches(is_hidden);
-    let symbology = text.strip_prefix(']').and_then(|rest| rest.get(2..));
-    let text = symbology.unwrap_or(text).trim_matches(is_hidden);
-    text.chars().map(narrow).collect()
-}
-
 /// Extracts a code from a scanned line: a pass or a redemption code. They have no lower-case letters:
 /// those come from Caps Lock.
 pub fn code_in(typed: &[u8]) -> String {
     text_in(typed).to_ascii_uppercase()
-}
-
-/// The pass in a scanned or typed text, which may be a link that contains it. Other text is returned
-/// in capital letters.
-pub fn pass_in(text: &str) -> String {
-    let text = text.trim().to_ascii_uppercase();
-    let begins = |text: &str| text.find(PREFIX).map(|at| text[at..].to_owned());
-    let pass = begins(&text).filter(|pass| Pass::from_text(pass).is_ok());
-    // Programs encode some of a pass's characters in links.
-    let pass =
-        pass.or_else(|| begins(&decoded(&text)).filter(|pass| Pass::from_text(pass).is_ok()));
-    pass.or_else(|| begins(&text)).unwrap_or(text)
-}
-
-/// Decodes `%XX`.
-fn decoded(text: &str) -> String {
-    let mut parts = text.split('%');
-    let mut out = parts.next().unwrap_or_default().as_bytes().to_vec();
-    for part in parts {
-        let digits = part.get(..2);
-        match digits.and_then(|digits| u8::from_str_radix(digits, 16).ok()) {
-            Some(byte) => {
-                out.push(byte);
-                out.extend_from_slice(&part.as_bytes()[2..]);
-            }
-            None => {
-                out.push(b'%');
-                out.extend_from_slice(part.as_bytes());
-            }
-        }
-    }
-    String::from_utf8_lossy(&out).into_owned()
 }
 
 /// The redemption code in a scanned or typed text, without blanks around it. A code can end with
@@ -254,7 +212,6 @@ mod tests {
         let hidden = health_code(&code.replacen('f', "f\u{200b}", 1)).unwrap_err();
         assert!(hidden.contains("U+200B"), "{hidden}");
         assert_eq!(pass_in("https://a.example/#cairn1:ab"), "CAIRN1:AB");
-        assert_eq!(decoded("CAIRN1%3AA%20B%ZZ%"), "CAIRN1:A B%ZZ%");
     }
 
     #[test]

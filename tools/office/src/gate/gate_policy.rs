@@ -1,30 +1,20 @@
 //! Reads a gate's policy (`gate.toml`).
 //!
-//! A key that is unknown, missing or malformed is reported with its line. Missing values have the
-//! defaults of [`GatePolicy::default`].
+//! A key that is unknown, missing or malformed is reported with its line. The keys and their defaults
+//! are in `cairn_json::gate_policy`.
 
 use std::path::Path;
 
-use cairn_client::duration::{Moment, parse_moment};
 use cairn_client::failure::Failure;
 use cairn_client::file;
-use cairn_client::session::parse_hash;
-use cairn_ledger::hash::Hash;
-use cairn_ledger::pass::gate::{GatePolicy, PaperRule, Recognised};
-use cairn_proto::v1::CodeStatus;
-use serde::Deserialize;
-use serde::de::{self, Deserializer};
+use cairn_client::json::gate_policy::PolicyFile;
+use cairn_ledger::pass::gate::GatePolicy;
 use toml::value::Datetime;
-
-/// Maximum age of a pass in seconds: a year, the maximum lifetime of a trust file.
-const MAX_AGE_S: u64 = 366 * 86_400;
-/// Maximum tolerance for clocks in seconds: a day.
-const MAX_TOLERANCE_S: u64 = 86_400;
 
 /// Reads the policy in the file `path`.
 pub fn read(path: &Path) -> Result<GatePolicy, Failure> {
     let name = path.display();
-    let policy = parse(&file::read_text(path)?);
+    let policy = parse(&file::read_toml(path)?);
     policy.map_err(|error| {
         let error = error.to_string();
         Failure::Usage(format!("the policy {name}: {}", error.trim_end()))
@@ -32,162 +22,16 @@ pub fn read(path: &Path) -> Result<GatePolicy, Failure> {
 }
 
 fn parse(text: &str) -> Result<GatePolicy, toml::de::Error> {
-    let file: PolicyFile = toml::from_str(text)?;
-    let usual = GatePolicy::default();
-    let ms = |age: Option<Age>, usual: u64| age.map_or(usual, |age| age.0 * 1_000);
-    Ok(GatePolicy {
-        max_age_ms: ms(file.max_age_s, usual.max_age_ms),
-        clock_tolerance_ms: file
-            .clock_tolerance_s
-            .map_or(usual.clock_tolerance_ms, |tolerance| tolerance.0 * 1_000),
-        accept: file.accept.map_or(usual.accept, |accept| accept.0),
-        regions: file.regions,
-        recognised: file.recognised.into_iter().map(Recognised::from).collect(),
-        id_card: file.id_card,
-        paper: file.paper.map(|paper| PaperRule {
-            max_age_ms: paper.max_age_s.0 * 1_000,
-            id_card: paper.id_card,
-        }),
-        rejections_of: file.rejections_of,
-    })
-}
-
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct PolicyFile {
-    max_age_s: Option<Age>,
-    clock_tolerance_s: Option<Tolerance>,
-    accept: Option<Statuses>,
-    #[serde(default)]
-    regions: Vec<String>,
-    #[serde(default)]
-    id_card: bool,
-    #[serde(default)]
-    rejections_of: Vec<String>,
-    paper: Option<PaperTable>,
-    #[serde(default)]
-    recognised: Vec<RecognisedTable>,
-}
-
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct PaperTable {
-    max_age_s: Age,
-    #[serde(default = "yes")]
-    id_card: bool,
-}
-
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct RecognisedTable {
-    chain_id: ChainId,
-    #[serde(default)]
-    regions: Vec<String>,
-    until: Until,
-}
-
-fn yes() -> bool {
-    true
-}
-
-impl From<RecognisedTable> for Recognised {
-    fn from(table: RecognisedTable) -> Recognised {
-        Recognised {
-            chain_id: table.chain_id.0,
-            regions: table.regions,
-            until_ms: table.until.0,
-        }
-    }
-}
-
-fn seconds<'de, D: Deserializer<'de>>(deserializer: D, most: u64) -> Result<u64, D::Error> {
-    let seconds = u64::deserialize(deserializer)?;
-    match (1..=most).contains(&seconds) {
-        true => Ok(seconds),
-        false => Err(de::Error::custom(format_args!(
-            "must be from 1 to {most} seconds"
-        ))),
-    }
-}
-
-#[derive(Debug)]
-struct Age(u64);
-
-impl<'de> Deserialize<'de> for Age {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        seconds(deserializer, MAX_AGE_S).map(Age)
-    }
-}
-
-#[derive(Debug)]
-struct Tolerance(u64);
-
-impl<'de> Deserialize<'de> for Tolerance {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        seconds(deserializer, MAX_TOLERANCE_S).map(Tolerance)
-    }
-}
-
-/// A list with at least one status.
-#[derive(Debug)]
-struct Statuses(Vec<CodeStatus>);
-
-impl<'de> Deserialize<'de> for Statuses {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let names = Vec::<String>::deserialize(deserializer)?;
-        let statuses = names.iter().map(|name| match name.as_str() {
-            "green" => Ok(CodeStatus::Green),
-            "yellow" => Ok(CodeStatus::Yellow),
-            "red" => Ok(CodeStatus::Red),
-            _ => Err(de::Error::unknown_variant(
-                name,
-                &["green", "yellow", "red"],
-            )),
-        });
-        let statuses: Vec<CodeStatus> = statuses.collect::<Result<_, _>>()?;
-        match statuses.is_empty() {
-            true => Err(de::Error::custom("must have at least one status")),
-            false => Ok(Statuses(statuses)),
-        }
-    }
-}
-
-#[derive(Debug)]
-struct ChainId(Hash);
-
-impl<'de> Deserialize<'de> for ChainId {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let text = String::deserialize(deserializer)?;
-        parse_hash(&text).map(ChainId).map_err(de::Error::custom)
-    }
-}
-
-/// A time with its offset, converted to milliseconds since 1970.
-#[derive(Debug)]
-struct Until(u64);
-
-impl<'de> Deserialize<'de> for Until {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let given = Datetime::deserialize(deserializer)?;
-        let ms = since_1970(&given).ok_or_else(|| {
-            de::Error::custom(
-                "must be a time after 1970 with its offset, like 2027-01-31T00:00:00Z",
-            )
-        })?;
-        Ok(Until(ms))
-    }
-}
-
-fn since_1970(given: &Datetime) -> Option<u64> {
-    match parse_moment(&given.to_string()) {
-        Ok(Moment::Time(time_ms)) => Some(time_ms),
-        _ => None,
-    }
+    toml::from_str::<PolicyFile<Datetime>>(text).map(GatePolicy::from)
 }
 
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use cairn_ledger::hash::Hash;
+    use cairn_ledger::pass::gate::{PaperRule, Recognised};
+    use cairn_proto::v1::CodeStatus;
+
     use super::*;
 
     const WHOLE: &str = r#"

@@ -3,21 +3,18 @@
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
+use cairn_client::clock;
+use cairn_client::json::pass::Shown;
 use cairn_client::session::{self, Session, parse_hash};
-use cairn_client::system;
-use cairn_ledger::canonical;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::code::{NAMESPACE, effective_status};
+use cairn_ledger::code::NAMESPACE;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::pass::rejection::name;
 use cairn_ledger::pass::{PackError, Pass};
-use cairn_ledger::verify::VerifiedValue;
 use cairn_office::private_file;
 use cairn_office::qr::Qr;
 use cairn_office::scanner::health_code;
 use cairn_proto::v1;
 use clap::Args;
-use serde::Serialize;
 
 use super::page::{self, Page};
 use crate::exit::Failure;
@@ -49,7 +46,9 @@ pub async fn run(global: &Global, args: Show) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let (receipt, value) = session.map_receipt(NAMESPACE, args.code.as_bytes()).await?;
     let pass = pass(&session, &args, &receipt, &value.checkpoint)?;
-    let view = PassView::of(&args.code, &pass, &value)?;
+    let now_ms = clock::now_after(value.checkpoint.latest_as_of_ms(), "the proof")?;
+    let view = Shown::of(&pass, &value, now_ms)
+        .map_err(|error| Failure::InvalidProof(format!("code {}: {error}", args.code)))?;
     let qr = code_of(Qr::of_long(&view.pass))?;
     write(args.png.as_deref(), || qr.png())?;
     write(args.svg.as_deref(), || qr.svg().into_bytes())?;
@@ -66,7 +65,7 @@ pub async fn run(global: &Global, args: Show) -> Result<(), Failure> {
         write(Some(path), || page::html(&page).into_bytes())?;
     }
     output::qr(global, &qr, false);
-    output::event(global, &view, PassView::text);
+    output::event(global, &view, text);
     output::note_age("the pass is", view.latest_as_of_ms);
     Ok(())
 }
@@ -101,44 +100,11 @@ fn write(path: Option<&Path>, bytes: impl FnOnce() -> Vec<u8>) -> Result<(), Fai
     written.map_err(|error| Failure::Failed(format!("{}: {error}", path.display())))
 }
 
-/// A pass, as it is printed.
-#[derive(Debug, Serialize)]
-struct PassView {
-    /// The text of the QR code.
-    pass: String,
-    bytes: usize,
-    code: String,
-    status: &'static str,
-    region: String,
-    valid_until_ms: u64,
-    height: u64,
-    latest_as_of_ms: u64,
-}
-
-impl PassView {
-    fn of(code: &Hash, pass: &Pass, value: &VerifiedValue) -> Result<PassView, Failure> {
-        let bytes = value.value.clone().unwrap_or_default();
-        let state: v1::CodeState = canonical::decode(&bytes)
-            .map_err(|error| Failure::InvalidProof(format!("code {code}: {error}")))?;
-        Ok(PassView {
-            pass: pass.to_text(),
-            bytes: pass.to_bytes().len(),
-            code: code.to_string(),
-            status: effective_status(&state, system::now_ms()).map_or("not valid now", name),
-            region: state.region,
-            valid_until_ms: state.valid_until_ms,
-            height: value.checkpoint.header().height,
-            latest_as_of_ms: value.checkpoint.latest_as_of_ms(),
-        })
-    }
-
-    fn text(&self) -> String {
-        let (pass, status, region, bytes) = (&self.pass, self.status, &self.region, self.bytes);
-        let as_of = timestamp(self.latest_as_of_ms);
-        let until = timestamp(self.valid_until_ms);
-        format!(
-            "{pass}\n{status} in {region}, latest as of {as_of}, valid until {until}; {bytes} \
-             bytes"
-        )
-    }
+fn text(shown: &Shown) -> String {
+    let (pass, status, region, bytes) = (&shown.pass, shown.status, &shown.region, shown.bytes);
+    let as_of = timestamp(shown.latest_as_of_ms);
+    let until = timestamp(shown.valid_until_ms);
+    format!(
+        "{pass}\n{status} in {region}, latest as of {as_of}, valid until {until}; {bytes} bytes"
+    )
 }

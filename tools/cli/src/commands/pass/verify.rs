@@ -3,19 +3,18 @@
 //! Each result is printed as soon as no further input is waiting, so the command works with a
 //! scanner as well as with a file of a million passes. The rules are in `cairn_ledger::pass::gate`.
 
-use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 
+use cairn_client::json::pass::{Judged, check_id_card, scanned};
 use cairn_client::system;
 use cairn_ledger::duration;
 use cairn_ledger::pass::PREFIX;
-use cairn_ledger::pass::gate::{Gate, GatePolicy, Proven, Verdict};
-use cairn_ledger::pass::rejection::{IdCardError, Rejection, name};
+use cairn_ledger::pass::gate::{Gate, GatePolicy, Verdict};
+use cairn_ledger::pass::rejection::{IdCardError, Rejection};
 use cairn_office::gate_policy;
-use cairn_office::scanner::{self, Scans, pass_in, text_in};
+use cairn_office::scanner::{self, Scans, pass_in};
 use clap::Args;
-use serde::Serialize;
 
 use crate::commands::trust;
 use crate::exit::Failure;
@@ -94,8 +93,9 @@ fn verify_one(
     now_ms: u64,
     id_card: Option<&str>,
 ) -> Result<(), Failure> {
-    let verdict = gate.judge(&pass_in(&text_in(text.as_bytes())), now_ms, id_card);
-    output::print(global, &VerdictReport::of(&verdict), VerdictReport::table);
+    check_id_card(id_card).map_err(|error| Failure::Usage(error.to_string()))?;
+    let verdict = gate.judge(&scanned(text), now_ms, id_card);
+    output::print(global, &Judged::of(&verdict, now_ms), table);
     match verdict {
         Verdict::Accepted(_) => Ok(()),
         Verdict::Rejected { why, .. } => Err(Failure::Rejected(why.to_string())),
@@ -127,7 +127,8 @@ fn verify_all(
             }
             _ => (pass, id_card),
         };
-        let verdict = gate.judge(&pass, now_ms(), id_card);
+        let now_ms = now_ms();
+        let verdict = gate.judge(&pass, now_ms, id_card);
         all += 1;
         rejected += u64::from(matches!(verdict, Verdict::Rejected { .. }));
         if let Verdict::Rejected {
@@ -137,7 +138,7 @@ fn verify_all(
         {
             needs_card = Some(pass);
         }
-        lines.event(&VerdictReport::of(&verdict), VerdictReport::line);
+        lines.event(&Judged::of(&verdict, now_ms), one_line);
         // Show the result now, because somebody may be waiting.
         if scans.is_awaited() {
             lines.flush();
@@ -147,117 +148,49 @@ fn verify_all(
     Ok((all, rejected))
 }
 
-/// A result, as it is printed.
-#[derive(Debug, Serialize)]
-struct VerdictReport<'a> {
-    verdict: &'static str,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    reason: Option<&'static str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    message: Option<String>,
-    #[serde(flatten, skip_serializing_if = "Option::is_none")]
-    proven: Option<Facts<'a>>,
+fn table(judged: &Judged<'_>) -> Vec<(String, String)> {
+    let mut lines = vec![line("verdict", judged.verdict)];
+    lines.extend(judged.message.iter().map(|message| line("why", message)));
+    let Some(facts) = &judged.proven else {
+        return lines;
+    };
+    let as_of = timestamp(facts.latest_as_of_ms);
+    let height = count(facts.height);
+    lines.extend([
+        line("shows", facts.effective_status),
+        line("region", facts.region),
+        line("how old", duration::label(facts.age_ms)),
+        line("latest as of", as_of),
+        line("valid until", timestamp(facts.valid_until_ms)),
+        line("shown on", if facts.paper { "paper" } else { "a screen" }),
+        line("code", &facts.code),
+        line(
+            "proven",
+            format!("under the certified map of block {height}"),
+        ),
+        line("ledger", &facts.chain_id),
+    ]);
+    lines.extend(facts.rejected_by.iter().map(|region| {
+        line(
+            "not recognised",
+            format!("the order behind it, by the region {region}"),
+        )
+    }));
+    if facts.detect_only {
+        lines.push(line("detect only", crate::certificate::DETECT_ONLY));
+    }
+    lines
 }
 
-/// What the pass proves, also if it was rejected.
-#[derive(Debug, Serialize)]
-struct Facts<'a> {
-    code: String,
-    /// The present status. Empty before and after the validity of the code.
-    status: &'static str,
-    region: &'a str,
-    age_ms: u64,
-    latest_as_of_ms: u64,
-    valid_until_ms: u64,
-    paper: bool,
-    height: u64,
-    chain_id: String,
-    detect_only: bool,
-    /// Regions that do not recognise the order which set the status.
-    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
-    rejected_by: &'a BTreeSet<String>,
-}
-
-impl Facts<'_> {
-    fn of(proven: &Proven) -> Facts<'_> {
-        Facts {
-            code: proven.code.to_string(),
-            status: proven.effective.map_or("", name),
-            region: &proven.state.region,
-            age_ms: proven.age_ms,
-            latest_as_of_ms: proven.certified.latest_as_of_ms,
-            valid_until_ms: proven.state.valid_until_ms,
-            paper: proven.paper,
-            height: proven.certified.height(),
-            chain_id: proven.chain_id.to_string(),
-            detect_only: proven.certified.detect_only,
-            rejected_by: &proven.rejected_by,
+fn one_line(judged: &Judged<'_>) -> String {
+    match (&judged.proven, judged.reason, &judged.message) {
+        (Some(facts), None, _) => {
+            let (status, age) = (facts.status, duration::label(facts.age_ms));
+            format!("accepted  {status}, {age} old, code {}", facts.code)
         }
-    }
-}
-
-impl VerdictReport<'_> {
-    fn of(verdict: &Verdict) -> VerdictReport<'_> {
-        let (why, proven) = match verdict {
-            Verdict::Accepted(proven) => (None, Some(proven)),
-            Verdict::Rejected { why, proven } => (Some(why), proven.as_ref()),
-        };
-        VerdictReport {
-            verdict: if why.is_none() {
-                "accepted"
-            } else {
-                "rejected"
-            },
-            reason: why.map(Rejection::reason),
-            message: why.map(Rejection::to_string),
-            proven: proven.map(|proven| Facts::of(proven)),
-        }
-    }
-
-    fn table(&self) -> Vec<(String, String)> {
-        let mut lines = vec![line("verdict", self.verdict)];
-        lines.extend(self.message.iter().map(|message| line("why", message)));
-        let Some(facts) = &self.proven else {
-            return lines;
-        };
-        let as_of = timestamp(facts.latest_as_of_ms);
-        let height = count(facts.height);
-        lines.extend([
-            line("shows", facts.status),
-            line("region", facts.region),
-            line("how old", duration::label(facts.age_ms)),
-            line("latest as of", as_of),
-            line("valid until", timestamp(facts.valid_until_ms)),
-            line("shown on", if facts.paper { "paper" } else { "a screen" }),
-            line("code", &facts.code),
-            line(
-                "proven",
-                format!("under the certified map of block {height}"),
-            ),
-            line("ledger", &facts.chain_id),
-        ]);
-        lines.extend(facts.rejected_by.iter().map(|region| {
-            line(
-                "not recognised",
-                format!("the order behind it, by the region {region}"),
-            )
-        }));
-        if facts.detect_only {
-            lines.push(line("detect only", crate::certificate::DETECT_ONLY));
-        }
-        lines
-    }
-
-    fn line(&self) -> String {
-        match (&self.proven, self.reason, &self.message) {
-            (Some(facts), None, _) => {
-                let (status, age) = (facts.status, duration::label(facts.age_ms));
-                format!("accepted  {status}, {age} old, code {}", facts.code)
-            }
-            (_, reason, message) => {
-                let message = message.as_deref().unwrap_or_default();
-                format!("rejected   {}: {message}", reason.unwrap_or_default())
-            }
+        (_, reason, message) => {
+            let message = message.as_deref().unwrap_or_default();
+            format!("rejected   {}: {message}", reason.unwrap_or_default())
         }
     }
 }

@@ -1,0 +1,260 @@
+//! Passes and a gate's verdicts as JSON, for the command and the client packages.
+//!
+//! The format of passes and the rules of gates are in `cairn_ledger::pass`.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use cairn_ledger::chain::Chain;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::code::DAY_MS;
+use cairn_ledger::facts::{CodeFacts, EffectiveStatus};
+use cairn_ledger::hash::Hash;
+use cairn_ledger::pass::gate::{Gate, Proven, Verdict};
+use cairn_ledger::pass::rejection::{Rejection, name};
+use cairn_ledger::pass::{PackError, Pass};
+use cairn_ledger::spelling::entered;
+use cairn_ledger::trust::{MAX_LIFETIME_MS, Trust};
+use cairn_ledger::verify::{self, VerifiedValue};
+use cairn_proto::v1;
+use serde::Serialize;
+use serde_json::{Map, Value};
+
+use crate::gate_policy::PolicyFile;
+use crate::read;
+use crate::scanned::{pass_in, text_in};
+
+/// Why a pass, a trust file or a gate was not made.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum PassError {
+    /// The caller gave something else than what is needed.
+    #[error("{0}")]
+    Usage(String),
+    /// A file does not prove what it states.
+    #[error("{0}")]
+    Invalid(String),
+    /// The proof is that the code was never issued.
+    #[error("the code was never issued, so it has no pass; the map proves it")]
+    NeverIssued,
+}
+
+impl PassError {
+    /// The class of the error in the client packages.
+    pub fn class(&self) -> &'static str {
+        match self {
+            PassError::Usage(_) => "Usage",
+            PassError::Invalid(_) => "InvalidProof",
+            PassError::NeverIssued => "NotFound",
+        }
+    }
+}
+
+fn invalid(error: impl ToString) -> PassError {
+    PassError::Invalid(error.to_string())
+}
+
+/// A pass, and what it shows.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Shown {
+    /// The text of the QR code.
+    pub pass: String,
+    /// The length of the pass before it is written as text.
+    pub bytes: usize,
+    /// The health code.
+    pub code: String,
+    /// The present status, or "not valid now".
+    pub status: &'static str,
+    /// The present status, in the words of a code's proof.
+    pub effective_status: &'static str,
+    /// The region that issued the code.
+    pub region: String,
+    /// The end of the code's validity.
+    pub valid_until_ms: u64,
+    /// The certified block.
+    pub height: u64,
+    /// Until when nothing newer was certified.
+    pub latest_as_of_ms: u64,
+}
+
+impl Shown {
+    /// What the pass that was made of `value` shows at `now_ms`.
+    pub fn of(pass: &Pass, value: &VerifiedValue, now_ms: u64) -> Result<Shown, PassError> {
+        let facts = CodeFacts::of(value, now_ms).map_err(invalid)?;
+        let facts = facts.ok_or(PassError::NeverIssued)?;
+        Ok(Shown {
+            pass: pass.to_text(),
+            bytes: pass.to_bytes().len(),
+            code: pass.code.to_string(),
+            status: match facts.status {
+                EffectiveStatus::Valid(status) => name(status),
+                _ => "not valid now",
+            },
+            effective_status: facts.status.key(),
+            region: facts.state.region.clone(),
+            valid_until_ms: facts.state.valid_until_ms,
+            height: value.checkpoint.header().height,
+            latest_as_of_ms: value.checkpoint.latest_as_of_ms(),
+        })
+    }
+}
+
+/// Makes a pass from the proof file of a code of the ledger `pinned`. With the holder's `salt`, a gate can match
+/// an ID card.
+pub fn make(
+    pinned: &Hash,
+    file: &[u8],
+    salt: Option<Hash>,
+    is_paper: bool,
+    now_ms: u64,
+) -> Result<Shown, PassError> {
+    let no_code = || PassError::Usage("a pass is made from the proof of a health code".to_owned());
+    let file = verify::open_file(pinned, file).map_err(invalid)?;
+    let chain = Chain::from_bytes(&file.genesis).map_err(invalid)?;
+    let receipt = file.map_receipt.ok_or_else(no_code)?;
+    let mut pass = Pass::of_receipt(&chain, &receipt).map_err(|error| match error {
+        PackError::NeverIssued => PassError::NeverIssued,
+        PackError::NotACode(_) => no_code(),
+        error => invalid(error),
+    })?;
+    (pass.salt, pass.paper) = (salt.map(|salt| salt.0), is_paper);
+    let value = verify::map_receipt(&chain, &receipt).map_err(invalid)?;
+    Shown::of(&pass, &value, now_ms)
+}
+
+/// The trust file of one ledger, which gates may use for so many `days` after the checkpoint `newest`.
+/// `epoch_changes` begin at the genesis, and may go beyond the checkpoint.
+pub fn trust_file(
+    chain: &Chain,
+    epoch_changes: &[v1::EpochChange],
+    newest: &CertifiedCheckpoint,
+    days: u64,
+) -> Result<Bytes, PassError> {
+    let most = MAX_LIFETIME_MS / DAY_MS;
+    if !(1..=most).contains(&days) {
+        return Err(PassError::Usage(format!("days must be from 1 to {most}")));
+    }
+    let epochs = usize::try_from(newest.header().epoch).unwrap_or(usize::MAX);
+    let trust = Trust::of(v1::TrustFile {
+        ledgers: vec![v1::TrustedLedger {
+            genesis: chain.bytes.clone(),
+            epoch_changes: epoch_changes.iter().take(epochs).cloned().collect(),
+            checkpoint: Some(newest.to_proto()),
+        }],
+        not_after_ms: newest.latest_as_of_ms().saturating_add(days * DAY_MS),
+        rejections: Vec::new(),
+    });
+    Ok(trust.map_err(invalid)?.write())
+}
+
+/// A gate with a trust file of the ledger `pinned`, and a policy with the keys of `gate.toml`.
+pub fn gate(pinned: &Hash, trust: &[u8], policy: Map<String, Value>) -> Result<Gate, PassError> {
+    let policy: PolicyFile<String> =
+        read::settings(policy).map_err(|why| PassError::Usage(format!("the policy: {why}")))?;
+    let trust = Trust::read(trust).map_err(|error| invalid(format!("the trust file: {error}")))?;
+    let found = trust.own().chain().id;
+    if found != *pinned {
+        let message = format!("the trust file is of the ledger {found}, and you pinned {pinned}");
+        return Err(PassError::Invalid(message));
+    }
+    Ok(Gate::new(trust, policy.into()))
+}
+
+/// The pass in a text from a scanner, which may be a link that contains it.
+pub fn scanned(text: &str) -> String {
+    pass_in(&text_in(text.as_bytes()))
+}
+
+/// Refuses a number that no ID card has, such as a masked one. A gate would take it for another person's.
+pub fn check_id_card(number: Option<&str>) -> Result<(), PassError> {
+    match number.and_then(entered::flaw) {
+        Some(flaw) => Err(PassError::Usage(format!("the ID card's number: {flaw}"))),
+        None => Ok(()),
+    }
+}
+
+/// A gate's verdict.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Judged<'a> {
+    /// "accepted" or "rejected".
+    pub verdict: &'static str,
+    /// Why the pass was rejected, as a stable name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<&'static str>,
+    /// Why the pass was rejected, for people.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub message: Option<String>,
+    /// What the pass proves, if its proof is valid.
+    #[serde(flatten, skip_serializing_if = "Option::is_none")]
+    pub proven: Option<PassFacts<'a>>,
+}
+
+impl Judged<'_> {
+    /// The verdict that a gate gave at `now_ms`.
+    pub fn of(verdict: &Verdict, now_ms: u64) -> Judged<'_> {
+        let (word, why, proven) = match verdict {
+            Verdict::Accepted(proven) => ("accepted", None, Some(proven)),
+            Verdict::Rejected { why, proven } => ("rejected", Some(why), proven.as_ref()),
+        };
+        Judged {
+            verdict: word,
+            reason: why.map(Rejection::reason),
+            message: why.map(Rejection::to_string),
+            proven: proven.map(|proven| PassFacts::of(proven, now_ms)),
+        }
+    }
+}
+
+/// What a pass proves, also if it was rejected.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct PassFacts<'a> {
+    /// The health code.
+    pub code: String,
+    /// The present status. Empty before and after the validity of the code.
+    pub status: &'static str,
+    /// The present status, in the words of a code's proof.
+    pub effective_status: &'static str,
+    /// The region that issued the code.
+    pub region: &'a str,
+    /// The time since the pass was the latest, by the gate's clock.
+    pub age_ms: u64,
+    /// Until when nothing newer was certified.
+    pub latest_as_of_ms: u64,
+    /// The end of the code's validity.
+    pub valid_until_ms: u64,
+    /// Whether the pass is marked as paper.
+    pub paper: bool,
+    /// The certified block.
+    pub height: u64,
+    /// The ledger of the code.
+    pub chain_id: String,
+    /// Whether the ledger's policy only detects conflicting histories.
+    pub detect_only: bool,
+    /// Regions that do not recognise the order which set the status.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub rejected_by: &'a BTreeSet<String>,
+}
+
+impl PassFacts<'_> {
+    fn of(proven: &Proven, now_ms: u64) -> PassFacts<'_> {
+        // Within the tolerance for clocks, the gate prefers a status that it accepts.
+        let not_valid = || CodeFacts::at(&proven.state, now_ms).status.key();
+        PassFacts {
+            code: proven.code.to_string(),
+            status: proven.effective.map_or("", name),
+            effective_status: proven.effective.map_or_else(not_valid, name),
+            region: &proven.state.region,
+            age_ms: proven.age_ms,
+            latest_as_of_ms: proven.certified.latest_as_of_ms,
+            valid_until_ms: proven.state.valid_until_ms,
+            paper: proven.paper,
+            height: proven.certified.height(),
+            chain_id: proven.chain_id.to_string(),
+            detect_only: proven.certified.detect_only,
+            rejected_by: &proven.rejected_by,
+        }
+    }
+}
