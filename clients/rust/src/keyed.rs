@@ -1,0 +1,110 @@
+//! Entries with an idempotency key, which the ledger records at most once, however late a call is repeated.
+//!
+//! The rule is in `cairn_ledger::idempotency`. Without a key, `single` finds an equal entry for some minutes.
+
+use cairn_ledger::entry::again::lifetime_ms;
+use cairn_ledger::entry::{self, Draft, Signer};
+use cairn_ledger::hash::Hash;
+use cairn_ledger::idempotency::{self, NAMESPACE};
+use cairn_proto::v1::{self, EntryState, RejectReason};
+
+use crate::failure::Failure;
+use crate::ids::EntryKey;
+use crate::session::{Patience, Session};
+use crate::single::{self, Single};
+use crate::submit::reject_reason;
+use crate::{clock, system};
+
+/// A certified entry.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Recorded {
+    /// Its id and its place.
+    pub status: v1::EntryStatus,
+    /// Whether this call recorded it. Of all calls with one key, at most one says so.
+    pub is_new: bool,
+}
+
+/// Records an entry, or finds the one that this author's key recorded with the idempotency `key`. The draft's
+/// nonce does not matter. Fails with `IDEMPOTENCY_KEY_USED` if that entry says something else.
+pub async fn record(
+    session: &Session,
+    draft: Draft,
+    author: &dyn Signer,
+    approvers: &[&dyn Signer],
+    key: &str,
+) -> Result<Recorded, Failure> {
+    if key.is_empty() {
+        return Err(Failure::Usage(idempotency::EMPTY_KEY.to_owned()));
+    }
+    let nonce = idempotency::nonce(&session.chain.id, author, key)?;
+    let raw = idempotency::raw_key(&author.public_key(), &nonce);
+    if let Some(found) = earlier(session, &raw, &draft).await? {
+        return Ok(found);
+    }
+    clock::check(session, draft.not_after_ms).await?;
+    let keyed = idempotency::keyed(&draft, nonce, lifetime_ms(&session.chain), system::random());
+    let entry = entry::compose_by(&session.chain.id, keyed, author, approvers)?;
+    let used = Some(reject_reason(RejectReason::IdempotencyKeyUsed));
+    match single::record(
+        session,
+        &Single {
+            entry,
+            known: false,
+        },
+    )
+    .await
+    {
+        Err(failure) if failure.refused_for() == used => {}
+        done => {
+            return done.map(|status| Recorded {
+                status,
+                is_new: true,
+            });
+        }
+    }
+    // Another call was faster, and its entry may not be certified yet.
+    let mut patience = Patience::new(session.timeout());
+    loop {
+        if let Some(found) = earlier(session, &raw, &draft).await? {
+            return Ok(found);
+        }
+        if !patience.pause().await {
+            let message = "the entry with this idempotency key is not certified yet; call again";
+            return Err(Failure::Unknown(message.to_owned()));
+        }
+    }
+}
+
+/// The entry that is proven to have used the key.
+async fn earlier(
+    session: &Session,
+    raw: &[u8],
+    draft: &Draft,
+) -> Result<Option<Recorded>, Failure> {
+    let refused = |(reason, message): (RejectReason, String)| Failure::Refused {
+        reason: reject_reason(reason).to_owned(),
+        message,
+    };
+    let found = session
+        .with_each_node(|| session.map_value(NAMESPACE, raw))
+        .await?;
+    let edition = found.checkpoint.header().rules_version;
+    idempotency::check_edition(edition).map_err(refused)?;
+    let Some(id) = found.value.and_then(|id| Hash::from_slice(&id)) else {
+        return Ok(None);
+    };
+    let (_, entry) = session
+        .with_each_node(|| session.receipt(EntryKey::Id(id)))
+        .await?;
+    idempotency::check_repeated(&entry.id, &entry.envelope, draft).map_err(refused)?;
+    let status = v1::EntryStatus {
+        state: EntryState::Certified.into(),
+        leaf_index: entry.leaf_index,
+        ..session.entry_status(&id).await?
+    };
+    Ok(Some(Recorded {
+        status,
+        is_new: false,
+    }))
+}
