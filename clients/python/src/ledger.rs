@@ -3,25 +3,22 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use cairn_client::failure::Failure;
 use cairn_client::ids::EntryKey;
 use cairn_client::settings::{Settings, Tls};
-use cairn_client::submit::{draft, entry_id};
-use cairn_client::{drafts, entries, proofs, session, single};
-use cairn_json::{proof, read, words, write};
+use cairn_client::submit::entry_id;
+use cairn_client::{drafts, entries, keyed, proofs, session, single};
+use cairn_json::{pass, proof, write};
 use cairn_ledger::entry::Signer;
-use cairn_ledger::kinds::{Kind, chosen_visibility};
 use cairn_ledger::{canonical, verify};
 use cairn_proto::schema::Described as _;
 use cairn_proto::v1;
 use prost::Message as _;
 use pyo3::prelude::*;
-use serde_json::Value;
 
 use crate::key::Key;
-use crate::offline::{decoded, id};
-use crate::runtime::{raised, usage, wait};
+use crate::offline::{decoded, dictionary, id};
+use crate::runtime::{pass_error, raised, usage, wait};
 
 /// A connection to the nodes of one ledger.
 #[pyclass(frozen, module = "cairn._cairn")]
@@ -50,20 +47,11 @@ impl Session {
     }
 }
 
-fn status_json(status: &v1::EntryStatus) -> String {
+fn status_json(status: &v1::EntryStatus, is_new: bool) -> String {
     let json = write::message(v1::EntryStatus::schema(), &status.encode_to_vec());
-    json.unwrap_or_default().to_string()
-}
-
-/// The kind and the body of an entry, from the kind's name and the fields as JSON.
-fn body(py: Python<'_>, kind: &str, fields: &str) -> PyResult<(&'static Kind, Bytes)> {
-    let kind = words::parse_kind(kind).map_err(|why| usage(py, &why))?;
-    let body = match serde_json::from_str(fields) {
-        Ok(Value::Object(fields)) => read::body(kind, fields),
-        _ => Err("the fields must be a dictionary".to_owned()),
-    };
-    let body = body.map_err(|why| usage(py, &why))?;
-    Ok((kind, body.into()))
+    let mut json = json.unwrap_or_default();
+    json["is_new"] = is_new.into();
+    json.to_string()
 }
 
 fn proof_pair(proof: proofs::Proof) -> (Vec<u8>, String) {
@@ -114,25 +102,29 @@ impl Session {
         self.session.node().to_owned()
     }
 
-    /// Signs an entry and records it. An equal one that was recorded a short time ago is found.
+    /// Signs an entry and records it. With an idempotency key, the entry that used it is found; without one,
+    /// an equal entry that was recorded a short time ago.
     fn record(
         &self,
         py: Python<'_>,
-        kind: &str,
-        fields: &str,
-        public: Option<bool>,
+        entry: (String, String, Option<bool>),
         author: &Key,
         approvers: Vec<PyRef<'_, Key>>,
+        idempotency_key: Option<&str>,
     ) -> PyResult<String> {
-        let (kind, body) = body(py, kind, fields)?;
-        let visibility = chosen_visibility(kind.kind, public);
-        let draft = draft(&self.session.chain, kind.kind, visibility, body);
+        let (kind, fields, public) = entry;
+        let (session, fields) = (&*self.session, dictionary(py, &fields)?);
         let approvers = keys(&approvers);
-        let done = self.wait(py, async {
-            let single = single::sign(&self.session, draft, &author.0, &approvers, 0).await?;
-            single::record(&self.session, &single).await
-        });
-        Ok(status_json(&done?))
+        self.wait(py, async {
+            let draft = single::draft_of(session, &kind, fields, public).await?;
+            if let Some(key) = idempotency_key {
+                let done = keyed::record(session, draft, &author.0, &approvers, key).await?;
+                return Ok(status_json(&done.status, done.is_new));
+            }
+            let single = single::sign(session, draft, &author.0, &approvers, 0).await?;
+            let status = single::record(session, &single).await?;
+            Ok(status_json(&status, !single.known))
+        })
     }
 
     /// Signs an entry, which is another one each time. Others have time to approve it.
@@ -144,9 +136,15 @@ impl Session {
         public: Option<bool>,
         author: &Key,
     ) -> PyResult<Vec<u8>> {
-        let (kind, body) = body(py, kind, fields)?;
-        let visibility = chosen_visibility(kind.kind, public);
-        let entry = drafts::compose(&self.session, kind.kind, visibility, body, &author.0);
+        let draft = single::draft_of(&self.session, kind, dictionary(py, fields)?, public);
+        let draft = self.wait(py, draft)?;
+        let entry = drafts::compose(
+            &self.session,
+            draft.kind,
+            draft.visibility,
+            draft.body,
+            &author.0,
+        );
         let entry = entry.map_err(|failure| raised(py, &failure))?;
         Ok(canonical::encode(&entry).to_vec())
     }
@@ -160,14 +158,18 @@ impl Session {
     /// Submits a signed entry, and waits until it is certified.
     fn submit(&self, py: Python<'_>, entry: &[u8]) -> PyResult<String> {
         let entry = decoded(py, entry)?;
-        let done = self.wait(py, self.session.submit(&entry, v1::WaitFor::Certified))?;
-        Ok(status_json(&done))
+        self.wait(py, async {
+            let single = single::of(&self.session, entry).await?;
+            let status = self.session.submit(&single.entry, v1::WaitFor::Certified);
+            Ok(status_json(&status.await?, !single.known))
+        })
     }
 
     /// The state of an entry as a node says it, by its id or its bytes.
     fn status(&self, py: Python<'_>, entry: &str) -> PyResult<String> {
         let id = id(py, "the entry's id", entry)?;
-        Ok(status_json(&self.wait(py, self.session.entry_status(&id))?))
+        let status = self.wait(py, self.session.entry_status(&id))?;
+        Ok(status_json(&status, false))
     }
 
     /// The id of a signed entry.
@@ -206,10 +208,19 @@ impl Session {
         self.wait(py, work).map(proof_pair)
     }
 
-    /// The number of entries under the newest certificate.
-    fn size(&self, py: Python<'_>) -> PyResult<u64> {
+    /// The number of entries under the newest certificate, and until when nothing newer was certified.
+    fn size(&self, py: Python<'_>) -> PyResult<(u64, u64)> {
         let checkpoint = self.wait(py, self.session.checkpoint())?;
-        Ok(checkpoint.header().tree_size)
+        Ok((checkpoint.header().tree_size, checkpoint.latest_as_of_ms()))
+    }
+
+    /// A trust file for gates, and until when nothing newer was certified.
+    fn trust_file(&self, py: Python<'_>, days: u64) -> PyResult<(Vec<u8>, u64)> {
+        let newest = self.wait(py, self.session.checkpoint())?;
+        let changes = self.session.epoch_changes();
+        let file = pass::trust_file(&self.session.chain, &changes, &newest, days);
+        let file = file.map_err(|error| pass_error(py, &error))?;
+        Ok((file.to_vec(), newest.latest_as_of_ms()))
     }
 
     /// Verified entries from a leaf on, as JSON, and the leaf after them.

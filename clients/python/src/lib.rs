@@ -3,12 +3,15 @@
 //! It passes calls on to `cairn-client` and `cairn-json`. Results are JSON text or bytes; the types that
 //! people use are in `clients/python/python/cairn`.
 //!
-//! - What Python calls: `ledger` (a session with nodes), `offline` (what needs no node), `key`.
+//! - What Python calls: `ledger` (a session with nodes), `offline` (what needs no node), `passes`, `key`.
 //! - Below them: `runtime` runs asynchronous calls, and turns failures into exceptions.
+
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 mod key;
 mod ledger;
 mod offline;
+mod passes;
 mod runtime;
 
 use pyo3::prelude::*;
@@ -24,4 +27,6 @@ mod _cairn {
     use crate::offline::{
         approve, hash_bytes, hash_file, read_entry, show_entry, verify, write_draft,
     };
+    #[pymodule_export]
+    use crate::passes::{Gate, make_pass};
 }

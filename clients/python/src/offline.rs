@@ -1,9 +1,9 @@
 //! What needs no node: hashes, signed entries as files, and proofs.
 
-use std::fs::File;
 use std::path::PathBuf;
 
 use cairn_client::drafts;
+use cairn_client::file::own_file;
 use cairn_client::ids::parse_hash;
 use cairn_json::{proof, write};
 use cairn_ledger::hash::Hash;
@@ -12,6 +12,7 @@ use cairn_ledger::{admission, canonical, entry, hash};
 use cairn_proto::schema::Described as _;
 use cairn_proto::v1;
 use pyo3::prelude::*;
+use serde_json::{Map, Value};
 
 use crate::key::Key;
 use crate::runtime::{exception, of_file, raised, usage};
@@ -21,14 +22,20 @@ pub fn id(py: Python<'_>, what: &str, text: &str) -> PyResult<Hash> {
     parse_hash(text).map_err(|why| usage(py, &format!("{what} {why}")))
 }
 
-/// What a proof file proves, as JSON. `opening` is the salt, the identity and the holder key.
+/// The keys and values of a dictionary, from its JSON.
+pub fn dictionary(py: Python<'_>, json: &str) -> PyResult<Map<String, Value>> {
+    serde_json::from_str(json)
+        .map_err(|error| usage(py, &format!("the dictionary is invalid: {error}")))
+}
+
+/// What a proof file proves at `now_ms`, as JSON. `opening` is the salt, the identity and the holder key.
 #[pyfunction]
-#[pyo3(signature = (file, chain_id, opening=None))]
 pub fn verify(
     py: Python<'_>,
     file: &[u8],
     chain_id: &str,
     opening: Option<(String, String, String)>,
+    now_ms: u64,
 ) -> PyResult<String> {
     let pinned = id(py, "the chain id", chain_id)?;
     let opened = match &opening {
@@ -44,9 +51,15 @@ pub fn verify(
         identity,
         holder_key: key,
     });
-    let proven = py.detach(|| proof::verify(&pinned, file, opening.as_ref()));
-    let proven =
-        proven.map_err(|why| exception(py, "InvalidProof", &why.to_string(), "INVALID_PROOF"));
+    let proven = py.detach(|| proof::verify_at(&pinned, file, opening.as_ref(), now_ms));
+    let proven = proven.map_err(|why| {
+        let reason = if why.is_newer() {
+            "NEWER_VERSION"
+        } else {
+            "INVALID_PROOF"
+        };
+        exception(py, "InvalidProof", &why.to_string(), reason)
+    });
     Ok(proven?.to_string())
 }
 
@@ -61,7 +74,7 @@ pub fn hash_bytes(document: &[u8]) -> String {
 pub fn hash_file(py: Python<'_>, path: PathBuf) -> PyResult<String> {
     let hashed = py.detach(|| {
         let mut hasher = blake3::Hasher::new();
-        hasher.update_reader(File::open(&path)?)?;
+        hasher.update_reader(own_file::open(&path)?)?;
         Ok::<_, std::io::Error>(hasher.finalize())
     });
     let hashed = hashed.map_err(|error| of_file(&error, &path))?;

@@ -6,7 +6,10 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use cairn_client::cause::Cause;
+use cairn_client::cause_key::OLD_ANSWER;
 use cairn_client::failure::Failure;
+use cairn_json::pass::PassError;
+use pyo3::call::PyCallArgs;
 use pyo3::exceptions::{PyOSError, PyRuntimeError};
 use pyo3::prelude::*;
 use tokio::runtime::{Builder, Runtime};
@@ -74,6 +77,8 @@ pub fn wait<T: Send>(
 pub fn raised(py: Python<'_>, failure: &Failure) -> PyErr {
     let (class, reason) = match (failure.kind(), failure.cause()) {
         (_, Some(Cause::Undecided(_))) | (Failure::Unknown(_), _) => ("Unknown", ""),
+        // What did not exist then may exist now.
+        (Failure::NotFound(_), _) if failure.cause_key() == OLD_ANSWER => ("Unknown", ""),
         (Failure::Refused { reason, .. }, _) => ("Refused", reason.as_str()),
         // The only answer of a node that has this kind.
         (Failure::QuorumNotMet(why), _) if why.contains(APPROVAL_MISSING) => {
@@ -86,7 +91,13 @@ pub fn raised(py: Python<'_>, failure: &Failure) -> PyErr {
         }
         _ => ("CairnError", ""),
     };
-    exception(py, class, &failure.to_string(), reason)
+    let (cause, retryable) = (failure.cause_key(), failure.is_retryable());
+    new_error(py, class, (failure.to_string(), reason, cause, retryable))
+}
+
+/// The exception for a pass, a trust file or a gate that was not made.
+pub fn pass_error(py: Python<'_>, error: &PassError) -> PyErr {
+    exception(py, error.class(), &error.to_string(), "")
 }
 
 /// The error of the system about a file, with its name.
@@ -97,8 +108,12 @@ pub fn of_file(error: &std::io::Error, path: &Path) -> PyErr {
 
 /// An exception of `cairn.errors`.
 pub fn exception(py: Python<'_>, class: &str, message: &str, reason: &str) -> PyErr {
+    new_error(py, class, (message, reason))
+}
+
+fn new_error<'py>(py: Python<'py>, class: &str, arguments: impl PyCallArgs<'py>) -> PyErr {
     let errors = py.import("cairn.errors");
-    let made = errors.and_then(|errors| errors.getattr(class)?.call1((message, reason)));
+    let made = errors.and_then(|errors| errors.getattr(class)?.call1(arguments));
     made.map_or_else(|error| error, PyErr::from_value)
 }
 

@@ -143,7 +143,7 @@ async fn absent(
         let message = format!(
             "{node} has only an old certificate, and may be behind. It said: {node_message}"
         );
-        return Ok(Failure::Unknown(message));
+        return Ok(Failure::Unknown(message).as_of(&checkpoint));
     }
     Ok(match found {
         None => Failure::NotFound(format!("there is no lottery {lottery_id}")),

@@ -9,6 +9,7 @@ from pkgutil import extend_path
 from ._cairn import Key
 from .errors import CairnError, InvalidProof, NotFound, Refused, Unknown, Usage
 from .ledger import Entry, Ledger, Status, connect
+from .passes import Gate, Pass, Verdict, make_pass
 from .proof import Proof, hash_document, verify
 
 # Code that protoc generates from the .proto files is the package cairn.v1, in another folder.
@@ -17,16 +18,20 @@ __path__ = extend_path(__path__, __name__)
 __all__ = [
     "CairnError",
     "Entry",
+    "Gate",
     "InvalidProof",
     "Key",
     "Ledger",
     "NotFound",
+    "Pass",
     "Proof",
     "Refused",
     "Status",
     "Unknown",
     "Usage",
+    "Verdict",
     "connect",
     "hash_document",
+    "make_pass",
     "verify",
 ]

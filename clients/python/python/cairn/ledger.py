@@ -6,14 +6,15 @@ import json
 import os
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Literal
 
 from . import _cairn
 from ._cairn import Key, Session
+from ._given import File, json_of, not_negative
 from .errors import Unknown, Usage
-from .proof import File, Proof
+from .proof import Proof
 
 #: How many entries are read at once.
 PAGE = 500
@@ -33,6 +34,8 @@ class Status:
     #: Why it was rejected, such as "EVIDENCE_EXISTS", or "".
     reason: str
     detail: str
+    #: Whether this call of `record` or `submit` recorded the entry. False: an earlier one did.
+    is_new: bool = field(default=False, compare=False)
 
 
 def _status(text: str) -> Status:
@@ -42,18 +45,6 @@ def _status(text: str) -> Status:
 def _proof(proven: tuple[bytes, str]) -> Proof:
     file, facts = proven
     return Proof(file, json.loads(facts))
-
-
-def _written(value: object) -> str:
-    if isinstance(value, bytes):
-        return value.hex()
-    raise Usage(f"a field cannot be a {type(value).__name__}: use text, numbers, bytes, lists and dictionaries")
-
-
-def _json(fields: Mapping[str, Any]) -> str:
-    if not isinstance(fields, Mapping):
-        raise Usage("the fields must be a dictionary")
-    return json.dumps(dict(fields), default=_written)
 
 
 def _bytes(digits: str) -> bytes:
@@ -69,12 +60,6 @@ def _id(what: str, digits: str) -> bytes:
     if len(content) != 32:
         raise Usage(f"{what} must be 64 hex digits, not {2 * len(content)}")
     return content
-
-
-def _not_negative(what: str, number: int) -> int:
-    if number < 0:
-        raise Usage(f"{what} must be 0 or more, not {number}")
-    return number
 
 
 class Entry:
@@ -159,25 +144,29 @@ class Ledger:
         *,
         approvers: Sequence[Key] = (),
         public: bool | None = None,
+        idempotency_key: str | None = None,
     ) -> Status:
         """Signs an entry, submits it, and waits until it is certified.
 
-        `kind` and `fields` are those of `cairn entry new`. `approvers` are the keys of others who approve the entry.
+        `kind` and `fields` are those of `cairn entry new`; for "lottery-open", the fields may also be the keys of a rules
+        file. `approvers` are the keys of others who approve the entry.
 
         Bodies that name people, such as health codes, are restricted: only auditors and the nodes' operators can read
         them. Others are public. `public=True` publishes a body of any kind, and `public=False` restricts it.
 
-        Whoever calls this again with the same arguments within five minutes, for example after an interruption, gets the
-        result of the first call: nothing is recorded twice.
+        An `idempotency_key` names the request, for example by a case number. All later calls with it and the same `key`
+        return the first entry, with `is_new` false, or raise `Refused` if their fields differ. Without one, that holds
+        only for equal calls within five minutes.
         """
-        return _status(self._session.record(kind, _json(fields), public, key, list(approvers)))
+        entry = (kind, json_of("the fields", fields), public)
+        return _status(self._session.record(entry, key, list(approvers), idempotency_key))
 
     def sign(self, kind: str, fields: Mapping[str, Any], key: Key, *, public: bool | None = None) -> Entry:
         """Signs an entry as its author, without submitting it. Each call makes another entry.
 
         It can be recorded until the time in `fields["envelope"]["not_after_ms"]`. `public` is as for `record`.
         """
-        return Entry(self._session.sign(kind, _json(fields), public, key))
+        return Entry(self._session.sign(kind, json_of("the fields", fields), public, key))
 
     def check(self, entry: Entry) -> list[str]:
         """Whose approvals an entry lacks, in words. Raises `Refused` if the rules would reject it for another reason."""
@@ -196,7 +185,7 @@ class Ledger:
         return _proof(self._session.prove_entry(str(entry)))
 
     def code(self, code: str) -> Proof:
-        """Proves the status of a health code, or that it was never issued: then `value` is None."""
+        """Proves a health code's `effective_status`. `value` is the stored record, or None if it was never issued."""
         return self.value("code", _id("a health code", code))
 
     def lottery(self, lottery_id: str) -> Proof:
@@ -209,7 +198,7 @@ class Ledger:
 
     def applicant(self, lottery_id: str, serial: int) -> Proof:
         """Proves the result of one row of a lottery. Serials count from 0."""
-        return self._recent(self._session.prove_applicant(lottery_id, _not_negative("the serial", serial)))
+        return self._recent(self._session.prove_applicant(lottery_id, not_negative("the serial", serial)))
 
     def value(self, namespace: str, key: str | bytes) -> Proof:
         """Proves a value of the ledger's map, or that a key has none.
@@ -223,29 +212,43 @@ class Ledger:
     def _recent(self, proven: tuple[bytes, str]) -> Proof:
         """The proof, unless it is so old that it may not hold any more."""
         proof = _proof(proven)
-        age = abs(time.time() - proof.latest_as_of_ms / 1000)
+        self._check_age(proof.latest_as_of_ms)
+        return proof
+
+    def _check_age(self, as_of_ms: int) -> None:
+        age = abs(time.time() - as_of_ms / 1000)
         if self._max_age is not None and age > self._max_age:
             raise Unknown(
                 f"the newest certificate is {age:.0f} s old, so this may have changed since: the ledger has no quorum, the "
-                "node is cut off, or this machine's clock is wrong"
+                "node is cut off, or this machine's clock is wrong",
+                cause="OLD_ANSWER",
             )
-        return proof
+
+    def trust_file(self, days: int = 30) -> bytes:
+        """The ledger's members with their proof, with which a `Gate` verifies passes for so many days."""
+        file, as_of_ms = self._session.trust_file(not_negative("days", days))
+        self._check_age(as_of_ms)
+        return file
 
     def size(self) -> int:
         """How many entries are recorded. Whoever only wants new ones follows the log from there."""
-        return self._session.size()
+        size, as_of_ms = self._session.size()
+        self._check_age(as_of_ms)
+        return size
 
     def entries(self, start_leaf: int = 0, *, bodies: bool = True) -> Iterator[dict[str, Any]]:
         """All verified entries from a leaf on, up to the newest.
 
         Their keys are those of a receipt. `height` and `timestamp_ms`, the number and the time of the entry's block, are
         added as the node says them, without proof. Without `bodies`, less is transferred.
+
+        If no node has a recent certificate, there may be more: then `Unknown` is raised after the last entry.
         """
-        start_leaf = _not_negative("the leaf", start_leaf)
+        start_leaf = not_negative("the leaf", start_leaf)
         while True:
             page, next_leaf = self._session.entries(start_leaf, PAGE, bodies)
             yield from map(json.loads, page)
-            if next_leaf == start_leaf:
+            if next_leaf == start_leaf and self.size() <= start_leaf:
                 return
             start_leaf = next_leaf
 
@@ -283,10 +286,10 @@ def connect(
     a list or with commas between them. `chain_id` is the ledger's id, from a source that you trust. Without them, the
     environment variables CAIRN_NODE and CAIRN_CHAIN_ID count, as for the command `cairn`.
 
-    `timeout` is how many seconds a call may take, with all its retries. A code's status, a lottery, a document and any
-    other value of the ledger's map may change, so `Unknown` is raised if the newest certificate is older than `max_age`
-    seconds; None accepts any age. `ca` is the file of a CA certificate, if a node's
-    certificate is not known to the system, and `certificate` the files of a client certificate and its key.
+    `timeout` is how many seconds a call may take, with all its retries. A code's status, any other value of the ledger's
+    map and the end of the log may change, so `Unknown` is raised if the newest certificate is older than `max_age`
+    seconds; None accepts any age. `ca` is the file of a CA certificate, if a node's certificate is not known to the
+    system, and `certificate` the files of a client certificate and its key.
     """
     if nodes is None or isinstance(nodes, str):
         nodes = _setting("the address of a node", nodes, "CAIRN_NODE").split(",")

@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 import json
-from os import PathLike, fspath
 from pathlib import Path
-from typing import Any, Union
+from typing import Any
 
 from . import _cairn
+from ._given import File, content_of, time_ms
 from .errors import Usage
-
-#: The path of a file.
-File = Union[str, PathLike[str]]
 
 
 class Proof:
@@ -31,9 +28,18 @@ class Proof:
     def value(self) -> Any | None:
         """The proven value of the ledger's map. None: it is proven that there is none.
 
-        Only proofs of the kind "map" have it.
+        Only proofs of the kind "map" have it. It is the stored record: for a health code, use `effective_status`.
         """
         return self.facts["value"]
+
+    @property
+    def effective_status(self) -> str:
+        """A health code's status when the proof was verified, after lapse and expiry.
+
+        It is "green", "yellow", "red", "expired", "not-valid-yet" or "never-issued". Only proofs of codes have it.
+        """
+        status: str = self.facts["effective_status"]
+        return status
 
     @property
     def latest_as_of_ms(self) -> int:
@@ -55,17 +61,20 @@ def verify(
     salt: str | None = None,
     identity: str = "",
     holder_key: str = "",
+    now_ms: float | None = None,
 ) -> Proof:
     """Verifies a proof file, given as its bytes or its path. Needs no node.
 
     An applicant's proof is about a numbered row. With `salt`, `identity` and, if there is one, `holder_key` from the
     applicant's receipt, it is also verified that the row is that of this person.
+
+    What depends on the time, such as a code's effective status, is stated for now, or for `now_ms`.
     """
     if salt is None and (identity or holder_key):
         raise Usage("without the salt from the applicant's receipt, nobody can verify whose row it is")
-    content = file if isinstance(file, bytes) else Path(fspath(file)).read_bytes()
+    content = content_of(file)
     opening = None if salt is None else (salt, identity, holder_key)
-    return Proof(content, json.loads(_cairn.verify(content, chain_id, opening)))
+    return Proof(content, json.loads(_cairn.verify(content, chain_id, opening, time_ms(now_ms))))
 
 
 def hash_document(document: bytes | File) -> str:

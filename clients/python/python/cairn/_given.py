@@ -1,0 +1,42 @@
+"""Checks and converts what a program hands over."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Mapping
+from os import PathLike, fspath
+from pathlib import Path
+from typing import Any, Union
+
+from .errors import Usage
+
+#: The path of a file.
+File = Union[str, PathLike[str]]
+
+
+def content_of(file: bytes | File) -> bytes:
+    return file if isinstance(file, bytes) else Path(fspath(file)).read_bytes()
+
+
+def _written(value: object) -> str:
+    if isinstance(value, bytes):
+        return value.hex()
+    raise Usage(f"a field cannot be a {type(value).__name__}: use text, numbers, bytes, lists and dictionaries")
+
+
+def json_of(what: str, fields: Mapping[str, Any]) -> str:
+    if not isinstance(fields, Mapping):
+        raise Usage(f"{what} must be a dictionary")
+    return json.dumps(dict(fields), default=_written)
+
+
+def not_negative(what: str, number: int) -> int:
+    if number < 0:
+        raise Usage(f"{what} must be 0 or more, not {number}")
+    return number
+
+
+def time_ms(now_ms: float | None) -> int:
+    """The given time, or this machine's, in milliseconds since 1970."""
+    return time.time_ns() // 1_000_000 if now_ms is None else not_negative("now_ms", int(now_ms))
