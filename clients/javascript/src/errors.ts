@@ -1,14 +1,26 @@
 // Why a call failed.
 
+import { isReady } from "./program.js";
+
 /** A call failed. The message says what is wrong, and what to do. */
 export class CairnError extends Error {
+  /** @internal The cause if nothing more is known. */
+  static readonly usualCause: string = "FAILED";
+  /** Like `reason`, but never empty. It also tells why nothing is known, such as "NO_QUORUM" or "OLD_ANSWER". */
+  override readonly cause: string;
+  /** Whether the same call may succeed later. */
+  readonly retryable: boolean;
+
   constructor(
     message: string,
     /** A stable name for programs, such as "EVIDENCE_EXISTS", or "". */
     readonly reason = "",
+    cause = "",
   ) {
     super(message);
     this.name = new.target.name;
+    this.cause = cause || reason || new.target.usualCause;
+    this.retryable = this instanceof Unknown;
   }
 }
 
@@ -16,24 +28,47 @@ export class CairnError extends Error {
 export class Refused extends CairnError {}
 
 /** What was asked for does not exist, or is not recorded yet. */
-export class NotFound extends CairnError {}
+export class NotFound extends CairnError {
+  /** @internal */
+  static override readonly usualCause = "NOT_FOUND";
+}
 
 /** No node answered in time, so the result is unknown. It is never a "no": call again. */
-export class Unknown extends CairnError {}
+export class Unknown extends CairnError {
+  /** @internal */
+  static override readonly usualCause = "NO_ANSWER";
+}
 
 /** A node or a file did not prove what it states. Keep it as evidence, and ask another node. */
-export class InvalidProof extends CairnError {}
+export class InvalidProof extends CairnError {
+  /** @internal */
+  static override readonly usualCause = "INVALID_PROOF";
+}
+
+/** The nodes' answers are newer than this package, which cannot verify them. Update the package. */
+export class Outdated extends CairnError {}
 
 /** An argument is invalid. */
-export class Usage extends CairnError {}
+export class Usage extends CairnError {
+  /** @internal */
+  static override readonly usualCause = "USAGE";
+}
 
-/** Runs a function of the WebAssembly part, whose errors are those of a class. */
-export function checked<T>(kind: new (message: string, reason?: string) => CairnError, run: () => T): T {
+type ErrorClass = new (message: string, reason?: string) => CairnError;
+
+/** The classes that the WebAssembly part names, with a reason, in brackets before a message. */
+const CLASSES: Record<string, ErrorClass> = { InvalidProof, NotFound, Refused, Unknown, Usage };
+
+/** Runs a function of the WebAssembly part, whose errors are those of a class unless they name another. */
+export function checked<T>(kind: ErrorClass, run: () => T): T {
+  if (!isReady()) throw new Usage("this browser is still loading the package: import ready, and await it first");
   try {
     return run();
   } catch (error) {
     // A crash says nothing about the argument.
-    if (error instanceof WebAssembly.RuntimeError) throw error;
-    throw new kind(error instanceof Error ? error.message : String(error));
+    if (error instanceof WebAssembly.RuntimeError || error instanceof CairnError) throw error;
+    const message = error instanceof Error ? error.message : String(error);
+    const [prefix = "", name = "", reason = ""] = /^\[(\w+) (\w*)\] /.exec(message) ?? [];
+    throw new (CLASSES[name] ?? kind)(message.slice(prefix.length), reason);
   }
 }

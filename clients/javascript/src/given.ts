@@ -24,6 +24,12 @@ export function id(what: string, given: string): string {
   return digits;
 }
 
+/** A time in milliseconds since 1970, by default now. */
+export function time(given: number = Date.now()): number {
+  if (!Number.isFinite(given) || given < 0) throw new Usage("nowMs must be milliseconds since 1970, as Date.now() gives");
+  return given;
+}
+
 /** A leaf index or a serial. */
 export function index(what: string, given: number): number {
   if (!Number.isSafeInteger(given) || given < 0) throw new Usage(`${what} must be a whole number from 0 on`);

@@ -4,7 +4,10 @@
 // Node.js and in browsers. docs/clients.md has a guide with examples.
 
 export { type Fields, Key, SignedEntry } from "./entry.js";
-export { CairnError, InvalidProof, NotFound, Refused, Unknown, Usage } from "./errors.js";
+export { CairnError, InvalidProof, NotFound, Outdated, Refused, Unknown, Usage } from "./errors.js";
 export type { Bytes } from "./given.js";
 export { connect, type Ledger, type Options, type Recorded, type Recording, type Status } from "./ledger.js";
-export { type Certificate, type Entry, type Facts, hashDocument, type Opening, type Proof, verify } from "./proof.js";
+export { Gate, makePass, type Pass, type Policy, type Verdict } from "./passes.js";
+export type { Certificate, CodeStatus, Entry, Facts, Opening, Proof } from "./proof.js";
+export { hashDocument, verify } from "./proof.js";
+export { ready } from "./ready.js";

@@ -3,24 +3,24 @@
 import { type Fields, type Key, SignedEntry } from "./entry.js";
 import { checked, InvalidProof, NotFound, Refused, Unknown, Usage } from "./errors.js";
 import { id, index } from "./given.js";
-import { type Judge, Nodes, type Question } from "./nodes.js";
-import { Known, type Wanted } from "./program.js";
+import { type Checkpoint, certified, page } from "./log.js";
+import { type Judge, Nodes } from "./nodes.js";
+import { Known, loading, type Wanted } from "./program.js";
 import { type Entry, type Facts, type Proof, verify } from "./proof.js";
+import { age, CHECKPOINT, type Dated, Recent, tooOld } from "./recent.js";
 
-/** How many entries are read at once. */
-const PAGE = 200;
 /** How long a node waits for the certificate of an entry. */
 const CERTIFIED_MS = 10_000;
+/** How often the map is asked for an entry that another call has submitted. */
+const KEY_POLL_MS = 50;
 /** States of an entry that was submitted and not rejected. */
 const SUBMITTED = ["pending", "committed", "certified"];
-/** An older proof is from a node that is behind: members renew the newest certificate every 3 seconds. */
-const OLD_MS = 20_000;
 
 export type Options = {
   /** Limits each call, with all its retries. By default 60 seconds. */
   timeoutMs?: number;
   /**
-   * A code's status, a lottery, a document and any other value of the ledger's map may change, so `Unknown` is thrown if
+   * A code's status, any other value of the ledger's map and the end of the log may change, so `Unknown` is thrown if
    * the newest certificate is older. By default 30 seconds; Infinity accepts any age.
    */
   maxAgeMs?: number;
@@ -34,6 +34,11 @@ export type Recording = {
    * for auditors and the nodes' operators only, and others are public.
    */
   public?: boolean;
+  /**
+   * For `record`: names the request, for example by a case number. All later calls with it and the same author key return the
+   * first entry, or throw `Refused` if their fields differ.
+   */
+  idempotencyKey?: string;
 };
 
 /** The state of an entry. */
@@ -47,6 +52,8 @@ export type Status = {
   /** Why it was rejected, such as "EVIDENCE_EXISTS", or "". */
   reason: string;
   detail: string;
+  /** Whether this call of `record` or `submit` recorded the entry. False: an earlier one did. */
+  is_new?: boolean;
 };
 
 /** An entry of the log. It is proven, but not its block: `height` and `timestamp_ms` are as the node says. */
@@ -87,13 +94,17 @@ export async function connect(
     timeoutMs,
   );
   const genesis: Judge<Known> = (answer) => checked(InvalidProof, () => new Known(answer, pinned));
+  await loading;
   const known = await asked.ask({ path: "/api/v1/genesis" }, genesis, asked.deadline());
+  // `sign` asks no node, and needs the edition for the defaults of a lottery.
+  if (!known.hasEdition) await asked.askAll(CHECKPOINT, certified(known), asked.deadline(), () => true);
   return new Ledger(asked, known, pinned, maxAgeMs);
 }
 
 /** A connection to the nodes of one ledger. */
 export class Ledger {
   readonly #nodes: Nodes;
+  readonly #recent: Recent<Checkpoint>;
   readonly #known: Known;
   readonly #maxAgeMs: number;
 
@@ -106,6 +117,7 @@ export class Ledger {
   ) {
     this.#maxAgeMs = maxAgeMs;
     this.#nodes = nodes;
+    this.#recent = new Recent(nodes, certified(known));
     this.#known = known;
   }
 
@@ -120,18 +132,56 @@ export class Ledger {
   }
 
   /**
-   * Signs an entry, submits it, and waits until it is certified. `kind` and `fields` are those of `cairn entry new`.
-   * Whoever calls this again with the same arguments within five minutes, for example after an interruption, gets the result
-   * of the first call: nothing is recorded twice.
+   * Signs an entry, submits it, and waits until it is certified. `kind` and `fields` are those of `cairn entry new`; for
+   * "lottery-open", the fields may also be the keys of a rules file. With an `idempotencyKey`, a repeated call never records
+   * a second entry. Without one, that holds only for equal calls within five minutes.
    */
   async record(kind: string, fields: Fields, key: Key, options: Recording = {}): Promise<Status> {
     const until = this.#nodes.deadline();
-    const wanted = this.#want(kind, fields, key, options);
+    const { idempotencyKey } = options;
+    if (idempotencyKey !== undefined && typeof idempotencyKey !== "string") {
+      throw new Usage("idempotencyKey must be a string, or be left out");
+    }
+    const want = this.#wanting(kind, fields, key, options);
+    await this.#recent.settle(until);
+    if (idempotencyKey !== undefined) return this.#recordOnce(want(), idempotencyKey, until);
+    const wanted = want();
     const earlier = await this.#notRejected(wanted, 0, until);
-    if (earlier.isSubmitted) return this.#submit(earlier.entry, until);
-    const { entry, isSubmitted } = await this.#notRejected(wanted, 1, until);
-    if (!isSubmitted) await this.#checkNew(entry, until);
-    return this.#submit(entry, until);
+    const { entry, isSubmitted } = earlier.isSubmitted ? earlier : await this.#notRejected(wanted, 1, until);
+    const isNew = !isSubmitted && (await this.#checkNew(entry, until));
+    return { ...(await this.#submit(entry, until)), is_new: isNew };
+  }
+
+  async #recordOnce(wanted: Wanted, key: string, until: number): Promise<Status> {
+    // The ledger may have changed its edition since.
+    await this.#recent.checkpoint(until);
+    const place = checked(Usage, () => this.#known.placeOfKey(wanted, key));
+    let earlier = await this.#recordedWith(place, wanted, until);
+    if (earlier) return earlier;
+    try {
+      const [random = 0] = crypto.getRandomValues(new Uint32Array(1));
+      const entry = new SignedEntry(this.#known.signWithKey(wanted, key, random));
+      await this.#check(entry, until);
+      return { ...(await this.#submit(entry, until)), is_new: true };
+    } catch (error) {
+      if (!(error instanceof Refused && error.reason === "IDEMPOTENCY_KEY_USED")) throw error;
+    }
+    // Another call was faster, and its entry may not be certified yet.
+    for (; Date.now() < until; await sleep(KEY_POLL_MS)) {
+      earlier = await this.#recordedWith(place, wanted, until);
+      if (earlier) return earlier;
+    }
+    throw new Unknown("the entry with this idempotency key is not certified yet; call again", "", "UNDECIDED");
+  }
+
+  /** The entry that is proven to have used an idempotency key. */
+  async #recordedWith(place: string, wanted: Wanted, until: number): Promise<Status | undefined> {
+    const { value: entryId } = await this.#value("idempotency key", place, until);
+    if (!entryId) return undefined;
+    const { file, facts } = await this.#receipt(entryId, until);
+    checked(InvalidProof, () => this.#known.checkRepeated(wanted, file));
+    const status = await this.#status(entryId, until);
+    return { ...status, state: "certified", leaf_index: facts["leaf_index"], is_new: false };
   }
 
   /** The first such entry that was not rejected: what was rejected can only be said again by another entry. */
@@ -143,37 +193,43 @@ export class Ledger {
     }
   }
 
-  /** Checks an entry that was not submitted before, as far as is known. */
-  async #checkNew(entry: SignedEntry, until: number): Promise<void> {
+  /** Checks an entry that was not submitted before, as far as is known. Returns whether that is still so. */
+  async #checkNew(entry: SignedEntry, until: number): Promise<boolean> {
     try {
       await this.#check(entry, until);
+      return true;
     } catch (error) {
       // If an equal call submitted it since, the rules compare it with itself.
       if (!(error instanceof Refused)) throw error;
       const { state } = await this.#status(entry.entryId, until);
       if (!SUBMITTED.includes(state)) throw error;
+      return false;
     }
   }
 
   /** Signs an entry as its author, without submitting it. Each call makes another entry. */
   sign(kind: string, fields: Fields, key: Key, options: Recording = {}): SignedEntry {
+    if (options.idempotencyKey !== undefined) throw new Usage("only record takes an idempotencyKey: a signed entry needs none");
     const random = crypto.getRandomValues(new Uint8Array(16));
-    return new SignedEntry(this.#known.sign(this.#want(kind, fields, key, options), random));
+    return new SignedEntry(this.#known.sign(this.#wanting(kind, fields, key, options)(), random));
   }
 
-  #want(kind: string, fields: Fields, key: Key, options: Recording): Wanted {
+  /** Takes the arguments at once, because the caller may change them while a node is asked. */
+  #wanting(kind: string, fields: Fields, key: Key, options: Recording): () => Wanted {
     const approvers = (options.approvers ?? []).flatMap((approver) => [...approver.secret]);
     const isPublic = options.public;
     // WebAssembly would read the text "false" as true, and publish the body.
     if (typeof (isPublic ?? false) !== "boolean") throw new Usage("public must be true or false, or be left out");
-    return checked(Usage, () =>
-      this.#known.want(kind, JSON.stringify(fields), isPublic, Date.now(), key.secret, Uint8Array.from(approvers)),
-    );
+    const json = checked(Usage, () => JSON.stringify(fields));
+    const want = () => this.#known.want(kind, json, isPublic, Date.now(), key.secret, Uint8Array.from(approvers));
+    return () => checked(Usage, want);
   }
 
   /** Whose approvals an entry lacks. Throws `Refused` if the rules would reject it for another reason. */
   async check(entry: SignedEntry): Promise<string[]> {
-    return this.#check(entry, this.#nodes.deadline());
+    const until = this.#nodes.deadline();
+    await this.#recent.settle(until);
+    return this.#check(entry, until);
   }
 
   #check(entry: SignedEntry, until: number): Promise<string[]> {
@@ -189,7 +245,10 @@ export class Ledger {
 
   /** Submits a signed entry, and waits until it is certified. It is recorded once, however often it is submitted. */
   async submit(entry: SignedEntry): Promise<Status> {
-    return this.#submit(entry, this.#nodes.deadline());
+    const until = this.#nodes.deadline();
+    await this.#recent.settle(until);
+    const { state } = await this.#status(entry.entryId, until);
+    return { ...(await this.#submit(entry, until)), is_new: !SUBMITTED.includes(state) };
   }
 
   #submit(entry: SignedEntry, until: number): Promise<Status> {
@@ -202,14 +261,16 @@ export class Ledger {
         const message = `entry ${id} was rejected by the rules in block ${status.height}: ${rejection(status)}`;
         throw new Refused(message, status.reason);
       }
-      throw new Unknown(`entry ${id} was submitted and is ${status.state}`);
+      throw new Unknown(`entry ${id} was submitted and is ${status.state}`, "", "UNDECIDED");
     };
     return this.#nodes.ask(question, judge, until);
   }
 
   /** The state of an entry, as a node says it. `receipt` proves it. */
   async status(entryId: string): Promise<Status> {
-    return this.#status(id("the entry's id", entryId), this.#nodes.deadline());
+    const [asked, until] = [id("the entry's id", entryId), this.#nodes.deadline()];
+    await this.#recent.settle(until);
+    return this.#status(asked, until);
   }
 
   #status(id: string, until: number): Promise<Status> {
@@ -219,11 +280,15 @@ export class Ledger {
   /** Proves that an entry is recorded, by its id or its leaf index. */
   async receipt(entry: string | number): Promise<Proof> {
     const asked = typeof entry === "number" ? index("the leaf index", entry) : id("the entry's id", entry);
-    const isAsked = (facts: Facts) => [facts["entry_id"], facts["leaf_index"]].includes(asked);
-    return this.#prove(`/api/v1/entries/${asked}/receipt`, "receipt", isAsked, this.#nodes.deadline());
+    return this.#receipt(asked, this.#nodes.deadline());
   }
 
-  /** Proves the status of a health code, or that it was never issued: then `value` is null. */
+  #receipt(asked: string | number, until: number): Promise<Proof> {
+    const isAsked = (facts: Facts) => [facts["entry_id"], facts["leaf_index"]].includes(asked);
+    return this.#recent.lasting({ path: `/api/v1/entries/${asked}/receipt` }, this.#proves("receipt", isAsked), until);
+  }
+
+  /** Proves a health code's `effectiveStatus`. `value` is the stored record, or null if the code was never issued. */
   async code(code: string): Promise<Proof> {
     return this.value("code", id("the code", code));
   }
@@ -268,62 +333,57 @@ export class Ledger {
     }
   }
 
+  /** Proves something that may change. */
   async #prove(path: string, field: string, isAsked: (facts: Facts) => boolean, until: number): Promise<Proof> {
-    const judge: Judge<Proof> = (answer) => {
+    return this.#notTooOld(await this.#recent.newest({ path }, this.#proves(field, isAsked), until));
+  }
+
+  #proves(field: string, isAsked: (facts: Facts) => boolean): Judge<Proof> {
+    return (answer) => {
       const proof = verify(String(JSON.parse(answer)[field]), this.chainId);
       if (!isAsked(proof.facts)) throw new InvalidProof("the node proved something else");
       return proof;
     };
-    const first = await this.#nodes.ask({ path }, judge, until).catch((error) => {
-      if (error instanceof NotFound) return error;
-      throw error;
-    });
-    if (!(first instanceof NotFound) && !mayHaveChanged(first)) return first;
-    // The node may be behind, so all are asked, and the newest answer counts.
-    const [newest = first] = (await this.#nodes.askAll({ path }, judge, until)).sort(
-      (one, other) => other.latestAsOfMs - one.latestAsOfMs,
-    );
-    if (newest instanceof NotFound) throw newest;
-    const ageMs = age(newest);
-    if (newest.facts.kind === "entry" || ageMs <= this.#maxAgeMs) return newest;
-    throw new Unknown(
-      `the newest certificate is ${Math.round(ageMs / 1000)} s old, so this may have changed since: the ledger has no ` +
-        "quorum, the node is cut off, or this machine's clock is wrong",
-    );
+  }
+
+  #notTooOld<T extends Dated>(answer: T): T {
+    if (age(answer) <= this.#maxAgeMs) return answer;
+    throw tooOld(answer, "this may have changed since");
+  }
+
+  /** The ledger's members with their proof, with which a `Gate` verifies passes for so many days. */
+  async trustFile(days = 30): Promise<string> {
+    const { answer } = this.#notTooOld(await this.#recent.checkpoint(this.#nodes.deadline()));
+    return checked(Usage, () => this.#known.trustFile(answer, index("days", days)));
   }
 
   /** How many entries are recorded. Whoever only wants new ones follows the log from there. */
   async size(): Promise<number> {
-    const judge: Judge<number> = async (answer, more) => {
-      try {
-        return this.#known.size(answer);
-      } catch {
-        await this.#learn(more);
-        return checked(InvalidProof, () => this.#known.size(answer));
-      }
-    };
-    return this.#nodes.ask({ path: "/api/v1/checkpoint" }, judge, this.#nodes.deadline());
+    return this.#notTooOld(await this.#recent.checkpoint(this.#nodes.deadline())).size;
   }
 
-  /** Learns the members that are not known yet. */
-  async #learn(more: (question: Question) => Promise<string>): Promise<void> {
-    const changes = () => more({ path: `/api/v1/epoch-changes?known_epoch=${this.#known.epoch}` });
-    while (this.#known.learn(await changes())) {}
-  }
-
-  /** All verified entries from a leaf on, up to the newest. */
+  /**
+   * All verified entries from a leaf on, up to the newest. If no node has a recent certificate, there may be more: then it
+   * throws `Unknown` after the last entry.
+   */
   async *entries(startLeaf = 0): AsyncGenerator<Recorded> {
-    for (let start = index("the leaf index", startLeaf); ; ) {
-      const page = await this.#page(start);
-      yield* page;
-      if (page.length === 0) return;
-      start += page.length;
+    let start = index("the leaf index", startLeaf);
+    let size = 0;
+    let length: number | undefined;
+    for (;;) {
+      const read = await page<Recorded>(this.#nodes, this.#known, start, start < size, length);
+      yield* read.entries;
+      start += read.entries.length;
+      length = read.nextLength;
+      // Only a recent certificate shows that the log ends here.
+      if (read.entries.length === 0) size = await this.size();
+      if (read.entries.length === 0 && size <= start) return;
     }
   }
 
   /**
-   * Like `entries`, but waits for new ones. It throws `Unknown` if no node answers in time. To continue later, store
-   * `leaf_index` of the last entry, and start after it.
+   * Like `entries`, but waits for new ones. It throws `Unknown` if no node answers in time, or none has a recent
+   * certificate. To continue later, store `leaf_index` of the last entry, and start after it.
    */
   async *follow(startLeaf = 0, pauseMs = 1_000): AsyncGenerator<Recorded> {
     for (let start = startLeaf; ; ) {
@@ -331,38 +391,13 @@ export class Ledger {
         start = entry.leaf_index + 1;
         yield entry;
       }
-      await new Promise((resume) => setTimeout(resume, pauseMs));
+      await sleep(pauseMs);
     }
   }
-
-  #page(start: number): Promise<Recorded[]> {
-    const judge: Judge<Recorded[]> = async (listing, more) => {
-      const listed: Recorded[] = JSON.parse(listing).entries;
-      if (listed.length === 0) return [];
-      const body = JSON.stringify({ leaf_indexes: listed.map((entry) => entry.leaf_index) });
-      const proofs = await more({ path: "/api/v1/inclusions", body });
-      const prove = () => JSON.parse(this.#known.entries(start, listing, proofs));
-      try {
-        return prove();
-      } catch {
-        // Members may have changed since.
-        await this.#learn(more);
-        return prove();
-      }
-    };
-    const path = `/api/v1/entries?page_size=${PAGE}&start_leaf=${start}`;
-    return this.#nodes.ask({ path }, judge, this.#nodes.deadline());
-  }
 }
 
-/** Whether another node may prove something newer. An entry does not change. */
-function mayHaveChanged(proof: Proof): boolean {
-  return proof.facts.kind !== "entry" && age(proof) > OLD_MS;
-}
-
-/** How old a proof's certificate is. This machine's clock may be behind. */
-function age(proof: Proof): number {
-  return Math.abs(Date.now() - proof.latestAsOfMs);
+function sleep(ms: number): Promise<void> {
+  return new Promise((resume) => setTimeout(resume, ms));
 }
 
 function statusOf(id: string, answer: string): Status {

@@ -4,4 +4,4 @@ import { webcrypto } from "node:crypto";
 
 globalThis.crypto ??= webcrypto;
 
-export * from "../dist/index.js";
+export * from "../dist/bundle.js";

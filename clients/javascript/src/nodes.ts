@@ -1,6 +1,6 @@
 // Calls nodes over HTTP. If one does not answer, the next one is asked, with growing pauses, until the timeout.
 
-import { CairnError, InvalidProof, NotFound, Refused, Unknown, Usage } from "./errors.js";
+import { CairnError, InvalidProof, NotFound, Outdated, Refused, Unknown, Usage } from "./errors.js";
 
 /** After this time without an answer, the next node is asked. */
 const ANSWER_MS = 10_000;
@@ -25,6 +25,14 @@ export type Question = {
 /** Decides whether an answer is accepted. With `more`, it asks the same node for what belongs to the answer. */
 export type Judge<T> = (answer: string, more: (question: Question) => Promise<string>) => T | Promise<T>;
 
+/** An accepted answer, and the node that gave it. */
+export type Answer<T> = { node: string; value: T };
+
+/** A node does not send so much at once. */
+export class TooLarge extends Refused {
+  override name = "Refused";
+}
+
 export class Nodes {
   readonly #nodes: string[];
   readonly #timeoutMs: number;
@@ -45,6 +53,11 @@ export class Nodes {
     return this.#nodes[this.#at % this.#nodes.length] ?? "";
   }
 
+  /** Goes on with this node. */
+  use(node: string): void {
+    this.#at = this.#nodes.indexOf(node);
+  }
+
   /** When a call ends that begins now. */
   deadline(): number {
     return Date.now() + this.#timeoutMs;
@@ -55,38 +68,53 @@ export class Nodes {
    * library for one that proves nothing. The call fails once all nodes have proven nothing.
    */
   async ask<T>(question: Question, judge: Judge<T>, until: number): Promise<T> {
+    return (await this.answer(question, judge, until)).value;
+  }
+
+  /** Like `ask`, with the node that answered. */
+  async answer<T>(question: Question, judge: Judge<T>, until: number): Promise<Answer<T>> {
     const failed = new Map<string, string>();
-    const liars = new Set<string>();
-    let lie: InvalidProof | undefined;
+    const unproven = new Set<string>();
+    let worst: CairnError | undefined;
+    let cause = "";
     let pause = FIRST_PAUSE_MS;
     // Calls at the same time go on from node to node each on its own.
     for (let at = this.#at; ; at++) {
       this.#at = at;
       const { node } = this;
       try {
-        return await this.#judged(node, question, judge, until);
+        return { node, value: await this.#judged(node, question, judge, until) };
       } catch (error) {
         if (error instanceof InvalidProof) {
-          lie = new InvalidProof(`${node}: ${error.message}`, error.reason);
-          liars.add(node);
+          if (!(worst instanceof Outdated)) worst = notProven(node, error);
+          unproven.add(node);
         } else if (!(error instanceof Unknown)) throw error;
+        // What a node says about itself explains more than another one's silence.
+        else if (error.cause !== Unknown.usualCause) cause = error.cause;
         failed.set(node, error.message);
       }
-      if (lie && liars.size === this.#nodes.length) throw lie;
+      if (worst && unproven.size === this.#nodes.length) throw worst;
       if (Date.now() + pause >= until) {
         const all = [...failed].map(([node, why]) => `${node}: ${why}`).join("; ");
-        throw lie ?? new Unknown(`no result within ${this.#timeoutMs / 1000} s; ${all}`);
+        throw worst ?? new Unknown(`no result within ${this.#timeoutMs / 1000} s; ${all}`, "", cause);
       }
       await new Promise((resume) => setTimeout(resume, pause * (0.5 + Math.random() / 2)));
       pause = Math.min(pause * 2, LAST_PAUSE_MS);
     }
   }
 
-  /** The accepted answers of all nodes, each asked once. */
-  async askAll<T>(question: Question, judge: Judge<T>, until: number): Promise<T[]> {
+  /** The accepted answers of all nodes, each asked once. It stops waiting when an answer `isEnough`. */
+  askAll<T>(question: Question, judge: Judge<T>, until: number, isEnough: (value: T) => boolean): Promise<Answer<T>[]> {
     const soon = Math.min(until, Date.now() + ASIDE_MS);
-    const answers = await Promise.allSettled(this.#nodes.map((node) => this.#judged(node, question, judge, soon)));
-    return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+    const answers: Answer<T>[] = [];
+    return new Promise((resolve) => {
+      const asked = this.#nodes.map(async (node) => {
+        const value = await this.#judged(node, question, judge, soon);
+        answers.push({ node, value });
+        if (isEnough(value)) resolve([...answers]);
+      });
+      Promise.allSettled(asked).then(() => resolve(answers));
+    });
   }
 
   async #judged<T>(node: string, question: Question, judge: Judge<T>, until: number): Promise<T> {
@@ -105,7 +133,10 @@ export class Nodes {
     const share = this.#timeoutMs / this.#nodes.length;
     const most = this.#nodes.length > 1 ? Math.min(share, waitsMs + ANSWER_MS) : share;
     const patience = Math.ceil(Math.max(1, Math.min(most, until - Date.now())));
-    const signal = AbortSignal.timeout(patience);
+    // Chromium has AbortSignal.timeout only from version 103 on.
+    const abort = new AbortController();
+    const timer = setTimeout(() => abort.abort(), patience);
+    const { signal } = abort;
     // The answer has to arrive before the patience ends.
     const waits = Math.ceil(Math.min(waitsMs, patience / 2));
     const headers: Record<string, string> = waits ? { "grpc-timeout": `${waits}m` } : {};
@@ -117,10 +148,18 @@ export class Nodes {
     } catch (error) {
       const cause = error instanceof Error ? (error.cause ?? error) : error;
       throw new Unknown(signal.aborted ? "no answer in time" : cause instanceof Error ? cause.message : String(cause));
+    } finally {
+      clearTimeout(timer);
     }
     if (answer.ok) return text;
     throw failure(answer.status, text);
   }
+}
+
+/** The error for an answer that this package cannot verify. */
+function notProven(node: string, { message, reason }: InvalidProof): CairnError {
+  if (reason !== "NEWER_VERSION") return new InvalidProof(`${node}: ${message}`, reason);
+  return new Outdated(`the answer of ${node} is newer than this package, so update the package: ${message}`, reason);
 }
 
 /** The URL of a node, without a slash at its end. */
@@ -145,11 +184,12 @@ function failure(status: number, text: string): CairnError {
     // A proxy answered.
   }
   const { code, reason = "", message = "" } = error ?? {};
+  const told = reason ? `${message} (${reason})` : message;
+  if (status === 413 || code === "OUT_OF_RANGE") return new TooLarge(told || "HTTP 413", reason);
   if (!code) {
     if (status === 429 || status >= 500) return new Unknown(`HTTP ${status}`);
     return new InvalidProof(`HTTP ${status}, and no answer of a node: is the address right?`);
   }
-  const told = reason ? `${message} (${reason})` : message;
   if (PASSING.includes(code)) return new Unknown(told, reason);
   return code === "NOT_FOUND" ? new NotFound(told, reason) : new Refused(told, reason);
 }

@@ -1,12 +1,15 @@
 // Proofs, which anybody can verify offline with the ledger's chain id.
 
 import type { Fields } from "./entry.js";
-import { checked, InvalidProof } from "./errors.js";
-import { type Bytes, bytes, id, text } from "./given.js";
+import { checked, InvalidProof, Usage } from "./errors.js";
+import { type Bytes, bytes, id, text, time } from "./given.js";
 import * as program from "./program.js";
 
 /** Opens the row of an applicant's proof. All three are in the applicant's receipt. */
 export type Opening = { salt: string; identity: string; holderKey?: string };
+
+/** A health code's status, after lapse and expiry. */
+export type CodeStatus = "green" | "yellow" | "red" | "expired" | "not-valid-yet" | "never-issued";
 
 /** The members' signatures under a state of the ledger. Times are milliseconds since 1970. */
 export type Certificate = {
@@ -26,6 +29,8 @@ export type Certificate = {
 export type Entry = {
   entry_id: string;
   leaf_index: number;
+  /** Such as "status-order". */
+  entry_kind: string;
   envelope: Fields;
   signers: { public_key: string; purpose: "author" | "approval" }[];
   /** Null if it is restricted or was erased. */
@@ -39,6 +44,8 @@ export type Facts = Fields & {
   chain_id: string;
   /** The ledger's name. */
   ledger: string;
+  /** What the proof does not show, as a stable name and for people. */
+  not_shown: { key: string; text: string }[];
   certificate: Certificate;
 };
 
@@ -52,10 +59,17 @@ export class Proof {
     readonly facts: Facts,
   ) {}
 
-  /** The proven value of the ledger's map. Null: it is proven that there is none. */
+  /** The stored record in the ledger's map. Null: it is proven that there is none. For a code, use `effectiveStatus`. */
   // biome-ignore lint/suspicious/noExplicitAny: it is whatever message the map has there.
   get value(): any {
     return this.facts["value"] ?? null;
+  }
+
+  /** A health code's status when the proof was verified. Only proofs of codes have it. */
+  get effectiveStatus(): CodeStatus {
+    const status = this.facts["effective_status"];
+    if (!status) throw new Usage("only the proof of a health code has a status");
+    return status;
   }
 
   /** Until when nothing newer was known, in milliseconds since 1970. */
@@ -66,20 +80,21 @@ export class Proof {
 
 /**
  * Verifies the content of a proof file. Needs no node. An applicant's proof is about a numbered row: with an `opening`, it is
- * also verified that the row is that of this person.
+ * also verified that the row is that of this person. What depends on the time, such as a code's effective status, is stated
+ * for now, or for `nowMs`.
  */
-export function verify(file: string | Bytes, chainId: string, opening?: Opening): Proof {
+export function verify(file: string | Bytes, chainId: string, opening?: Opening, nowMs?: number): Proof {
   const pinned = id("the chain id", chainId);
   const content = text("the proof file", file);
   // Without a salt, the row would not be opened.
   const salt = opening ? id("the salt", opening.salt) : "";
   const { identity = "", holderKey = "" } = opening ?? {};
-  const facts = checked(InvalidProof, () => program.verify(content, pinned, salt, identity, holderKey));
+  const facts = checked(InvalidProof, () => program.verify(content, pinned, salt, identity, holderKey, time(nowMs)));
   return new Proof(content, JSON.parse(facts));
 }
 
 /** The hash with which a document is recorded as evidence. */
 export function hashDocument(document: string | Bytes): string {
   const content = typeof document === "string" ? new TextEncoder().encode(document) : bytes("the document", document);
-  return program.hashDocument(content);
+  return checked(Usage, () => program.hashDocument(content));
 }

@@ -2,22 +2,28 @@
 
 use std::sync::Arc;
 
-use cairn_json::{proof, read, words};
-use cairn_ledger::chain::Chain;
+use cairn_json::{lottery_rules, newer, pass, proof, read, words};
+use cairn_ledger::chain::{Chain, NEWEST_RULES};
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::{self, Draft, again};
 use cairn_ledger::kinds::chosen_visibility;
 use cairn_ledger::pinned::Pinned;
-use cairn_ledger::verify;
-use cairn_proto::v1;
-use serde_json::Value;
+use cairn_ledger::{canonical, hash, idempotency, verify};
+use cairn_proto::v1::{self, EntryKind, RejectReason};
+use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
 
 use crate::offline::draft;
-use crate::{id, key, message};
+use crate::passes::pass_error;
+use crate::{Answer, error_of, id, key, object};
 
 /// A ledger that is pinned.
 #[wasm_bindgen]
-pub struct Known(Pinned);
+pub struct Known {
+    pinned: Pinned,
+    /// The edition of the rules in the newest checkpoint that was verified.
+    edition: Option<u32>,
+}
 
 /// An entry that is to be signed.
 #[wasm_bindgen]
@@ -34,45 +40,67 @@ impl Known {
     #[wasm_bindgen(constructor)]
     pub fn new(answer: &str, chain_id: &str) -> Result<Known, JsError> {
         let pinned = id("the chain id", chain_id)?;
-        let answer: v1::GetGenesisResponse = message(answer)?;
-        let chain = Chain::from_bytes(&answer.genesis)?;
+        let answer = Answer::<v1::GetGenesisResponse>::read(answer)?;
+        let chain = Chain::from_bytes(&answer.message.genesis);
+        let chain = chain.map_err(|why| answer.unproven(&why, newer::of_genesis(&why)))?;
         if chain.id != pinned {
             let found = chain.id;
             let message = format!("the node serves the ledger {found}, but you pinned {pinned}");
-            return Err(JsError::new(&message));
+            return Err(answer.unproven(message, false));
         }
-        Ok(Known(Pinned::new(Arc::new(chain))))
+        Ok(Known {
+            edition: Some(chain.genesis.rules_version).filter(|first| *first == NEWEST_RULES),
+            pinned: Pinned::new(Arc::new(chain)),
+        })
     }
 
     /// The ledger's name.
     #[wasm_bindgen(getter)]
     pub fn name(&self) -> String {
-        self.0.chain().genesis.name.clone()
+        self.pinned.chain().genesis.name.clone()
     }
 
     /// The newest epoch of members that is known.
     #[wasm_bindgen(getter)]
     pub fn epoch(&self) -> f64 {
-        self.0.epochs().newest().epoch as f64
+        self.pinned.epochs().newest().epoch as f64
+    }
+
+    /// Whether the edition of the rules is known, on which the defaults of a lottery depend.
+    #[wasm_bindgen(getter, js_name = hasEdition)]
+    pub fn has_edition(&self) -> bool {
+        self.edition.is_some()
     }
 
     /// Verifies and adds the membership changes in a node's answer. Returns whether any was new.
     pub fn learn(&mut self, answer: &str) -> Result<bool, JsError> {
-        Ok(self.0.learn(&message(answer)?)?)
+        let answer = Answer::<v1::GetEpochChangesResponse>::read(answer)?;
+        let learned = self.pinned.learn(&answer.message);
+        learned.map_err(|why| answer.unproven(&why, newer::of_members(&why)))
     }
 
-    /// The number of entries under the certificate in a node's answer.
-    pub fn size(&self, answer: &str) -> Result<f64, JsError> {
-        let answer: v1::GetCheckpointResponse = message(answer)?;
-        let checkpoint = self.0.certify(&answer.checkpoint.unwrap_or_default())?;
-        Ok(checkpoint.header().tree_size as f64)
+    /// The number of entries under the certificate in a node's answer, and its time, as JSON.
+    pub fn checkpoint(&mut self, answer: &str) -> Result<String, JsError> {
+        let checkpoint = self.certified(answer)?;
+        let (header, as_of_ms) = (checkpoint.header(), checkpoint.latest_as_of_ms());
+        self.edition = self.edition.max(Some(header.rules_version));
+        Ok(json!({"size": header.tree_size, "latestAsOfMs": as_of_ms}).to_string())
+    }
+
+    /// A trust file for gates, from a node's answer with its newest checkpoint.
+    #[wasm_bindgen(js_name = trustFile)]
+    pub fn trust_file(&self, answer: &str, days: f64) -> Result<String, JsError> {
+        let (chain, changes) = (self.pinned.chain(), self.pinned.epochs().changes_after(0));
+        let file = pass::trust_file(chain, changes, &self.certified(answer)?, days as u64);
+        Ok(String::from_utf8_lossy(&file.map_err(|error| pass_error(&error))?).into_owned())
     }
 
     /// Verifies the entries of a listing that begins at `start`, with the inclusion proofs of the same leaves.
     /// Returns a list as JSON.
     pub fn entries(&self, start: f64, listing: &str, proofs: &str) -> Result<String, JsError> {
-        let listing: v1::ListEntriesResponse = message(listing)?;
-        let proofs: v1::BatchGetInclusionProofsResponse = message(proofs)?;
+        let answer = Answer::<v1::ListEntriesResponse>::read(listing)?;
+        let proven = Answer::<v1::BatchGetInclusionProofsResponse>::read(proofs)?;
+        let (listing, proofs) = (&answer.message, &proven.message);
         for (leaf, entry) in (start as u64..).zip(&listing.entries) {
             if entry.leaf_index != leaf {
                 return Err(JsError::new(&format!(
@@ -80,10 +108,18 @@ impl Known {
                 )));
             }
         }
-        let checkpoint = self.0.certify(&proofs.checkpoint.unwrap_or_default())?;
+        let checkpoint = self
+            .pinned
+            .certify(&proofs.checkpoint.clone().unwrap_or_default());
+        let checkpoint =
+            checkpoint.map_err(|why| proven.unproven(&why, newer::of_certificate(&why)))?;
         let verified = verify::page(&checkpoint, &listing.entries, &proofs.proofs);
-        let verified = verified
-            .map_err(|(leaf, why)| JsError::new(&format!("leaf {leaf} is not proven: {why}")))?;
+        let verified = verified.map_err(|(leaf, why)| {
+            answer.unproven(
+                format_args!("leaf {leaf} is not proven: {why}"),
+                newer::of_proof(&why),
+            )
+        })?;
         let shown = listing.entries.iter().zip(&verified);
         let shown = shown.map(|(entry, verified)| proof::listed(entry, verified));
         Ok(Value::Array(shown.collect()).to_string())
@@ -101,12 +137,17 @@ impl Known {
         approvers: &[u8],
     ) -> Result<Wanted, JsError> {
         let kind = words::parse_kind(kind).map_err(|why| JsError::new(&why))?;
-        let Value::Object(fields) = serde_json::from_str(fields)? else {
-            return Err(JsError::new("the fields must be an object"));
+        let fields = object("the fields", fields)?;
+        let body = match kind.kind {
+            EntryKind::LotteryOpen => {
+                let beacons = &self.pinned.chain().genesis.beacons;
+                lottery_rules::body(kind, beacons, self.edition()?, fields)
+            }
+            _ => read::body(kind, fields),
         };
-        let body = read::body(kind, fields).map_err(|why| JsError::new(&why))?;
+        let body = body.map_err(|why| JsError::new(&why))?;
         let body = bytes::Bytes::from(body);
-        let lifetime_ms = again::lifetime_ms(self.0.chain());
+        let lifetime_ms = again::lifetime_ms(self.pinned.chain());
         let approvers = approvers.chunks(32).map(key);
         Ok(Wanted {
             draft: Draft {
@@ -128,7 +169,7 @@ impl Known {
         let nonce = random.try_into();
         let nonce = nonce.map_err(|_| JsError::new("16 random bytes are needed"))?;
         let now_ms = wanted.draft.not_after_ms - wanted.lifetime_ms;
-        let lifetime_ms = self.0.chain().limits().max_entry_lifetime_ms / 2;
+        let lifetime_ms = self.pinned.chain().limits().max_entry_lifetime_ms / 2;
         Ok(self.compose_entry(wanted, nonce, now_ms + lifetime_ms))
     }
 
@@ -140,9 +181,67 @@ impl Known {
         let ends = again::ends(wanted.draft.not_after_ms, wanted.lifetime_ms);
         self.compose_entry(wanted, nonce, ends[step.min(1)])
     }
+
+    /// Where the map has the entry that used an idempotency key, in hex.
+    #[wasm_bindgen(js_name = placeOfKey)]
+    pub fn place_of_key(&self, wanted: &Wanted, key: &str) -> Result<String, JsError> {
+        if key.is_empty() {
+            return Err(JsError::new(idempotency::EMPTY_KEY));
+        }
+        idempotency::check_edition(self.edition()?).map_err(refused)?;
+        let nonce = idempotency::nonce(&self.pinned.chain().id, &wanted.author, key)?;
+        let author = wanted.author.verifying_key();
+        Ok(hex::encode(idempotency::raw_key(author.as_bytes(), &nonce)))
+    }
+
+    /// Signs the entry with an idempotency key. Returns a draft file.
+    #[wasm_bindgen(js_name = signWithKey)]
+    pub fn sign_with_key(
+        &self,
+        wanted: &Wanted,
+        key: &str,
+        random: u32,
+    ) -> Result<String, JsError> {
+        let nonce = idempotency::nonce(&self.pinned.chain().id, &wanted.author, key)?;
+        let keyed = idempotency::keyed(
+            &wanted.draft,
+            nonce,
+            wanted.lifetime_ms,
+            random.to_be_bytes(),
+        );
+        Ok(self.compose_entry(wanted, nonce, keyed.not_after_ms))
+    }
+
+    /// Checks that the entry in a verified proof file says what is wanted.
+    #[wasm_bindgen(js_name = checkRepeated)]
+    pub fn check_repeated(&self, wanted: &Wanted, file: &str) -> Result<(), JsError> {
+        let file = verify::open_file(&self.pinned.chain().id, file.as_bytes())?;
+        let envelope = file.receipt.unwrap_or_default().envelope;
+        let (id, envelope) = (hash::plain(&envelope), canonical::decode(&envelope)?);
+        idempotency::check_repeated(&id, &envelope, &wanted.draft).map_err(refused)
+    }
+}
+
+fn refused((reason, message): (RejectReason, String)) -> JsError {
+    let reason = reason.as_str_name().trim_start_matches("REJECT_REASON_");
+    error_of("Refused", reason, message)
 }
 
 impl Known {
+    fn certified(&self, answer: &str) -> Result<CertifiedCheckpoint, JsError> {
+        let answer = Answer::<v1::GetCheckpointResponse>::read(answer)?;
+        let certified = self
+            .pinned
+            .certify(&answer.message.checkpoint.clone().unwrap_or_default());
+        certified.map_err(|why| answer.unproven(&why, newer::of_certificate(&why)))
+    }
+
+    fn edition(&self) -> Result<u32, JsError> {
+        let unknown =
+            "no node has proven which edition of the rules the ledger uses; call size() first";
+        self.edition.ok_or_else(|| error_of("Unknown", "", unknown))
+    }
+
     fn compose_entry(&self, wanted: &Wanted, nonce: [u8; 16], not_after_ms: u64) -> String {
         let changed = Draft {
             nonce,
@@ -150,7 +249,7 @@ impl Known {
             ..wanted.draft.clone()
         };
         let approvers: Vec<_> = wanted.approvers.iter().collect();
-        let entry = entry::compose(&self.0.chain().id, changed, &wanted.author, &approvers);
+        let entry = entry::compose(&self.pinned.chain().id, changed, &wanted.author, &approvers);
         draft(&entry)
     }
 }

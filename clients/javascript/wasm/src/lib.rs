@@ -6,15 +6,20 @@
 //!
 //! - `ledger`: signing and verifying for one ledger, from its genesis and members.
 //! - `offline`: hashes, signed entries as files, and proofs.
+//! - `passes`: makes passes, and verifies them as a gate does.
 
 mod ledger;
 mod offline;
+mod passes;
 
+use std::fmt::Display;
+
+use cairn_json::read;
 use cairn_ledger::hash::Hash;
 use cairn_proto::schema::Described;
 use ed25519_dalek::SigningKey;
 use prost::Message;
-use serde_json::Value;
+use serde_json::{Map, Value};
 use wasm_bindgen::JsError;
 
 /// An id of 64 hex digits; `what` names it.
@@ -31,11 +36,51 @@ fn key(secret: &[u8]) -> Result<SigningKey, JsError> {
     Ok(SigningKey::from_bytes(secret))
 }
 
-/// A message of a node, from its JSON.
-fn message<M: Message + Default + Described>(text: &str) -> Result<M, JsError> {
-    let Value::Object(fields) = serde_json::from_str(text)? else {
-        return Err(JsError::new("the answer is no JSON object"));
-    };
-    let bytes = cairn_json::read::answer(M::schema(), fields);
-    Ok(M::decode(&bytes.map_err(|why| JsError::new(&why))?[..])?)
+/// An error that `checked` in `errors.ts` throws with this class and reason.
+fn error_of(class: &str, reason: &str, message: impl Display) -> JsError {
+    JsError::new(&format!("[{class} {reason}] {message}"))
+}
+
+/// The error for something that is not proven, and may be of a later version.
+fn unproven(why: impl Display, is_newer: bool) -> JsError {
+    match is_newer {
+        true => error_of("InvalidProof", "NEWER_VERSION", why),
+        false => JsError::new(&why.to_string()),
+    }
+}
+
+/// A JSON object; `what` names it.
+fn object(what: &str, text: &str) -> Result<Map<String, Value>, JsError> {
+    match serde_json::from_str(text) {
+        Ok(Value::Object(fields)) => Ok(fields),
+        _ => Err(JsError::new(&format!("{what} must be an object"))),
+    }
+}
+
+/// A message of a node.
+struct Answer<M> {
+    message: M,
+    /// The first field or word in it that this version does not know.
+    unknown: Option<String>,
+}
+
+impl<M: Message + Default + Described> Answer<M> {
+    fn read(json: &str) -> Result<Answer<M>, JsError> {
+        let fields = object("the answer", json)?;
+        let mut answer = Answer {
+            message: M::default(),
+            unknown: read::newer(M::schema(), &fields),
+        };
+        let bytes = read::answer(M::schema(), fields);
+        answer.message = M::decode(&bytes.map_err(|why| answer.unproven(why, false))?[..])?;
+        Ok(answer)
+    }
+
+    /// The error if the answer does not verify. Without what is unknown, its hashes are other ones.
+    fn unproven(&self, why: impl Display, is_newer: bool) -> JsError {
+        match &self.unknown {
+            Some(unknown) => unproven(format_args!("{unknown} is unknown"), true),
+            None => unproven(why, is_newer),
+        }
+    }
 }

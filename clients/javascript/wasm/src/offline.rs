@@ -7,9 +7,9 @@ use cairn_proto::schema::Described as _;
 use cairn_proto::v1::{self, SignaturePurpose};
 use wasm_bindgen::prelude::*;
 
-use crate::{id, key};
+use crate::{id, key, unproven};
 
-/// What a proof file proves, as JSON. With a salt, also that the row of an applicant's proof is that of this
+/// What a proof file proves at `now_ms`, as JSON. With a salt, also that the row of an applicant's proof is that of this
 /// identity.
 #[wasm_bindgen]
 pub fn verify(
@@ -18,6 +18,7 @@ pub fn verify(
     salt: &str,
     identity: &str,
     holder_key: &str,
+    now_ms: f64,
 ) -> Result<String, JsError> {
     let pinned = id("the chain id", chain_id)?;
     let holder_key = hex::decode(holder_key);
@@ -31,7 +32,10 @@ pub fn verify(
         identity,
         holder_key: &holder_key,
     });
-    Ok(proof::verify(&pinned, file.as_bytes(), opening.as_ref())?.to_string())
+    let proven = proof::verify_at(&pinned, file.as_bytes(), opening.as_ref(), now_ms as u64);
+    Ok(proven
+        .map_err(|why| unproven(&why, why.is_newer()))?
+        .to_string())
 }
 
 /// BLAKE3 of a document, as its evidence has it.

@@ -1,0 +1,75 @@
+// Passes: a health code's status with its proof in one QR code, which gates verify offline.
+
+import type { Fields } from "./entry.js";
+import { checked, Usage } from "./errors.js";
+import { type Bytes, id, text, time } from "./given.js";
+import * as program from "./program.js";
+import { Proof } from "./proof.js";
+
+export type Pass = {
+  /** The content of the QR code. */
+  text: string;
+  /** What it shows, with the keys of `cairn pass show -o json`. */
+  facts: Fields;
+};
+
+/**
+ * Makes a pass from the proof of a health code, as `Ledger.code` or `verify` return it. Needs no node. With the `salt` that the
+ * holder received with the code, a gate can match an ID card. `paper` marks the pass as printed. Throws `NotFound` if the code
+ * was never issued.
+ */
+export function makePass(proof: Proof, { salt, paper = false }: { salt?: string; paper?: boolean } = {}): Pass {
+  if (!(proof instanceof Proof)) {
+    throw new Usage("a pass is made from the proof of a health code: makePass(await ledger.code(code))");
+  }
+  if (typeof paper !== "boolean") throw new Usage("paper must be true or false, or be left out");
+  const opening = salt === undefined ? undefined : id("the salt", salt);
+  const make = () => program.makePass(proof.file, proof.facts.chain_id, opening, paper, Date.now());
+  const facts = JSON.parse(checked(Usage, make));
+  return { text: facts.pass, facts };
+}
+
+/** What a gate accepts. `cairn pass verify --help` explains the keys. */
+export type Policy = {
+  max_age_s?: number;
+  clock_tolerance_s?: number;
+  accept?: ("green" | "yellow" | "red")[];
+  regions?: string[];
+  id_card?: boolean;
+  rejections_of?: string[];
+  paper?: { max_age_s: number; id_card?: boolean };
+  recognised?: { chain_id: string; regions?: string[]; until: string | Date }[];
+};
+
+/** What a gate decided. */
+export type Verdict = {
+  accepted: boolean;
+  /** Why the pass was rejected, as a stable name, or "". */
+  reason: string;
+  /** The same for people. */
+  message: string;
+  /** The keys of `cairn pass verify -o json`. If the proof is valid, they include `code` and `effective_status`. */
+  facts: Fields;
+};
+
+/** Verifies passes without a node. */
+export class Gate {
+  readonly #gate: program.Gate;
+
+  /**
+   * `trust` is the content of a trust file, from `Ledger.trustFile` or `cairn trust export`. By default, the gate accepts green
+   * passes of this ledger that are at most an hour old.
+   */
+  constructor(trust: string | Bytes, chainId: string, policy: Policy = {}) {
+    const [file, pinned] = [text("the trust file", trust), id("the chain id", chainId)];
+    this.#gate = checked(Usage, () => new program.Gate(file, pinned, JSON.stringify(policy)));
+  }
+
+  /** Decides about a scanned pass. If the number of an ID card is given, it must be the holder's. */
+  verify(pass: string, { idCard, nowMs }: { idCard?: string; nowMs?: number } = {}): Verdict {
+    // A number would have lost digits.
+    if (idCard !== undefined && typeof idCard !== "string") throw new Usage("idCard must be a string, or be left out");
+    const facts = JSON.parse(checked(Usage, () => this.#gate.judge(text("the pass", pass), time(nowMs), idCard)));
+    return { accepted: facts.verdict === "accepted", reason: facts.reason ?? "", message: facts.message ?? "", facts };
+  }
+}

@@ -1,0 +1,90 @@
+// Chooses a node that is not behind, by the rules of the Rust client.
+
+import { NotFound, Unknown } from "./errors.js";
+import type { Answer, Judge, Nodes, Question } from "./nodes.js";
+
+/** An older certificate is from a node that is behind: members renew the newest one every 3 seconds. */
+const OLD_MS = 20_000;
+/** The pause after all nodes were asked for a recent certificate in vain. */
+const ASK_AGAIN_MS = 10_000;
+export const CHECKPOINT: Question = { path: "/api/v1/checkpoint" };
+
+/** An answer under a node's newest certificate. */
+export type Dated = { readonly latestAsOfMs: number };
+
+/** How old an answer is. This machine's clock may be behind. */
+export function age({ latestAsOfMs }: Dated): number {
+  return Math.abs(Date.now() - latestAsOfMs);
+}
+
+function isRecent({ latestAsOfMs }: Dated): boolean {
+  return Date.now() - latestAsOfMs <= OLD_MS;
+}
+
+/** The error for an answer that is too old. `what` says what is unknown. */
+export function tooOld(answer: Dated, what: string): Unknown {
+  const message =
+    `the newest certificate is ${Math.round(age(answer) / 1000)} s old, so ${what}: the ledger has no quorum, ` +
+    "the node is cut off, or this machine's clock is wrong";
+  return new Unknown(message, "", "OLD_ANSWER");
+}
+
+export class Recent<Checkpoint extends Dated> {
+  readonly #nodes: Nodes;
+  readonly #certified: Judge<Checkpoint>;
+  /** The last answer with a newest certificate. */
+  #last: Answer<Dated> | undefined;
+  #searchFailedAt = 0;
+
+  /** `certified` verifies a node's newest checkpoint. */
+  constructor(nodes: Nodes, certified: Judge<Checkpoint>) {
+    this.#nodes = nodes;
+    this.#certified = certified;
+  }
+
+  /** The newest checkpoint. */
+  checkpoint(until: number): Promise<Checkpoint> {
+    return this.newest(CHECKPOINT, this.#certified, until);
+  }
+
+  /** Goes to a node that is not behind, if there is one. Call it before a question whose answer has no age. */
+  async settle(until: number): Promise<Dated> {
+    const last = this.#last;
+    return last?.node === this.#nodes.node && isRecent(last.value) ? last.value : this.checkpoint(until);
+  }
+
+  /** A recent answer, or else the newest one of all nodes. Later calls go to the node that gave it. */
+  async newest<T extends Dated>(question: Question, judge: Judge<T>, until: number): Promise<T> {
+    let best = await this.#found(question, judge, until);
+    if (!isRecent(best.value) && Math.abs(Date.now() - this.#searchFailedAt) >= ASK_AGAIN_MS) {
+      for (const other of await this.#nodes.askAll(question, judge, until, isRecent)) {
+        if (other.value.latestAsOfMs > best.value.latestAsOfMs) best = other;
+      }
+      this.#nodes.use(best.node);
+      if (!isRecent(best.value)) this.#searchFailedAt = Date.now();
+    }
+    this.#last = best;
+    return best.value;
+  }
+
+  /** An answer that does not change once it exists, such as a receipt. */
+  async lasting<T>(question: Question, judge: Judge<T>, until: number): Promise<T> {
+    return (await this.#found(question, judge, until)).value;
+  }
+
+  /** "Not found" counts only if no node finds it, and one of them is not behind. */
+  async #found<T>(question: Question, judge: Judge<T>, until: number): Promise<Answer<T>> {
+    try {
+      return await this.#nodes.answer(question, judge, until);
+    } catch (error) {
+      if (!(error instanceof NotFound) || question === CHECKPOINT) throw error;
+      const [found] = await this.#nodes.askAll(question, judge, until, () => true);
+      if (found) {
+        this.#nodes.use(found.node);
+        return found;
+      }
+      const newest = await this.settle(until);
+      throw isRecent(newest) ? error : tooOld(newest, `it may exist by now (${error.message})`);
+    }
+  }
+}
