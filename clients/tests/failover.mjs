@@ -123,6 +123,24 @@ export function failover(world) {
     assert.deepEqual(await rules("island"), [again.entry_id]);
   });
 
+  test("an idempotency key finds its entry when an equal call no longer does, and tells which call recorded it", async () => {
+    const { ledger, net } = world;
+    const record = (region, idempotencyKey) =>
+      ledger.record("region-rule", { region }, net.key("author-1"), { approvers: [net.key("author-2")], idempotencyKey });
+    const together = await Promise.all([1, 2, 3].map(() => record("marsh", "case 17")));
+    const [first, ...others] = together.sort((one, other) => other.is_new - one.is_new);
+    const anyAge = await net.connect(net.nodes, { maxAgeMs: Number.POSITIVE_INFINITY });
+    const again = { approvers: [net.key("author-2")], idempotencyKey: "case 17" };
+    const repeat = () => anyAge.record("region-rule", { region: "marsh" }, net.key("author-1"), again);
+    others.push(await later(3 * FIVE_MINUTES, repeat));
+    assert.equal(first.is_new, true);
+    for (const other of others) assert.deepEqual(other, { ...first, is_new: false });
+    assert.deepEqual(await rules("marsh"), [first.entry_id]);
+    await assert.rejects(record("moor", "case 17"), { name: "Refused", cause: "IDEMPOTENCY_KEY_USED", retryable: false });
+    await assert.rejects(record("moor", ""), { name: "Usage", message: /key is empty/ });
+    assert.deepEqual([(await record("moor")).is_new, (await record("moor")).is_new], [true, false]);
+  });
+
   test("all steps of a call together take no longer than its timeout", async (t) => {
     const { net } = world;
     let pause = 0;

@@ -7,6 +7,8 @@ import os
 import re
 import shutil
 import subprocess
+import tempfile
+from collections.abc import Sequence
 from html.parser import HTMLParser
 from http.client import HTTPConnection
 from pathlib import Path
@@ -23,14 +25,13 @@ AUTHOR = "authority"
 class FrontEnd:
     """`test` is a class with a ledger. In fields, a path stands for the hash of the file."""
 
-    def __init__(self, test) -> None:
+    def __init__(self, test, nodes: Sequence[str] = ()) -> None:
         self.test = test
         self.ledger = test.ledger
-        self.folder = test.data / type(self).__name__
-        self.folder.mkdir(exist_ok=True)
+        self.folder = Path(tempfile.mkdtemp(prefix=type(self).__name__, dir=test.data))
         self.environment = {
             **{name: value for name, value in os.environ.items() if name != "CAIRN_PROFILE"},
-            "CAIRN_NODE": test.nodes[0],
+            "CAIRN_NODE": ",".join(nodes or test.nodes[:1]),
             "CAIRN_CHAIN_ID": test.chain_id,
         }
 
@@ -132,8 +133,8 @@ class Forms(HTMLParser):
 class Desk(FrontEnd):
     """The desk of the authority, used by plain requests."""
 
-    def __init__(self, test) -> None:
-        super().__init__(test)
+    def __init__(self, test, nodes: Sequence[str] = ()) -> None:
+        super().__init__(test, nodes)
         office = self.folder / "office"
         (office / "keys").mkdir(parents=True)
         shutil.copy(test.key(AUTHOR), office / "keys")
@@ -141,8 +142,9 @@ class Desk(FrontEnd):
         (office / "desk.toml").write_text(f'relay = "http://{test.nodes[0]}"\nnode_socket = "{test.socket}"\n')
         genesis = test.data / "local/genesis.bin"
         command = [str(PROGRAMS / "cairn"), "desk", "--no-browser", "--folder", str(office), "--genesis", str(genesis)]
+        command += ["--node", self.environment["CAIRN_NODE"]]
         del self.environment["CAIRN_CHAIN_ID"]
-        process = subprocess.Popen([*command, "--node", test.nodes[0]], env=self.environment, stdout=subprocess.PIPE)
+        process = subprocess.Popen(command, env=self.environment, stdout=subprocess.PIPE)
         assert process.stdout
         for end in (process.stdout.close, process.wait, process.kill):
             test.addClassCleanup(end)

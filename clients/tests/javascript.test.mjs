@@ -9,8 +9,10 @@ import { page } from "./page.mjs";
 import { serve } from "./servers.mjs";
 import { cairn, Testnet } from "./testnet.mjs";
 import { types } from "./types.mjs";
+import { versions } from "./versions.mjs";
 
 const { CairnError, InvalidProof, Key, NotFound, Refused, SignedEntry, Unknown, Usage, hashDocument, verify } = cairn;
+const { Gate, makePass } = cairn;
 const NOTHING = "00".repeat(32);
 
 /** What tests share: the testnet, and a connection to it. */
@@ -29,7 +31,7 @@ test("a document is recorded once and proven", async () => {
   const [entry, ...same] = await Promise.all(calls);
   assert.equal(entry.state, "certified");
   for (const status of same) assert.equal(status.entry_id, entry.entry_id);
-  assert.deepEqual(await ledger.status(entry.entry_id), entry);
+  assert.deepEqual({ ...(await ledger.status(entry.entry_id)), is_new: entry.is_new }, entry);
 
   const receipt = await ledger.receipt(entry.entry_id.toUpperCase());
   assert.equal(receipt.facts.envelope.subject, hash);
@@ -60,14 +62,13 @@ test("the status of a health code is proven, or that it was never issued", async
   const [issued, other] = [hashDocument("a code"), hashDocument("another code")];
   const fields = { region: "lakeside", codes: issued, valid_until_ms: Date.now() + 86_400_000 };
   await ledger.record("code-issue", fields, net.key("authority"));
-  assert.equal((await ledger.code(issued)).value.status, "green");
+  assert.equal((await ledger.code(issued)).effectiveStatus, "green");
   assert.equal((await ledger.code(other)).value, null);
 });
 
 test("a lottery is proven, and who asks for a row that is not there learns what is missing", async () => {
   const { ledger, net } = world;
   const { genesis } = await (await fetch(`${net.nodes[0]}/api/v1/genesis`)).json();
-  const { institution, seed_key } = genesis.members.members.find(({ role }) => role === "institute");
   const rules = {
     title: "Housing",
     notary: net.key("author-1").publicKey,
@@ -82,17 +83,41 @@ test("a lottery is proven, and who asks for a row that is not there learns what 
     max_rows: 10,
     rows_per_batch: 10,
     tiers: [{ name: "Flats", quota: 1 }],
-    contributors: [{ institution, seed_key }],
+    contributors: genesis.members.members.map(({ institution, seed_key }) => ({ institution, seed_key })),
   };
   const approvers = [net.key("author-1")];
   const { entry_id: id } = await ledger.record("lottery-open", rules, net.key("organiser"), { approvers });
   const lottery = (await ledger.lottery(id)).value;
-  assert.deepEqual([lottery.stage, lottery.rules.title, lottery.rows], ["open", "Housing", 0]);
+  assert.deepEqual([lottery.stage, lottery.rules.title, lottery.rules.first_number], ["open", "Housing", 1]);
   await assert.rejects(ledger.applicant(id, 0), { name: "NotFound", reason: "SERIAL_NOT_FOUND" });
 
   assert.equal((await ledger.lottery(NOTHING)).value, null);
   await assert.rejects(ledger.applicant(NOTHING, 0), { name: "NotFound", reason: "LOTTERY_NOT_FOUND" });
   await assert.rejects(ledger.applicant(id, -1), Usage);
+});
+
+test("a pass is made from a code's proof, and a gate verifies it by its policy", async () => {
+  const { ledger, net } = world;
+  const code = hashDocument("a code with a pass");
+  const validUntil = Date.now() + 600_000;
+  await ledger.record("code-issue", { region: "lakeside", codes: code, valid_until_ms: validUntil }, net.key("authority"));
+  const proof = await ledger.code(code);
+  assert.equal(verify(proof.file, net.chainId, undefined, validUntil).effectiveStatus, "expired");
+  const [pass, trust] = [makePass(proof, { paper: true }), await ledger.trustFile()];
+  const gate = new Gate(Buffer.from(trust), net.chainId);
+  const { accepted, facts } = gate.verify(pass.text);
+  assert.deepEqual([accepted, facts.code, facts.effective_status, facts.paper], [true, code, "green", true]);
+  const late = gate.verify(pass.text, { nowMs: validUntil + 600_000 });
+  assert.deepEqual([late.accepted, late.facts.effective_status], [false, "expired"]);
+  const recognised = [{ chain_id: NOTHING, until: new Date() }];
+  assert.equal(new Gate(trust, net.chainId, { accept: ["red"], recognised }).verify(pass.text).accepted, false);
+
+  const absent = await ledger.code(NOTHING);
+  assert.throws(() => makePass(absent), NotFound);
+  assert.throws(() => makePass(ledger.code(code)), { name: "Usage", message: /await/ });
+  assert.throws(() => new Gate(trust, NOTHING), { name: "InvalidProof", message: /^the trust file is of/ });
+  assert.throws(() => new Gate(trust, net.chainId, { maxAge: 5 }), { name: "Usage", message: /unknown field/ });
+  assert.throws(() => gate.verify(pass.text, { idCard: 17 }), Usage);
 });
 
 test("a second key approves a draft", async () => {
@@ -178,5 +203,6 @@ test("a key is written as the command reads it, and does not change with the cal
 });
 
 failover(world);
+versions(world);
 page(world);
 types();

@@ -23,7 +23,7 @@ export function page(world) {
     (Number.parseInt(process.versions.node, 10) < 20 && "Playwright needs Node.js 20") ||
     (!existsSync(PLAYWRIGHT) && "playwright-core is missing: run npm ci in the folder web");
 
-  test("a web page records a document and verifies its receipt", { skip }, async (t) => {
+  test("a web page records a document and verifies its receipt, also in an older Chromium", { skip }, async (t) => {
     const playwright = await import(PLAYWRIGHT);
     const browser = await playwright.chromium.launch({ executablePath, args: ["--no-sandbox"] });
     t.after(() => browser.close());
@@ -34,12 +34,21 @@ export function page(world) {
     });
     const tab = await browser.newPage();
     await tab.goto(site);
+    // As in Chromium 97.
+    await tab.evaluate(() => {
+      AbortSignal.timeout = undefined;
+      WebAssembly.Module = new Proxy(WebAssembly.Module, {
+        construct() {
+          throw new RangeError("WebAssembly.Compile is disallowed on the main thread");
+        },
+      });
+    });
     const { net } = world;
     const given = { nodes: net.nodes, chainId: net.chainId, key: net.key("author-1").text };
     const { hash, file, facts } = await tab.evaluate(async ({ nodes, chainId, key }) => {
       const { connect, hashDocument, Key, verify } = await import("/cairn.js");
+      const hash = hashDocument(new TextEncoder().encode("a page's permit").buffer);
       const ledger = await connect(nodes, chainId);
-      const hash = hashDocument(await new Blob(["a page's permit"]).arrayBuffer());
       const { entry_id } = await ledger.record("evidence", { hash }, Key.parse(key));
       const { file } = await ledger.receipt(entry_id);
       return { hash, file, facts: verify(file, chainId).facts };

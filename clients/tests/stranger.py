@@ -276,6 +276,8 @@ class Stranger:
             "^chain id": lambda: self.ids("chain_id", "genesis_hash"),
             "^authority": lambda: self.ids("authority"),
             "^order id|^lottery id": lambda: self.ids("subject"),
+            "^public key": lambda: self.ids("author"),
+            "^nonce": lambda: self.ids("nonce", length=16),
             r"\(96\)": lambda: self.ids(length=96),
         }.items():
             if re.search(pattern, part):

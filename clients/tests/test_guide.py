@@ -3,6 +3,7 @@
 import re
 import shutil
 import sys
+import time
 import unittest
 
 import cairn
@@ -51,6 +52,12 @@ class Guide(LedgerTest):
         ledger.record("evidence", {"hash": document}, cairn.Key.read(self.key()))
         self.assertIn("recorded by Lakeside Notary Office", self.run_program(sys.executable, "look.py"))
 
+    def test_a_code_at_a_gate(self) -> None:
+        (self.folder / "gate.py").write_text(printed("python", "import sys\n"))
+        fields = {"region": "lakeside", "codes": "17" * 32, "valid_until_ms": int(time.time() + 86_400) * 1_000}
+        cairn.connect(self.nodes, self.chain_id).record("code-issue", fields, cairn.Key.read(self.key("authority")))
+        self.assertEqual(self.run_program(sys.executable, "gate.py", fields["codes"]), "green\nenter\n")
+
     def test_javascript(self) -> None:
         (self.folder / "portal.mjs").write_text(printed("js", "import "))
         (self.folder / "node_modules").symlink_to(NODE_MODULES)
@@ -78,6 +85,14 @@ class Guide(LedgerTest):
         self.assertEqual(len(reads), 3)
         self.run_program("sh", "-c", f"node={node}; {'; '.join(reads)}")
         cairn.verify(self.folder / "entry.proof", self.chain_id)
+
+
+class SourceDistribution(unittest.TestCase):
+    def test_the_proto_files_are_named_because_maturin_leaves_links_out(self) -> None:
+        package = ROOT / "clients/python"
+        patterns = re.findall(r'path = "(.+?)", format = "sdist"', (package / "pyproject.toml").read_text())
+        included = {file.resolve() for pattern in patterns for file in package.glob(pattern)}
+        self.assertEqual(included, {file.resolve() for file in ROOT.glob("proto/cairn/**/*.proto")})
 
 
 if __name__ == "__main__":

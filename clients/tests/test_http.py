@@ -144,7 +144,9 @@ class Http(LedgerTest):
                 schema = response["content"][answer.headers["content-type"]]["schema"]
                 self.assertEqual(faults(answer.fields, schema, schemas), [])
                 fields = schemas[schema["$ref"].rsplit("/", 1)[1]]["properties"]
-                self.assertEqual(set(answer.fields), set(fields))
+                # Which facts a value of the map has depends on its namespace.
+                if name != "GetMapProof":
+                    self.assertEqual(set(answer.fields), set(fields))
 
     def test_proofs_can_be_verified_without_the_node(self) -> None:
         document, restricted, lottery = self.document, self.restricted, self.lottery
@@ -235,7 +237,7 @@ class Http(LedgerTest):
         self.assert_error(self.ask("GET", "entry/0"), 404, "METHOD_UNKNOWN", "openapi.json")
         wrong = self.ask("DELETE", "entries")
         self.assert_error(wrong, 405, "METHOD_UNKNOWN")
-        self.assertEqual(set(wrong.headers["allow"].split(", ")), {"GET", "POST"})
+        self.assertEqual(set(wrong.headers["allow"].split(", ")), {"GET", "HEAD", "POST"})
         later = self.ask("GET", "entries?start_leaf=1000000")
         self.assert_error(later, 503, "SIZE_NOT_REACHED")
         self.assertTrue(later.headers["retry-after"])

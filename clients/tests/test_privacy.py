@@ -220,8 +220,8 @@ class NewestEdition(Scene):
     def draw_and_redeem(cls) -> None:
         command = cls.command
         genesis = command("genesis show", cls.data / "local/genesis.bin")
-        (institute,) = [member for member in genesis["members"] if member["role"] == "institute"]
-        number = institute["raft_id"]
+        contributors = [member for member in genesis["members"] if member["raft_id"] > 2]
+        (number,) = [member["raft_id"] for member in contributors if member["role"] == "institute"]
         rules = {
             "title": "Vouchers",
             "notary": command.key("author-1").public_key,
@@ -237,7 +237,7 @@ class NewestEdition(Scene):
             "notary_tag_key_commitment": command("key show @notary-tag")["commitment"],
             "seed_profile": "closed",
             "tiers": [{"name": "all", "quota": 3}],
-            "contributors": [{name: institute[name] for name in ("institution", "seed_key")}],
+            "contributors": [{name: member[name] for name in ("institution", "seed_key")} for member in contributors],
         }
         lottery = cls.python.record("lottery-open", rules, ["author-1"], author="organiser")
         keys = "--registrar-key @registrar --registrar-tag-key @registrar-tag --notary-tag-key @notary-tag"
@@ -245,7 +245,8 @@ class NewestEdition(Scene):
         command(f"lottery register {lottery} {keys} {files}", cls.people())
         cls.note_file((command.folder / "receipts.csv").read_text())
         command(f"lottery freeze {lottery} --registrar-key @registrar --notary-key @author-1")
-        command(f"lottery contribute {lottery} --seed-key @seed-{number} --author-key @author-{number}")
+        for member in contributors:
+            command(f"lottery contribute {lottery} --seed-key @seed-{member['raft_id']} --author-key @author-{number}")
         command(f"lottery publish {lottery} --institute-key @author-{number}")
         command(f"lottery certify {lottery} --notary-key @author-1 --document", cls.file(new_value()))
         cls.lottery = lottery

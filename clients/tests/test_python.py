@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import csv
 import functools
 import itertools
+import json
 import multiprocessing
 import os
 import signal
@@ -62,7 +64,7 @@ class Package(LedgerTest):
         fields = {"region": "lakeside", "codes": [code], "valid_until_ms": int(time.time() + 86_400) * 1_000}
         authority = cairn.Key.read(self.key("authority"))
         entry = self.ledger.record("code-issue", fields, authority, public=False)
-        self.assertEqual(self.ledger.code(code.hex()).value["status"], "green")
+        self.assertEqual(self.ledger.code(code.hex()).effective_status, "green")
         self.assertIsNone(self.ledger.receipt(entry.entry_id)["body"], "only auditors can read it")
 
     def rules(self) -> dict[str, Any]:
@@ -104,6 +106,70 @@ class Package(LedgerTest):
             self.ledger.applicant(opening.entry_id, 0)
         with self.assertRaisesRegex(cairn.NotFound, "there is no lottery"):
             self.ledger.applicant(NOTHING, 0)
+
+    def test_an_idempotency_key_opens_one_lottery(self) -> None:
+        organiser, rules = cairn.Key.read(self.key("organiser")), {**self.rules(), "title": "Opened once"}
+
+        def record(name: str, fields: dict[str, Any] = rules) -> cairn.Status:
+            return self.ledger.record("lottery-open", fields, organiser, approvers=[self.notary], idempotency_key=name)
+
+        with ThreadPoolExecutor(4) as pool:
+            first, *others = sorted(pool.map(record, ["case 17"] * 4), key=lambda status: not status.is_new)
+        others.append(record("case 17"))
+        self.assertEqual([status.is_new for status in (first, *others)], [True] + [False] * 4)
+        self.assertEqual(others, [first] * 4)
+        with self.assertRaisesRegex(cairn.Refused, first.entry_id) as refused:
+            record("case 17", {**rules, "max_rows": 11})
+        self.assertEqual((refused.exception.cause, refused.exception.retryable), ("IDEMPOTENCY_KEY_USED", False))
+        second = record("case 18")
+        opened = [entry for entry in self.ledger.entries() if (entry["body"] or {}).get("title") == "Opened once"]
+        self.assertEqual([entry["entry_id"] for entry in opened], [first.entry_id, second.entry_id])
+        with self.assertRaisesRegex(cairn.Usage, "key is empty"):
+            record("")
+
+    def test_a_result_says_whether_the_entry_is_new(self) -> None:
+        recorded = [self.ledger.record("evidence", evidence("twice"), self.notary) for _ in range(2)]
+        entry = self.ledger.sign("evidence", evidence("signed once"), self.notary)
+        submitted = [self.ledger.submit(entry) for _ in range(2)]
+        self.assertEqual([status.is_new for status in recorded + submitted], [True, False] * 2)
+
+    def test_a_pass_is_made_and_verified_as_by_the_command(self) -> None:
+        identity = "11010519491231002X"
+        (self.folder / "people.csv").write_text(f"id_card\n{identity}\n")
+        issue = "cairn code issue --region lakeside --valid-days 30 --holders people.csv --out codes.csv --key"
+        self.run_program(*issue.split(), self.key("authority"))
+        lines = (self.folder / "codes.csv").read_text(encoding="utf-8-sig").splitlines()
+        (holder,) = csv.DictReader(line for line in lines if not line.startswith("#"))
+        shown = cairn.make_pass(self.ledger.code(holder["code"]), salt=holder["salt"], paper=True)
+        trust = self.folder / "gate.trust"
+        trust.write_bytes(self.ledger.trust_file(days=1))
+
+        gate, now_ms = cairn.Gate(trust, self.chain_id), shown.facts["latest_as_of_ms"] + 1_000
+        verdict = gate.verify(f"https://gate.example/#{shown.text.lower()}", id_card=identity, now_ms=now_ms)
+        printed = self.run_program(
+            "cairn", "pass", "verify", shown.text, "--trust", trust, "--now-ms", now_ms, "-o", "json"
+        )
+        self.assertEqual(verdict.facts, json.loads(printed))
+        self.assertTrue(verdict and verdict.facts["paper"])
+        strict = cairn.Gate(trust, self.chain_id, {"accept": ["yellow"]})
+        rejected = [
+            gate.verify(shown.text, id_card="440524188001010014"),
+            gate.verify(shown.text, now_ms=now_ms + 7_200_000),
+            gate.verify(shown.text[:-9]),
+            strict.verify(shown.text),
+        ]
+        self.assertEqual([bool(verdict) for verdict in rejected], [False] * 4)
+        self.assertEqual(len({verdict.reason for verdict in rejected}), 4)
+        for error, message, call in [
+            (cairn.NotFound, "never issued", lambda: cairn.make_pass(self.ledger.code(NOTHING))),
+            (cairn.Usage, "proof of a health code", lambda: cairn.make_pass(self.ledger.document(NOTHING))),
+            (cairn.Usage, "max_age_s: must be from 1", lambda: cairn.Gate(trust, self.chain_id, {"max_age_s": 0})),
+            (cairn.Usage, "ID card's number", lambda: gate.verify(shown.text, id_card="110105********002X")),
+            (cairn.Usage, "from 1 to 366", lambda: self.ledger.trust_file(0)),
+            (cairn.InvalidProof, "you pinned", lambda: cairn.Gate(trust, NOTHING)),
+        ]:
+            with self.subTest(message), self.assertRaisesRegex(error, message):
+                call()
 
     def test_a_file_is_verified_without_a_node(self) -> None:
         entry = self.ledger.record("evidence", evidence("a deed"), self.notary)

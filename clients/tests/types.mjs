@@ -9,7 +9,7 @@ import { NODE_MODULES } from "./testnet.mjs";
 
 const TSC = fileURLToPath(new URL("../../web/node_modules/typescript/bin/tsc", import.meta.url));
 const PROGRAM = `
-import { connect, hashDocument, Key, NotFound, type Status, verify } from "cairn-ledger";
+import { connect, Gate, hashDocument, Key, makePass, NotFound, type Status, verify } from "cairn-ledger";
 
 interface Permit { hash: string }
 const permit: Permit = { hash: hashDocument(new Uint8Array()) };
@@ -19,6 +19,9 @@ for await (const { envelope, timestamp_ms } of ledger.entries(leaf_index)) {
   const told: [string, number] = [envelope.subject, timestamp_ms];
 }
 const certified: number = verify("", "5c0f").facts.certificate.certified_by_ms;
+const status: string = (await ledger.code("9f03")).effectiveStatus;
+const gate = new Gate(await ledger.trustFile(), "5c0f", { accept: ["green"] });
+const admitted: boolean = gate.verify(makePass(await ledger.code("9f03")).text).accepted;
 const reason = (error: unknown): string => (error instanceof NotFound ? error.reason : state);
 
 // @ts-expect-error: the option has another name

@@ -1,0 +1,264 @@
+"""Asks every front end the questions that it offers, and compares its answers with one table of facts.
+
+The ledger and the table are in situations.py. A front end that asks nodes is given the one that is behind first.
+"""
+
+from __future__ import annotations
+
+import html
+import json
+import re
+import sys
+import unittest
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any
+from urllib.request import ProxyHandler, build_opener
+
+import cairn
+from front_ends import Command, Desk, JavaScript
+from protos import KINDS
+from situations import NOTHING, Facts, Situation, Situations
+from support import ROOT
+
+#: The value of a fact that a front end does not state.
+MISSING = "(missing)"
+#: Facts that are in no row of the table, and on which all front ends that state them must agree.
+AGREED = ("result.rank", "result.prize", "result.renunciation.leaf_index", "body", "signers", "effective_until_ms")
+#: This kind needs a ledger whose nodes were all lost. test_verdicts.py verifies its receipt.
+NOT_RECORDED = {"membership-restart"}
+Rows = Sequence[Situation]
+
+
+def at(value: Any, path: str) -> Any:
+    """The value at a path in JSON."""
+    name, _, rest = path.partition(".")
+    if not path or value == MISSING:
+        return value
+    if name == "*":
+        return [at(element, rest) for element in value]
+    return at(value.get(name, MISSING) if isinstance(value, dict) else MISSING, rest)
+
+
+def caveats(answer: Facts) -> set[str]:
+    """What an answer does not show. Whose row it is depends on whether the asker has the applicant's receipt."""
+    return set(at(answer, "not_shown.*.key")) - {"row-owner"}
+
+
+def prove(ledger: cairn.Ledger, row: Situation) -> cairn.Proof:
+    proof: cairn.Proof = getattr(ledger, "receipt" if row.question == "entry" else row.question)(*row.about)
+    return proof
+
+
+def marked(page: str) -> dict[str, list[str]]:
+    """The facts that a page of the desk marks."""
+    found: dict[str, list[str]] = {}
+    for key, value in re.findall(r'data-fact="(\w+)" data-value="([^"]*)"', page):
+        found.setdefault(key, []).append(html.unescape(value))
+    return found
+
+
+class Answers(Situations):
+    maxDiff = None
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        cls.named = [cls.behind, cls.nodes[0]]
+        cls.asked_command, cls.javascript = Command(cls, cls.named), JavaScript(cls, cls.named)
+        cls.proven = [row for row in cls.table if row.question != "overview"]
+        proofs = {row.name: prove(cls.ledger, row) for row in cls.proven}
+        cls.reference = {name: proof.facts for name, proof in proofs.items()}
+        cls.files = {name: cls.data / f"{number}.proof" for number, name in enumerate(proofs)}
+        for name, proof in proofs.items():
+            proof.save(cls.files[name])
+
+    def rows(self, *questions: str) -> Rows:
+        return [row for row in self.table if row.question in questions]
+
+    def compare(self, rows: Rows, answers: Sequence[Facts], stated: str = "") -> None:
+        """`stated` is a pattern for the paths that the front end has to state; by default, all."""
+        self.assertEqual(len(answers), len(rows))
+        self.assertTrue(rows)
+        wrong = []
+        for row, answer in zip(rows, answers):
+            self.assertNotIn("error", answer, row.name)
+            expected = {path: row.facts[path] for path in filter(re.compile(stated).match, row.facts)}
+            self.assertTrue(expected, row.name)
+            reference = self.reference.get(row.name, answer)
+            expected = {**{path: at(reference, path) for path in AGREED if at(answer, path) != MISSING}, **expected}
+            for path, value in expected.items():
+                if at(answer, path) != value:
+                    wrong.append(f"{row.name}: {path} is {at(answer, path)!r}, not {value!r}")
+            if "not_shown" in answer and caveats(answer) != caveats(reference):
+                wrong.append(f"{row.name}: the caveats differ in {caveats(answer) ^ caveats(reference)}")
+        self.assertEqual(wrong, [])
+
+    def compare_each(self, rows: Rows, ask: Callable[[Situation], Facts], stated: str = "") -> None:
+        with ThreadPoolExecutor(4) as pool:
+            self.compare(rows, list(pool.map(ask, rows)), stated)
+
+    def ask_javascript(self, questions: Sequence[Sequence[object]], front_end: JavaScript | None = None) -> Any:
+        script = Path(__file__).with_name("answers.mjs")
+        return json.loads((front_end or self.javascript).run("node", script, given=json.dumps(questions)))
+
+    def test_the_table_has_every_situation(self) -> None:
+        def keys(file: str, after: str) -> set[str]:
+            source = (ROOT / "ledger/src" / file).read_text().partition(after)[2]
+            return set(re.findall(r'=> "([a-z-]+)"', source.partition("pub fn key")[2].partition("\n    }\n")[0]))
+
+        def told(path: str) -> set[str]:
+            return {row.facts[path] for row in self.table if row.facts.get(path)}
+
+        self.assertEqual(told("entry_kind"), KINDS.keys() - NOT_RECORDED)
+        self.assertEqual(told("result.verdict"), keys("apps/lottery/check.rs", "impl Verdict"))
+        self.assertEqual(told("set_by"), keys("verifier/facts/code.rs", "impl SetBy"))
+        self.assertEqual(told("effective_status"), {"green", "yellow", "red", "expired", "never-issued"})
+
+    def test_python(self) -> None:
+        self.compare_each(self.proven, lambda row: prove(cairn.connect(self.named, self.chain_id), row).facts)
+        self.compare_each(self.proven, lambda row: cairn.verify(self.files[row.name], self.chain_id).facts)
+
+    def test_javascript(self) -> None:
+        online = [["online", row.question, row.about] for row in self.proven]
+        files = [["file", str(self.files[row.name])] for row in self.proven]
+        self.compare(self.proven * 2, self.ask_javascript(online + files))
+
+    def test_http(self) -> None:
+        paths = {"code": "codes/{}", "lottery": "map/lottery/{}", "document": "map/evidence/{}"}
+        paths["applicant"] = "lotteries/{}/applicants/{}"
+
+        def get(path: str) -> Any:
+            with build_opener(ProxyHandler({})).open(f"http://{self.nodes[0]}/api/v1/{path}") as answer:
+                return json.load(answer)
+
+        def entry(row: Situation) -> Facts:
+            found = get(f"entries/{row.about[0]}")["entry"]
+            signed = found["entry"]
+            return {
+                "entry_kind": signed["envelope"]["kind"],
+                "leaf_index": found["leaf_index"],
+                "body": signed["body"] or None,
+            }
+
+        self.compare_each(self.rows(*paths), lambda row: get(paths[row.question].format(*row.about)))
+        self.compare_each(self.rows("entry"), entry)
+
+    def test_command(self) -> None:
+        command = self.asked_command
+        self.compare_each(self.proven, lambda row: command("proof verify", self.files[row.name], codes=(0, 3)))
+        self.compare_each(self.rows("entry"), lambda row: command("entry get", *row.about))
+        issued = [row for row in self.rows("code") if row.about != (NOTHING,)]
+        self.compare_each(issued, lambda row: command("code status", *row.about))
+        self.compare_each(self.rows("overview"), lambda row: command("lottery show", *row.about))
+
+        def check(row: Situation) -> Facts:
+            lottery, serial = row.about
+            return command(
+                f"lottery check {lottery} --serial {serial} --receipts", self.command.folder / f"{lottery}.csv"
+            )
+
+        self.compare_each(self.rows("applicant"), check, "result")
+
+    def test_gates(self) -> None:
+        issued = [row for row in self.rows("code") if row.about != (NOTHING,)]
+        ledger, command = cairn.connect(self.named, self.chain_id), self.asked_command
+        gate = cairn.Gate(ledger.trust_file(), self.chain_id, {"clock_tolerance_s": 1})
+        (command.folder / "gate.toml").write_text("clock_tolerance_s = 1\n")
+        command("trust export --out gate.trust")
+        shown = [command("pass show", *row.about) for row in issued]
+        made = [cairn.make_pass(ledger.code(*row.about)) for row in issued]
+        verdicts = [
+            *(command("pass verify --trust gate.trust --policy gate.toml", one.text, codes=(0, 4)) for one in made),
+            *(gate.verify(one["pass"]).facts for one in shown),
+            *self.ask_javascript([["gate", *row.about] for row in issued]),
+        ]
+        self.compare(issued * 5, [*shown, *(one.facts for one in made), *verdicts], "effective_status")
+        for verdict in verdicts:
+            self.assertEqual(verdict["verdict"] == "accepted", verdict["effective_status"] == "green", verdict)
+
+    def test_page(self) -> None:
+        rows = self.rows("applicant")
+        files = [self.files[row.name] for row in rows]
+        answers = json.loads(self.javascript.run("node", ROOT / "web/tests/facts.mjs", self.chain_id, *files))
+        # It names rounds in words.
+        self.compare(rows, answers, r"(?!result\.(round|tier_name))")
+
+    def test_python_verifier(self) -> None:
+        def ask(row: Situation) -> Any:
+            verifier = ROOT / "verifiers/python/cairn_verify.py"
+            return json.loads(
+                self.command.run(sys.executable, verifier, self.files[row.name], "--chain-id", self.chain_id, "--json")
+            )
+
+        # It decodes no bodies and values, and is slow: of the entries, two are enough.
+        rows = [row for row in self.rows("code", "applicant", "lottery") if "value" not in row.facts]
+        self.compare_each([*rows, *self.rows("entry")[-2:]], ask, "(?!body)")
+
+    def test_desk(self) -> None:
+        desk = Desk(self, self.named)
+
+        def lottery(row: Situation) -> Facts:
+            facts = marked(desk.get(f"/lottery/{row.about[0]}"))
+            self.assertNotIn("old_since_ms", facts)
+            shown = self.asked_command("lottery show", *row.about)
+            self.assertLessEqual(set(facts["caveat"]), caveats(shown))
+            return {
+                "attempt": int(facts["attempt"][0]),
+                "voided_attempts": [{"attempt": 1 + at} for at in range(int(facts.get("voided_attempts", [0])[0]))],
+                "seed_source": facts["seed_source"][0],
+                "other_lotteries": {"lotteries": [{"lottery_id": other} for other in facts.get("other_lottery", [])]},
+            }
+
+        def winner(row: Situation) -> Facts:
+            page = desk.get(f"/lottery/{row.about[0]}/choices")
+            (line,) = re.findall(rf'<tr[^>]* data-number="{row.facts["result.number"]}".*?</tr>', page, re.DOTALL)
+            facts = marked(line)
+            replacements = [{"from": unit} for unit in facts.get("replaced_unit", [])]
+            absence = (
+                {**row.facts["result.absence"], "at_ms": int(facts["absent_at_ms"][0])}
+                if "absent_at_ms" in facts
+                else None
+            )
+            return {"result": {"unit": facts.get("unit", [None])[0], "replacements": replacements, "absence": absence}}
+
+        self.compare_each(self.rows("overview"), lottery, "attempt|voided|seed|other")
+        winners = [row for row in self.table if "result.unit" in row.facts]
+        self.compare_each(winners, winner, r"result\.(unit|absence|replacements\.\*\.from)")
+
+    def test_the_log_is_complete_although_the_first_node_is_behind(self) -> None:
+        log = [entry["entry_id"] for entry in self.ledger.entries()]
+
+        def connect() -> cairn.Ledger:
+            return cairn.connect(self.named, self.chain_id)
+
+        python = [
+            [entry["entry_id"] for entry in connect().entries()],
+            connect().size(),
+            connect().status(log[-1]).state,
+        ]
+        for answers in (python, self.ask_javascript([["log"], ["size"], ["status", log[-1]]])):
+            self.assertEqual(answers, [log, len(log), "certified"])
+
+    def test_an_old_answer_is_unknown_if_no_node_has_a_newer_one(self) -> None:
+        rows = [row for row in self.table if row.name in ("red code", "closed, second attempt", "waiting", "ruling")]
+        ledger = cairn.connect([self.behind], self.chain_id, max_age=20)
+        calls = [lambda row=row: prove(ledger, row) for row in rows]
+        found = []
+        for call in (*calls, ledger.size, lambda: list(ledger.entries())):
+            with self.assertRaises(cairn.Unknown) as unknown:
+                call()
+            found.append(("Unknown", unknown.exception.cause, unknown.exception.retryable))
+        questions = [*(["online", row.question, row.about] for row in rows), ["size"], ["log"]]
+        answers = self.ask_javascript(questions, JavaScript(self, [self.behind]))
+        found += [(at(answer, "error"), at(answer, "cause"), at(answer, "retryable")) for answer in answers]
+        self.assertEqual(found, [("Unknown", "OLD_ANSWER", True)] * 12)
+        self.assertEqual(
+            cairn.connect([self.behind], self.chain_id, max_age=None).code(*rows[0].about).effective_status, "green"
+        )
+        self.assertIn("old_since_ms", marked(Desk(self, [self.behind]).get("/")))
+
+
+if __name__ == "__main__":
+    unittest.main()
