@@ -56,6 +56,8 @@ class Situations(LedgerTest):
     table: list[Situation]
     #: Fields of the entries, by their ids.
     written: dict[str, Facts]
+    #: Those of the last lottery, with the keys of a rules file.
+    rules: Facts
     #: The address of a node that knows the codes as they were issued, and nothing later.
     behind: str
     #: From this time on, the table is true, and the node that is behind has an old certificate.
@@ -227,7 +229,7 @@ class Situations(LedgerTest):
     # --- Lotteries -----------------------------------------------------------
 
     @classmethod
-    def open(cls, title: str, tiers: Sequence[int], organiser: str = "organiser", **more: Any) -> str:
+    def open(cls, title: str, tiers: Sequence[int], **more: Any) -> str:
         """Opens a lottery, registers one applicant for each element of `tiers`, and freezes the roster."""
         keys = {"notary": NOTARY, "registrar": "registrar", "institute": INSTITUTE}
         rules = {
@@ -247,7 +249,8 @@ class Situations(LedgerTest):
             },
             **more,
         }
-        lottery = cls.record("lottery-open", organiser, [NOTARY], **rules)
+        lottery = cls.record("lottery-open", "organiser", [NOTARY], **rules)
+        cls.rules = rules
         lines = [f"P{number:04},{rules['tier'][tier]['name']}\n" for number, tier in enumerate(tiers)]
         (cls.command.folder / "people.csv").write_text("".join(["id,tier\n", *lines]))
         keys_ = "--registrar-key @registrar --registrar-tag-key @registrar-tag --notary-tag-key @notary-tag"
@@ -349,15 +352,13 @@ class Situations(LedgerTest):
         promoted, waiting, lost, _ = (serial for _, serial in others)
         of = {"lottery_id": lottery, "attempt": 2}
 
-        def choose(serial: int, result: str, unit: str = "") -> None:
-            choices = [{"serial": serial, "result": result, "unit": unit}]
-            cls.record_in_time(
-                "unit-choices", NOTARY, ["registrar"], choices=choices, document_hash=cls.document(), **of
-            )
+        def choose(serial: int, result: str, unit: str = "") -> str:
+            chosen = {"choices": [{"serial": serial, "result": result, "unit": unit}], "document_hash": cls.document()}
+            return cls.record_in_time("unit-choices", NOTARY, ["registrar"], **of, **chosen)
 
         choose(corrected, "chosen", "1-101")
         choose(corrected, "chosen", "1-102")
-        choose(late, "absent")
+        absence = next(cls.ledger.entries(cls.ledger.status(choose(late, "absent")).leaf_index))
         choose(heard, "chosen", "1-103")
         choose(late, "chosen", "1-104")
         choose(renounced, "renounced")
@@ -384,9 +385,8 @@ class Situations(LedgerTest):
 
         replaced = {"replacements__each__from": ["1-101"], "replacements__each__after_hearing": [False]}
         expect("flat corrected", corrected, "won", position=1, unit="1-102", first_unit="1-101", **replaced)
-        absence = cls.ledger.applicant(lottery, late)["result"]["absence"]
-        assert absence, "the absence stays after the choice"
-        expect("absent, chose later", late, "won", position=2, unit="1-104", chose_as=3, absence=absence)
+        absent = {"absence__at_ms": absence["timestamp_ms"], "absence__leaf_index": absence["leaf_index"]}
+        expect("absent, chose later", late, "won", position=2, unit="1-104", chose_as=3, **absent)
         replaced = {"replacements__each__from": ["1-103"], "replacements__each__after_hearing": [True]}
         expect("flat replaced after a hearing", heard, "won", position=3, unit="1-105", absence=None, **replaced)
         expect("renounced", renounced, "renounced", unit=None)

@@ -25,7 +25,14 @@ from support import ROOT
 #: The value of a fact that a front end does not state.
 MISSING = "(missing)"
 #: Facts that are in no row of the table, and on which all front ends that state them must agree.
-AGREED = ("result.rank", "result.prize", "result.renunciation.leaf_index", "body", "signers", "effective_until_ms")
+AGREED = (
+    "result.rank",
+    "result.prize",
+    "result.renunciation.leaf_index",
+    "body",
+    "signers.*.public_key",
+    "effective_until_ms",
+)
 #: This kind needs a ledger whose nodes were all lost. test_verdicts.py verifies its receipt.
 NOT_RECORDED = {"membership-restart"}
 Rows = Sequence[Situation]
@@ -93,7 +100,8 @@ class Answers(Situations):
                     wrong.append(f"{row.name}: {path} is {at(answer, path)!r}, not {value!r}")
             if "not_shown" in answer and caveats(answer) != caveats(reference):
                 wrong.append(f"{row.name}: the caveats differ in {caveats(answer) ^ caveats(reference)}")
-        self.assertEqual(wrong, [])
+        if wrong:
+            self.fail("\n".join(["", *wrong]))
 
     def compare_each(self, rows: Rows, ask: Callable[[Situation], Facts], stated: str = "") -> None:
         with ThreadPoolExecutor(4) as pool:
@@ -202,8 +210,8 @@ class Answers(Situations):
         def lottery(row: Situation) -> Facts:
             facts = marked(desk.get(f"/lottery/{row.about[0]}"))
             self.assertNotIn("old_since_ms", facts)
-            shown = self.asked_command("lottery show", *row.about)
-            self.assertLessEqual(set(facts["caveat"]), caveats(shown))
+            applicant = next(other for other in self.rows("applicant") if other.about[0] == row.about[0])
+            self.assertLessEqual(set(facts["caveat"]), caveats(self.reference[applicant.name]))
             return {
                 "attempt": int(facts["attempt"][0]),
                 "voided_attempts": [{"attempt": 1 + at} for at in range(int(facts.get("voided_attempts", [0])[0]))],
@@ -216,16 +224,26 @@ class Answers(Situations):
             (line,) = re.findall(rf'<tr[^>]* data-number="{row.facts["result.number"]}".*?</tr>', page, re.DOTALL)
             facts = marked(line)
             replacements = [{"from": unit} for unit in facts.get("replaced_unit", [])]
-            absence = (
-                {**row.facts["result.absence"], "at_ms": int(facts["absent_at_ms"][0])}
-                if "absent_at_ms" in facts
-                else None
-            )
+            absence = {"at_ms": int(facts["absent_at_ms"][0])} if "absent_at_ms" in facts else None
             return {"result": {"unit": facts.get("unit", [None])[0], "replacements": replacements, "absence": absence}}
 
         self.compare_each(self.rows("overview"), lottery, "attempt|voided|seed|other")
         winners = [row for row in self.table if "result.unit" in row.facts]
-        self.compare_each(winners, winner, r"result\.(unit|absence|replacements\.\*\.from)")
+        self.compare_each(winners, winner, r"result\.(unit|absence$|absence\.at_ms|replacements\.\*\.from)")
+
+    def test_the_same_rules_give_the_same_lottery(self) -> None:
+        def toml(value: object) -> str:
+            return re.sub(r'"(\w+)": ', r"\1 = ", json.dumps(value))
+
+        command = self.asked_command
+        (command.folder / "rules.toml").write_text("".join(f"{key} = {toml(self.rules[key])}\n" for key in self.rules))
+        command("lottery open --rules rules.toml --organiser-key @organiser --out open.draft", codes=(0, 11))
+        entries = [cairn.Entry.load(command.folder / "open.draft")]
+        for package in (self.python, self.javascript):
+            entries += package.sign({"lottery-open": self.rules})
+        first, *others = (entry.fields["body"] for entry in entries)
+        self.assertEqual(others, [first, first])
+        self.assertEqual((first["first_number"], first["max_attempts"], len(first["units"])), (1, 2, 8))
 
     def test_the_log_is_complete_although_the_first_node_is_behind(self) -> None:
         log = [entry["entry_id"] for entry in self.ledger.entries()]

@@ -48,7 +48,7 @@ class Http(LedgerTest):
         authority = cairn.Key.read(cls.key("authority"))
         cls.restricted = cls.ledger.record("code-issue", codes, authority, public=False)
         cls.authority = authority.public_key
-        (contributor,) = [member for member in known["members"]["members"] if member["role"] == "institute"]
+        members = known["members"]["members"]
         rules = {
             "title": "Flats",
             "notary": authors["notary"],
@@ -63,7 +63,7 @@ class Http(LedgerTest):
             "notary_tag_key_commitment": "02" * 32,
             "seed_profile": "closed",
             "tiers": [{"name": "all", "quota": 1}],
-            "contributors": [{name: contributor[name] for name in ("institution", "seed_key")}],
+            "contributors": [{name: member[name] for name in ("institution", "seed_key")} for member in members],
         }
         organiser, notary = (cairn.Key.read(cls.key(name)) for name in ("organiser", "author-1"))
         cls.lottery = cls.ledger.record("lottery-open", rules, organiser, approvers=[notary])

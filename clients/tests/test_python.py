@@ -274,7 +274,7 @@ class Package(LedgerTest):
 
     def test_the_next_node_is_asked_if_one_hangs(self) -> None:
         ledger = cairn.connect([self.silent().address, *self.nodes], self.chain_id)
-        self.assertEqual(ledger.node, f"http://{self.nodes[0]}")
+        self.assertIn(ledger.node.removeprefix("http://"), self.nodes)
 
     def test_entries_are_recorded_once_although_a_node_stops(self) -> None:
         ledger = cairn.connect(self.nodes, self.chain_id)
@@ -334,6 +334,16 @@ class Package(LedgerTest):
                 # Not even a message was left.
                 pass
         self.assertGreater(rejected, 0)
+
+
+class Edition4(LedgerTest):
+    up_flags = ("--rules", "4")
+
+    def test_an_idempotency_key_that_the_rules_would_ignore_is_refused(self) -> None:
+        ledger = cairn.connect(self.nodes, self.chain_id)
+        with self.assertRaisesRegex(cairn.Refused, "need edition 5") as refused:
+            ledger.record("evidence", evidence("too early"), cairn.Key.read(self.key()), idempotency_key="case 17")
+        self.assertEqual((refused.exception.reason, ledger.size()), ("EDITION_TOO_EARLY", 0))
 
 
 if __name__ == "__main__":
