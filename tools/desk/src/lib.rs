@@ -15,10 +15,12 @@
 //! - `pages`: a handler for each address: inbox, entries, lotteries, health codes and settings. The forms of a
 //!   lottery, and when they are offered, are in `pages::lottery`.
 //! - `desk`: the state that handlers share, and how their replies become responses.
-//! - `ui`: texts in both languages, pieces of HTML, and submitted forms.
+//! - `ui`: texts in both languages, pieces of HTML, submitted forms, and questions about their workbooks.
 //! - `job_runner`: threads for work that outlasts a request.
 //! - `store`: the office's folder, with its settings, keys, drafts, documents and cards.
 //! - `error`, `options`: `DeskError`, and the [`Options`] of [`run`].
+
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 mod desk;
 mod error;
@@ -79,6 +81,7 @@ pub async fn run(options: Options, open: impl Fn(&Path) + Send + Sync) -> Result
     lottery::jobs::resume_all(&desk);
     open(&page);
     while desk.is_used(options.idle_timeout) {
+        desk.questions.expire();
         tokio::time::sleep(Duration::from_millis(500)).await;
     }
     let _ = std::fs::remove_file(&page);

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use axum::extract::{Multipart, State};
+use axum::extract::State;
 use axum::response::Response;
 use cairn_client::session::connect;
 use cairn_client::text::count;
@@ -13,7 +13,7 @@ use maud::{Markup, html};
 
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
-use crate::ui::form::Form;
+use crate::ui::form::Sent;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, Tab, facts, field, notice, untrusted};
 
@@ -94,9 +94,9 @@ fn table(msg: Messages, status: &GetNodeStatusResponse) -> Markup {
 }
 
 /// Keeps where the socket is.
-pub async fn save(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
+pub async fn save(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
     let reply = async {
-        let form = Form::read(&desk.folder, parts).await?;
+        let form = desk.form(sent).await?;
         let socket = form.text("socket").trim_start_matches("unix:").to_owned();
         desk.update_settings(|settings| settings.node_socket = socket)
             .await?;

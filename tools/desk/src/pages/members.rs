@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
-use axum::extract::{Multipart, State};
+use axum::extract::State;
 use axum::response::Response;
 use cairn_client::failure::Failure;
 use cairn_client::session::connect;
 use cairn_keys::Purpose;
 use cairn_ledger::canonical;
 use cairn_office::entries;
+use cairn_office::members::review::{self, Review};
 use cairn_office::members::{self, Change};
 use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, html};
@@ -18,9 +19,9 @@ use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
 use crate::store::keys::{self, Author};
 use crate::store::{draft_store, folder};
-use crate::ui::form::Form;
+use crate::ui::form::Sent;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, Tab, field, passphrase, untrusted};
+use crate::ui::widgets::{self, Need, Tab, field, passphrase, untrusted};
 
 /// The members in a table: names, roles and addresses.
 pub fn table(msg: Messages, set: &v1::MemberSet) -> Markup {
@@ -66,11 +67,7 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
                         h2 { (msg.change_members()) }
                         p { (msg.change_members_hint()) }
                         (widgets::form("/members", &html! {
-                            label.field.drop {
-                                span { (msg.member_card()) }
-                                input name="card" type="file";
-                                small { (msg.member_card_hint()) }
-                            }
+                            (widgets::file(msg, "card", &msg.member_card(), &msg.member_card_hint(), Need::Optional))
                             (field(&msg.leaves(), "", &html! {
                                 select name="leaves" {
                                     option value="" { (msg.nobody()) }
@@ -105,9 +102,9 @@ struct Policy {
 }
 
 /// Drafts a change.
-pub async fn draft(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
+pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
     let reply = async {
-        let form = Form::read(&desk.folder, parts).await?;
+        let form = desk.form(sent).await?;
         let session = connect(&desk.connection()?).await?;
         let set = members::in_force(&session).await?;
         let own = keys::authors(&session, &desk.keys()).await?;
@@ -156,16 +153,12 @@ pub async fn explain_change(
     msg: Messages,
     session: &cairn_client::session::Session,
     entry: &v1::SignedEntry,
-) -> Result<(Vec<(String, Markup)>, Vec<String>), Failure> {
+) -> Result<(Vec<(String, Markup)>, Review), Failure> {
     let before = members::in_force(session).await?;
     let after = members::proposed(entry, &before)?;
-    let changes = members::differences(&before, &after);
-    let changes = changes
-        .into_iter()
-        .map(|change| change.told(msg.0).to_owned());
     let facts = vec![
         (msg.before(), table(msg, &before)),
         (msg.after(), table(msg, &after)),
     ];
-    Ok((facts, changes.collect()))
+    Ok((facts, review::review(session, entry).await?))
 }

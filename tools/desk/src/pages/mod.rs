@@ -5,6 +5,7 @@
 //! - `entry`: a form for every kind of entry.
 //! - `lottery`: the steps of a lottery, and the jobs that take them.
 //! - `codes`: health codes, orders and appeals.
+//! - `question`: what a workbook hides.
 //! - `settings`, `members`, `health`: nodes and keys, the ledger's members, and the office's own node.
 
 pub mod codes;
@@ -13,4 +14,5 @@ pub mod health;
 pub mod inbox;
 pub mod lottery;
 pub mod members;
+pub mod question;
 pub mod settings;

@@ -13,6 +13,7 @@ use cairn_client::submit::entry_id;
 use cairn_client::{drafts, file, system};
 use cairn_ledger::hash::Hash;
 use cairn_office::private_file;
+use cairn_platform::own_file;
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 
@@ -56,7 +57,8 @@ impl StoredDraft {
                 "{} contains another draft",
                 draft_path(folder, id).display()
             );
-            return Err(Failure::Failed(message));
+            let zh = "收件箱里的这份草稿被换成了另一份。请向起草单位重新索取。";
+            return Err(Failure::Failed(message).in_chinese(zh));
         }
         Ok(StoredDraft {
             id: *id,
@@ -67,7 +69,7 @@ impl StoredDraft {
 }
 
 fn read_meta(path: &Path) -> DraftMeta {
-    let text = fs::read(path).unwrap_or_default();
+    let text = own_file::read(path).unwrap_or_default();
     serde_json::from_slice(&text).unwrap_or_default()
 }
 
@@ -108,7 +110,8 @@ pub fn save(
     let ledger = drafts::envelope(&entry)?.chain_id;
     if ledger != chain_id.as_bytes()[..] {
         let message = format!("this draft is for another ledger: {}", hex::encode(ledger));
-        return Err(Failure::Failed(message));
+        let zh = "这份草稿属于另一个账本。请与起草单位核对账本编号。";
+        return Err(Failure::Failed(message).in_chinese(zh));
     }
     let id = entry_id(&entry);
     merge(folder, entry)?;

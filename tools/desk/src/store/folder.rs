@@ -13,13 +13,14 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::{self, Write as _};
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
-use cairn_client::file::sync_folder;
+use cairn_client::file::{read_toml, sync_folder};
 use cairn_ledger::hash::Hash;
 use cairn_office::private_file;
+use cairn_office::table::Reading;
 use serde::{Deserialize, Serialize};
 
 /// The folders of an office's folder.
@@ -110,11 +111,10 @@ impl Folder {
     /// The settings. Those of a new folder are empty.
     pub fn settings(&self) -> Result<Settings, Failure> {
         let path = self.0.join("desk.toml");
-        match fs::read_to_string(&path) {
-            Ok(text) => toml::from_str(&text).map_err(|error| file_error(&path, &error)),
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Settings::default()),
-            Err(error) => Err(file_error(&path, &error)),
+        if path.try_exists().is_ok_and(|exists| !exists) {
+            return Ok(Settings::default());
         }
+        toml::from_str(&read_toml(&path)?).map_err(|error| file_error(&path, &error))
     }
 
     /// Writes the settings.
@@ -132,9 +132,16 @@ pub struct Upload {
     pub name: String,
     /// Where its content is.
     pub path: PathBuf,
+    /// What was decided about its hidden parts, if it is a workbook.
+    pub reading: Reading,
 }
 
 impl Upload {
+    /// The path under which the office's steps read it as a list.
+    pub fn as_decided(&self) -> PathBuf {
+        self.reading.of(&self.path)
+    }
+
     /// Keeps the file at this path, also through a power loss.
     pub fn move_to(&self, path: &Path) -> Result<(), Failure> {
         // Windows syncs only files that are open for writing.
@@ -181,7 +188,10 @@ pub fn create(path: &Path) -> Result<(), Failure> {
 
 /// The failure of a file.
 pub fn file_error(path: &Path, error: &dyn std::fmt::Display) -> Failure {
-    Failure::Failed(format!("{}: {error}", path.display()))
+    let path = path.display();
+    Failure::Failed(format!("{path}: {error}")).in_chinese(format!(
+        "无法读写文件 {path}。请检查这个文件、它的权限和磁盘空间。"
+    ))
 }
 
 /// A title as a part of a file's name.

@@ -14,6 +14,7 @@ use cairn_keys::{KeyFile, Purpose, Secret};
 use cairn_ledger::bls::SeedSecret;
 use cairn_ledger::entry::Signer;
 use cairn_office::key_file;
+use cairn_office::language::Both;
 use cairn_office::public_part::PublicPart;
 use cairn_office::token::{self, Token};
 use cairn_proto::v1::Role;
@@ -148,7 +149,7 @@ impl Passphrases {
 pub struct Keys {
     all: Vec<Key>,
     /// Files that cannot be used, with the reasons.
-    pub errors: Vec<String>,
+    pub errors: Vec<Both>,
 }
 
 impl Keys {
@@ -159,9 +160,13 @@ impl Keys {
         let mut files: Vec<PathBuf> = files.map(|file| file.path()).collect();
         files.sort();
         for path in files {
-            match Key::read(path) {
+            match Key::read(path.clone()) {
                 Ok(key) => keys.all.push(key),
-                Err(failure) => keys.errors.push(failure.to_string()),
+                Err(failure) => {
+                    let name = path.file_name().unwrap_or_default().display();
+                    let zh = format!("{name} 不是可以使用的密钥文件。");
+                    keys.errors.push(Both::of(zh, failure.to_string()));
+                }
             }
         }
         keys
@@ -208,8 +213,12 @@ pub async fn authors(session: &Session, keys: &Keys) -> Result<Vec<Author>, Fail
 
 /// The failure if the office has no key for this purpose.
 pub fn no_key(purpose: Purpose) -> DeskError {
+    let key = match purpose {
+        Purpose::Seed => "参与摇号的密钥",
+        _ => "签名密钥",
+    };
     DeskError::message(
-        format!("本单位还没有账本认识的密钥（{purpose}）。请看设置。"),
+        format!("本单位还没有账本认识的{key}。请看设置。"),
         format!("The ledger knows no {purpose} key of this office. See the settings."),
     )
 }

@@ -5,6 +5,7 @@ use std::fs;
 use cairn_client::authors;
 use cairn_client::session::Session;
 use cairn_keys::Purpose;
+use cairn_platform::text_file;
 use cairn_proto::v1::Role;
 use serde::{Deserialize, Serialize};
 
@@ -41,7 +42,7 @@ pub struct CardFile {
 pub fn receive_card(folder: &Folder, file: &Upload) -> Result<bool, DeskError> {
     let is_small = fs::metadata(&file.path).is_ok_and(|meta| meta.len() <= MAX_CARD);
     let text = match is_small {
-        true => fs::read_to_string(&file.path).unwrap_or_default(),
+        true => text_file::read_toml(&file.path).unwrap_or_default(),
         false => String::new(),
     };
     let Some(CardFile {
@@ -67,7 +68,7 @@ pub fn cards(folder: &Folder) -> Vec<Card> {
         .flatten()
         .flatten();
     let cards = files.filter_map(|file| {
-        let text = fs::read_to_string(file.path()).ok()?;
+        let text = text_file::read_toml(&file.path()).ok()?;
         Some(toml::from_str::<CardFile>(&text).ok()?.lottery_office)
     });
     let mut cards: Vec<Card> = cards.collect();

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::str::FromStr;
 
-use axum::extract::Multipart;
-use axum::extract::multipart::MultipartError;
+use axum::extract::multipart::{MultipartError, MultipartRejection};
+use axum::extract::{FromRequest, Multipart, Request};
 use cairn_client::failure::Failure;
 use cairn_client::system;
+use cairn_office::table::Reading;
 use tokio::fs::File;
 use tokio::io::AsyncWriteExt as _;
 
@@ -22,6 +23,61 @@ const MAX_PERIOD: f64 = 1e15;
 /// The longest name of a file, in bytes, which file systems accept.
 const MAX_NAME: usize = 200;
 
+/// A form that is not read yet. [`Desk::form`](crate::desk::Desk::form) reads it.
+pub struct Sent {
+    /// Where it was sent.
+    pub address: String,
+    /// Its content.
+    pub parts: Multipart,
+}
+
+impl<S: Send + Sync> FromRequest<S> for Sent {
+    type Rejection = MultipartRejection;
+
+    async fn from_request(request: Request, state: &S) -> Result<Sent, MultipartRejection> {
+        let address = request.uri().path().to_owned();
+        let parts = Multipart::from_request(request, state).await?;
+        Ok(Sent { address, parts })
+    }
+}
+
+/// The fields that take a list. The desk asks about what their workbooks hide before a step sees them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ListField {
+    /// The applicants of a lottery.
+    Applicants,
+    /// The flats on offer.
+    Units,
+    /// What winners chose.
+    Choices,
+    /// The people who get health codes.
+    Holders,
+    /// The codes that an order changes.
+    Codes,
+}
+
+impl ListField {
+    /// All of them.
+    pub const ALL: [ListField; 5] = [
+        ListField::Applicants,
+        ListField::Units,
+        ListField::Choices,
+        ListField::Holders,
+        ListField::Codes,
+    ];
+
+    /// The name of the input.
+    pub fn name(self) -> &'static str {
+        match self {
+            ListField::Applicants => "list",
+            ListField::Units => "units",
+            ListField::Choices => "choices",
+            ListField::Holders => "people",
+            ListField::Codes => "codes",
+        }
+    }
+}
+
 /// A filled form.
 #[derive(Debug, Default)]
 pub struct Form {
@@ -34,6 +90,7 @@ impl Form {
     pub async fn read(folder: &Folder, mut parts: Multipart) -> Result<Form, Failure> {
         let incomplete = |error: MultipartError| {
             Failure::Failed(format!("the form did not arrive completely: {error}"))
+                .in_chinese("表格没有完整送达。请再试一次。")
         };
         let mut form = Form::default();
         while let Some(mut part) = parts.next_field().await.map_err(incomplete)? {
@@ -44,7 +101,7 @@ impl Form {
                     value.extend_from_slice(&chunk);
                     if value.len() > MAX_FIELD {
                         let message = format!("the field {name} is too long");
-                        return Err(Failure::Usage(message));
+                        return Err(Failure::Usage(message).in_chinese("有一项填写的内容太长。"));
                     }
                 }
                 let value = String::from_utf8_lossy(&value);
@@ -63,7 +120,11 @@ impl Form {
             let path = dir.join(&file);
             let written = write(&dir, &path, &mut part).await;
             written.map_err(|error| file_error(Path::new(&file), &error))?;
-            let upload = Upload { name: file, path };
+            let upload = Upload {
+                name: file,
+                path,
+                reading: Reading::default(),
+            };
             form.files.entry(name).or_default().push(upload);
         }
         Ok(form)
@@ -127,7 +188,20 @@ impl Form {
     /// The file that was chosen in a field.
     pub fn file(&self, name: &str) -> Result<&Upload, DeskError> {
         let file = self.files(name).first();
-        file.ok_or_else(|| DeskError::message("请先选择文件。", "Choose a file first."))
+        file.ok_or_else(DeskError::no_file)
+    }
+
+    /// The list that was chosen in a field, if one was.
+    pub fn list(&self, field: ListField) -> Option<&Upload> {
+        self.files(field.name()).first()
+    }
+
+    /// Sets how the list in a field is read.
+    pub fn decide(&mut self, field: ListField, reading: Reading) {
+        let files = self.files.get_mut(field.name());
+        if let Some(list) = files.and_then(|files| files.first_mut()) {
+            list.reading = reading;
+        }
     }
 }
 

@@ -1,6 +1,10 @@
 //! `cairn desk` as a process, with the requests that a browser sends. `web/tests` uses a real browser.
 
 mod documents;
+mod lotteries;
+mod nodes;
+mod refusals;
+mod uploads;
 mod visibility;
 
 use std::fs;
@@ -13,28 +17,40 @@ use std::time::{Duration, Instant};
 
 use crate::fake::dead_url;
 use crate::scene::Scene;
+use crate::scene::live::Live;
 
 /// After so long, a test gives up waiting.
 const TIME_LIMIT: Duration = Duration::from_secs(120);
 
-/// A running desk in English. It is killed when dropped.
+/// A running desk. It is killed when dropped.
 pub struct Desk {
     program: Child,
     host: String,
     secret: String,
 }
 
-/// Makes the folder of the scene's desk, with copies of these key files.
+/// Makes the folder of the scene's desk in English, with copies of these key files.
 pub fn folder(scene: &Scene, keys: &[&str]) -> PathBuf {
+    folder_in("en", scene, keys)
+}
+
+fn folder_in(language: &str, scene: &Scene, keys: &[&str]) -> PathBuf {
     let folder = PathBuf::from(scene.path("desk"));
     fs::create_dir_all(folder.join("keys")).unwrap();
     for key in keys {
         let name = Path::new(key).file_name().unwrap();
         fs::copy(key, folder.join("keys").join(name)).unwrap();
     }
-    let settings = format!("language = \"en\"\nrelay = \"{}\"\n", dead_url());
+    let settings = format!("language = \"{language}\"\nrelay = \"{}\"\n", dead_url());
     fs::write(folder.join("desk.toml"), settings).unwrap();
     folder
+}
+
+/// The values of the facts with this key on a page.
+fn facts<'a>(page: &'a str, key: &str) -> Vec<&'a str> {
+    let mark = format!("data-fact=\"{key}\" data-value=\"");
+    let rests = page.split(&mark).skip(1);
+    rests.map(|rest| rest.split('"').next().unwrap()).collect()
 }
 
 /// Waits until something is so.
@@ -70,9 +86,17 @@ impl Desk {
         desk
     }
 
+    /// Starts a desk with the scene's node, in this language and with the keys of these names.
+    fn of(live: &Live, language: &str, keys: &[&str]) -> Desk {
+        let keys: Vec<String> = keys.iter().map(|name| live.key(name)).collect();
+        let keys: Vec<&str> = keys.iter().map(String::as_str).collect();
+        folder_in(language, live, &keys);
+        Desk::start(live, &live.node.url)
+    }
+
     /// The answer to a GET, with its head.
     pub fn get(&self, path: &str) -> String {
-        self.send("GET", path, "")
+        self.send("GET", path, &[])
     }
 
     /// A page, once no step runs on it.
@@ -93,33 +117,52 @@ impl Desk {
         fields: &[(&str, &str)],
         files: &[(&str, &str, &str)],
     ) -> Result<String, String> {
-        let part = |names: String, content: &str| {
-            format!("--next\r\nContent-Disposition: form-data; {names}\r\n\r\n{content}\r\n")
+        let files = files.iter();
+        let files = files.map(|(field, name, content)| (*field, *name, content.as_bytes()));
+        self.post_bytes(path, fields, &files.collect::<Vec<_>>())
+    }
+
+    /// Like [`Desk::post`], with files that are no text.
+    fn post_bytes(
+        &self,
+        path: &str,
+        fields: &[(&str, &str)],
+        files: &[(&str, &str, &[u8])],
+    ) -> Result<String, String> {
+        let part = |names: String, content: &[u8]| {
+            let head = format!("--next\r\nContent-Disposition: form-data; {names}\r\n\r\n");
+            [head.as_bytes(), content, b"\r\n"].concat()
         };
-        let mut body = part("name=\"sent\"".to_owned(), "");
+        let mut body = part("name=\"sent\"".to_owned(), b"");
         for (name, value) in fields {
-            body += &part(format!("name=\"{name}\""), value);
+            body.extend(part(format!("name=\"{name}\""), value.as_bytes()));
         }
         for (name, file, content) in files {
-            body += &part(format!("name=\"{name}\"; filename=\"{file}\""), content);
+            body.extend(part(
+                format!("name=\"{name}\"; filename=\"{file}\""),
+                content,
+            ));
         }
-        let answer = self.send("POST", path, &format!("{body}--next--\r\n"));
+        body.extend(b"--next--\r\n");
+        let answer = self.send("POST", path, &body);
         let mut head = answer.lines().take_while(|line| !line.is_empty());
         let address = head.find_map(|line| line.strip_prefix("location: "));
         address.map(str::to_owned).ok_or_else(|| answer.clone())
     }
 
-    fn send(&self, method: &str, path: &str, body: &str) -> String {
+    fn send(&self, method: &str, path: &str, body: &[u8]) -> String {
         let Desk { host, secret, .. } = self;
         let (port, length) = (host.rsplit(':').next().unwrap(), body.len());
         let request = format!(
             "{method} {path} HTTP/1.1\r\nHost: {host}\r\nOrigin: http://{host}\r\n\
              Cookie: cairn_desk={secret}\r\nContent-Type: multipart/form-data; boundary=next\r\n\
-             Content-Length: {length}\r\nConnection: close\r\n\r\n{body}"
+             Content-Length: {length}\r\nConnection: close\r\n\r\n"
         );
         let mut stream = TcpStream::connect(format!("127.0.0.1:{port}")).unwrap();
         stream.set_read_timeout(Some(TIME_LIMIT)).unwrap();
-        stream.write_all(request.as_bytes()).unwrap();
+        stream
+            .write_all(&[request.as_bytes(), body].concat())
+            .unwrap();
         let mut answer = String::new();
         stream.read_to_string(&mut answer).unwrap();
         answer

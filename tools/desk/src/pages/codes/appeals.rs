@@ -18,7 +18,7 @@ use crate::store::documents;
 use crate::store::keys::{self, Author};
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, facts, field, file, passphrase, untrusted};
+use crate::ui::widgets::{self, Need, facts, field, file, passphrase, untrusted};
 
 /// Where decisions are recorded.
 const PLACE: &str = "codes/appeals";
@@ -65,7 +65,7 @@ pub async fn open(
                                 option value="no" { (msg.reject_appeal()) }
                             }
                         }))
-                        (file(msg, "document", &msg.reasons(), &msg.only_hash(), ""))
+                        (file(msg, "document", &msg.reasons(), &msg.only_hash(), Need::Required))
                         (passphrase(msg, &[&author.key]))
                         button { (msg.decide()) }
                     }))

@@ -6,7 +6,7 @@ mod tasks;
 
 use std::sync::Arc;
 
-use axum::extract::{Multipart, Path, State};
+use axum::extract::{Path, State};
 use axum::response::Response;
 use cairn_client::session::Session;
 use cairn_client::text::count;
@@ -18,7 +18,7 @@ use maud::{Markup, html};
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
 use crate::store::keys::{self, Author};
-use crate::ui::form::Form;
+use crate::ui::form::Sent;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{Tab, time, untrusted};
 use tasks::Task;
@@ -102,10 +102,10 @@ fn kind(msg: Messages, kind: ActKind) -> String {
 pub async fn handle_step(
     State(desk): State<Arc<Desk>>,
     Path(step): Path<String>,
-    parts: Multipart,
+    sent: Sent,
 ) -> Response {
     let reply = async {
-        let form = Form::read(&desk.folder, parts).await?;
+        let form = desk.form(sent).await?;
         match step.as_str() {
             "decide" => appeals::decide(&desk, &form).await?,
             "issue" => tasks::start(&desk, Task::issue(&desk.folder, &form)?, &form).await?,

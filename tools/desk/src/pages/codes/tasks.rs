@@ -14,10 +14,12 @@ use cairn_keys::Purpose;
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::kinds::default_visibility;
 use cairn_office::code::codes_file::{self, List};
-use cairn_office::code::issue::{Issue, People, issue};
+use cairn_office::code::issue::{Issue, People, issue_to};
 use cairn_office::code::order::{Approval, Order, Signers, order};
 use cairn_office::language::Both;
-use cairn_office::table::Table;
+use cairn_office::table::{Reading, Table};
+use cairn_office::terms;
+use cairn_platform::own_file;
 use cairn_proto::schema::CODE_STATUS;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, OrderMode, Role};
 use csv::StringRecord;
@@ -30,12 +32,14 @@ use crate::job_runner::Job;
 use crate::pages::entry::fields::label;
 use crate::store::documents;
 use crate::store::draft_store::{self, StoredDraft};
-use crate::store::folder::{self, Folder, file_error};
+use crate::store::folder::{self, Folder, Upload, file_error};
 use crate::store::keys::{self, Author, Passphrases};
-use crate::ui::form::Form;
+use crate::ui::form::{Form, ListField};
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, SHEETS, field, notice, passphrase, time, untrusted};
+use crate::ui::widgets::{self, Need, field, notice, passphrase, time, untrusted};
 
+/// The file with the people, or the codes.
+const LIST: &str = "list";
 /// The longest validity of a code, in days.
 const MAX_DAYS: u32 = 36_500;
 
@@ -50,6 +54,8 @@ pub struct Task {
     at_ms: u64,
     /// Whether a file has the people, or the codes.
     has_list: bool,
+    /// What was decided about the hidden parts of that file, if it is a workbook.
+    reading: Reading,
     /// For codes that are issued.
     issue: Option<NewCodes>,
     /// For an order.
@@ -81,17 +87,18 @@ struct NewStatus {
 }
 
 impl Task {
-    fn new(folder: &Folder, form: &Form, list: &str) -> Result<Task, DeskError> {
+    fn new(folder: &Folder, form: &Form, list: Option<&Upload>) -> Result<Task, DeskError> {
         let task = Task {
             id: hex::encode(system::random::<8>()),
             region: form.text("region").to_owned(),
             at_ms: system::now_ms(),
-            has_list: !form.files(list).is_empty(),
+            has_list: list.is_some(),
+            reading: list.map(|list| list.reading.clone()).unwrap_or_default(),
             ..Task::default()
         };
         folder::create(&task.dir(folder))?;
-        if let Some(file) = form.files(list).first() {
-            file.move_to(&task.list(folder))?;
+        if let Some(file) = list {
+            file.move_to(&task.dir(folder).join(LIST))?;
         }
         Ok(task)
     }
@@ -99,16 +106,18 @@ impl Task {
     /// Codes to issue, as a form describes them.
     pub fn issue(folder: &Folder, form: &Form) -> Result<Task, DeskError> {
         let count = form.number("count").unwrap_or(0);
-        if count == 0 && form.files("people").is_empty() {
+        let people = form.list(ListField::Holders);
+        if count == 0 && people.is_none() {
             return Err(DeskError::message(
                 "请选择人员名单，或填写数量。",
                 "Choose a list of people, or enter a number.",
             ));
         }
         let column = form.text("column");
-        if let Some(people) = form.files("people").first() {
-            let found = read_table(&people.path, column);
-            if found.is_none_or(|(has_column, _)| !has_column) {
+        if let Some(people) = people {
+            let table = Table::read(&people.as_decided(), None);
+            let table = table.map_err(|error| error.failure(Path::new(&people.name)))?;
+            if !table.headed(&[column]).has(column) {
                 return Err(DeskError::message(
                     format!("名单里没有“{column}”这一列。请填写证件号码所在列的名称。"),
                     format!(
@@ -127,13 +136,13 @@ impl Task {
                 days,
                 column: column.to_owned(),
             }),
-            ..Task::new(folder, form, "people")?
+            ..Task::new(folder, form, people)?
         })
     }
 
     /// An order, as a form describes it.
     pub fn order(folder: &Folder, form: &Form) -> Result<Task, DeskError> {
-        form.file("codes")?;
+        let codes = form.list(ListField::Codes).ok_or_else(DeskError::no_file)?;
         let text = |name: &str| form.text(name).to_owned();
         let evidence = match form.files("document").first() {
             Some(file) => documents::save(folder, file)?.hash,
@@ -150,14 +159,14 @@ impl Task {
                 operator: text("operator"),
                 rule_version: text("version"),
             }),
-            ..Task::new(folder, form, "codes")?
+            ..Task::new(folder, form, Some(codes))?
         })
     }
 
     /// The task with this id.
     pub fn read(folder: &Folder, id: &str) -> Result<Task, DeskError> {
         let is_id = id.len() == 16 && id.bytes().all(|digit| digit.is_ascii_hexdigit());
-        let text = is_id.then(|| fs::read(folder.codes().join(id).join("task.json")).ok());
+        let text = is_id.then(|| own_file::read(folder.codes().join(id).join("task.json")).ok());
         let task = text
             .flatten()
             .and_then(|text| serde_json::from_slice(&text).ok());
@@ -180,8 +189,9 @@ impl Task {
         folder.codes().join(&self.id)
     }
 
+    /// The path under which the office's steps read the list.
     fn list(&self, folder: &Folder) -> PathBuf {
-        self.dir(folder).join("list")
+        self.reading.of(&self.dir(folder).join(LIST))
     }
 
     /// The file with the codes that were issued.
@@ -192,7 +202,7 @@ impl Task {
     /// The file with the codes for people: beside each line of the list, if there is one.
     pub fn export_csv(&self, folder: &Folder) -> Result<Vec<u8>, Failure> {
         let codes = self.codes(folder);
-        let plain = || fs::read(&codes).map_err(|error| file_error(&codes, &error));
+        let plain = || own_file::read(&codes).map_err(|error| file_error(&codes, &error));
         let column = self.issue.as_ref().map(|new| new.column.as_str());
         let Some(column) = column.filter(|_| self.has_list) else {
             return plain();
@@ -214,8 +224,8 @@ impl Task {
     fn title(&self, msg: Messages) -> String {
         match &self.order {
             Some(order) => {
-                let status = CODE_STATUS.value(order.status);
-                let status = status.map_or("", |status| label(msg, &status.label));
+                let status = CodeStatus::try_from(order.status).unwrap_or_default();
+                let status = terms::code_status(status).in_language(msg.0);
                 format!(
                     "{}: {status} · {}",
                     msg.order_status(),
@@ -312,11 +322,7 @@ pub fn forms(msg: Messages, session: &Session, authority: &Author) -> Markup {
             summary { (msg.issue_codes()) }
             (widgets::form("/codes/issue", &html! {
                 (text("region", msg.region(), String::new(), region))
-                label.field.drop {
-                    span { (msg.people_list()) }
-                    input name="people" type="file" accept=(SHEETS);
-                    small { (msg.people_list_hint()) }
-                }
+                (widgets::list(msg, ListField::Holders, &msg.people_list(), &msg.people_list_hint(), Need::Optional))
                 (field(&msg.id_column(), "", &html! { input name="column" value=(codes_file::ID_CARD); }))
                 (field(&msg.how_many(), &msg.how_many_hint(), &html! { input name="count" type="number" min="1"; }))
                 (field(&msg.valid_days(), "", &html! { input name="days" type="number" min="1" max=(MAX_DAYS) required; }))
@@ -328,7 +334,7 @@ pub fn forms(msg: Messages, session: &Session, authority: &Author) -> Markup {
             summary { (msg.order_status()) }
             (widgets::form("/codes/order", &html! {
                 (text("region", msg.region(), String::new(), region))
-                (widgets::file(msg, "codes", &msg.codes_list(), &msg.codes_list_hint(), SHEETS))
+                (widgets::list(msg, ListField::Codes, &msg.codes_list(), &msg.codes_list_hint(), Need::Required))
                 (field(&msg.new_status(), "", &html! {
                     select name="status" required {
                         option value="" { (msg.choose()) }
@@ -345,11 +351,7 @@ pub fn forms(msg: Messages, session: &Session, authority: &Author) -> Markup {
                 }))
                 (text("basis", msg.legal_basis(), String::new(), ""))
                 (field(&msg.lapses(), &msg.lapses_hint(), &html! { input name="lapses" type="number" min="1" max=(MAX_DAYS); }))
-                label.field.drop {
-                    span { (msg.evidence()) }
-                    input name="document" type="file";
-                    small { (msg.only_hash()) }
-                }
+                (widgets::file(msg, "document", &msg.evidence(), &msg.only_hash(), Need::Optional))
                 (text("contact", msg.appeal_contact(), String::new(), ""))
                 (text("operator", msg.operator(), msg.operator_hint(), ""))
                 (text("version", msg.rule_version(), String::new(), ""))
@@ -394,12 +396,13 @@ async fn run(
     let authority = authority.ok_or_else(|| keys::no_key(Purpose::Author))?;
     let signer = authority.key.signer(passphrases)?;
     let done = if let Some(new) = &task.issue {
-        let people = match task.has_list {
-            true => People::Holders(codes_file::read_id_cards(
-                &task.list(&desk.folder),
-                &new.column,
-            )?),
-            false => People::Unnamed(new.count),
+        let (lines, people) = match task.has_list {
+            true => {
+                let list = task.list(&desk.folder);
+                let (lines, numbers) = codes_file::read_holders(&list, &new.column)?;
+                (lines, People::Holders(numbers))
+            }
+            false => (Vec::new(), People::Unnamed(new.count)),
         };
         let what = Issue {
             region: task.region.clone(),
@@ -408,7 +411,7 @@ async fn run(
             out: task.codes(&desk.folder),
             visibility: default_visibility(EntryKind::CodeIssue),
         };
-        let codes = count(issue(&session, &signer, what, job).await?.codes);
+        let codes = count(issue_to(&session, &signer, what, &lines, job).await?.codes);
         Both::of(
             format!("已发放 {codes} 个健康码，都是绿色。"),
             format!("{codes} codes are issued, all green."),
@@ -438,7 +441,7 @@ async fn run(
             ordered => {
                 let codes = count(ordered?.outcome.changed.into());
                 Both::of(
-                    format!("命令已生效，改变了 {codes} 个健康码。"),
+                    format!("赋码决定已生效，改变了 {codes} 个健康码。"),
                     format!("The order is in effect: {codes} codes changed."),
                 )
             }

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use cairn_client::failure::Failure;
 use cairn_ledger::hash::Hash;
+use cairn_platform::own_file;
 
 use crate::desk::Desk;
 use crate::store::folder::{self, Upload};
@@ -26,6 +27,8 @@ pub const OPEN_RECEIPTS: &str = "open-receipts.csv";
 pub const PUBLIC: &str = "public-list.csv";
 /// Its first lines, until the file is made.
 pub const PREVIEW: &str = "public-preview.json";
+/// The beacon's round, if somebody brought it as a file.
+pub const ROUND: &str = "round.json";
 /// The winners, with their lines of the office's list.
 pub const WINNERS: &str = "winners.csv";
 /// The report to print and seal.
@@ -45,7 +48,7 @@ impl Files {
 
     /// Whether the notary has compared a roster of so many rows with the registrar's list.
     pub fn is_compared(&self, rows: u64) -> bool {
-        let compared = std::fs::read_to_string(self.compared().path(AGREED));
+        let compared = own_file::read_to_string(self.compared().path(AGREED));
         compared.is_ok_and(|agreed| agreed == rows.to_string())
     }
 

@@ -1,6 +1,7 @@
 //! The office's list of applicants: which columns matter, and what is wrong with its lines.
 
 use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
@@ -10,15 +11,19 @@ use cairn_office::language::Both;
 use cairn_office::lottery::applicants::Applicants;
 use cairn_office::lottery::cohort::ColumnNames;
 use cairn_office::lottery::state::Proven;
-use cairn_office::table::Table;
+use cairn_office::table::{Reading, Table, TableError};
+use cairn_platform::own_file;
 use cairn_proto::v1;
 use csv::StringRecord;
+use maud::{Markup, html};
 use serde::{Deserialize, Serialize};
 
 use super::files::{Files, INNER, PREVIEW, RETURNED};
 use crate::error::DeskError;
 use crate::store::folder::{self, Upload, file_error};
 use crate::ui::form::Form;
+use crate::ui::messages::Messages;
+use crate::ui::widgets::untrusted;
 
 /// The list, whatever its format.
 const LIST: &str = "list";
@@ -52,6 +57,10 @@ const TIERS: [&str; 6] = ["组别", "类别", "分组", "家庭类别", "tier", 
 pub struct List {
     /// The name of the file that was chosen.
     pub name: String,
+    /// What was decided about its hidden parts, if it is a workbook.
+    pub reading: Reading,
+    /// What is left out of it for that reason, in Chinese and in English.
+    pub left_out: Vec<(String, String)>,
     /// The column with the identities.
     pub identity: String,
     /// The column with the tiers. Empty: everybody is in the only one.
@@ -95,10 +104,21 @@ pub struct Preview {
     pub example: Vec<String>,
 }
 
+impl Preview {
+    fn of(table: &Table) -> Result<Preview, TableError> {
+        let mut first = StringRecord::new();
+        table.body()?.next_row(&mut first)?;
+        Ok(Preview {
+            columns: table.header().to_vec(),
+            example: first.iter().map(str::to_owned).collect(),
+        })
+    }
+}
+
 impl List {
     /// The list of a lottery, if there is one.
     pub fn read(files: &Files) -> Option<List> {
-        let text = std::fs::read(files.path(ABOUT)).ok()?;
+        let text = own_file::read(files.path(ABOUT)).ok()?;
         serde_json::from_slice(&text).ok()
     }
 
@@ -112,8 +132,14 @@ impl List {
     /// Takes a new list, with the columns of the one before where it has them.
     pub fn replace(files: &Files, upload: &Upload, tiers: usize) -> Result<(), Failure> {
         let before = List::read(files).unwrap_or_default();
-        let table = Table::read(&upload.path, None);
-        let table = table.map_err(|error| Failure::Failed(format!("{}: {error}", upload.name)))?;
+        let table = Table::read(&upload.as_decided(), None);
+        let table = table.map_err(|error| error.failure(Path::new(&upload.name)))?;
+        // Whoever chooses the columns reads their first values, and so confirms a guessed encoding.
+        let is_guessed =
+            |name: &String| matches!(table.main_column(name), Err(TableError::Guessed { .. }));
+        let is_gb18030 = table.header().iter().any(is_guessed);
+        let left_out = table.notes().into_iter().map(|note| (note.zh, note.en));
+        let left_out = left_out.collect();
         let is_named = |table: &Table, name: &String| !name.is_empty() && table.has(name);
         let table = match is_named(&table, &before.identity) {
             true => table.headed(&[&before.identity]),
@@ -130,6 +156,9 @@ impl List {
         };
         let mut list = List {
             name: upload.name.clone(),
+            reading: upload.reading.clone(),
+            left_out,
+            is_gb18030,
             identity: guess(&before.identity, &IDENTITIES),
             tier: match tiers {
                 0 | 1 => String::new(),
@@ -141,9 +170,12 @@ impl List {
             is_new: true,
             ..List::default()
         };
+        // Before the list is replaced, so that one that cannot be read changes nothing.
+        list.preview =
+            Preview::of(&table).map_err(|error| error.failure(Path::new(&upload.name)))?;
+        drop(table);
         files.move_in(upload, LIST)?;
         files.remove(&[INNER, RETURNED, PROBLEMS, PREVIEW]);
-        list.preview = list.columns(files)?;
         list.values = list.distinct_values(files);
         list.write(files)
     }
@@ -176,23 +208,14 @@ impl List {
         values.filter(|value| !is_known(value)).collect()
     }
 
-    fn columns(&self, files: &Files) -> Result<Preview, Failure> {
-        let encoding = self.is_gb18030.then_some(Encoding::Gb18030);
-        let read_error = |error| Failure::Failed(format!("{}: {error}", self.name));
-        let table = Table::read(&files.path(LIST), encoding).map_err(read_error)?;
-        let table = match self.identity.is_empty() {
-            true => find_header(table),
-            false => table.headed(&[&self.identity]),
-        };
-        let mut first = StringRecord::new();
-        table
-            .body()
-            .and_then(|mut rows| rows.next_row(&mut first))
-            .map_err(read_error)?;
-        Ok(Preview {
-            columns: table.header().to_vec(),
-            example: first.iter().map(str::to_owned).collect(),
-        })
+    /// What is left out of the workbook.
+    pub fn notes(&self, msg: Messages) -> Markup {
+        html! { @for (zh, en) in &self.left_out { p.hint { (untrusted(msg.pick(zh, en))) } } }
+    }
+
+    /// The path under which the office's steps read it.
+    fn path(&self, files: &Files) -> PathBuf {
+        self.reading.of(&files.path(LIST))
     }
 
     fn distinct_values(&self, files: &Files) -> Vec<String> {
@@ -201,7 +224,7 @@ impl List {
         }
         let encoding = self.is_gb18030.then_some(Encoding::Gb18030);
         let read = || {
-            let table = Table::read(&files.path(LIST), encoding).ok()?;
+            let table = Table::read(&self.path(files), encoding).ok()?;
             let table = table.headed(&[&self.identity, &self.tier]);
             let column = table.column(&self.tier).ok()?;
             let (mut rows, mut row) = (table.body().ok()?, StringRecord::new());
@@ -234,7 +257,7 @@ impl List {
             encoding: self.is_gb18030.then_some(Encoding::Gb18030),
             confirmed_lines: self.confirmed.clone(),
             in_first_tier: self.tier.is_empty(),
-            ..Applicants::new(files.path(LIST), &self.identity)
+            ..Applicants::new(self.path(files), &self.identity)
         }
     }
 
@@ -288,7 +311,7 @@ impl List {
     }
 
     /// Writes the invalid lines as a table for spreadsheet programs.
-    fn write_problems(&self, path: &std::path::Path) -> Result<(), csv::Error> {
+    fn write_problems(&self, path: &Path) -> Result<(), csv::Error> {
         let mut lines = csv::Writer::from_path(path)?;
         // The mark lets spreadsheet programs recognise UTF-8.
         lines.write_record([
@@ -303,6 +326,19 @@ impl List {
         }
         lines.flush()?;
         Ok(())
+    }
+}
+
+/// Reads a short list, in GB18030 if it seems to be so. People confirm that when they read its values in the
+/// draft.
+pub fn in_its_encoding<T>(
+    read: impl Fn(Option<Encoding>) -> Result<T, Failure>,
+) -> Result<T, Failure> {
+    match read(None) {
+        Err(failure) if matches!(failure.cause(), Some(Cause::Guessed(_))) => {
+            read(Some(Encoding::Gb18030))
+        }
+        read => read,
     }
 }
 

@@ -6,6 +6,7 @@
 use cairn_client::failure::Failure;
 use cairn_client::text::count;
 use cairn_office::lottery::public_list::{Columns, PublicList};
+use cairn_platform::own_file;
 use maud::{Markup, html};
 use serde::{Deserialize, Serialize};
 
@@ -99,7 +100,7 @@ impl Preview {
 
     /// The preview that waits for its file, if there is one.
     pub fn read(files: &Files) -> Option<Preview> {
-        serde_json::from_slice(&std::fs::read(files.path(PREVIEW)).ok()?).ok()
+        serde_json::from_slice(&own_file::read(files.path(PREVIEW)).ok()?).ok()
     }
 
     /// Shows it, with the button that makes the file at `action`.

@@ -1,0 +1,26 @@
+//! The page on which somebody decides about the hidden parts of a workbook.
+
+use std::sync::Arc;
+
+use axum::extract::{Path, State};
+use axum::response::Response;
+use maud::html;
+
+use crate::desk::{Desk, Reply};
+use crate::ui::widgets::Tab;
+
+/// One question.
+pub async fn show(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Response {
+    let reply = async {
+        let msg = desk.messages();
+        let body = html! {
+            div.page {
+                h1 { (msg.workbook_question()) }
+                (desk.questions.show(msg, &id)?)
+                p { a href="/" data-back { (msg.choose_another_file()) } }
+            }
+        };
+        Ok(Reply::Page(msg.workbook_question(), body))
+    };
+    desk.respond(Tab::Inbox, reply).await
+}

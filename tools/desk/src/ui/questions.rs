@@ -1,0 +1,122 @@
+//! Forms that wait because a workbook in them hides something, until the person has decided about it.
+//!
+//! The form is kept with its files, so that nothing is chosen or typed again.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use cairn_client::system;
+use cairn_office::table::{Question, Table};
+use maud::{Markup, html};
+
+use crate::error::DeskError;
+use crate::ui::form::{Form, ListField};
+use crate::ui::messages::Messages;
+use crate::ui::widgets::{self, notice, untrusted};
+
+/// How long a form can be continued. It may contain a passphrase.
+const PATIENCE: Duration = Duration::from_secs(30 * 60);
+/// The fields of a button: the question's id, and the index of the answer.
+const QUESTION: &str = "question";
+const ANSWER: &str = "answer";
+
+/// A form, and what has to be decided about one of its lists.
+#[derive(Debug)]
+struct Waiting {
+    /// Where the form was sent.
+    address: String,
+    form: Form,
+    field: ListField,
+    question: Question,
+    since: Instant,
+}
+
+/// The forms that wait, by the ids of their questions.
+#[derive(Debug, Default)]
+pub struct Questions(Mutex<BTreeMap<String, Waiting>>);
+
+impl Questions {
+    /// The form that was sent to `address`, or the one that it continues, once nothing in its lists is
+    /// undecided. Otherwise the error leads to the next question.
+    pub async fn settle(&self, address: String, sent: Form) -> Result<Form, DeskError> {
+        let form = match sent.is_set(QUESTION) {
+            true => self.answer(&address, &sent)?,
+            false => sent,
+        };
+        for field in ListField::ALL {
+            let Some(path) = form.list(field).map(|list| list.as_decided()) else {
+                continue;
+            };
+            // Why a file is no table at all is for the step to say.
+            let read = move || Table::read(&path, None).ok()?.question();
+            let Ok(Some(question)) = tokio::task::spawn_blocking(read).await else {
+                continue;
+            };
+            let id = hex::encode(system::random::<8>());
+            let waiting = Waiting {
+                address,
+                form,
+                field,
+                question,
+                since: Instant::now(),
+            };
+            self.open().insert(id.clone(), waiting);
+            return Err(DeskError::Question(id));
+        }
+        Ok(form)
+    }
+
+    /// The waiting form with the answer that a button has sent.
+    fn answer(&self, address: &str, button: &Form) -> Result<Form, DeskError> {
+        let waiting = self.open().remove(button.text(QUESTION));
+        let waiting = waiting.filter(|waiting| waiting.address == address);
+        let mut waiting = waiting.ok_or_else(closed)?;
+        let answer = button.number::<usize>(ANSWER);
+        let answer = answer.and_then(|at| waiting.question.answers.get(at));
+        let (_, reading) = answer.ok_or_else(closed)?;
+        waiting.form.decide(waiting.field, reading.clone());
+        Ok(waiting.form)
+    }
+
+    /// The question with this id, with a button for each answer.
+    pub fn show(&self, msg: Messages, id: &str) -> Result<Markup, DeskError> {
+        let open = self.open();
+        let waiting = open.get(id).ok_or_else(closed)?;
+        let file = waiting.form.list(waiting.field);
+        Ok(html! {
+            (notice("care", &html! {
+                p { strong { (untrusted(file.map_or("", |file| &file.name))) } }
+                @for line in waiting.question.text.told(msg.0).lines() { p { (untrusted(line)) } }
+            }))
+            p { (msg.decide_hidden()) }
+            div.actions {
+                @for (at, (label, _)) in waiting.question.answers.iter().enumerate() {
+                    (widgets::form(&waiting.address, &html! {
+                        input type="hidden" name=(QUESTION) value=(id);
+                        input type="hidden" name=(ANSWER) value=(at);
+                        button.second { (untrusted(label.told(msg.0))) }
+                    }))
+                }
+            }
+        })
+    }
+
+    /// Forgets the forms that have waited too long.
+    pub fn expire(&self) {
+        drop(self.open());
+    }
+
+    fn open(&self) -> MutexGuard<'_, BTreeMap<String, Waiting>> {
+        let mut open = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        open.retain(|_, waiting| waiting.since.elapsed() < PATIENCE);
+        open
+    }
+}
+
+fn closed() -> DeskError {
+    DeskError::message(
+        "这个问题已经回答过，或者等得太久了。如果这一步还没有完成，请重新选择文件。",
+        "This question was answered already, or has waited too long. If the step is not done, choose the file again.",
+    )
+}
