@@ -62,7 +62,7 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
     await order.locator(`[name=${name}]`).fill(value);
   await shot(page, "desk-codes");
   assert.deepEqual(await barriers(page), []);
-  await authority.press("起草命令");
+  await authority.press("起草赋码决定");
   await page.getByRole("link", { name: "打开草稿" }).click();
   const draft = await authority.save("保存草稿");
 
@@ -74,7 +74,7 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   await health.page.getByText("已记入账本，第").waitFor();
   await authority.go("/codes");
   await authority.press("继续");
-  await page.getByText("命令已生效，改变了 10 个健康码。").waitFor();
+  await page.getByText("赋码决定已生效，改变了 10 个健康码。").waitFor();
   const code = codes[1].split(",")[0];
   assert.equal((await world.net.cairn("code", "status", code)).status, "red");
 
@@ -100,7 +100,7 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   await page.getByText("已记入账本，第").waitFor();
 
   await health.go("/codes");
-  await health.page.getByText("针对命令“close contact”的申诉").waitFor();
+  await health.page.getByText("针对赋码决定“close contact”的申诉").waitFor();
   await health.page.selectOption("[name=granted]", "yes");
   await health.page.setInputFiles("[name=document]", world.net.write("理由.txt", "a negative test"));
   assert.deepEqual(await barriers(health.page), []);
@@ -111,7 +111,7 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   await authority.go("/codes");
   const acts = await page.locator("table").last().locator("tbody tr").allTextContents();
   assert.equal(acts.length, 3, acts.join("\n"));
-  assert.match(acts[0], /命令生效.*close contact10$/);
+  assert.match(acts[0], /赋码决定生效.*close contact10$/);
 });
 
 test("three members sign a mandate, and replace one of them", async () => {

@@ -122,7 +122,8 @@ test("four offices hold a housing lottery from the rules to the last flat", asyn
   const minutes = { notice: 0.05, contributions: 0.2, objections: 0.05 };
   const path = await open("湖滨家园选房摇号", tiers, minutes, async (form) => {
     await form.getByText("分轮：未中签者参加下一组别").click();
-    await form.getByText("中签者按摇出的顺序选择").click();
+    const flats = Array.from({ length: 9 }, (_, floor) => [`1-${floor + 1}01`]);
+    await form.setInputFiles("[name=units]", workbook("房源.xlsx", [["房号"], ...flats]));
     await form.fill("[name=callers]", "3");
     await shot(form, "desk-rules");
     assert.deepEqual(await barriers(form), []);
@@ -208,6 +209,18 @@ test("four offices hold a housing lottery from the rules to the last flat", asyn
   await registrar.page.getByText("本机有这份文件，内容一致").waitFor();
   await registrar.press("签名并提交");
   await registrar.page.getByText("已记入账本，第").waitFor();
+
+  // The family that did not come takes one of the flats that are left.
+  await notary.go(path);
+  await notary.page.getByRole("link", { name: "选房情况和剩余房源" }).click();
+  await notary.page.getByRole("heading", { name: "剩余房源：2 套" }).waitFor();
+  await shot(notary.page, "desk-choices");
+  assert.deepEqual(await barriers(notary.page), []);
+  const late = notary.page.locator("section.next");
+  await late.locator("[name=unit]").selectOption("1-901");
+  await late.locator("[name=document]").setInputFiles(minutesOfChoice);
+  await notary.press("起草记录");
+  await notary.page.getByText(`${choices[2][0]} 号: 1-901`).waitFor();
 
   await notary.go(path);
   await notary.press("生成报告");

@@ -6,7 +6,7 @@ use std::fmt::Display;
 
 use cairn_keys::Purpose;
 use cairn_office::language::Language;
-use cairn_proto::schema;
+use cairn_office::terms;
 use cairn_proto::v1::{LotteryStage, Role};
 
 /// The desk's texts in the language of its user.
@@ -56,23 +56,13 @@ impl Messages {
     }
 
     /// The stage of a lottery.
-    pub fn stage(self, stage: LotteryStage) -> String {
-        match stage {
-            LotteryStage::Unspecified => self.stage_unknown(),
-            LotteryStage::Open => self.stage_open(),
-            LotteryStage::Frozen => self.stage_locked(),
-            LotteryStage::Contributing => self.stage_contributing(),
-            LotteryStage::Drawing => self.stage_drawn(),
-            LotteryStage::Complete => self.stage_published(),
-            LotteryStage::Certified => self.stage_certified(),
-            LotteryStage::Voided => self.step_void(),
-        }
+    pub fn stage(self, stage: LotteryStage) -> &'static str {
+        terms::stage(stage).in_language(self.0)
     }
 
     /// The role of an author or a member.
     pub fn role_of(self, role: Role) -> &'static str {
-        let label = schema::ROLE.value(role as i32).map(|value| &value.label);
-        label.map_or("", |label| self.pick(label.zh, label.en))
+        terms::role(role).in_language(self.0)
     }
 
     /// Units of time with their milliseconds, the longest first.
@@ -126,6 +116,11 @@ messages! {
     full_stop() "。" ". ";
     or() " 或 " " or ";
     drop_here() "点击选择，或把文件拖到这里。" "Choose a file, or drop it here.";
+
+    // Workbooks that hide something.
+    workbook_question() "请确认表格的内容" "A question about the workbook";
+    decide_hidden() "还没有提交任何内容。请选择怎样处理，不必重新上传。" "Nothing was submitted. Choose what to do: the file is here already.";
+    choose_another_file() "返回，另选一个文件" "Go back, and choose another file";
 
     // The inbox.
     add_files() "其他单位发来的文件" "Files from other offices";
@@ -206,7 +201,7 @@ messages! {
     opens_test(title) "开设测试摇号“{title}”" "Open the test draw \"{title}\"";
     rules_are_final() "规则记入账本后，谁也不能再改。" "Once recorded, nobody can change these rules.";
     winners_choose() "中签者按摇出的顺序选择。" "Winners choose in an order that is drawn.";
-    test_gives_nothing() "测试摇号：结果不作数，没有人因此获得名额。" "Test draw: the result does not count, and nobody gets a prize.";
+    test_gives_nothing() "测试摇号：结果无效，没有人因此获得名额。" "Test draw: the result does not count, and nobody gets a prize.";
     test_draw() "测试摇号" "Test draw";
     lottery() "摇号" "Lottery";
     people() "人数" "People";
@@ -234,18 +229,16 @@ messages! {
     notice_begins_again() "再次锁定后，公示期重新开始。" "After the next lock, the whole notice period begins again.";
     objection_about() "异议涉及" "The objection is about";
     whole_draw() "整次摇号" "the whole draw";
-    upholds() "裁定异议成立" "Uphold an objection";
+    upholds() "认定异议成立" "Uphold an objection";
     dismisses() "驳回异议" "Dismiss an objection";
-    draw_is_void() "这次摇号不作数，由成员机构作废。" "The draw does not count, and the members void it.";
+    draw_is_void() "这次摇号无效，由成员机构作废。" "The draw does not count, and the members void it.";
     prizes_are_struck() "这些编号失去名额。" "These numbers lose their prizes.";
     prizes_stay() "名额不变。" "All prizes stay.";
     choices() "选择" "Choices";
     number(number) "{number} 号" "Number {number}";
-    absent() "未到场" "did not come";
-    renounced() "书面放弃" "renounced";
     records_choices(number) "记录 {number} 位中签者的选择" "Record the choices of {number} winners";
     units_are_taken() "选定的房源不能再选。放弃的名额由候补递补。" "These units are taken. Renounced prizes go to the waiting list.";
-    minutes_of_choice() "选房记录" "Minutes of the choice";
+    minutes_of_choice() "现场记录" "Minutes of the choice";
     voids(attempt) "宣布第 {attempt} 次摇号作废" "Void attempt {attempt} of the lottery";
     nobody_won() "没有人中签。" "Nobody has won.";
     attempts_left(number) "名单不变，还可以再摇 {number} 次。" "The list stays, and can be drawn {number} more times.";
@@ -276,12 +269,12 @@ messages! {
     step_list() "名单" "The list";
     step_notice() "公示" "Notice period";
     step_digits() "报数字" "Digits";
-    step_contributions() "各单位参与" "Contributions";
+    step_contributions() "提交随机数" "Contributions";
     step_draw() "摇号" "Draw";
     step_results() "公布结果" "Results";
     step_objections() "异议期" "Objections";
     step_certificate() "公证处确认" "Certificate";
-    step_choices() "依次选择" "Choices";
+    step_choices() "选房" "Choices";
     step_void() "作废" "Void";
     step_over() "已结束" "It is over";
     now_it_is_up_to() "现在由这家单位办理：" "This is up to";
@@ -370,33 +363,30 @@ messages! {
     recording() "现场录像" "Recording of the event";
     record_digits() "记入账本" "Record the digits";
     contributions_until() "参与截止时间：" "Contributions close at";
-    contribute_hint() "本单位提供一部分随机数。没有哪一家能决定结果。" "Your office adds its part of the random number. No office can choose the result.";
+    contribute_hint() "本单位提供一部分随机数。" "Your office adds its part of the random number.";
     seed_key_missing() "规则规定本单位参与，但参与摇号的密钥不在本机。请把它放到密钥文件夹。" "Your office has to contribute, but its key for contributions is not here. Put it into the folder with the keys.";
     contribute() "参与" "Contribute";
     stop_waiting() "停止等待" "Stop waiting";
     still_awaited() "还没有参与的单位：" "Still awaited:";
-    draw_hint() "程序等待公共随机数，然后摇号。请在参与截止前开始，并让这台电脑开着。" "This waits for the public random number, and then draws. Start it before contributions close, and keep this machine on.";
+    draw_hint() "程序等待随机数公布，然后摇号。不必守着：随机数公布之后，任何单位都可以随时摇号，结果相同。" "This waits for the random number, and then draws. Nobody has to wait: once the number is out, any office can draw at any time, with the same result.";
+    draw_is_due() "随机数已经公布，还没有单位摇号。任何单位都可以现在摇号，结果相同。" "The random number is out, and no office has drawn yet. Any office can do so now, with the same result.";
+    draw_now() "现在摇号" "Draw now";
+    round_file() "这一期随机数的文件" "File with the round";
+    round_file_hint() "只在这台电脑连不上随机数来源时需要。" "It is needed only if this machine cannot reach the source.";
     round_at() "公共随机数公布时间：" "The random number comes at";
     draw() "等待并摇号" "Wait and draw";
 
     // Results and afterwards.
     publish() "公布结果" "Publish the results";
     objections_until() "任何人可以提出异议，直到" "Anybody can object until";
-    open_objections(number) "还有 {number} 项异议没有裁定。" "{number} objections have no ruling yet.";
+    open_objections(number) "还有 {number} 项异议没有处理。" "{number} objections have no ruling yet.";
     deed() "公证书" "The deed";
     certify() "确认结果" "Certify the result";
     must_be_voided() "这一次不能作数，须由成员机构作废。" "This attempt cannot count. The members have to void it.";
     turns(done, all) "已轮到 {done} 位，共 {all} 位。" "{done} of {all} have had their turn.";
-    choices_list() "选择记录表" "List of choices";
+    choices_list() "选房结果表" "List of choices";
     choices_hint() "列名：编号、房号、结果。" "Columns: number, unit, result.";
     draft_choices() "起草记录" "Draft the record";
-    stage_unknown() "阶段不明" "stage unknown";
-    stage_open() "正在登记" "people are registered";
-    stage_locked() "名单已锁定" "the list is locked";
-    stage_contributing() "各单位正在参与" "offices contribute";
-    stage_drawn() "已摇号，正在公布" "drawn, being published";
-    stage_published() "结果已公布" "the results are published";
-    stage_certified() "公证处已确认" "certified by the notary";
     lottery_is_over() "所有步骤都已完成。" "All steps are done.";
     test_is_over() "测试摇号已结束。规则合适的话，现在可以开设正式摇号。" "The test draw is over. If its rules were right, open the real lottery.";
     open_real_one() "用同样的规则开设正式摇号" "Open the real one with the same rules";
@@ -406,16 +396,57 @@ messages! {
     make_report() "生成报告" "Write the report";
     report() "报告（中英文，可打印）" "Report in Chinese and English, to print";
 
+    // What to know about a lottery.
+    about_lottery() "这次摇号" "About this lottery";
+    stage_label() "阶段" "Stage";
+    attempt_label() "第几次摇号" "Attempt";
+    who_could_choose() "谁能左右结果" "Who could choose the result";
+    other_draws(number) "主办方另有 {number} 场正式摇号已经摇出，但公证处没有确认。如果它们为同一件事而摇，就可能有人在几个结果中作了挑选：" "Other real draws of this organiser that the notary has not certified: {number}. If one is for the same event, somebody may have picked the better result:";
+    not_proven() "账本不能证明" "What the ledger does not prove";
+    units_count(number) "共 {number} 套，只能从中选择" "{number} flats; no other one can be chosen";
+    no_unit_list() "没有房源清单：不存在的房号也会被记录。" "There is no list of flats, so one that does not exist would be recorded, too.";
+
+    // The choice of flats.
+    open_choices() "选房情况和剩余房源" "Turns and free flats";
+    or_a_sheet() "也可以用表格一次记录多户：" "Or record several choices from a sheet:";
+    turn_of(number) "现在轮到 {number} 号" "It is the turn of number {number}";
+    late_choice() "未到场者补选" "A late choice of somebody who did not come";
+    position() "顺序" "Position";
+    winner() "编号" "Winner";
+    result() "结果" "Result";
+    flat() "房号" "Flat";
+    flat_hint() "只在结果是“已选”时填写。" "Only if the winner chose one.";
+    remarks() "备注" "Remarks";
+    turn_waits() "还没有轮到" "Still to come";
+    turn_now() "正在选房" "Chooses now";
+    turn_lost() "名额已失效" "Lost the prize";
+    free_units(number) "剩余房源：{number} 套" "Free flats: {number}";
+    take_unit() "更换或收回房源" "Replace a flat, or take it back";
+    take_unit_hint() "后面已有人选房的，须先记录异议，申辩期满后才能更换或收回。每次变动都会留在这一户的查询结果和报告里。" "Once somebody else has chosen, the holder is heard first: record an objection, and wait until the time for an answer is over. Every change stays in the winner's proof and in the report.";
+    begin_hearing() "开始申辩期" "Begin a hearing";
+    record_objection() "记录异议" "Record the objection";
+    change_unit() "更换房源，或记录书面放弃" "Replace a flat, or record a renunciation";
+    draft_change() "起草变动" "Draft the change";
+    end_hearing(numbers) "了结针对 {numbers} 号的异议" "Close the objection against number {numbers}";
+    end_hearing_hint() "驳回异议，名额不变。要更换房源的，请先更换，再了结。" "This dismisses it, and the prize stays. If a flat is to be replaced, do that first.";
+    draft_dismissal() "起草异议处理决定" "Draft the ruling";
+    replaces_unit(number, old, new) "注意：这会把 {number} 号已选的 {old} 换成 {new}。" "Warning: this replaces {old}, which number {number} has chosen, by {new}.";
+    takes_unit(number, old) "注意：这会收回 {number} 号已选的 {old}。" "Warning: this takes {old} from number {number}, who has chosen it.";
+
     // The rules of a new lottery.
     test_first() "先做一次测试" "A test draw comes first";
-    a_test_draw() "测试摇号：步骤相同，结果不作数" "a test draw: the same steps, and no prizes";
+    a_test_draw() "测试摇号：步骤相同，结果无效" "a test draw: the same steps, and no prizes";
     the_real_draw() "正式摇号" "the real draw";
     contact_hint() "申请人向谁咨询：电话、地址或网址。" "Who answers applicants' questions: telephone, address or web page.";
     tiers_and_prizes() "组别和名额" "Tiers and prizes";
     tier_name(number) "组别 {number}" "Tier {number}";
     tier_prizes(number) "组别 {number} 的名额" "Prizes of tier {number}";
     rounds() "分轮：未中签者参加下一组别" "rounds: whoever is not drawn takes part in the next tier";
-    order_of_choice() "中签者按摇出的顺序选择，例如选房" "winners choose in an order that is drawn, for example flats";
+    unit_list() "房源清单" "List of flats";
+    unit_list_hint() "要有“房号”一列。中签者按摇出的顺序从清单中选房，每套只能选一次。不选房的摇号不需要。" "It has a column \"unit\". Winners choose from it in an order that is drawn, each flat once. Other lotteries need none.";
+    order_of_choice() "没有清单，但中签者按摇出的顺序选择" "there is no list, but winners choose in an order that is drawn";
+    units_need_upgrade() "这个账本的规则还不支持房源清单。成员机构升级规则后才能使用。" "The rules of this ledger do not know lists of flats yet. Its members have to change to a later edition first.";
+    same_units(number) "不另选文件时，沿用原来的 {number} 套房源" "without another file, offer the same {number} flats";
     waiting() "候补人数" "Waiting list";
     identities() "用什么识别申请人" "What identifies people";
     by_resident_id() "居民身份证号" "resident ID number";
@@ -425,7 +456,7 @@ messages! {
     notice_period_hint() "锁定后的名单公示多久。0：不公示，也不能更正。" "How long the locked list is public. 0: it is not, and cannot be corrected.";
     digits_from_applicants() "当众报数字的申请人数" "Applicants who call a digit each";
     digits_from_applicants_hint() "留空：没有这一步。" "Leave it empty to go without.";
-    contribution_period() "各单位参与的时间" "Time for contributions";
+    contribution_period() "提交随机数的时间" "Time for contributions";
     objection_period() "异议期" "Period for objections";
     unit() "时间单位" "Unit";
     unit_seconds() "秒" "seconds";
@@ -477,7 +508,7 @@ messages! {
     region() "地区" "Region";
     issue_codes() "发放健康码" "Issue codes";
     people_list() "人员名单" "List of people";
-    people_list_hint() "要有证件号码一列。账本上只有加盐的指纹。不选名单则发放不记名的码。" "With a column of identity numbers. The ledger gets only salted hashes. Without a list, the codes are bound to nobody.";
+    people_list_hint() "要有证件号码一列。账本上只有加密指纹。不选名单则发放不记名的码。" "With a column of identity numbers. The ledger gets only salted hashes. Without a list, the codes are bound to nobody.";
     id_column() "证件号码在哪一列" "Column with the identity numbers";
     how_many() "数量" "Number of codes";
     how_many_hint() "没有名单时填写。" "Only without a list.";
@@ -496,8 +527,8 @@ messages! {
     operator() "经办人代号" "Who gives the order";
     operator_hint() "编号或代称，不要写姓名：所有人都能看到。" "A number or a pseudonym, not a name: everybody can see it.";
     rule_version() "本单位规定的版本" "Version of your own rules";
-    draft_order() "起草命令" "Draft the order";
-    my_tasks() "发放和命令" "Issued and ordered";
+    draft_order() "起草赋码决定" "Draft the order";
+    my_tasks() "发放和赋码决定" "Issued and ordered";
     resume_task() "继续" "Go on";
     remove_task() "不再办理" "Drop it";
     order_awaits_approval() "等待批准。批准后点“继续”，名单上的码才会改变。" "It waits for the approval. Then choose \"Go on\": only that changes the codes.";
@@ -505,18 +536,18 @@ messages! {
     save_codes() "保存健康码" "Save the codes";
     appeals() "申诉" "Appeals";
     no_appeals() "没有待处理的申诉。" "No appeal waits for a decision.";
-    appeal_about(reason) "针对命令“{reason}”的申诉" "Appeal against an order for \"{reason}\"";
+    appeal_about(reason) "针对赋码决定“{reason}”的申诉" "Appeal against an order for \"{reason}\"";
     grant_appeal() "申诉成立" "Grant it";
     reject_appeal() "驳回申诉" "Reject it";
     decision() "处理结果" "Decision";
     decide() "记入账本" "Record the decision";
-    decision_hint() "成立后，健康码要用新命令更正。" "If you grant it, correct the code with a new order.";
+    decision_hint() "成立后，健康码要用新赋码决定更正。" "If you grant it, correct the code with a new order.";
     own_acts() "本单位的全部行为" "All acts of your office";
     own_acts_hint(height) "截至第 {height} 个区块，已证明没有遗漏。" "As of block {height}, it is proven that none is missing.";
     act() "行为" "Act";
     act_unknown() "未知" "unknown";
-    act_ordered() "发出命令" "ordered";
-    act_took_effect() "命令生效" "took effect";
+    act_ordered() "作出赋码决定" "ordered";
+    act_took_effect() "赋码决定生效" "took effect";
     act_issued() "发放健康码" "codes issued";
     act_mandate() "获得授权" "mandate granted";
     act_mandate_revoked() "授权撤销" "mandate revoked";
@@ -529,6 +560,10 @@ messages! {
     connection() "连接" "Connection";
     nodes() "节点地址" "Addresses of nodes";
     nodes_hint() "例如 https://notary.example:7401，可以填几个。" "For example https://notary.example:7401. You can enter several.";
+    use_other_nodes() "使用其他成员机构的节点" "Use the nodes of other members";
+    other_nodes_hint() "本单位的节点不能使用时，办事台改问这些节点，并同样核对它们的回答。预先填好的地址是推测的：请向运维人员确认，不用的请清空。" "When your node cannot be used, the desk asks these, and verifies their answers in the same way. Addresses that are filled in are guesses: ask your operator, and empty those that you do not want.";
+    another_node() "其他节点的地址" "Address of another node";
+    use_these_nodes() "使用这些节点" "Use these nodes";
     genesis() "创世文件" "Genesis file";
     genesis_hint() "它决定您信任哪个账本。" "It decides which ledger you trust.";
     page_address() "查询网址" "Page for applicants";

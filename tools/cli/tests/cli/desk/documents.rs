@@ -2,6 +2,8 @@
 
 use std::fs;
 use std::net::TcpListener;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::{canonical, evidence, map};
@@ -61,11 +63,15 @@ fn a_waiting_command_certifies_no_deed_that_has_changed() {
     let (id, live) = published();
     let (id, key) = (id.to_string(), live.key("notary"));
     let deed = live.write("deed.pdf", "a deed");
-    // The wait begins by reading the lottery.
-    let changed = deed.clone();
+    // The wait begins by reading the lottery. Each reading changes the deed, until that is switched off.
+    let (changed, changes) = (deed.clone(), Arc::new(AtomicBool::new(true)));
+    let (is_on, version) = (changes.clone(), AtomicU32::new(0));
     live.node
         .hook(move |backend, request: v1::GetMapProofRequest| {
-            fs::write(&changed, "another deed").unwrap();
+            if is_on.load(Ordering::SeqCst) {
+                let version = version.fetch_add(1, Ordering::SeqCst);
+                fs::write(&changed, format!("deed {version}")).unwrap();
+            }
             backend.get_map_proof(request)
         });
     let files = ["--notary-key", &key, "--document", &deed];
@@ -74,6 +80,8 @@ fn a_waiting_command_certifies_no_deed_that_has_changed() {
     assert!(stderr.contains("changed during the wait"), "{stderr}");
     assert!(live.node.submitted().is_empty());
 
+    changes.store(false, Ordering::SeqCst);
+    fs::write(&deed, "another deed").unwrap();
     live.run(&certify);
     assert_eq!(certified(&live), hash::plain(b"another deed"));
 }

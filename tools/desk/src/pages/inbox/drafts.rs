@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use axum::extract::{Multipart, Path, State};
+use axum::extract::{Path, State};
 use axum::response::Response;
 use cairn_client::session::{Session, connect};
 use cairn_client::submit::is_checked;
-use cairn_client::{authors, drafts, single};
+use cairn_client::{authors, clock, drafts, single};
 use cairn_ledger::hash::Hash;
 use cairn_office::language::{Both, Language};
 use cairn_proto::v1::{self, EntryKind, SignaturePurpose};
@@ -14,13 +14,16 @@ use maud::{Markup, html};
 
 use super::explain::{Explanation, explain};
 use super::status::DraftStatus;
+use super::warnings;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::store::draft_store::{self, StoredDraft, all};
 use crate::store::keys::{self, Author};
-use crate::ui::form::Form;
+use crate::ui::form::{Form, Sent};
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, Tab, contact, facts, field, notice, passphrase, time, untrusted};
+use crate::ui::widgets::{
+    self, Need, Tab, contact, facts, field, notice, passphrase, time, untrusted,
+};
 
 /// The inbox.
 pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
@@ -61,7 +64,7 @@ pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
             div.page {
                 h1 { (msg.inbox()) }
                 (widgets::form("/", &html! {
-                    (widgets::file(msg, "files", &msg.add_files(), &msg.files_hint(), ""))
+                    (widgets::file(msg, "files", &msg.add_files(), &msg.files_hint(), Need::Required))
                     button { (msg.add()) }
                 }))
                 p { a href="/entries" { (msg.any_entry()) } }
@@ -103,6 +106,12 @@ pub async fn read(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
         let explanation = explain(&desk, msg, &session, &item.entry).await?;
         let status = DraftStatus::of(&desk, &session, &own, &item).await?;
         let signed = signatures(msg, &session, &own, &item, &status).await?;
+        let warnings = match status.is_final() {
+            true => Ok(html! {}),
+            false => warnings::of(msg, &session, &item.entry).await,
+        };
+        let may_sign = explanation.blocker.is_none() && warnings.is_ok();
+        let warnings = warnings.unwrap_or_else(|error| widgets::error_notice(msg, &error));
         let until = drafts::envelope(&item.entry)?.not_after_ms;
         let job = desk.jobs.get(&job_key(&item.id));
         let is_author = |signature: &v1::Signature| signature.purpose() == SignaturePurpose::Author;
@@ -120,6 +129,7 @@ pub async fn read(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
                 @let note = msg.pick(&item.meta.note.0, &item.meta.note.1);
                 @if !note.is_empty() && !status.is_final() { (notice("care", &html! { p { (note) } })) }
                 @if let Some(why) = &explanation.blocker { (notice("no", &html! { p { strong { (why) } } })) }
+                (warnings)
                 (facts(&explanation.facts))
                 @if !status.is_final() {
                     section.follows {
@@ -135,7 +145,7 @@ pub async fn read(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
                         p.digits { (drafts::digits(&item.entry)) }
                     }
                 }
-                (actions(&desk, msg, &status, &item, explanation.blocker.is_none()))
+                (actions(&desk, msg, &status, &item, may_sign))
             }
         };
         Ok(Reply::Page(title, body))
@@ -331,10 +341,10 @@ pub async fn download(
 pub async fn act(
     State(desk): State<Arc<Desk>>,
     Path((name, action)): Path<(String, String)>,
-    parts: Multipart,
+    sent: Sent,
 ) -> Response {
     let reply = async {
-        let form = Form::read(&desk.folder, parts).await?;
+        let form = desk.form(sent).await?;
         let mut item = StoredDraft::read(&desk.folder, &parse_id(&name)?)?;
         match action.as_str() {
             "sign" => sign(&desk, &mut item, &form).await?,
@@ -365,8 +375,11 @@ async fn sign(desk: &Desk, item: &mut StoredDraft, form: &Form) -> Result<(), De
     let key = keys.with(cairn_keys::Purpose::Author, &public);
     let key =
         key.ok_or_else(|| DeskError::message("找不到这个密钥。", "This key is not there."))?;
+    // The page offers no button then, but it may have been open for a while.
+    warnings::of(desk.messages(), &session, &item.entry).await?;
     let signer = key.signer(&form.passphrases())?;
     let mut entry = item.entry.clone();
+    clock::check_now(&session).await?;
     drafts::sign(&session.chain.id, &mut entry, &signer)?;
     // A signature that the rules do not want would spoil the draft.
     let awaited = match is_checked(&entry) {

@@ -13,15 +13,14 @@ use cairn_ledger::lottery::rounds::next_tier;
 use cairn_ledger::lottery::rows::{number_of, taking_part};
 use cairn_ledger::{canonical, kinds};
 use cairn_office::lottery::state::Proven;
-use cairn_office::{beacon, evidence};
-use cairn_proto::schema;
+use cairn_office::{beacon, evidence, terms};
 use cairn_proto::v1::{self, ChoiceResult, EntryKind, RulingDecision};
 use maud::{Markup, html};
 
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::pages::entry::body_view::BodyView;
-use crate::pages::entry::fields::{help, kind_label, label};
+use crate::pages::entry::fields::{help, kind_label};
 use crate::pages::entry::visibility;
 use crate::pages::lottery::files::Files;
 use crate::pages::lottery::rules::identity_rule;
@@ -68,12 +67,13 @@ pub async fn explain(
         EntryKind::Ruling => explainer.ruling(&drafts::body_of(entry, kind)?).await,
         EntryKind::UnitChoices => explainer.choices(&drafts::body_of(entry, kind)?).await,
         EntryKind::LotteryVoid => explainer.void(&drafts::body_of(entry, kind)?).await,
-        EntryKind::MembershipChange => explainer.members(entry).await,
+        EntryKind::MembershipChange | EntryKind::MembershipPreparation => {
+            explainer.members(entry, kind).await
+        }
         EntryKind::StatusOrder => {
             let order: v1::StatusOrder = drafts::body_of(entry, kind)?;
             let mut explanation = explainer.other(entry, kind).await?;
-            let status = schema::CODE_STATUS.value(order.status);
-            let status = status.map_or("", |status| label(msg, &status.label));
+            let status = terms::code_status(order.status()).in_language(msg.0);
             explanation.title = msg.orders_status(count(order.count.into()), status);
             Ok(explanation)
         }
@@ -114,6 +114,17 @@ impl Explainer<'_> {
                     (msg.prizes(count(tier.quota.into())))
                     @if let Some(next) = next { (msg.full_stop()) (msg.then_takes_part(untrusted_str(&next.name))) }
                     @else if tier.waiting_list > 0 { (msg.full_stop()) (msg.waiting_list(count(tier.waiting_list.into()))) }
+                },
+            ));
+        }
+        if !rules.units.is_empty() {
+            facts.push((
+                msg.unit_list(),
+                html! {
+                    details {
+                        summary { (msg.units_count(count(rules.units.len() as u64))) }
+                        ul.choices { @for unit in &rules.units { li { (untrusted(unit)) } } }
+                    }
                 },
             ));
         }
@@ -309,9 +320,8 @@ impl Explainer<'_> {
                         li {
                             (msg.number(count(number_of(&lottery.state, choice.serial)))) ": "
                             @match choice.result() {
-                                ChoiceResult::Absent => { (msg.absent()) }
-                                ChoiceResult::Renounced => { (msg.renounced()) }
-                                _ => { strong { (untrusted(&choice.unit)) } }
+                                ChoiceResult::Chosen => { strong { (untrusted(&choice.unit)) } }
+                                other => { (terms::choice(other).in_language(msg.0)) }
                             }
                         }
                     }
@@ -358,16 +368,25 @@ impl Explainer<'_> {
         })
     }
 
-    async fn members(&self, entry: &v1::SignedEntry) -> Result<Explanation, DeskError> {
+    async fn members(
+        &self,
+        entry: &v1::SignedEntry,
+        kind: EntryKind,
+    ) -> Result<Explanation, DeskError> {
         let msg = self.msg;
         // Once it is recorded, the members before it are no longer in force.
-        let Ok((facts, changes)) = members::explain_change(msg, self.session, entry).await else {
-            return self.other(entry, EntryKind::MembershipChange).await;
+        let Ok((facts, review)) = members::explain_change(msg, self.session, entry).await else {
+            return self.other(entry, kind).await;
         };
+        let changes: Vec<&str> = review.changes.iter().map(|one| one.told(msg.0)).collect();
+        let warning = review.warning.iter().map(|one| one.told(msg.0).to_owned());
+        let is_final = kind == EntryKind::MembershipChange;
         Ok(Explanation {
             title: msg.changes_members(changes.join(&msg.comma())),
             facts,
-            consequences: vec![msg.new_members_certify()],
+            consequences: warning
+                .chain(is_final.then(|| msg.new_members_certify()))
+                .collect(),
             lottery: None,
             blocker: None,
         })

@@ -20,17 +20,18 @@ use cairn_office::lottery::issue::{Issuer, issue_all};
 use cairn_office::lottery::public_list::{self, PublicList};
 use cairn_office::lottery::publish::publish;
 use cairn_office::lottery::receipt_sheet::{Sheets, Stack, cells};
-use cairn_office::lottery::receipts::{self, Lines};
+use cairn_office::lottery::receipts::{self, Lines, ReceiptsError};
 use cairn_office::lottery::record::Record;
 use cairn_office::lottery::register::{Registrar, Registration, Tags, register};
 use cairn_office::lottery::round::Source;
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::{report, tag, winners};
+use cairn_platform::own_file;
 use serde::{Deserialize, Serialize};
 
 use super::files::{
     Files, INNER, OPEN_RECEIPTS, OUTER, PREVIEW, PUBLIC, RECEIPTS, RECEIVED, REPORT, RETURNED,
-    SHEETS, WINNERS,
+    ROUND, SHEETS, WINNERS,
 };
 use super::list::List;
 use super::public_list::{Choice, Preview};
@@ -169,7 +170,7 @@ pub fn resume_all(desk: &Arc<Desk>) {
 /// Continues the interrupted jobs of one lottery.
 fn resume(desk: &Arc<Desk>, id: &Hash) {
     let interrupted = |name| -> Option<JobKind> {
-        let text = std::fs::read(Files::of(desk, id).ok()?.path(name)).ok()?;
+        let text = own_file::read(Files::of(desk, id).ok()?.path(name)).ok()?;
         serde_json::from_slice(&text).ok()
     };
     for kind in RUNNING.into_iter().filter_map(interrupted) {
@@ -296,7 +297,7 @@ impl<'a> Context<'a> {
         self.files.remove(&[OPEN_RECEIPTS]);
         let open = self.files.path(OPEN_RECEIPTS);
         receipts::without_secrets(&self.id, &self.files.path(RECEIPTS), &open)
-            .map_err(|error| Failure::Failed(error.to_string()))?;
+            .map_err(ReceiptsError::failure)?;
         list.registered = Some(done.lottery.state.corrections.len());
         list.is_new = false;
         list.write(&self.files)?;
@@ -332,6 +333,11 @@ impl<'a> Context<'a> {
             )),
             _ => Err(Failure::Failed(audited.findings.told())
                 .during("the registered rows differ from the list")
+                .in_chinese(format!(
+                    "核对不一致：{} 处。请不要签名锁定，并与登记单位核实。\n{}",
+                    count(audited.findings.count as u64),
+                    audited.findings.in_chinese()
+                ))
                 .into()),
         }
     }
@@ -339,7 +345,7 @@ impl<'a> Context<'a> {
     async fn receipts(&self, lottery: &Proven) -> Result<Both, DeskError> {
         let (receipts, folder) = (self.files.path(RECEIPTS), self.files.path(SHEETS));
         let about = Lines::open(&receipts, &self.id).map(|lines| lines.about);
-        let about = about.map_err(|error| Failure::Failed(error.to_string()))?;
+        let about = about.map_err(ReceiptsError::failure)?;
         let settings = self.desk.settings();
         let state = &lottery.state;
         let sheets = match settings.page.is_empty() {
@@ -423,7 +429,8 @@ impl<'a> Context<'a> {
         let beacon = lottery.beacon()?;
         let source = match self.roles.beacon(beacon) {
             Some(key) => Source::Own(key.seed(self.passphrases)?),
-            None => Source::Relay(relay(&self.desk.settings().relay, beacon)),
+            None if self.files.has(ROUND) => Source::file(&self.files.path(ROUND))?,
+            None => Source::Relay(relay(&self.desk.settings().relay, beacon)?),
         };
         self.job.allow_stop();
         draw(&self.session, &self.id, &author, &source, false, self.job).await?;
@@ -510,13 +517,18 @@ impl<'a> Context<'a> {
     }
 }
 
-/// Where the rounds of a public beacon are fetched from.
-fn relay(set: &str, beacon: &cairn_proto::v1::BeaconChain) -> String {
+/// Where the rounds of a beacon are fetched from.
+fn relay(set: &str, beacon: &cairn_proto::v1::BeaconChain) -> Result<String, DeskError> {
     match set {
+        "" if beacon.private => Err(DeskError::message(
+            "这次摇号的随机数来源是非公共的，它的密钥不在本机。请由持有密钥的单位摇号，或在随机数公布后向它索取这一期的文件。",
+            "This lottery's beacon is private, and its key is not on this machine. Let the office that has the key \
+             draw, or ask it for the file with the round once that is due.",
+        )),
         "" => {
             let chain = hex::encode(cairn_ledger::lottery::beacon::chain_hash(beacon));
-            format!("https://api.drand.sh/{chain}")
+            Ok(format!("https://api.drand.sh/{chain}"))
         }
-        set => set.to_owned(),
+        set => Ok(set.to_owned()),
     }
 }

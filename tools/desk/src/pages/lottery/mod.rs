@@ -5,10 +5,15 @@
 //!
 //! - `rules`: the form that opens a lottery.
 //! - `overview`, `panels`: the pages, and the forms that they offer at each stage.
-//! - `steps`, `jobs`: what a submitted form does, at once or in the background.
+//! - `about`: who could have chosen the result, attempts, and other draws.
+//! - `choices`: the page of the choice of flats, and of hearings.
+//! - `steps`, `drafts`, `jobs`: what a submitted form does, at once or in the background. `typed` reads its fields.
 //! - `files`, `list`, `roles`: the office's files of a lottery, its list of applicants, and its keys.
 //! - `public_list`: the columns that the public reads, and their preview.
 
+pub mod about;
+pub mod choices;
+mod drafts;
 pub mod files;
 pub mod jobs;
 mod list;
@@ -18,6 +23,7 @@ mod public_list;
 mod roles;
 pub mod rules;
 pub mod steps;
+mod typed;
 
 use cairn_office::lottery::tag_files::Announced;
 

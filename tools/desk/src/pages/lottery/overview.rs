@@ -10,22 +10,23 @@ use cairn_client::text::count;
 use cairn_ledger::lottery::journey::is_test_draw;
 use cairn_ledger::lottery::rows::taking_part;
 use cairn_ledger::lottery::schedule::Wait;
-use cairn_office::lottery::list::list as lotteries;
+use cairn_office::lottery::list::{facts, list as lotteries};
 use cairn_office::lottery::state::Proven;
+use cairn_platform::own_file;
 use cairn_proto::v1::{self, LotteryStage};
 use maud::{Markup, html};
 
 use super::files::{Files, INNER, OPEN_RECEIPTS, OUTER, PUBLIC, REPORT, WINNERS};
 use super::jobs::{export_job_key, job_key};
-use super::list;
 use super::panels::Panels;
 use super::roles::Roles;
+use super::{about, list};
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::store::folder::{file_error, file_name};
 use crate::store::keys;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, Tab, notice, time, untrusted};
+use crate::ui::widgets::{self, Tab, untrusted};
 
 /// All lotteries: first those in which the office takes part.
 pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
@@ -90,19 +91,18 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
         let writing = desk.jobs.get(&export_job_key(&id));
         let may_stop = job.as_ref().is_some_and(|job| job.may_stop());
         let is_busy = job.as_ref().is_some_and(|job| job.is_running());
-        let old = lottery.old_since_ms(system::now_ms());
+        let facts = facts(&session, &lottery).await?;
         let title = lottery.rules()?.title.clone();
         let body = html! {
             div.page {
                 h1 { (untrusted(&title)) }
                 @if is_test_draw(&lottery.state) { p.test-mark { (msg.test_gives_nothing()) } }
-                @if let Some(since) = old {
-                    (notice("unknown", &html! { p { strong { (msg.old_answer()) } " " (time(since)) } }))
-                }
+                (about::warnings(msg, &facts))
                 (widgets::job(msg, "job", job.as_deref()))
                 @if may_stop { (widgets::form(&format!("/lottery/{id}/stop"), &html! { button.second { (msg.stop_waiting()) } })) }
                 (panels.public_preview())
                 @if !is_busy { (panels.next(&wait).await?) }
+                (about::section(msg, &lottery, &facts))
                 (progress_list(msg, &lottery.state, &wait))
                 (widgets::job(msg, "writing", writing.as_deref()))
                 (panels.files_to_save())
@@ -182,7 +182,7 @@ pub async fn file(
             }
         };
         let path = Files::of(&desk, &id)?.path(&file);
-        let content = std::fs::read(&path);
+        let content = own_file::read(&path);
         let content = content.map_err(|error| -> Failure { file_error(&path, &error) })?;
         let lottery = Proven::read(&*desk.session().await?, &id).await?;
         let title = file_name(&lottery.rules()?.title);

@@ -20,9 +20,11 @@ use super::roles::Roles;
 use crate::error::DeskError;
 use crate::store::folder::Settings;
 use crate::store::keys::{Author, Key};
+use crate::ui::form::ListField;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{
-    SHEETS, contact, facts, field, file, form, notice, passphrase, time, untrusted, untrusted_str,
+    self, Need, contact, facts, field, file, form, notice, passphrase, time, untrusted,
+    untrusted_str,
 };
 
 /// Invalid lines that the page shows; the file has all.
@@ -74,8 +76,10 @@ impl Panels<'_> {
                 Some(notary) => self.digits(notary)?,
                 None => self.awaited(&msg.step_digits(), &rules.notary).await?,
             },
-            Wait::Contributions { awaited, until_ms } => self.contributions(awaited, *until_ms),
-            Wait::Absentees { awaited, since_ms } => self.contributions(awaited, *since_ms),
+            Wait::Contributions { awaited, until_ms } => {
+                self.contributions(wait, awaited, *until_ms)
+            }
+            Wait::Absentees { awaited, since_ms } => self.contributions(wait, awaited, *since_ms),
             Wait::Close { .. } | Wait::Round { .. } | Wait::Draw => self.draw(wait),
             Wait::Results { published, of } => match institute {
                 Some(institute) => self.button(
@@ -105,7 +109,8 @@ impl Panels<'_> {
             },
             Wait::Void { .. } => step(&msg.step_void(), &html! { p { (msg.must_be_voided()) } }),
             Wait::Choices { through, of } => {
-                let turns = html! { p { (msg.turns(count(*through), count(*of))) } };
+                let turns =
+                    html! { p { (msg.turns(count(*through), count(*of))) } (self.choices_page()) };
                 match notary {
                     Some(notary) => self.choices(notary, &turns),
                     None => {
@@ -125,7 +130,9 @@ impl Panels<'_> {
         }
         let title = msg.step_over();
         if !rules.test_draw {
-            return step(&title, &html! { p { (msg.lottery_is_over()) } });
+            let choices = rules.order_of_choice.then(|| self.choices_page());
+            let over = html! { p { (msg.lottery_is_over()) } @if let Some(choices) = choices { (choices) } };
+            return step(&title, &over);
         }
         let again = format!("/lotteries/new?like={}", self.lottery.id);
         step(
@@ -191,6 +198,7 @@ impl Panels<'_> {
         let tiers = rules.tiers.iter().zip(&list.by_tier);
         let summary = html! {
             p { strong { (untrusted(&list.name)) } ": " (msg.people_count(count(list.people))) }
+            (list.notes(msg))
             @if rules.tiers.len() > 1 {
                 (facts(&tiers.map(|(tier, people)| (tier.name.clone(), html! { (count(*people)) })).collect::<Vec<_>>()))
             }
@@ -228,7 +236,7 @@ impl Panels<'_> {
         form(
             &self.address("list"),
             &html! {
-                (file(msg, "list", &msg.list(), &msg.list_hint(), SHEETS))
+                (widgets::list(msg, ListField::Applicants, &msg.list(), &msg.list_hint(), Need::Required))
                 button { (msg.read_list()) }
             },
         )
@@ -251,6 +259,7 @@ impl Panels<'_> {
         let was_checked = !list.by_tier.is_empty();
         Ok(html! {
             p { strong { (untrusted(&list.name)) } }
+            (list.notes(msg))
             (field(&msg.identity_column(), &msg.identity_hint(), &html! {
                 select name="identity" { (columns(&list.identity)) }
             }))
@@ -347,8 +356,8 @@ impl Panels<'_> {
                     }))
                 }
                 (form(&self.address("compared"), &html! {
-                    (file(msg, "list", &msg.registrars_list(), "", SHEETS))
-                    (file(msg, "receipts", &msg.open_receipts(), "", ".csv"))
+                    (widgets::list(msg, ListField::Applicants, &msg.registrars_list(), "", Need::Required))
+                    (file(msg, "receipts", &msg.open_receipts(), "", Need::Required))
                     button.second { (msg.read_list()) }
                 }))
             }
@@ -414,7 +423,7 @@ impl Panels<'_> {
                             input name="callers" autocomplete="off" required;
                         }))
                     }
-                    (file(msg, "document", &msg.recording(), &msg.only_hash(), ""))
+                    (file(msg, "document", &msg.recording(), &msg.only_hash(), Need::Required))
                     (passphrase(msg, &[&notary.key]))
                     button { (msg.record_digits()) }
                 },
@@ -422,7 +431,12 @@ impl Panels<'_> {
         ))
     }
 
-    fn contributions(&self, awaited: &[&v1::Contributor], until_ms: u64) -> Markup {
+    fn contributions(
+        &self,
+        wait: &Wait<'_>,
+        awaited: &[&v1::Contributor],
+        until_ms: u64,
+    ) -> Markup {
         let msg = self.msg;
         let ours = self.roles.contributes(awaited.iter().copied());
         let author = self.roles.any();
@@ -448,7 +462,7 @@ impl Panels<'_> {
                     ul { @for name in &others { li { (contact(msg, &self.settings, name)) } } }
                 }
             }))
-            @if ours.is_none() { (self.draw(&Wait::Draw)) }
+            @if ours.is_none() { (self.draw(wait)) }
         }
     }
 
@@ -460,11 +474,19 @@ impl Panels<'_> {
         };
         let mut keys = vec![&author.key];
         keys.extend(self.roles.beacon(beacon));
-        let about = html! {
-            p { (msg.draw_hint()) }
+        let is_due = matches!(wait, Wait::Draw);
+        let body = html! {
+            p { @if is_due { (msg.draw_is_due()) } @else { (msg.draw_hint()) } }
             @if let Wait::Round { at_ms } = wait { p { (msg.round_at()) " " strong { (time(*at_ms)) } } }
+            (form(&self.address("draw"), &html! {
+                @if is_due && self.roles.beacon(beacon).is_none() {
+                    (file(msg, "round", &msg.round_file(), &msg.round_file_hint(), Need::Optional))
+                }
+                (passphrase(msg, &keys))
+                button { @if is_due { (msg.draw_now()) } @else { (msg.draw()) } }
+            }))
         };
-        self.button("draw", &msg.step_draw(), &msg.draw(), &keys, &about)
+        step(&msg.step_draw(), &body)
     }
 
     fn certificate(&self, notary: &Author) -> Markup {
@@ -474,12 +496,16 @@ impl Panels<'_> {
             &form(
                 &self.address("certify"),
                 &html! {
-                    (file(msg, "document", &msg.deed(), &msg.only_hash(), ""))
+                    (file(msg, "document", &msg.deed(), &msg.only_hash(), Need::Required))
                     (passphrase(msg, &[&notary.key]))
                     button { (msg.certify()) }
                 },
             ),
         )
+    }
+
+    fn choices_page(&self) -> Markup {
+        html! { p.actions { a.button href=(self.address("choices")) { (self.msg.open_choices()) } } }
     }
 
     fn choices(&self, notary: &Author, turns: &Markup) -> Markup {
@@ -488,11 +514,12 @@ impl Panels<'_> {
             &msg.step_choices(),
             &html! {
                 (turns)
+                p { (msg.or_a_sheet()) }
                 (form(&self.address("choose"), &html! {
-                    (file(msg, "choices", &msg.choices_list(), &msg.choices_hint(), SHEETS))
-                    (file(msg, "document", &msg.minutes_of_choice(), &msg.only_hash(), ""))
+                    (widgets::list(msg, ListField::Choices, &msg.choices_list(), &msg.choices_hint(), Need::Required))
+                    (file(msg, "document", &msg.minutes_of_choice(), &msg.only_hash(), Need::Required))
                     (passphrase(msg, &[&notary.key]))
-                    button { (msg.draft_choices()) }
+                    button.second { (msg.draft_choices()) }
                 }))
             },
         )
@@ -551,7 +578,7 @@ impl Panels<'_> {
                                 (field(&msg.numbers_to_remove(), &msg.remove_hint(), &html! {
                                     input name="remove" autocomplete="off";
                                 }))
-                                (file(msg, "document", &msg.minutes(), &msg.only_hash(), ""))
+                                (file(msg, "document", &msg.minutes(), &msg.only_hash(), Need::Required))
                                 (passphrase(msg, &[&notary.key]))
                                 button { (msg.draft_correction()) }
                             }))
@@ -612,7 +639,7 @@ fn step(title: &str, body: &Markup) -> Markup {
 fn receive(msg: Messages) -> Markup {
     form(
         "/",
-        &html! { (file(msg, "files", &msg.received_file(), "", "")) button.second { (msg.add()) } },
+        &html! { (file(msg, "files", &msg.received_file(), "", Need::Required)) button.second { (msg.add()) } },
     )
 }
 

@@ -4,28 +4,34 @@
 
 use std::sync::Arc;
 
-use axum::extract::{Multipart, RawQuery, State};
+use axum::extract::{RawQuery, State};
 use axum::response::Response;
+use cairn_client::failure::Failure;
 use cairn_client::session::{Session, connect};
+use cairn_client::text::count;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::beacon::chain_hash;
 use cairn_ledger::lottery::rounds::most_rankings;
 use cairn_ledger::lottery::rules::MAX_LOTTERY_ROWS;
 use cairn_office::entries;
-use cairn_office::lottery::open::read_rules;
+use cairn_office::lottery::choices_file::Offer;
+use cairn_office::lottery::open::{read_rules, review};
 use cairn_office::lottery::state::Proven;
+use cairn_office::lottery::units;
+use cairn_proto::schema::Described as _;
 use cairn_proto::v1::{self, EntryKind, Role};
 use maud::{Markup, html};
 use serde::Serialize;
 
+use super::list::in_its_encoding;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::store::offices::{Card, Office, cards, own_card};
 use crate::store::{draft_store, folder, keys};
-use crate::ui::form::Form;
+use crate::ui::form::{Form, ListField, Sent};
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, Tab, field, notice, passphrase, untrusted};
+use crate::ui::widgets::{self, Need, Tab, field, notice, passphrase, untrusted};
 
 /// Rows of tiers in the form.
 const TIERS: usize = 4;
@@ -60,15 +66,13 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) 
             },
             Some(like) => v1::LotteryOpen {
                 test_draw: false,
-                ..Proven::read(&session, &parse_id(like)?)
-                    .await?
-                    .rules()?
-                    .clone()
+                ..rules_of(&session, like).await?
             },
         };
         let mut cards = cards(&desk.folder);
         cards.extend(own_card(&own_keys, &own));
         let offices = Office::all(&session, &cards).await?;
+        let edition = session.checkpoint().await?.header().rules_version;
         let with_tags = offices.iter().filter(|office| office.tag.is_some());
         let body = html! {
             div.page {
@@ -78,7 +82,7 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) 
                 }
                 (widgets::form("/lotteries/new", &html! {
                     @if let Some(like) = like { input type="hidden" name="like" value=(like); }
-                    (fields(msg, &session, &before, &offices))
+                    (fields(msg, &session, &before, &offices, edition))
                     (passphrase(msg, &[&organiser.key]))
                     button { (msg.draft_rules()) }
                 }))
@@ -89,11 +93,21 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) 
     desk.respond(Tab::Lotteries, reply).await
 }
 
+/// The rules of the lottery with this id, with its list of flats.
+async fn rules_of(session: &Session, id: &str) -> Result<v1::LotteryOpen, DeskError> {
+    let lottery = Proven::read(session, &parse_id(id)?).await?;
+    Ok(v1::LotteryOpen {
+        units: units::listed(session, &lottery).await?,
+        ..lottery.rules()?.clone()
+    })
+}
+
 fn fields(
     msg: Messages,
     session: &Session,
     before: &v1::LotteryOpen,
     offices: &[Office],
+    edition: u32,
 ) -> Markup {
     let number = |name: &str, value: u64, min: u32| {
         html! {
@@ -115,6 +129,8 @@ fn fields(
         let named = &before.contributors;
         named.is_empty() || named.iter().any(|one| one.seed_key == member.seed_key)
     };
+    let mut known = v1::LotteryOpen::schema().fields.iter();
+    let takes_units = known.any(|field| field.name == "units" && field.since <= edition);
     let is_new_form = before.title.is_empty();
     // Short for a test draw; for the real one at least as long as usual.
     let usual = |ms: u64, test: u64, real: u64| if is_new_form { test } else { ms.max(real) };
@@ -136,8 +152,17 @@ fn fields(
                 }
             }
             label.box { input type="checkbox" name="rounds" checked[before.tiers.iter().any(|tier| tier.then > 0)]; " " (msg.rounds()) }
-            label.box { input type="checkbox" name="order" checked[before.order_of_choice]; " " (msg.order_of_choice()) }
             (field(&msg.waiting(), "", &number("waiting", before.tiers.last().map_or(0, |tier| tier.waiting_list.into()), 0)))
+        }
+        fieldset {
+            legend { (msg.step_choices()) }
+            @if takes_units {
+                (widgets::list(msg, ListField::Units, &msg.unit_list(), &msg.unit_list_hint(), Need::Optional))
+            } @else { p.hint { (msg.units_need_upgrade()) } }
+            @if !before.units.is_empty() {
+                label.box { input type="checkbox" name="same-units" checked; " " (msg.same_units(count(before.units.len() as u64))) }
+            }
+            label.box { input type="checkbox" name="order" checked[before.order_of_choice && before.units.is_empty()]; " " (msg.order_of_choice()) }
         }
         (field(&msg.identities(), "", &html! {
             select name="identity" {
@@ -216,6 +241,8 @@ struct Rules {
     max_attempts: Option<u32>,
     notice_ms: u64,
     order_of_choice: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    units: Vec<String>,
     test_draw: bool,
     notary: String,
     registrar: String,
@@ -272,6 +299,15 @@ impl Rules {
         let identity = form.text("identity");
         let is_described = before.identity_rule.split(':').next() == Some(identity);
         let dice = before.with_dice && before.representatives == 0;
+        let units = match form.list(ListField::Units) {
+            Some(list) => {
+                let offer = in_its_encoding(|encoding| Offer::read(&list.as_decided(), encoding))?;
+                offer.units().to_vec()
+            }
+            None if form.is_set("same-units") => before.units.clone(),
+            None => Vec::new(),
+        };
+        let order_of_choice = !units.is_empty() || form.is_set("order");
         Ok(Rules {
             title: form.text("title").to_owned(),
             contact: form.text("contact").to_owned(),
@@ -280,7 +316,7 @@ impl Rules {
                 false => identity.to_owned(),
             },
             rows_per_batch: ROWS_PER_BATCH,
-            max_rows: max_rows(&tier, form.is_set("order")),
+            max_rows: max_rows(&tier, order_of_choice),
             with_dice: callers > 0 || dice,
             representatives: callers,
             contribution_window_ms,
@@ -295,7 +331,8 @@ impl Rules {
             full_ranking: before.full_ranking,
             max_attempts: Some(before.max_attempts).filter(|max| *max > 0),
             notice_ms: form.period("notice")?,
-            order_of_choice: form.is_set("order"),
+            order_of_choice,
+            units,
             test_draw: form.text("kind") != "real",
             registrar_tag_key_commitment: tag(form.text("registrar"))?,
             notary_tag_key_commitment: tag(form.text("notary"))?,
@@ -358,9 +395,9 @@ fn tiers(form: &Form) -> Result<Vec<Tier>, DeskError> {
 }
 
 /// Drafts the opening, which the notary signs.
-pub async fn draft(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
+pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
     let reply = async {
-        let form = Form::read(&desk.folder, parts).await?;
+        let form = desk.form(sent).await?;
         let session = connect(&desk.connection()?).await?;
         let own_keys = desk.keys();
         let own = keys::authors(&session, &own_keys).await?;
@@ -371,10 +408,7 @@ pub async fn draft(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response 
         cards.extend(own_card(&own_keys, &own));
         let before = match form.text("like") {
             "" => v1::LotteryOpen::default(),
-            like => Proven::read(&session, &parse_id(like)?)
-                .await?
-                .rules()?
-                .clone(),
+            like => rules_of(&session, like).await?,
         };
         let rules = Rules::of(&form, &cards, &session.chain.members.members, &before)?;
         let signer = organiser.key.signer(&form.passphrases())?;
@@ -393,13 +427,19 @@ async fn sign(
     let path = desk.folder.uploads().join("rules.toml");
     let text = toml::to_string(rules).map_err(|error| folder::file_error(&path, &error))?;
     folder::write(&path, text.as_bytes())?;
-    let rules = read_rules(session, &path).await?;
+    let misfilled = |failure: Failure| {
+        // Nobody knows this file, and its folders may be named like fields.
+        let failure = failure.map(|message| message.replace(&format!("{}: ", path.display()), ""));
+        DeskError::about_field(v1::LotteryOpen::schema(), failure)
+    };
+    let rules = read_rules(session, &path).await.map_err(misfilled)?;
     let (kind, body) = (
         EntryKind::LotteryOpen,
         cairn_ledger::canonical::encode(&rules),
     );
     let entry = entries::propose(session, kind, body, organiser).await?;
-    session.check(&entry).await?;
+    review(session, &entry).await?;
+    session.check(&entry).await.map_err(misfilled)?;
     let name = format!(
         "{}-{}.draft",
         desk.messages().rules(),

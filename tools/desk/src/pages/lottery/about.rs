@@ -1,0 +1,106 @@
+//! What everybody should know about a lottery: its attempts, who could have chosen the result, and the organiser's
+//! other draws. The facts are those of `cairn_ledger`.
+//!
+//! Each fact is also marked for programs, with `data-fact` and `data-value`.
+
+use cairn_client::text::count;
+use cairn_ledger::lottery::facts::LotteryFacts;
+use cairn_ledger::lottery::others::OtherDraws;
+use cairn_office::language::{Both, Language};
+use cairn_office::lottery::state::{Proven, stage_label};
+use cairn_office::lottery::told;
+use cairn_office::terms::CAVEAT;
+use maud::{Markup, html};
+
+use crate::ui::messages::Messages;
+use crate::ui::widgets::{self, fact, notice, untrusted};
+
+/// What must not be overlooked: attempts that were voided, an institution that could choose the result alone, and
+/// other draws that are not certified.
+pub fn warnings(msg: Messages, facts: &LotteryFacts) -> Markup {
+    html! {
+        @if !facts.voided.is_empty() {
+            (notice("care", &html! { p { strong { (sentence(msg, &told::attempt(facts))) } } }))
+        }
+        @if !facts.is_test_draw {
+            @if facts.influence.is_one_institution() == Some(true) {
+                (notice("care", &html! { p { strong { (sentence(msg, &told::influence(&facts.influence))) } } }))
+            }
+            (other_draws(msg, &facts.others))
+        }
+    }
+}
+
+/// The organiser's other lotteries that were drawn and not certified, with links.
+pub fn other_draws(msg: Messages, others: &OtherDraws) -> Markup {
+    let Some(draws) = others.count().filter(|draws| *draws > 0) else {
+        return html! {};
+    };
+    notice(
+        "care",
+        &html! {
+            p { strong { (msg.other_draws(count(draws))) } }
+            ul.bullets { @for other in others.draws() {
+                li { a href={ "/lottery/" (other.id) } { (fact("other_lottery", other.id, &untrusted(&other.title))) } }
+            } }
+        },
+    )
+}
+
+/// All facts, and what the ledger does not prove.
+pub fn section(msg: Messages, lottery: &Proven, facts: &LotteryFacts) -> Markup {
+    let stage = lottery.state.stage();
+    let attempt = fact(
+        "attempt",
+        facts.attempt,
+        &sentence(msg, &told::attempt(facts)),
+    );
+    let influence = sentence(msg, &told::influence(&facts.influence));
+    let mut rows = vec![
+        (
+            msg.stage_label(),
+            fact("stage", stage_label(stage), &html! { (msg.stage(stage)) }),
+        ),
+        (
+            msg.attempt_label(),
+            fact("voided_attempts", facts.voided.len(), &attempt),
+        ),
+        (
+            msg.who_could_choose(),
+            fact("seed_source", facts.influence.source.key(), &influence),
+        ),
+    ];
+    if lottery.rules().is_ok_and(|rules| rules.order_of_choice) {
+        let listed = match facts.listed_units.filter(|units| *units > 0) {
+            Some(units) => msg.units_count(count(units.into())),
+            None => msg.no_unit_list(),
+        };
+        rows.push((msg.unit_list(), html! { (listed) }));
+    }
+    if let Some(postponed) = told::postponements(facts) {
+        rows.push((msg.remarks(), sentence(msg, &postponed)));
+    }
+    html! {
+        section {
+            h2 { (msg.about_lottery()) }
+            (widgets::facts(&rows))
+            details {
+                summary { (msg.not_proven()) }
+                ul.bullets { @for caveat in &facts.caveats {
+                    li { (fact("caveat", caveat.key(), &html! { (CAVEAT.name(caveat.key()).told(msg.0)) })) }
+                } }
+            }
+        }
+    }
+}
+
+/// A sentence of the office, which can contain names and titles from the ledger.
+pub fn sentence(msg: Messages, text: &Both) -> Markup {
+    if msg.0 == Language::Chinese {
+        return untrusted(&text.zh);
+    }
+    // The English ones are clauses, for the tables of commands.
+    let mut letters = text.en.trim_end_matches('.').chars();
+    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+    untrusted(&first.chain(letters).chain(['.']).collect::<String>())
+}
