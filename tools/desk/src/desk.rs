@@ -7,9 +7,11 @@ use std::time::{Duration, Instant};
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse as _, Response};
 use cairn_client::failure::Failure;
+use cairn_client::file::read_pem;
 use cairn_client::session::{self, Session, connect, read_genesis};
 use cairn_client::settings::Tls;
 use cairn_office::language::Language;
+use cairn_platform::own_file;
 use maud::{Markup, html};
 
 use crate::error::DeskError;
@@ -17,7 +19,9 @@ use crate::job_runner::JobRunner;
 use crate::options::Options;
 use crate::store::folder::{self, Folder, Settings, file_error};
 use crate::store::keys::{self, Keys};
+use crate::ui::form::{Form, Sent};
 use crate::ui::messages::Messages;
+use crate::ui::questions::Questions;
 use crate::ui::widgets::{self, Tab};
 
 /// How long a page waits for a node. Jobs wait longer.
@@ -30,6 +34,8 @@ pub struct Desk {
     pub folder: Folder,
     /// Jobs that run, and the outcomes of the last ones.
     pub jobs: JobRunner,
+    /// Forms that wait for a decision about a workbook.
+    pub questions: Questions,
     settings: Mutex<Settings>,
     session: tokio::sync::Mutex<Option<Arc<Session>>>,
     last_use: Mutex<Instant>,
@@ -52,7 +58,7 @@ impl Desk {
         let mut settings = folder.settings()?;
         if let Some(genesis) = &options.genesis {
             read_genesis(genesis)?;
-            let bytes = std::fs::read(genesis).map_err(|error| file_error(genesis, &error))?;
+            let bytes = own_file::read(genesis).map_err(|error| file_error(genesis, &error))?;
             folder::write(&folder.genesis(), &bytes)?;
         }
         if !options.nodes.is_empty() {
@@ -62,6 +68,7 @@ impl Desk {
         Ok(Desk {
             folder,
             jobs: JobRunner::default(),
+            questions: Questions::default(),
             settings: Mutex::new(settings),
             session: tokio::sync::Mutex::default(),
             last_use: Mutex::new(Instant::now()),
@@ -130,11 +137,28 @@ impl Desk {
         let chain = read_genesis(&self.folder.genesis())?;
         let nodes = self.settings().nodes;
         let mut settings = cairn_client::settings::Settings::new(chain.id, nodes);
+        let authority = self.folder.path().join("authority.pem");
+        let authority = authority.exists().then(|| read_pem(&authority));
         settings.tls = Tls {
-            authority: std::fs::read(self.folder.path().join("authority.pem")).ok(),
+            authority: authority.transpose()?,
             identity: None,
         };
         Ok(settings)
+    }
+
+    /// The other members, each with the address at which its node probably answers. The desk uses one only if
+    /// somebody confirms it: the address is a guess, and entries that are sent there may be restricted.
+    pub fn other_nodes(&self) -> Vec<(String, String)> {
+        match (self.connection(), read_genesis(&self.folder.genesis())) {
+            (Ok(connection), Ok(chain)) => connection.other_members(&chain.members),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Reads a form. If a workbook in it hides something, the person is asked first.
+    pub async fn form(&self, sent: Sent) -> Result<Form, DeskError> {
+        let form = Form::read(&self.folder, sent.parts).await?;
+        self.questions.settle(sent.address, form).await
     }
 
     /// The office's keys.
@@ -169,18 +193,25 @@ impl Desk {
             Ok(Reply::Page(title, body)) => (StatusCode::OK, title, body),
             Ok(Reply::Redirect(address)) => return redirect(&address),
             Ok(Reply::File(name, kind, content)) => return file(&name, kind, content),
+            Err(DeskError::Question(id)) => return redirect(&format!("/question/{id}")),
             Err(error) => {
                 // Perhaps the nodes were restarted with another address.
                 *self.session.lock().await = None;
                 let title = msg.not_done();
                 let body = html! {
-                    h1 { (title) }
-                    (widgets::error_notice(msg, &error))
-                    p.actions { a.button.second href="" data-back { (msg.back()) } }
+                    div.page {
+                        h1 { (title) }
+                        (widgets::error_notice(msg, &error))
+                        @if error.needs_another_node() { (widgets::other_nodes(msg, &self.other_nodes())) }
+                        p.actions { a.button.second href="" data-back { (msg.back()) } }
+                    }
                 };
                 (StatusCode::UNPROCESSABLE_ENTITY, title, body)
             }
         };
+        let session = self.session.lock().await.clone();
+        let old_since_ms = session.and_then(|session| session.old_since_ms());
+        let body = html! { (widgets::old_answer(msg, old_since_ms)) (body) };
         let office = self.name().await;
         (
             status,
@@ -207,7 +238,8 @@ impl Desk {
 
 /// The id in an address.
 pub fn parse_id(text: &str) -> Result<cairn_ledger::hash::Hash, DeskError> {
-    session::parse_hash(text).map_err(|error| DeskError::Failed(Failure::Usage(error)))
+    session::parse_hash(text)
+        .map_err(|error| DeskError::message("这个地址不对。请从收件箱或摇号列表重新打开。", error))
 }
 
 fn redirect(address: &str) -> Response {

@@ -3,7 +3,8 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use axum::extract::{Multipart, State};
+use axum::extract::State;
+use axum::http::{HeaderMap, header};
 use axum::response::Response;
 use cairn_client::failure::Failure;
 use cairn_client::session::read_genesis;
@@ -15,9 +16,9 @@ use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
 use crate::store::offices::{CardFile, cards, own_card};
 use crate::store::{folder, keys};
-use crate::ui::form::Form;
+use crate::ui::form::Sent;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, Tab, facts, field, form, notice, untrusted};
+use crate::ui::widgets::{self, Need, Tab, facts, field, form, notice, untrusted};
 
 /// The settings.
 pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
@@ -27,6 +28,10 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
         let ledger = match desk.is_set_up() {
             true => Some(ledger(&desk, msg).await),
             false => None,
+        };
+        let genesis = match desk.folder.genesis().exists() {
+            true => Need::Optional,
+            false => Need::Required,
         };
         let body = html! {
             div.page {
@@ -41,17 +46,14 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
                         (field(&msg.nodes(), &msg.nodes_hint(), &html! {
                             input name="nodes" value=(settings.nodes.join(", ")) required;
                         }))
-                        label.field.drop {
-                            span { (msg.genesis()) }
-                            input name="genesis" type="file" required[!desk.folder.genesis().exists()];
-                            small { (msg.genesis_hint()) }
-                        }
+                        (widgets::file(msg, "genesis", &msg.genesis(), &msg.genesis_hint(), genesis))
                         (field(&msg.page_address(), &msg.page_address_hint(), &html! {
                             input name="page" type="url" value=(settings.page) placeholder="https://notary.example:7401";
                         }))
                         button { (msg.save()) }
                     }))
                 }
+                @if ledger.is_some() { (widgets::other_nodes(msg, &desk.other_nodes())) }
                 section #telephones {
                     h2 { (msg.telephones()) }
                     (form("/settings", &html! {
@@ -143,7 +145,7 @@ async fn ledger(desk: &Desk, msg: Messages) -> Markup {
                     }
                 }
             }
-            @for error in &own_keys.errors { (notice("no", &html! { p.code lang="en" { (untrusted(error)) } })) }
+            @for error in &own_keys.errors { (notice("no", &html! { p { (untrusted(error.told(msg.0))) } })) }
             details {
                 summary { (msg.use_token()) }
                 (form("/settings/token", &html! {
@@ -190,9 +192,9 @@ async fn ledger(desk: &Desk, msg: Messages) -> Markup {
 }
 
 /// Changes the settings.
-pub async fn save(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
+pub async fn save(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
     let reply = async {
-        let form = Form::read(&desk.folder, parts).await?;
+        let form = desk.form(sent).await?;
         if let Some(genesis) = form.files("genesis").first() {
             read_genesis(&genesis.path).map_err(|_| {
                 DeskError::message(
@@ -207,9 +209,7 @@ pub async fn save(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
                 let numbers = form.all("office").iter().zip(form.all("telephone"));
                 settings.telephones = numbers.map(|(a, b)| (a.clone(), b.clone())).collect();
             } else {
-                let nodes = form.text("nodes").split([',', '，', ' ']);
-                let nodes = nodes.map(str::trim).filter(|node| !node.is_empty());
-                settings.nodes = nodes.map(str::to_owned).collect();
+                settings.nodes = addresses(form.text("nodes")).collect();
                 form.text("page").clone_into(&mut settings.page);
             }
         })
@@ -219,11 +219,53 @@ pub async fn save(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
     desk.respond(Tab::Settings, reply).await
 }
 
-/// Makes a key that the office lacks.
-pub async fn new_key(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
+/// Adds nodes after the office's own, and leads back to the page that needed them.
+pub async fn add_nodes(State(desk): State<Arc<Desk>>, headers: HeaderMap, sent: Sent) -> Response {
     let reply = async {
-        let form = Form::read(&desk.folder, parts).await?;
-        let purpose: Purpose = form.text("purpose").parse().map_err(Failure::Usage)?;
+        let form = desk.form(sent).await?;
+        let typed = form.all("node").iter();
+        let nodes: Vec<String> = typed.flat_map(|typed| addresses(typed)).collect();
+        if nodes.is_empty() {
+            return Err(DeskError::message(
+                "请至少填写一个节点的地址。",
+                "Enter the address of at least one node.",
+            ));
+        }
+        desk.update_settings(|settings| {
+            for node in nodes {
+                if !settings.nodes.contains(&node) {
+                    settings.nodes.push(node);
+                }
+            }
+        })
+        .await?;
+        Ok(back(&headers))
+    };
+    desk.respond(Tab::Settings, reply).await
+}
+
+/// Addresses of nodes, however they are separated.
+fn addresses(typed: &str) -> impl Iterator<Item = String> {
+    let nodes = typed.split([',', '，', ' ']).map(str::trim);
+    nodes.filter(|node| !node.is_empty()).map(str::to_owned)
+}
+
+/// Back to the page that sent a form, which is one of the desk's.
+fn back(headers: &HeaderMap) -> Reply {
+    let from = headers.get(header::REFERER);
+    let from = from.and_then(|from| from.to_str().ok()).unwrap_or_default();
+    let path = from.splitn(4, '/').nth(3).unwrap_or_default();
+    Reply::Redirect(format!("/{}", path.trim_start_matches('/')))
+}
+
+/// Makes a key that the office lacks.
+pub async fn new_key(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
+    let reply = async {
+        let form = desk.form(sent).await?;
+        let purpose: Purpose = form
+            .text("purpose")
+            .parse()
+            .map_err(|_| DeskError::unknown_step())?;
         if form.text("new-passphrase") != form.text("passphrase-again") {
             return Err(DeskError::message(
                 "两次输入的口令不同。还没有生成密钥。",
@@ -241,9 +283,9 @@ pub async fn new_key(State(desk): State<Arc<Desk>>, parts: Multipart) -> Respons
 }
 
 /// Finds the signing keys in USB tokens, and keeps where they are.
-pub async fn tokens(State(desk): State<Arc<Desk>>, parts: Multipart) -> Response {
+pub async fn tokens(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
     let reply = async {
-        let form = Form::read(&desk.folder, parts).await?;
+        let form = desk.form(sent).await?;
         let found = token::keys(Path::new(form.text("module")))?;
         if found.is_empty() {
             return Err(DeskError::message(
@@ -280,14 +322,14 @@ pub async fn card(State(desk): State<Arc<Desk>>) -> Response {
         let text = toml::to_string(&CardFile {
             lottery_office: card,
         });
-        let text = text.map_err(|error| Failure::Failed(error.to_string()))?;
+        let text = text.map_err(|error| folder::file_error(Path::new(&name), &error))?;
         Ok(Reply::File(name, "application/octet-stream", text.into()))
     };
     desk.respond(Tab::Settings, reply).await
 }
 
 /// Changes to the other language.
-pub async fn language(State(desk): State<Arc<Desk>>, headers: axum::http::HeaderMap) -> Response {
+pub async fn language(State(desk): State<Arc<Desk>>, headers: HeaderMap) -> Response {
     let reply = async {
         let next = match desk.messages().0 {
             cairn_office::language::Language::Chinese => "en",
@@ -295,11 +337,7 @@ pub async fn language(State(desk): State<Arc<Desk>>, headers: axum::http::Header
         };
         desk.update_settings(|settings| next.clone_into(&mut settings.language))
             .await?;
-        // Back to the page that asked for it, which is one of the desk's.
-        let from = headers.get(axum::http::header::REFERER);
-        let from = from.and_then(|from| from.to_str().ok()).unwrap_or_default();
-        let path = from.splitn(4, '/').nth(3).unwrap_or_default();
-        Ok(Reply::Redirect(format!("/{path}")))
+        Ok(back(&headers))
     };
     desk.respond(Tab::Settings, reply).await
 }

@@ -15,7 +15,7 @@ use axum::response::{Html, IntoResponse as _, Response};
 use axum::routing::{get, post};
 
 use crate::desk::Desk;
-use crate::pages::{codes, entry, health, inbox, lottery, members, settings};
+use crate::pages::{codes, entry, health, inbox, lottery, members, question, settings};
 use access::{Access, Refused};
 
 /// What the browser loads from elsewhere: nothing.
@@ -38,14 +38,17 @@ pub fn router(desk: Arc<Desk>, access: Arc<Access>) -> Router {
             get(lottery::rules::new_form).post(lottery::rules::draft),
         )
         .route("/lottery/{id}", get(lottery::overview::show))
+        .route("/lottery/{id}/choices", get(lottery::choices::show))
         .route("/lottery/{id}/file/{name}", get(lottery::overview::file))
         .route("/lottery/{id}/{step}", post(lottery::steps::handle_step))
         .route("/codes", get(codes::show))
         .route("/codes/{step}", post(codes::handle_step))
         .route("/codes/file/{id}", get(codes::file))
+        .route("/question/{id}", get(question::show))
         .route("/members", get(members::show).post(members::draft))
         .route("/health", get(health::show).post(health::save))
         .route("/settings", get(settings::show).post(settings::save))
+        .route("/settings/nodes", post(settings::add_nodes))
         .route("/settings/key", post(settings::new_key))
         .route("/settings/token", post(settings::tokens))
         .route("/settings/card", get(settings::card))

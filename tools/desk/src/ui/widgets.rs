@@ -3,6 +3,8 @@
 //! Text from a ledger or a file is escaped, and its hidden characters are shown, so that it cannot look
 //! like the desk's own words.
 
+use std::fmt::Display;
+
 use cairn_client::text;
 use cairn_ledger::visible;
 use cairn_office::language::Language;
@@ -13,13 +15,14 @@ use crate::job_runner::Job;
 use crate::store::folder::Settings;
 use crate::store::keys::{Key, Passphrases};
 use crate::store::offices::Office;
+use crate::ui::form::ListField;
 use crate::ui::messages::Messages;
 
 /// Beijing's offset from UTC in milliseconds.
 const BEIJING_MS: u64 = 8 * 3_600_000;
 
 /// Files that spreadsheet programs write, for inputs.
-pub const SHEETS: &str = ".xlsx,.xls,.ods,.csv,.txt";
+const SHEETS: &str = ".xlsx,.xls,.ods,.csv,.txt";
 
 /// The desk's pages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -104,6 +107,11 @@ pub fn facts(rows: &[(String, Markup)]) -> Markup {
     }
 }
 
+/// A fact in words, marked with its key and value for programs that read the page.
+pub fn fact(key: &str, value: impl Display, words: &Markup) -> Markup {
+    html! { span data-fact=(key) data-value=(value.to_string()) { (words) } }
+}
+
 /// Something that people should know. `kind` is `yes`, `no`, `care`, `unknown` or `wait`.
 pub fn notice(kind: &str, body: &Markup) -> Markup {
     let sign = match kind {
@@ -125,15 +133,53 @@ pub fn notice(kind: &str, body: &Markup) -> Markup {
 /// Why a step was not taken.
 pub fn error_notice(msg: Messages, error: &DeskError) -> Markup {
     let kind = if error.is_unknown() { "unknown" } else { "no" };
+    let headline = error.headline();
+    let mut lines = headline.told(msg.0).lines();
+    let first = lines.next().unwrap_or_default();
+    let is_open = msg.0 == Language::English || !error.has_chinese_reason();
     notice(
         kind,
         &html! {
-            p { strong { (error.headline().told(msg.0)) } }
+            p { strong { (untrusted_str(first)) } }
+            @for line in lines { p { (untrusted_str(line.trim())) } }
             @if let Some(details) = error.details() {
-                details open { summary { (msg.details()) } pre lang="en" { (visible::escape_lines(&details)) } }
+                details open[is_open] { summary { (msg.details()) } pre lang="en" { (visible::escape_lines(&details)) } }
             }
         },
     )
+}
+
+/// Says that the page shows the ledger as it was at this time, if that is long ago.
+pub fn old_answer(msg: Messages, since_ms: Option<u64>) -> Markup {
+    html! {
+        div #age data-live {
+            @if let Some(since_ms) = since_ms {
+                div data-fact="old_since_ms" data-value=(since_ms) {
+                    (notice("unknown", &html! {
+                        p { strong { (msg.old_answer()) } " " (time(since_ms)) }
+                        p { a href="/settings#other-nodes" { (msg.use_other_nodes()) } }
+                    }))
+                }
+            }
+        }
+    }
+}
+
+/// Offers the nodes of these members, each with its probable address, and any other one.
+pub fn other_nodes(msg: Messages, members: &[(String, String)]) -> Markup {
+    html! {
+        section #other-nodes {
+            h2 { (msg.use_other_nodes()) }
+            p { (msg.other_nodes_hint()) }
+            (form("/settings/nodes", &html! {
+                @for (institution, address) in members {
+                    label.field { span { (untrusted(institution)) } input name="node" value=(address); }
+                }
+                (field(&msg.another_node(), "", &html! { input name="node" placeholder="https://notary.example:7401"; }))
+                button { (msg.use_these_nodes()) }
+            }))
+        }
+    }
 }
 
 /// A form that sends its fields to `action`.
@@ -182,12 +228,37 @@ pub fn with_utc_offset(typed: &str) -> String {
     }
 }
 
-/// A field for a file, onto which one can be dropped.
-pub fn file(msg: Messages, name: &str, label: &str, hint: &str, accept: &str) -> Markup {
+/// Whether a form can be sent without a file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Need {
+    /// It cannot.
+    Required,
+    /// It can.
+    Optional,
+}
+
+/// A field for a file that is no list, onto which one can be dropped.
+pub fn file(msg: Messages, name: &str, label: &str, hint: &str, need: Need) -> Markup {
+    drop_area(msg, name, label, hint, need, None)
+}
+
+/// A field for a list.
+pub fn list(msg: Messages, field: ListField, label: &str, hint: &str, need: Need) -> Markup {
+    drop_area(msg, field.name(), label, hint, need, Some(SHEETS))
+}
+
+fn drop_area(
+    msg: Messages,
+    name: &str,
+    label: &str,
+    hint: &str,
+    need: Need,
+    accept: Option<&str>,
+) -> Markup {
     html! {
         label.field.drop {
             span { (label) }
-            input name=(name) type="file" accept=[(!accept.is_empty()).then_some(accept)] required;
+            input name=(name) type="file" accept=[accept] required[need == Need::Required];
             small { (msg.drop_here()) @if !hint.is_empty() { " " (hint) } }
         }
     }

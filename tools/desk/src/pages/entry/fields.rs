@@ -2,7 +2,8 @@
 
 use cairn_ledger::kinds::Kind;
 use cairn_office::language::Language;
-use cairn_proto::schema::{ENTRY_KIND, Field, Label};
+use cairn_office::terms;
+use cairn_proto::schema::{Field, Label};
 
 use crate::ui::messages::Messages;
 
@@ -59,8 +60,7 @@ pub fn help(msg: Messages, label: &Label, doc: &'static str) -> String {
 
 /// What a kind of entry is called.
 pub fn kind_label(msg: Messages, kind: &Kind) -> String {
-    let value = ENTRY_KIND.value(kind.kind as i32);
-    value.map_or_else(String::new, |value| label(msg, &value.label).to_owned())
+    terms::kind(kind.kind).in_language(msg.0).to_owned()
 }
 
 /// Whether a number of milliseconds is a time, not a duration.

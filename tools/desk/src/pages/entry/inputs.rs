@@ -1,6 +1,5 @@
 //! The inputs of a form, for every field of a message, and the fields that somebody filled in.
 
-use cairn_client::failure::Failure;
 use cairn_client::text;
 use cairn_json::words::word;
 use cairn_ledger::hash::Hash;
@@ -16,7 +15,7 @@ use crate::store::folder::Folder;
 use crate::store::offices::Office;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, untrusted};
+use crate::ui::widgets::{self, Need, untrusted};
 
 /// The names of all inputs for a body begin with this.
 pub const BODY: &str = "body";
@@ -68,6 +67,9 @@ impl Inputs<'_> {
                     p.hint { (hint) }
                 }
             },
+            (Kind::Bytes, _) if Referent::of(field) == Referent::Document => {
+                widgets::file(msg, path, title, &hint, Need::Optional)
+            }
             _ => widgets::field(title, &hint, &self.input(field, path)),
         }
     }
@@ -102,8 +104,7 @@ impl Inputs<'_> {
                         }
                     }
                 },
-                Referent::Document => html! { input type="file" name=(path); },
-                Referent::Other => {
+                Referent::Document | Referent::Other => {
                     html! { input name=(path) autocomplete="off" spellcheck="false"; }
                 }
             },
@@ -205,10 +206,17 @@ fn one(
         });
         Ok(read?.into())
     };
+    let list = || {
+        text::list(first, |part| Ok(part.to_owned())).map_err(|error| {
+            let (zh, en) = name();
+            let zh = format!("“{zh}”填得不对。请用逗号分开各项，不要留空项。");
+            DeskError::message(zh, format!("{en}: {error}"))
+        })
+    };
     Ok(Some(match (&field.kind, field.repeated) {
         (Kind::Bool, _) => true.into(),
         (Kind::Uint32 | Kind::Uint64, true) => {
-            let parts = text::list(first, |part| Ok(part.to_owned())).map_err(Failure::Usage)?;
+            let parts = list()?;
             let all = parts.iter().flat_map(|part| part.split_whitespace());
             Value::Array(all.map(number).collect::<Result<_, _>>()?)
         }
@@ -220,10 +228,7 @@ fn one(
             0 => return Ok(None),
             ms => ms.into(),
         },
-        (Kind::String, true) => {
-            let parts = text::list(first, |part| Ok(part.to_owned())).map_err(Failure::Usage)?;
-            parts.into()
-        }
+        (Kind::String, true) => list()?.into(),
         (Kind::Enum(_), true) => {
             Value::Array(texts.iter().map(|text| text.as_str().into()).collect())
         }

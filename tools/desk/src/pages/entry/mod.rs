@@ -11,7 +11,7 @@ pub mod visibility;
 
 use std::sync::Arc;
 
-use axum::extract::{Multipart, Path, State};
+use axum::extract::{Path, State};
 use axum::response::Response;
 use cairn_client::failure::Failure;
 use cairn_client::form as forms;
@@ -23,9 +23,10 @@ use cairn_office::{entries, evidence};
 use maud::html;
 
 use crate::desk::{Desk, Reply};
+use crate::error::DeskError;
 use crate::store::offices::{Office, cards, own_card};
 use crate::store::{draft_store, folder, keys};
-use crate::ui::form::Form;
+use crate::ui::form::Sent;
 use crate::ui::widgets::{self, Tab, field, passphrase};
 use fields::{Referent, help, kind_label};
 use inputs::{BODY, Inputs};
@@ -58,7 +59,7 @@ pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
 pub async fn new_form(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Response {
     let reply = async {
         let msg = desk.messages();
-        let kind = forms::parse_kind(&name).map_err(Failure::Usage)?;
+        let kind = forms::parse_kind(&name).map_err(|_| DeskError::unknown_step())?;
         let schema = (kind.body)();
         let session = desk.session().await?;
         let own_keys = desk.keys();
@@ -113,14 +114,16 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -
 pub async fn draft(
     State(desk): State<Arc<Desk>>,
     Path(name): Path<String>,
-    parts: Multipart,
+    sent: Sent,
 ) -> Response {
     let reply = async {
-        let form = Form::read(&desk.folder, parts).await?;
-        let kind = forms::parse_kind(&name).map_err(Failure::Usage)?;
+        let form = desk.form(sent).await?;
+        let kind = forms::parse_kind(&name).map_err(|_| DeskError::unknown_step())?;
         let mut documents = Vec::<Hash>::new();
         let fields = inputs::read(&desk.folder, &form, (kind.body)(), &mut documents)?;
-        let body = cairn_json::read::body(kind, fields).map_err(Failure::Usage)?;
+        let misfilled = |failure| DeskError::about_field((kind.body)(), failure);
+        let body = cairn_json::read::body(kind, fields);
+        let body = body.map_err(|error| misfilled(Failure::Usage(error)))?;
         let session = connect(&desk.connection()?).await?;
         let own = keys::authors(&session, &desk.keys()).await?;
         let chosen = form.text("key");
@@ -136,7 +139,9 @@ pub async fn draft(
         for document in &documents {
             evidence::before_hash(&session, &entry, document, &signer).await?;
         }
-        entries::approvals(&session, &entry).await?;
+        entries::approvals(&session, &entry)
+            .await
+            .map_err(misfilled)?;
         let name = format!(
             "{}.draft",
             folder::file_name(&kind_label(desk.messages(), kind))
