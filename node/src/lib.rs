@@ -24,6 +24,8 @@
 //! - `peers`: connections to the other members, over which consensus runs.
 //! - `disk`: the data folder, and checks of the disk that holds it.
 
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
 mod api;
 mod commands;
 mod config;

@@ -22,6 +22,9 @@ use crate::system;
 use crate::text::spoken;
 use crate::{file, form};
 
+/// What to do about a draft that cannot be read, in Chinese.
+const DAMAGED: &str = "这份草稿已损坏，或在签名后被改动过。请向起草单位重新索取。";
+
 /// Creates a draft and signs it as its author. It can be submitted for half of the lifetime that
 /// the genesis allows, which leaves room for clock differences.
 pub fn compose(
@@ -44,7 +47,8 @@ pub fn sign(chain_id: &Hash, entry: &mut v1::SignedEntry, key: &dyn Signer) -> R
     if meant != chain_id.to_string() {
         return Err(Failure::Failed(format!(
             "this draft is for the ledger {meant}, but you trust {chain_id}; nothing was signed"
-        )));
+        ))
+        .in_chinese("这份草稿属于另一个账本，没有签名。请与起草单位核对账本编号。"));
     }
     let public_key = key.public_key();
     let mut signed = entry.signatures.iter();
@@ -79,7 +83,8 @@ pub fn merge(path: &Path, mut entry: v1::SignedEntry) -> Result<v1::SignedEntry,
                 "{} was replaced by another draft, and is left as it is; read it again before you \
                  sign it",
                 path.display()
-            )));
+            ))
+            .in_chinese("这个文件已被换成另一份草稿。请重新阅读后再签名。"));
         }
         entry.signatures.extend(found.signatures);
         entry.signatures.sort_by_key(signer_of);
@@ -93,7 +98,7 @@ pub fn merge(path: &Path, mut entry: v1::SignedEntry) -> Result<v1::SignedEntry,
 /// signed.
 pub fn write_new(path: &Path, entry: &v1::SignedEntry) -> Result<(), Failure> {
     let locked = file::lock(path)?;
-    let theirs = match std::fs::read(path) {
+    let theirs = match file::own_file::read(path) {
         Ok(bytes) => !entry::read_draft(&bytes).is_ok_and(|draft| draft.signatures.len() < 2),
         Err(_) => false,
     };
@@ -101,7 +106,8 @@ pub fn write_new(path: &Path, entry: &v1::SignedEntry) -> Result<(), Failure> {
         return Err(Failure::Failed(format!(
             "{} exists, and is not a draft or others have signed it; choose another file",
             path.display()
-        )));
+        ))
+        .in_chinese("这个文件已经存在，不能覆盖。请另选一个文件。"));
     }
     file::update(&locked, &entry::write_draft(entry))
 }
@@ -113,13 +119,15 @@ pub fn read(path: &Path) -> Result<v1::SignedEntry, Failure> {
 
 fn decode(path: &Path, bytes: &[u8]) -> Result<v1::SignedEntry, Failure> {
     let name = path.display();
-    let entry = entry::read_draft(bytes)
-        .map_err(|error| Failure::Failed(format!("{name} is not a draft: {error}")))?;
+    let entry = entry::read_draft(bytes).map_err(|error| {
+        Failure::Failed(format!("{name} is not a draft: {error}")).in_chinese(DAMAGED)
+    })?;
     let meant = Hash::from_slice(&envelope(&entry)?.chain_id).unwrap_or_default();
     admission::verify_signatures(&meant, &entry.envelope, &entry.signatures).map_err(|error| {
         Failure::Failed(format!(
             "{name} was changed after it was signed: {error}; ask its author for the draft again"
         ))
+        .in_chinese(DAMAGED)
     })?;
     Ok(entry)
 }
@@ -133,11 +141,12 @@ pub fn digits(entry: &v1::SignedEntry) -> String {
 
 /// Decodes a draft's envelope, and checks that it commits to the draft's body.
 pub fn envelope(entry: &v1::SignedEntry) -> Result<v1::Envelope, Failure> {
-    let envelope: v1::Envelope = canonical::decode(&entry.envelope)
-        .map_err(|error| Failure::Failed(format!("the draft's envelope: {error}")))?;
+    let envelope: v1::Envelope = canonical::decode(&entry.envelope).map_err(|error| {
+        Failure::Failed(format!("the draft's envelope: {error}")).in_chinese(DAMAGED)
+    })?;
     if envelope.body_hash != cairn_ledger::hash::plain(&entry.body).0[..] {
         let message = "the draft's body is not the one that was signed";
-        return Err(Failure::Failed(message.to_owned()));
+        return Err(Failure::Failed(message.to_owned()).in_chinese(DAMAGED));
     }
     Ok(envelope)
 }
@@ -151,10 +160,12 @@ pub fn body_of<M: Message + Default + Described>(
     if found != kind {
         let (found, wanted) = (form::kind_word(found), form::kind_word(kind));
         let message = format!("this draft is of the kind {found}, not {wanted}");
-        return Err(Failure::Failed(message).because(Cause::OtherKind));
+        return Err(Failure::Failed(message)
+            .in_chinese("这份草稿属于另一个步骤。")
+            .because(Cause::OtherKind));
     }
     canonical::decode(&entry.body)
-        .map_err(|error| Failure::Failed(format!("the draft's body: {error}")))
+        .map_err(|error| Failure::Failed(format!("the draft's body: {error}")).in_chinese(DAMAGED))
 }
 
 #[cfg(test)]

@@ -4,19 +4,33 @@ use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{ErrorKind, Result, Write as _};
 use std::path::{Path, PathBuf};
 
-pub use cairn_platform::Locked;
+pub use cairn_platform::{Locked, own_file, text_file};
 
 use crate::failure::Failure;
 use crate::system;
 
-/// Reads a file. The failure names it.
+/// Reads the bytes of a file that a program wrote. The failure names it.
 pub fn read(path: &Path) -> std::result::Result<Vec<u8>, Failure> {
-    fs::read(path).map_err(|error| failed("read", path, &error))
+    own_file::read(path).map_err(|error| failed("read", path, &error))
 }
 
-/// Reads a file of text. The failure names it.
+/// Reads a text that people may have saved, with [`text_file::read`]. The failure names it.
 pub fn read_text(path: &Path) -> std::result::Result<String, Failure> {
-    fs::read_to_string(path).map_err(|error| failed("read", path, &error))
+    text_file::read(path).map_err(unreadable)
+}
+
+/// Reads a text for a TOML parser, with [`text_file::read_toml`]. The failure names it.
+pub fn read_toml(path: &Path) -> std::result::Result<String, Failure> {
+    text_file::read_toml(path).map_err(unreadable)
+}
+
+/// Reads certificates or a key, with [`text_file::read_pem`]. The failure names the file.
+pub fn read_pem(path: &Path) -> std::result::Result<Vec<u8>, Failure> {
+    text_file::read_pem(path).map_err(unreadable)
+}
+
+fn unreadable(error: text_file::Error) -> Failure {
+    Failure::Failed(error.to_string()).in_chinese(error.in_chinese())
 }
 
 /// Replaces the content of a file, or creates it, like [`replace`]. The failure names it. If the
@@ -37,7 +51,10 @@ pub fn update(file: &Locked, bytes: &[u8]) -> std::result::Result<(), Failure> {
 }
 
 fn failed(what: &str, path: &Path, error: &std::io::Error) -> Failure {
-    Failure::Failed(format!("cannot {what} {}: {error}", path.display()))
+    Failure::Failed(format!("cannot {what} {}: {error}", path.display())).in_chinese(format!(
+        "无法读写文件 {}。请检查这个文件、它的权限和磁盘空间。",
+        path.display()
+    ))
 }
 
 /// Replaces the content of a file, or creates it.

@@ -4,6 +4,7 @@
 //! that a running node reports is in `status`. What is right for some institutions and wrong for
 //! others is shown as `check`, which is no failure.
 
+use std::cell::RefCell;
 use std::net::{SocketAddr, TcpStream, ToSocketAddrs as _};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
@@ -11,14 +12,16 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
 use rustix::process::{Resource, getrlimit};
+use serde_json::json;
 
 use super::admin_client::AdminClient;
+use super::output::Output;
 use crate::config::setup::Setup;
 use crate::config::{Config, Flags};
 use crate::disk::data_folder::recorded_members;
 use crate::disk::{self, mount};
 use crate::log;
-use crate::monitoring::{faults, machine};
+use crate::monitoring::{faults, machine, standing};
 use crate::server::process;
 
 /// Below so much a ledger has weeks at best, and snapshots for others find no place.
@@ -31,14 +34,34 @@ const MIN_OPEN_FILES: u64 = 8_192;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Looks at everything, and fails if something is wrong.
-pub fn run(flags: Flags) -> anyhow::Result<()> {
-    let mut results = Vec::new();
-    let mut report = |what: &str, found: anyhow::Result<String>| {
-        log::print(match &found {
-            Ok(found) => line("ok", what, found),
-            Err(error) => line("WRONG", what, &format!("{error:#}")),
-        });
-        results.push(found.is_ok());
+pub fn run(flags: Flags, output: Output) -> anyhow::Result<()> {
+    let checks = RefCell::new(Vec::new());
+    let ran = run_checks(flags, &|result, name, detail| {
+        output.line(format_args!("{result:<5}  {name:<12} {detail}"));
+        let result = result.to_lowercase();
+        checks
+            .borrow_mut()
+            .push(json!({"name": name, "result": result, "detail": detail}));
+    });
+    let checks = checks.into_inner();
+    let wrong = checks
+        .iter()
+        .filter(|check| check["result"] == "wrong")
+        .count();
+    output.json(&json!({"healthy": wrong == 0 && ran.is_ok(), "checks": checks}));
+    ran?;
+    match wrong {
+        0 => Ok(()),
+        1 => bail!("one thing is wrong"),
+        count => bail!("{count} things are wrong"),
+    }
+}
+
+/// Calls `note` with the result, the name and the details of each check.
+fn run_checks(flags: Flags, note: &dyn Fn(&str, &str, &str)) -> anyhow::Result<()> {
+    let report = |what: &str, found: anyhow::Result<String>| match found {
+        Ok(found) => note("ok", what, &found),
+        Err(error) => note("WRONG", what, &format!("{error:#}")),
     };
     let config = match Config::load(flags) {
         Ok(config) => config,
@@ -69,7 +92,7 @@ pub fn run(flags: Flags) -> anyhow::Result<()> {
         .and_then(|(_, warning)| warning.clone());
     report("certificate", certificate.map(|(found, _)| found));
     if let Some(warning) = warning {
-        log::print(line("check", "certificate", &warning));
+        note("check", "certificate", &warning);
     }
 
     let running = process::runtime()?.block_on(async {
@@ -84,7 +107,12 @@ pub fn run(flags: Flags) -> anyhow::Result<()> {
                 false => Err(anyhow::anyhow!(faults::texts(&faults).join("; "))),
             };
             report("node", found);
-            for peer in &answer.peers {
+            // A removed node is not meant to reach anybody.
+            for peer in answer
+                .peers
+                .iter()
+                .filter(|_| !standing::has_ended(&answer))
+            {
                 let fault = faults::of_peer(peer, &answer);
                 let found = match (fault, peer.round_trip_ms) {
                     (Some(fault), _) => Err(anyhow::anyhow!(fault.text)),
@@ -127,15 +155,7 @@ pub fn run(flags: Flags) -> anyhow::Result<()> {
             }
         }
     }
-    match results.iter().filter(|ok| !**ok).count() {
-        0 => Ok(()),
-        1 => bail!("one thing is wrong"),
-        count => bail!("{count} things are wrong"),
-    }
-}
-
-fn line(verdict: &str, what: &str, found: &str) -> String {
-    format!("{verdict:<5}  {what:<12} {found}")
+    Ok(())
 }
 
 fn data_folder(data: &Path) -> anyhow::Result<String> {
@@ -160,7 +180,7 @@ fn data_folder(data: &Path) -> anyhow::Result<String> {
             "{at} has mode {mode:04o}, so others can read what is restricted; run: chmod 700 {at}"
         );
     }
-    let owner = std::fs::read_to_string(data.join("identity")).unwrap_or_default();
+    let owner = cairn_platform::own_file::read_to_string(data.join("identity")).unwrap_or_default();
     Ok(format!(
         "{at}, of {}",
         match owner.trim() {

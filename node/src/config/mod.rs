@@ -6,12 +6,15 @@
 //!
 //! - `resolve`: defaults, relative paths and checks; `addresses`: the types of addresses.
 //! - `hints`: explains errors of the TOML parser.
-//! - `keys`: loads the node's keys.
+//! - `keys`: loads the node's keys; `number` finds the member that has them.
+//! - `memory`: the memory budget.
 //! - `setup`: checks genesis, keys and settings against each other.
 
 mod addresses;
 mod hints;
 pub mod keys;
+mod memory;
+mod number;
 mod resolve;
 pub mod setup;
 #[cfg(test)]
@@ -27,12 +30,17 @@ use std::path::PathBuf;
 
 use cairn_consensus::{SnapshotRules, Timing};
 use cairn_ledger::tlog::NamedKey;
+use cairn_platform::text_file;
 use clap::builder::BoolishValueParser;
 use ipnet::IpNet;
 use serde::Deserialize;
 
 use self::addresses::{ListenAddress, Network};
-use crate::peers::address::{self, PeerAddress};
+use self::memory::MemoryBudget;
+use crate::peers::address::PeerAddress;
+
+/// The version, and the commit that this program was built from.
+pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("CAIRN_COMMIT"), ")");
 
 /// Why a configuration is not usable.
 #[derive(Debug, thiserror::Error)]
@@ -52,12 +60,12 @@ pub enum ConfigError {
         /// What it most likely means, or nothing.
         hint: String,
     },
-    /// It is not UTF-8.
-    #[error("{path}: {detail}")]
-    Encoding {
+    /// It has another encoding, or a character that only looks right.
+    #[error("{path}: {flaw}")]
+    Text {
         path: PathBuf,
         /// Which line, and what to do.
-        detail: String,
+        flaw: text_file::Flaw,
     },
     /// A required setting is neither in the file nor given as a flag.
     #[error("{key} is not set: add it to {path}, or give --{flag}")]
@@ -98,6 +106,7 @@ struct File {
     tls: Option<FileTls>,
     network_key: Option<PathBuf>,
     cosign_key: Option<PathBuf>,
+    memory_mib: Option<u64>,
     log: Option<String>,
     log_json: Option<bool>,
     timing: FileTiming,
@@ -123,6 +132,7 @@ struct FileWitness {
 struct FileAuditors {
     listen: ListenAddress,
     certificates: BTreeMap<String, PathBuf>,
+    tls: Option<FileTls>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -159,7 +169,7 @@ pub struct Flags {
     /// The folder for this node's databases
     #[arg(long, env = "CAIRN_DATA", value_name = "DIR")]
     data: Option<PathBuf>,
-    /// This node's number in the genesis
+    /// This node's number among the members (default: that of the member with its cosigning key)
     #[arg(long, env = "CAIRN_RAFT_ID", value_name = "N")]
     raft_id: Option<u64>,
     /// Start although the ledger does not list this node with its key yet
@@ -197,6 +207,9 @@ pub struct Flags {
     /// The key file that cosigns checkpoints
     #[arg(long, env = "CAIRN_COSIGN_KEY", value_name = "FILE")]
     cosign_key: Option<PathBuf>,
+    /// The memory to stay within, in MiB (default: half of the machine's, or of the container's limit)
+    #[arg(long, env = "CAIRN_MEMORY_MIB", value_name = "MIB")]
+    memory_mib: Option<u64>,
     /// What to log: error, warn, info, debug, trace, or directives such as info,libp2p=warn
     #[arg(long, env = "CAIRN_LOG", value_name = "LEVEL")]
     log: Option<String>,
@@ -214,7 +227,9 @@ impl std::str::FromStr for PeerFlag {
     fn from_str(text: &str) -> Result<Self, String> {
         let (id, address) = text.split_once('=').ok_or("write it as N=host:port")?;
         let id = id.parse().map_err(|_| format!("\"{id}\" is no raft_id"))?;
-        let address = address::configured(address).map_err(|error| error.to_string())?;
+        let address = address
+            .parse::<PeerAddress>()
+            .map_err(|error| error.to_string())?;
         Ok(PeerFlag(id, address))
     }
 }
@@ -234,6 +249,8 @@ pub struct AuditorsConfig {
     pub listen: SocketAddr,
     /// Their certificates in PEM, by the names under which their reads are put on record.
     pub certificates: BTreeMap<String, PathBuf>,
+    /// The certificate that they are shown, if it is not that of the other listeners.
+    pub tls: Option<TlsFiles>,
 }
 
 /// Where certificate and key are.
@@ -286,6 +303,8 @@ pub struct Config {
     pub network_key: PathBuf,
     /// The cosigning key's file.
     pub cosign_key: PathBuf,
+    /// How much memory the node may use.
+    pub memory: MemoryBudget,
     /// Logging directives.
     pub log: String,
     /// Log as JSON.
@@ -300,17 +319,13 @@ impl Config {
     /// Reads the file, lays the flags over it and checks the whole.
     pub fn load(flags: Flags) -> Result<Config, ConfigError> {
         let path = flags.config.clone();
-        let bytes = std::fs::read(&path).map_err(|error| ConfigError::Read {
-            path: path.clone(),
-            error,
-        })?;
-        let text = hints::text(bytes).map_err(|detail| ConfigError::Encoding {
-            path: path.clone(),
-            detail,
+        let text = text_file::read_toml(&path).map_err(|error| match error {
+            text_file::Error::Io(path, error) => ConfigError::Read { path, error },
+            text_file::Error::Text(path, flaw) => ConfigError::Text { path, flaw },
         })?;
         let file: File = toml::from_str(&text).map_err(|error| ConfigError::Parse {
             path: path.clone(),
-            hint: hints::hint(&text, error.message(), error.span()).unwrap_or_default(),
+            hint: hints::hint(error.message()).unwrap_or_default(),
             error: Box::new(error),
         })?;
         resolve::resolve(flags, file, &path)

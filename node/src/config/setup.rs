@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use anyhow::{Context as _, bail};
+use anyhow::bail;
 use cairn_ledger::chain::Chain;
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 use libp2p::{PeerId, identity};
 
-use super::{Config, keys};
+use super::{Config, keys, number};
 use crate::disk::mount;
 use crate::peers::PeersConfig;
 
@@ -116,9 +116,5 @@ impl Setup {
 
 /// The ledger of the configured genesis.
 pub fn chain(config: &Config) -> anyhow::Result<Chain> {
-    let path = &config.genesis;
-    let bytes = std::fs::read(path)
-        .with_context(|| format!("cannot read the genesis {}", path.display()))?;
-    Chain::from_bytes(&bytes)
-        .with_context(|| format!("{} is no genesis that this node knows", path.display()))
+    number::read_genesis(&config.genesis)
 }

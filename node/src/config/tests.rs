@@ -64,6 +64,8 @@ fn mistakes_of_editors_are_named() {
         let error = error(&typed);
         assert!(error.contains("only looks like"), "{like}: {error}");
     }
+    let pasted = COMPLETE.replace(" = ", "\u{a0}=\u{a0}\u{200b}");
+    assert!(load(&pasted, Flags::default()).is_ok());
     // Any character may stand in a comment.
     let comment = format!("grpc2 = \"\" # 端口，给客户\n{COMPLETE}");
     assert!(!error(&comment).contains("looks like"));

@@ -5,6 +5,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
 use anyhow::{Context as _, bail};
+use cairn_platform::own_file;
 use rustix::process::geteuid;
 
 /// Held while a backup, a restore or a check of one works in the data folder.
@@ -40,7 +41,7 @@ pub fn acquire(data: &Path) -> anyhow::Result<File> {
 
 /// Waits for a backup or a restore that works in this data folder; whether there was one.
 pub fn wait(data: &Path) -> anyhow::Result<bool> {
-    let Ok(file) = File::open(data.join(LOCK)) else {
+    let Ok(file) = own_file::open(data.join(LOCK)) else {
         return Ok(false);
     };
     match file.try_lock() {

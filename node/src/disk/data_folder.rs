@@ -10,6 +10,7 @@ use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use cairn_ledger::hash::Hash;
+use cairn_platform::own_file;
 use cairn_proto::v1;
 
 /// The mode of a data folder.
@@ -72,7 +73,7 @@ impl DataFolder {
         }
         let wanted = format!("member {raft_id} of chain {chain_id}");
         let identity = path.join("identity");
-        match fs::read_to_string(&identity) {
+        match own_file::read_to_string(&identity) {
             Ok(found) if found.trim_end() == wanted => {}
             Ok(found) => {
                 return Err(DataError::Foreign {
@@ -97,6 +98,17 @@ impl DataFolder {
     }
 }
 
+/// The number of the member that the folder belongs to. `None`: it is unused, or cannot be read.
+pub fn owner(data: &Path) -> Option<u64> {
+    let identity = cairn_platform::own_file::read_to_string(data.join("identity")).ok()?;
+    identity
+        .strip_prefix("member ")?
+        .split(' ')
+        .next()?
+        .parse()
+        .ok()
+}
+
 /// The file with the numbers of the members, for commands that must not open the databases.
 const MEMBERS: &str = "members";
 
@@ -112,7 +124,7 @@ pub fn record_members(data: &Path, members: &v1::MemberSet) -> io::Result<()> {
 
 /// The members when the node last ran. `None`: it has not run yet.
 pub fn recorded_members(data: &Path) -> Option<BTreeSet<u64>> {
-    let line = fs::read_to_string(data.join(MEMBERS)).ok()?;
+    let line = own_file::read_to_string(data.join(MEMBERS)).ok()?;
     line.split_whitespace().map(|id| id.parse().ok()).collect()
 }
 
@@ -135,7 +147,7 @@ pub fn make_private(path: &Path) -> io::Result<()> {
 /// Replaces a file in a folder by one with this line: whatever happens, it is there whole, old or new.
 pub fn write_durably(folder: &Path, path: &Path, line: &str) -> io::Result<()> {
     // Commands write some of these files beside a running node, and share the temporary name.
-    let folder = File::open(folder)?;
+    let folder = own_file::open(folder)?;
     folder.lock()?;
     let part = path.with_extension("part");
     let mut file = File::create(&part)?;

@@ -1,10 +1,10 @@
 //! The results of the last backup and the last rehearsal. Commands write them into the data folder, and
 //! the running node reports them.
 
-use std::fs;
 use std::path::Path;
 
 use anyhow::Context as _;
+use cairn_platform::own_file;
 
 use super::data_folder::write_durably;
 
@@ -16,7 +16,7 @@ const REHEARSAL: &str = "rehearsal";
 
 /// When the last backup was finished, in Unix milliseconds.
 pub fn backup_ms(data: &Path) -> Option<u64> {
-    let text = fs::read_to_string(data.join(BACKUP)).ok()?;
+    let text = own_file::read_to_string(data.join(BACKUP)).ok()?;
     text.split_whitespace().next()?.parse().ok()
 }
 
@@ -27,7 +27,7 @@ pub fn record_backup(data: &Path, made_ms: u64, height: u64) -> anyhow::Result<(
 
 /// The reads per second that the last rehearsal measured.
 pub fn rehearsed_rate(data: &Path) -> Option<u64> {
-    let text = fs::read_to_string(data.join(REHEARSAL)).ok()?;
+    let text = own_file::read_to_string(data.join(REHEARSAL)).ok()?;
     text.trim_end().parse().ok()
 }
 

@@ -7,6 +7,8 @@ use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
+use cairn_platform::own_file;
+
 /// The system's list of disks and where they are mounted.
 const FSTAB: &str = "/etc/fstab";
 
@@ -16,7 +18,7 @@ const IGNORED_OPTIONS: [&str; 3] = ["noauto", "bind", "rbind"];
 
 /// The folder, `data` or one above it, where the system's list mounts a disk that is not there now.
 pub fn missing(data: &Path) -> Option<PathBuf> {
-    missing_in(data, &fs::read_to_string(FSTAB).unwrap_or_default())
+    missing_in(data, &own_file::read_to_string(FSTAB).unwrap_or_default())
 }
 
 fn missing_in(data: &Path, fstab: &str) -> Option<PathBuf> {

@@ -149,6 +149,29 @@ pub fn no_key(path: &Path, bytes: &[u8]) -> String {
     format!("{at} has no private key that can be used: {reason}")
 }
 
+/// Puts the holder's certificate first, and each issuer's behind the one that it issued, if the file
+/// begins with an issuer's. Authorities send chains in either order.
+pub fn holder_first(mut chain: Vec<CertificateDer<'static>>) -> Vec<CertificateDer<'static>> {
+    let issued = |issuer: &CertificateDer<'_>, other: &CertificateDer<'_>| match [issuer, other]
+        .map(|der| X509Certificate::from_der(der))
+    {
+        [Ok((_, issuer)), Ok((_, other))] => {
+            is(issuer.subject(), other.issuer()) && !is(issuer.subject(), other.subject())
+        }
+        _ => false,
+    };
+    let is_holder = |one: &CertificateDer<'_>| !chain.iter().any(|other| issued(one, other));
+    let mut next = chain.iter().position(is_holder).filter(|at| *at > 0);
+    let mut ordered = Vec::new();
+    while let Some(at) = next {
+        let last = chain.remove(at);
+        next = chain.iter().position(|issuer| issued(issuer, &last));
+        ordered.push(last);
+    }
+    ordered.extend(chain);
+    ordered
+}
+
 /// Whether clients find a way from the certificate to a root. `Err`: they do not. `Ok(Some)`: only those
 /// who know the issuer that is named.
 pub fn check_chain(
@@ -211,13 +234,13 @@ fn is(one: &X509Name<'_>, other: &X509Name<'_>) -> bool {
 
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
-mod tests {
+pub(super) mod tests {
     use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, KeyPair};
 
     use super::*;
 
     /// A certificate of `name`, by itself or by the one given.
-    fn issue(
+    pub fn issue(
         name: &str,
         issuer: Option<&(rcgen::Certificate, KeyPair)>,
     ) -> (rcgen::Certificate, KeyPair) {

@@ -13,6 +13,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
 use anyhow::{Context as _, anyhow};
+use cairn_platform::text_file::read_pem;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::client::danger::HandshakeSignatureValid;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
@@ -44,9 +45,7 @@ type Contents = [Vec<u8>; 2];
 
 impl TlsFiles {
     fn read(&self) -> anyhow::Result<Contents> {
-        let read = |path: &PathBuf| {
-            std::fs::read(path).with_context(|| format!("tls: cannot read {}", path.display()))
-        };
+        let read = |path: &PathBuf| read_pem(path).map_err(|error| anyhow!("tls: {error}"));
         Ok([read(&self.certificate)?, read(&self.key)?])
     }
 
@@ -76,11 +75,10 @@ impl TlsFiles {
     }
 }
 
-/// The certificates in PEM. `None`: one of them is damaged.
+/// The certificates in PEM, the holder's own first. `None`: one of them is damaged.
 fn chain_in(pem: &[u8]) -> Option<Vec<CertificateDer<'static>>> {
-    CertificateDer::pem_slice_iter(pem)
-        .collect::<Result<_, _>>()
-        .ok()
+    let chain = CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>();
+    chain.ok().map(files::holder_first)
 }
 
 fn provider() -> CryptoProvider {
@@ -137,12 +135,11 @@ impl Auditors {
         files: &BTreeMap<String, PathBuf>,
     ) -> anyhow::Result<Vec<(String, CertificateDer<'static>)>> {
         let read = |(name, path): (&String, &PathBuf)| {
-            let at = path.display();
-            let pem = std::fs::read(path).with_context(|| {
-                format!("auditors: cannot read {at}, the certificate of {name}")
-            })?;
-            let certificate = CertificateDer::from_pem_slice(&pem)
-                .map_err(|_| anyhow!("auditors: {}", files::no_certificate(path, &pem)))?;
+            let pem = read_pem(path)
+                .map_err(|error| anyhow!("auditors: {error}; it is the certificate of {name}"))?;
+            let certificate = chain_in(&pem).and_then(|chain| chain.into_iter().next());
+            let certificate = certificate
+                .with_context(|| format!("auditors: {}", files::no_certificate(path, &pem)))?;
             Ok((name.clone(), certificate))
         };
         files.iter().map(read).collect()
@@ -311,6 +308,36 @@ mod tests {
 
     fn current(tls: &Tls) -> Vec<u8> {
         tls.current.0.read().unwrap().cert[0].to_vec()
+    }
+
+    #[test]
+    fn a_chain_is_read_with_a_byte_order_mark_and_in_any_order() {
+        let folder = tempfile::tempdir().unwrap();
+        let files = TlsFiles {
+            certificate: folder.path().join("node.pem"),
+            key: folder.path().join("node.key"),
+        };
+        let root = files::tests::issue("root", None);
+        let middle = files::tests::issue("middle", Some(&root));
+        let node = files::tests::issue("node", Some(&middle));
+        let saved = |pem: String| format!("\u{feff}{}", pem.replace('\n', "\r\n"));
+        fs::write(&files.key, saved(node.1.serialize_pem())).unwrap();
+        let expected = [&node, &middle, &root].map(|(certificate, _)| certificate.der().clone());
+        for order in [
+            [&node, &middle, &root],
+            [&middle, &node, &root],
+            [&root, &middle, &node],
+        ] {
+            let pem = order.map(|(certificate, _)| saved(certificate.pem()));
+            fs::write(&files.certificate, pem.concat()).unwrap();
+            let tls = Tls::load(files.clone()).unwrap();
+            assert_eq!(tls.current.0.read().unwrap().cert, expected);
+            assert_eq!(tls.check_chain(), Ok(None));
+            let listed = [("auditor".to_owned(), files.certificate.clone())];
+            let auditors = Auditors::load(&listed.into()).unwrap();
+            assert!(auditors.name_of(node.0.der()).is_some());
+            assert!(auditors.name_of(middle.0.der()).is_none());
+        }
     }
 
     #[test]

@@ -18,6 +18,7 @@ use cairn_consensus::Core;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::policy;
 use cairn_ledger::tlog::{self, TreeHead};
+use cairn_platform::own_file;
 use cairn_storage::View;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
@@ -69,7 +70,7 @@ impl Publisher {
         data: &Path,
     ) -> Publisher {
         let file = data.join(FILE);
-        let kept = std::fs::read_to_string(&file).ok().and_then(|note| {
+        let kept = own_file::read_to_string(&file).ok().and_then(|note| {
             let (head, _) = tlog::read_note(&chain.id, &note)?;
             Some(Arc::new(Published { head, note }))
         });
@@ -212,5 +213,5 @@ fn write_atomically(file: &Path, note: &str) -> std::io::Result<()> {
     written.sync_all()?;
     std::fs::rename(&new, file)?;
     file.parent()
-        .map_or(Ok(()), |folder| File::open(folder)?.sync_all())
+        .map_or(Ok(()), |folder| own_file::open(folder)?.sync_all())
 }

@@ -13,6 +13,8 @@
 //! - `locked`: keys with a passphrase.
 //! - `token`: keys in a token.
 
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
 mod file;
 mod locked;
 mod token;

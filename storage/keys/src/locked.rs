@@ -56,6 +56,12 @@ impl Locked {
 
     /// The secret. None if the passphrase is wrong, or the file was changed.
     pub fn unlock(&self, passphrase: &str) -> Option<Secret> {
+        // Earlier releases took the byte order mark of a file for a part of the passphrase in it.
+        let marked = || Zeroizing::new(["\u{feff}", passphrase].concat());
+        self.open(passphrase).or_else(|| self.open(&marked()))
+    }
+
+    fn open(&self, passphrase: &str) -> Option<Secret> {
         let associated_data = self.associated_data();
         let payload = Payload {
             msg: &self.sealed[..],

@@ -4,9 +4,12 @@
 //! read what is in the user's own folder, so the functions for private files rely on that.
 //!
 //! This file is the interface; `unix` and `windows` implement it. `locked` has the types through
-//! which a file is locked before it is read and changed.
+//! which a file is locked before it is read and changed. Files are read with [`text_file`] if people
+//! make or save them, and otherwise with [`own_file`].
 
 mod locked;
+pub mod own_file;
+pub mod text_file;
 #[cfg(unix)]
 mod unix;
 #[cfg(windows)]

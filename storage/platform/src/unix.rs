@@ -34,6 +34,14 @@ pub(crate) fn sync_folder(folder: &Path) -> Result<()> {
     File::open(folder)?.sync_all()
 }
 
+/// Only Linux can sync one file system; elsewhere, all are synced.
+#[cfg(not(any(target_os = "linux", target_os = "android")))]
+pub(crate) fn sync_disk(folder: &Path) -> Result<()> {
+    rustix::fs::sync();
+    sync_folder(folder)
+}
+
+#[cfg(any(target_os = "linux", target_os = "android"))]
 pub(crate) fn sync_disk(folder: &Path) -> Result<()> {
     Ok(rustix::fs::syncfs(File::open(folder)?)?)
 }

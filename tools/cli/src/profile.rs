@@ -6,9 +6,9 @@
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
-use std::fs;
 use std::path::{Path, PathBuf};
 
+use cairn_client::file::text_file;
 use clap::parser::ValueSource;
 use clap::{Arg, ArgMatches, Command};
 use toml::{Table, Value};
@@ -29,12 +29,8 @@ pub fn complete(command: &Command, args: Vec<OsString>) -> Result<Vec<OsString>,
         return Ok(args);
     };
     let name = path.display();
-    let text = fs::read_to_string(path).map_err(|error| {
-        format!(
-            "cannot read the profile {name}: {error}; it is named by \
-                                  --profile or {VARIABLE}"
-        )
-    })?;
+    let text = text_file::read_toml(path)
+        .map_err(|error| format!("{error}; this profile is named by --profile or {VARIABLE}"))?;
     let table: Table = text.parse().map_err(|error| format!("{name}: {error}"))?;
     let folder = path.parent().unwrap_or(Path::new("."));
     add(command, &matches, args, table, folder).map_err(|what| format!("{name}: {what}"))
@@ -138,7 +134,7 @@ mod tests {
     fn completed(profile: &str, typed: &str) -> Result<Vec<String>, String> {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("registrar.toml");
-        fs::write(&path, profile).unwrap();
+        std::fs::write(&path, profile).unwrap();
         let typed = format!("cairn --profile {} {typed}", path.display());
         let args: Vec<OsString> = typed.split(' ').map(OsString::from).collect();
         let count = args.len();

@@ -4,7 +4,6 @@
 //! finds the existing entry. A record does not prove who made the document, or that its content is
 //! true.
 
-use std::fs::File;
 use std::path::Path;
 
 use bytes::Bytes;
@@ -20,13 +19,17 @@ use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::evidence::NAMESPACE;
 use cairn_ledger::hash::Hash;
+use cairn_platform::own_file;
 use cairn_proto::v1;
 
 /// BLAKE3 hash of a file of any size.
 pub fn document_hash(path: &Path) -> Result<Hash, Failure> {
     let mut hasher = blake3::Hasher::new();
-    let hashed = File::open(path).and_then(|file| hasher.update_reader(file).map(drop));
-    hashed.map_err(|error| Failure::Failed(format!("{}: {error}", path.display())))?;
+    let hashed = own_file::open(path).and_then(|file| hasher.update_reader(file).map(drop));
+    hashed.map_err(|error| {
+        Failure::Failed(format!("{}: {error}", path.display()))
+            .in_chinese("读不出这份文件。请重新选择。")
+    })?;
     Ok(Hash(*hasher.finalize().as_bytes()))
 }
 
@@ -150,5 +153,9 @@ async fn own_entry(
     let (time, leaf) = (ledger_time(state.timestamp_ms), state.leaf_index);
     let (document, author) = (hex::encode(document), hex::encode(&state.author));
     let message = format!("{document} was recorded before, at {time} as leaf {leaf} by {author}");
-    Err(Failure::Failed(message).because(Cause::RecordedAt(leaf)))
+    Err(Failure::Failed(message)
+        .in_chinese(format!(
+            "这份文件此前已由另一家单位记入账本，在第 {leaf} 条。"
+        ))
+        .because(Cause::RecordedAt(leaf)))
 }

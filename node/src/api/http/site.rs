@@ -25,6 +25,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use bytes::Bytes;
 use cairn_ledger::hash::{self, Hash};
+use cairn_platform::own_file;
 
 use crate::api::limits::response_budget::SMALL;
 
@@ -90,10 +91,10 @@ impl Site {
                 for (encoding, end) in ENCODINGS {
                     let beside = folder.join(format!("{name}{end}"));
                     if beside.is_file() {
-                        compressed.push((encoding, std::fs::read(beside)?.into()));
+                        compressed.push((encoding, own_file::read(beside)?.into()));
                     }
                 }
-                files.insert(name, File::new(kind, std::fs::read(path)?, compressed));
+                files.insert(name, File::new(kind, own_file::read(path)?, compressed));
             }
         }
         // The empty address is wherever the page came from.

@@ -41,6 +41,7 @@ const MAY_USE: [MayUse; 22] = [
             "keys",
             "ledger",
             "load",
+            "platform",
             "proto",
             "storage",
         ],

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::file::{Locked, folder_of, sync_folder};
 use cairn_client::system;
+use cairn_platform::own_file;
 
 /// Write buffer in bytes.
 const BUFFER: usize = 1 << 20;
@@ -89,7 +90,7 @@ fn remove_leftovers(path: &Path) {
     for found in siblings.filter(|found| is_temporary(found.file_name().as_encoded_bytes())) {
         // An empty one may belong to a run that is about to lock it.
         let has_data = found.metadata().is_ok_and(|m| m.is_file() && m.len() > 0);
-        if has_data && File::open(found.path()).is_ok_and(|file| file.try_lock().is_ok()) {
+        if has_data && own_file::open(found.path()).is_ok_and(|file| file.try_lock().is_ok()) {
             let _ = fs::remove_file(found.path());
         }
     }

@@ -11,8 +11,10 @@ use serde::{Deserialize, Deserializer};
 /// Reads a file.
 pub(crate) fn read<T: DeserializeOwned>(path: &Path) -> Result<T, Failure> {
     let name = path.display();
-    toml::from_str(&file::read_text(path)?)
-        .map_err(|error| Failure::Failed(format!("{name}: {}", error.to_string().trim_end())))
+    toml::from_str(&file::read_toml(path)?).map_err(|error| {
+        Failure::Failed(format!("{name}: {}", error.to_string().trim_end()))
+            .in_chinese("这个文件的格式不对，或不是所需要的名片。请向对方重新索取。")
+    })
 }
 
 pub(crate) fn hex_bytes<'de, D: Deserializer<'de>>(from: D) -> Result<Bytes, D::Error> {

@@ -16,6 +16,7 @@ use cairn_client::submit::entry_id;
 use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::{self, Hash};
+use cairn_platform::own_file;
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 
@@ -75,7 +76,7 @@ impl SignedOrder {
     /// Reads a resume file. None if it does not exist.
     pub fn read(file: &Locked) -> Result<Option<SignedOrder>, Failure> {
         let name = file.path().display();
-        let text = match fs::read(file.path()) {
+        let text = match own_file::read(file.path()) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
             read => read.map_err(|error| Failure::Failed(format!("{name}: {error}")))?,
         };

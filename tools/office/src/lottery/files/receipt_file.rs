@@ -6,7 +6,6 @@
 //! the serial but not the number that people see, because older programs reject unknown fields. The
 //! lottery's state, which each check reads, says the number.
 
-use std::fs::File;
 use std::io::{Read as _, Write as _};
 use std::path::Path;
 
@@ -15,6 +14,7 @@ use cairn_client::session::parse_hash;
 use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::check::Opening;
+use cairn_platform::{own_file, text_file};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 use serde::{Deserialize, Serialize};
@@ -64,7 +64,7 @@ impl ReceiptFile {
     pub fn read(path: &Path) -> Result<ReceiptFile, Failure> {
         let name = path.display();
         let file_error = |what: String| Failure::Failed(format!("{name}: {what}"));
-        let file = File::open(path).map_err(|error| file_error(error.to_string()))?;
+        let file = own_file::open(path).map_err(|error| file_error(error.to_string()))?;
         let mut text = Vec::new();
         let read = file.take(MAX_BYTES).read_to_end(&mut text);
         read.map_err(|error| file_error(error.to_string()))?;
@@ -77,9 +77,8 @@ impl ReceiptFile {
     }
 
     fn parse(text: &[u8]) -> Result<ReceiptFile, String> {
-        // Some editors add a byte order mark.
-        let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
-        let fields: Fields = serde_json::from_slice(text).map_err(|error| error.to_string())?;
+        let text = text_file::decode(text).map_err(|flaw| flaw.to_string())?;
+        let fields: Fields = serde_json::from_str(&text).map_err(|error| error.to_string())?;
         if fields.format != FORMAT {
             return Err(format!("its format is {}", fields.format));
         }

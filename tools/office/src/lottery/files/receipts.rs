@@ -12,7 +12,9 @@ use std::fs::File;
 use std::io::{Read, Write};
 use std::path::Path;
 
+use cairn_client::failure::Failure;
 use cairn_ledger::hash::Hash;
+use cairn_platform::own_file;
 use cairn_proto::v1;
 use csv::ByteRecord;
 
@@ -120,6 +122,32 @@ pub enum ReceiptsError {
         /// Path of the file.
         path: String,
     },
+}
+
+impl ReceiptsError {
+    /// The failure, with its reason in Chinese.
+    pub fn failure(self) -> Failure {
+        let zh = match &self {
+            ReceiptsError::Io { .. } => {
+                "无法读写凭证文件。请先完成登记，或从备份恢复这个文件。".to_owned()
+            }
+            ReceiptsError::Malformed { line, .. } => {
+                format!("凭证文件第 {line} 行的格式不对。请使用登记时生成的文件。")
+            }
+            ReceiptsError::Changed { line, .. } => {
+                format!("凭证文件第 {line} 行被表格软件改动过。请使用登记时生成的原文件。")
+            }
+            ReceiptsError::OtherList { line, .. } => format!(
+                "名单第 {line} 行不是上次登记的那个人。请保持已登记者的顺序，把新增的人放在最后。"
+            ),
+            ReceiptsError::ShorterList { people, .. } => format!(
+                "这份名单只有 {people} 人，比上次登记的少。锁定之前只能加人，请使用完整的名单。"
+            ),
+            ReceiptsError::OtherLottery { .. } => "这是另一场摇号的凭证文件。".to_owned(),
+            ReceiptsError::WithoutKeys { .. } => "已有的凭证文件里没有领取密钥。".to_owned(),
+        };
+        Failure::Failed(self.to_string()).in_chinese(zh)
+    }
 }
 
 /// One applicant's receipt. `T` and `K` are owned types when reading and borrowed ones when
@@ -327,7 +355,7 @@ pub struct Lines<R> {
 impl Lines<File> {
     /// Opens a file and reads its header. Fails if it belongs to another lottery.
     pub fn open(path: &Path, lottery_id: &Hash) -> Result<Self, ReceiptsError> {
-        let file = File::open(path).map_err(|cause| io(path, cause))?;
+        let file = own_file::open(path).map_err(|cause| io(path, cause))?;
         let mut lines = Lines {
             about: About::default(),
             with_secrets: false,

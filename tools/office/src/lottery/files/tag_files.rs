@@ -10,13 +10,15 @@
 //! Whether the notary used the right key is checked in `tag_key`, with the key itself.
 
 use std::fmt::Display;
-use std::fs::File;
-use std::io::{BufRead, BufReader, Write as _};
+use std::io::{BufRead, BufReader, Read as _, Write as _};
 use std::path::Path;
 
+use cairn_client::failure::Failure;
 use cairn_client::ids::parse_hash;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::roster::TagKey;
+use cairn_platform::own_file;
+use cairn_platform::text_file::{self, Charset};
 
 use super::cohort::repeats;
 use crate::cores;
@@ -58,6 +60,19 @@ pub enum TagFileError {
         /// What is wrong, and what to do.
         what: String,
     },
+}
+
+impl TagFileError {
+    /// The failure, with its reason in Chinese.
+    pub(crate) fn failure(self) -> Failure {
+        let zh = match &self {
+            TagFileError::Io { .. } => "无法读写登记单位和公证处交换的文件。请重新生成或索取。",
+            TagFileError::Line { .. } => {
+                "登记单位和公证处交换的文件已损坏，或不属于现在的名单。请登记单位重新生成文件，再交公证处处理。"
+            }
+        };
+        Failure::Failed(self.to_string()).in_chinese(zh)
+    }
 }
 
 /// Applies the notary's tag key to inner tags, which gives the tags in the rows.
@@ -174,17 +189,30 @@ type Tags = (Vec<[u8; 32]>, Vec<[u8; 32]>);
 
 struct Reader<'a> {
     path: &'a Path,
-    file: BufReader<File>,
+    file: Box<dyn BufRead>,
     line: usize,
     text: String,
 }
 
 impl<'a> Reader<'a> {
     fn open(path: &'a Path) -> Result<Self, TagFileError> {
-        let file = File::open(path).map_err(|cause| io(path, cause))?;
+        let file = own_file::open(path).map_err(|cause| io(path, cause))?;
+        let mut file = BufReader::with_capacity(BUFFER, file);
+        let beginning = file.fill_buf().map_err(|cause| io(path, cause))?;
+        // An editor may have saved the file again. Other files are not held in memory.
+        let is_saved = Charset::marked(beginning).is_some() || beginning.contains(&0);
+        let file: Box<dyn BufRead> = if is_saved {
+            let mut bytes = Vec::new();
+            let read = file.read_to_end(&mut bytes);
+            read.map_err(|cause| io(path, cause))?;
+            let text = text_file::decode(&bytes).map_err(|flaw| at(path, 1, flaw))?;
+            Box::new(std::io::Cursor::new(text))
+        } else {
+            Box::new(file)
+        };
         Ok(Reader {
             path,
-            file: BufReader::with_capacity(BUFFER, file),
+            file,
             line: 0,
             text: String::new(),
         })

@@ -1,0 +1,158 @@
+//! Reads the text files that people make or save: rules, plans, forms, policies, profiles, settings
+//! and certificates. Lists are decoded here, too.
+//!
+//! The result is what an editor shows. Otherwise the error names file and line.
+//!
+//! - `encoding`: encodings, byte order marks and line endings.
+//! - `pasted`: invisible characters, and those that only look like the marks of TOML.
+
+mod encoding;
+mod pasted;
+
+use std::fmt;
+use std::io::{self, Read as _};
+use std::path::{Path, PathBuf};
+
+pub use self::encoding::{Charset, as_shown, decode, decode_as, detect};
+pub use self::pasted::{pem, toml};
+
+/// Maximum size of a file, in bytes. A larger one was named by mistake, and might fill the memory.
+const MAX_BYTES: u64 = 64 << 20;
+
+/// Why a text cannot be read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Flaw {
+    /// The bytes are not valid in the encoding that the file seems to have.
+    Encoding {
+        /// The first line with such bytes, counted from 1.
+        line: usize,
+        /// The encoding.
+        charset: Charset,
+    },
+    /// A character stands where TOML needs one that looks like it.
+    Lookalike {
+        /// Its line, counted from 1.
+        line: usize,
+        /// The character in the file.
+        found: char,
+        /// The character of TOML.
+        meant: char,
+    },
+}
+
+impl Flaw {
+    /// The message in Chinese.
+    pub fn in_chinese(&self) -> String {
+        match self {
+            Flaw::Encoding { line, charset } => {
+                let name = charset.name();
+                format!("第 {line} 行不是 {name} 编码；请把文件另存为 UTF-8")
+            }
+            Flaw::Lookalike { line, found, meant } => {
+                format!("第 {line} 行的 {found} 只是看起来像 {meant}；请用英文输入法重新输入")
+            }
+        }
+    }
+}
+
+impl fmt::Display for Flaw {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Flaw::Encoding { line, charset } => write!(
+                f,
+                "line {line} is not {}: save the file as UTF-8, or convert it, such as with iconv -f \
+                 GB18030 -t UTF-8",
+                charset.name()
+            ),
+            Flaw::Lookalike { line, found, meant } => write!(
+                f,
+                "line {line}: the character {found:?} only looks like {meant:?}: type the latter"
+            ),
+        }
+    }
+}
+
+impl std::error::Error for Flaw {}
+
+/// Why a file cannot be read. The message names the file.
+#[derive(Debug)]
+pub enum Error {
+    /// The file does not exist, or the system refuses to read it.
+    Io(PathBuf, io::Error),
+    /// Its text is flawed.
+    Text(PathBuf, Flaw),
+}
+
+impl Error {
+    /// The message in Chinese, with the file's name but not its folder.
+    pub fn in_chinese(&self) -> String {
+        let (Error::Io(path, _) | Error::Text(path, _)) = self;
+        let name = path.file_name().unwrap_or_default().display();
+        match self {
+            Error::Io(_, error) => format!("无法读取 {name}（{error}）；请检查这个文件"),
+            Error::Text(_, flaw) => format!("{name}：{}", flaw.in_chinese()),
+        }
+    }
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Error::Io(path, error) => write!(f, "cannot read {}: {error}", path.display()),
+            Error::Text(path, flaw) => write!(f, "{}: {flaw}", path.display()),
+        }
+    }
+}
+
+impl std::error::Error for Error {}
+
+/// Reads a text, as [`decode`] does.
+pub fn read(path: &Path) -> Result<String, Error> {
+    let bytes = bytes(path).map_err(|error| Error::Io(path.to_owned(), error))?;
+    decode(&bytes).map_err(|flaw| Error::Text(path.to_owned(), flaw))
+}
+
+/// Reads a text for a TOML parser, as [`decode`] and [`toml`] do.
+pub fn read_toml(path: &Path) -> Result<String, Error> {
+    toml(&read(path)?).map_err(|flaw| Error::Text(path.to_owned(), flaw))
+}
+
+/// Reads certificates or a key for a PEM parser, as [`pem`] does.
+pub fn read_pem(path: &Path) -> Result<Vec<u8>, Error> {
+    let bytes = bytes(path).map_err(|error| Error::Io(path.to_owned(), error))?;
+    Ok(pem(&bytes))
+}
+
+fn bytes(path: &Path) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    let file = crate::own_file::open(path)?;
+    file.take(MAX_BYTES + 1).read_to_end(&mut bytes)?;
+    if bytes.len() as u64 > MAX_BYTES {
+        let most = MAX_BYTES >> 20;
+        let message = format!("it has more than {most} MiB, so it is not the right file");
+        return Err(io::Error::new(io::ErrorKind::FileTooLarge, message));
+    }
+    Ok(bytes)
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn errors_name_file_and_line() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("rules.toml");
+        let missing = read(&path).unwrap_err().to_string();
+        assert!(missing.contains("rules.toml: No such file"), "{missing}");
+        std::fs::write(&path, b"a = 1\r\ntitle = \"\xd2\xa1\xba\xc5\"\r\n").unwrap();
+        let error = read_toml(&path).unwrap_err();
+        let expected = "rules.toml: line 2 is not UTF-8: save the file as UTF-8";
+        assert!(error.to_string().contains(expected), "{error}");
+        assert!(error.in_chinese().starts_with("rules.toml：第 2 行"));
+        let endless = read(Path::new("/dev/zero")).unwrap_err().to_string();
+        assert!(endless.contains("more than 64 MiB"), "{endless}");
+    }
+}
