@@ -90,6 +90,11 @@ pub struct Journal {
     pub next: u64,
 }
 
+/// When the journal in `bytes` was begun, by its station's clock. None if it has no first frame.
+pub fn begun_at_ms(bytes: &[u8]) -> Option<u64> {
+    Some(Frame::at(bytes)?.record()?.at_ms)
+}
+
 impl Journal {
     /// Creates a journal, and returns it with the bytes of its first frame.
     pub fn open(

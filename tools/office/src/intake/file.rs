@@ -1,22 +1,18 @@
 //! The file of a journal. Only one process can open it, and every record is synced before it is
 //! acknowledged.
 
-use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
 use cairn_client::file::sync_folder;
 use cairn_client::progress::Progress;
-use cairn_client::system;
-use cairn_ledger::duration;
+use cairn_client::{clock, system};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::intake::{Journal, Said};
+use cairn_ledger::intake::{Journal, Said, begun_at_ms};
 use cairn_platform::Appender;
+use cairn_platform::own_file;
 use ed25519_dalek::SigningKey;
-
-/// A clock that is set back by less than this was corrected.
-const CLOCK_TOLERANCE_MS: u64 = 120_000;
 
 /// A journal that is open for writing.
 #[derive(Debug)]
@@ -25,26 +21,12 @@ pub struct JournalFile {
     pub journal: Journal,
     path: PathBuf,
     file: Appender,
+    begun_at_ms: u64,
 }
 
 /// A failure with the file's name and the problem.
 fn file_error(path: &Path, what: impl std::fmt::Display) -> Failure {
     Failure::Failed(format!("{}: {what}", path.display()))
-}
-
-/// The warning if this machine's clock shows an earlier time than the journal, which is the only
-/// reference at a place without a network.
-fn clock_warning(journal: &Journal, now_ms: u64) -> Option<String> {
-    let newest = journal.facts.iter().max_by_key(|fact| fact.at_ms)?;
-    let behind = newest.at_ms.saturating_sub(now_ms);
-    (behind > CLOCK_TOLERANCE_MS).then(|| {
-        format!(
-            "warning: by this machine's clock, record {} of the journal was made {} in the future; \
-             set the clock, because tests count for the day on which they were recorded",
-            newest.sequence,
-            duration::label(behind)
-        )
-    })
 }
 
 /// The failure for a record that may not be on disk.
@@ -72,8 +54,10 @@ impl JournalFile {
             ),
             _ => file_error(path, error),
         })?;
-        let (journal, frame) = Journal::open(station, chain_id, region, system::now_ms());
+        let begun_at_ms = system::now_ms();
+        let (journal, frame) = Journal::open(station, chain_id, region, begun_at_ms);
         let mut created = JournalFile {
+            begun_at_ms,
             journal,
             path: path.to_owned(),
             file,
@@ -83,8 +67,7 @@ impl JournalFile {
         Ok(created)
     }
 
-    /// Opens a journal. Removes a record that a power loss left incomplete, and notes it. Notes a
-    /// clock that seems to be behind, too.
+    /// Opens a journal. Removes a record that a power loss left incomplete, and notes it.
     pub fn open(path: &Path, progress: &dyn Progress) -> Result<JournalFile, Failure> {
         let (file, bytes) = Appender::open(path).map_err(|error| match error.kind() {
             io::ErrorKind::NotFound => file_error(
@@ -100,6 +83,7 @@ impl JournalFile {
         })?;
         let (journal, whole) = Journal::read(&bytes).map_err(|error| file_error(path, error))?;
         let mut opened = JournalFile {
+            begun_at_ms: begun_at_ms(&bytes).unwrap_or(0),
             journal,
             path: path.to_owned(),
             file,
@@ -114,10 +98,19 @@ impl JournalFile {
                 bytes.len() - whole
             ));
         }
-        if let Some(warning) = clock_warning(&opened.journal, system::now_ms()) {
-            progress.note(&warning);
-        }
         Ok(opened)
+    }
+
+    /// This machine's time. Fails if it is before the journal's beginning or its newest observation, which are
+    /// the only references at a place without a network.
+    fn now_ms(&self) -> Result<u64, Failure> {
+        let times = self.journal.facts.iter().map(|fact| fact.at_ms);
+        let source = format!("the journal {}", self.path.display());
+        let now_ms = clock::now_after(times.fold(self.begun_at_ms, u64::max), &source);
+        now_ms.map_err(|failure| {
+            failure
+                .map(|message| format!("{message}; if the clock is right now, begin a new journal"))
+        })
     }
 
     /// The journal's path.
@@ -127,17 +120,23 @@ impl JournalFile {
 
     /// Reads a journal without changing it.
     pub fn read(path: &Path) -> Result<Journal, Failure> {
-        let bytes = fs::read(path).map_err(|error| file_error(path, error))?;
+        let bytes = own_file::read(path).map_err(|error| file_error(path, error))?;
         let (journal, _) = Journal::read(&bytes).map_err(|error| file_error(path, error))?;
         Ok(journal)
     }
 
-    /// Appends records, and returns when all of them are synced to disk.
+    /// Appends records, and returns when all of them are synced to disk. Fails for an observation if the
+    /// clock is behind the journal.
     pub fn add(
         &mut self,
         station: &SigningKey,
         records: impl IntoIterator<Item = Said>,
     ) -> Result<(), Failure> {
+        let records: Vec<Said> = records.into_iter().collect();
+        // What became of earlier observations is noted whatever the clock shows.
+        if records.iter().any(|record| matches!(record, Said::Fact(_))) {
+            self.now_ms()?;
+        }
         let mut frames = Vec::new();
         for record in records {
             let frame = self.journal.add(station, system::now_ms(), record);
@@ -155,6 +154,8 @@ impl JournalFile {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use std::fs;
+
     use bytes::Bytes;
     use cairn_proto::v1;
 
@@ -193,20 +194,26 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_that_is_behind_the_journal_is_noticed() {
+    fn nothing_is_recorded_while_the_clock_is_behind_the_journal() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("journal");
         let station = SigningKey::from_bytes(&[7; 32]);
-        let now_ms = 1_800_000_000_000;
-        let (mut journal, _) = Journal::open(&station, &Hash([3; 32]), String::new(), now_ms);
-        assert_eq!(clock_warning(&journal, 0), None);
-        journal.add(&station, now_ms, fact()).unwrap();
-        for plausible_ms in [now_ms - CLOCK_TOLERANCE_MS, now_ms, now_ms + 1] {
-            assert_eq!(clock_warning(&journal, plausible_ms), None);
+        let (now_ms, later_ms) = (system::now_ms(), system::now_ms() + 7_200_000);
+        for (begun_ms, fact_ms) in [(later_ms, None), (now_ms, Some(later_ms))] {
+            let (mut journal, mut bytes) =
+                Journal::open(&station, &Hash([3; 32]), String::new(), begun_ms);
+            if let Some(at_ms) = fact_ms {
+                bytes.extend(journal.add(&station, at_ms, fact()).unwrap());
+            }
+            fs::write(&path, &bytes).unwrap();
+            let mut file = JournalFile::open(&path, &()).unwrap();
+            let failure = file.add(&station, [fact()]).unwrap_err().to_string();
+            assert!(
+                failure.contains("behind the newest time in the journal"),
+                "{failure}"
+            );
+            assert_eq!(fs::read(&path).unwrap(), bytes);
         }
-        let warning = clock_warning(&journal, now_ms - 7_200_000).unwrap();
-        assert!(
-            warning.contains("record 1") && warning.contains("2 h"),
-            "{warning}"
-        );
     }
 
     #[test]

@@ -4,6 +4,7 @@
 //! a minute and at another shop, and the shop cannot redeem the prize alone. The shop and the ledger
 //! check whether the row won.
 
+use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
 use cairn_ledger::chain::Chain;
@@ -65,21 +66,24 @@ impl Certified {
     }
 }
 
-/// The certified attempt, from a node.
+/// The certified attempt, from a node. Fails if this machine's clock is behind, because shops would reject its codes.
 pub async fn certified_attempt(
     session: &Session,
     file: &ReceiptFile,
 ) -> Result<Certified, Failure> {
     let lottery = Proven::read_in(session, &file.lottery_id, LotteryStage::Certified).await?;
+    clock::now_after(lottery.checkpoint.latest_as_of_ms(), "the ledger")?;
     Ok(Certified::of(&lottery.state, file))
 }
 
-/// The certified attempt, if the receipt contains a proof of it.
+/// The certified attempt, if the receipt contains a proof of it. Fails if this machine's clock is behind
+/// the proof.
 pub fn proven_attempt(chain: &Chain, file: &ReceiptFile) -> Result<Option<Certified>, Failure> {
     let Some(proof) = &file.proof else {
         return Ok(None);
     };
-    let (checked, _) = applicant::verify(chain, proof, &file.lottery_id, &file.receipt)?;
+    let (checked, checkpoint) = applicant::verify(chain, proof, &file.lottery_id, &file.receipt)?;
+    clock::now_after(checkpoint.latest_as_of_ms(), "the receipt")?;
     let certified = checked.lottery.stage() == LotteryStage::Certified;
     Ok(certified.then(|| Certified::of(&checked.lottery, file)))
 }
