@@ -152,8 +152,11 @@ async fn with_holder(scene: &mut Scene) -> anyhow::Result<String> {
     ];
     scene.cairn.run(issue).await?;
     let text = fs::read_to_string(&out)?;
-    let row = text.lines().nth(1).and_then(|row| row.split_once(','));
-    let (code, salt) = row.context("no code and salt")?;
+    let mut fields = text.lines().nth(1).unwrap_or_default().split(',');
+    let (code, salt) = fields
+        .next()
+        .zip(fields.next())
+        .context("no code and salt")?;
     let show = args!["pass", "show", code, "--salt", salt];
     let shown = scene.cairn.run(show).await?;
     let what = "one code bound to an ID card; its number is on no ledger and in no file";

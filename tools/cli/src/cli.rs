@@ -4,6 +4,7 @@
 //! commands themselves are in `commands`.
 
 use std::ffi::{OsStr, OsString};
+use std::path::PathBuf;
 
 use clap::{CommandFactory as _, Parser, Subcommand};
 
@@ -13,6 +14,10 @@ use crate::commands::{
 };
 use crate::exit::Failure;
 use crate::global::Global;
+use crate::output;
+
+/// The version, and the commit that this program was built from.
+const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("CAIRN_COMMIT"), ")");
 
 const AFTER_HELP: &str = "\
 Exit codes:
@@ -33,7 +38,7 @@ Examples:
 
 /// Cairn: an append-only ledger that several institutions run together and anyone can verify.
 #[derive(Debug, Parser)]
-#[command(name = "cairn", version, after_help = AFTER_HELP)]
+#[command(name = "cairn", version = VERSION, after_help = AFTER_HELP)]
 pub struct Cli {
     /// Flags that every command accepts.
     #[command(flatten)]
@@ -101,7 +106,7 @@ drafts. Genesis and nodes are needed once; the page asks for them, too.")]
         subcommand,
         after_help = "Example:\n  cairn lottery list --genesis genesis.bin"
     )]
-    Lottery(lottery::Command),
+    Lottery(Box<lottery::Command>),
     /// Issue health codes, order changes of their status, and query it
     #[command(
         subcommand,
@@ -150,7 +155,7 @@ drafts. Genesis and nodes are needed once; the page asks for them, too.")]
         after_help = "Example:\n  cairn tlog mirror /srv/cairn --genesis genesis.bin"
     )]
     Tlog(tlog::Command),
-    /// Show the members, and propose changes of members, keys or the policy
+    /// Set up a member, show the members, and propose changes of members, keys or the policy
     #[command(
         subcommand,
         after_help = "Example:\n  cairn member show --genesis genesis.bin"
@@ -168,6 +173,18 @@ drafts. Genesis and nodes are needed once; the page asks for them, too.")]
         after_help = "Example:\n  cairn audit replay --genesis genesis.bin"
     )]
     Audit(audit::Command),
+    /// Print a script with which a shell completes commands and flags
+    #[command(after_help = "Example:\n  source <(cairn completion bash)")]
+    Completion {
+        /// The shell
+        shell: clap_complete::Shell,
+    },
+    /// Write the man pages into a folder, for packages
+    #[command(hide = true, after_help = "Example:\n  cairn man man1")]
+    Man {
+        /// An existing folder
+        folder: PathBuf,
+    },
 }
 
 impl Subject {
@@ -178,7 +195,7 @@ impl Subject {
             Subject::Key(command) => key::run(global, command).await,
             Subject::Genesis(command) => genesis::run(global, command).await,
             Subject::Entry(command) => entry::run(global, command).await,
-            Subject::Lottery(command) => lottery::run(global, command).await,
+            Subject::Lottery(command) => lottery::run(global, *command).await,
             Subject::Code(command) => code::run(global, command).await,
             Subject::Intake(command) => intake::run(global, command).await,
             Subject::Pass(command) => pass::run(global, command).await,
@@ -190,6 +207,17 @@ impl Subject {
             Subject::Member(command) => member::run(global, command).await,
             Subject::Rules(command) => rules::run(global, command).await,
             Subject::Audit(command) => audit::run(global, command).await,
+            Subject::Completion { shell } => {
+                let mut script = Vec::new();
+                clap_complete::generate(shell, &mut Cli::command(), "cairn", &mut script);
+                output::text(&String::from_utf8_lossy(&script));
+                Ok(())
+            }
+            Subject::Man { folder } => {
+                clap_mangen::generate_to(Cli::command(), &folder).map_err(|error| {
+                    Failure::Failed(format!("cannot write in {}: {error}", folder.display()))
+                })
+            }
         }
     }
 }

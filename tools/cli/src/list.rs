@@ -1,8 +1,84 @@
-//! Lists that people type as the value of one flag, such as `3,1,4`.
+//! Lists that people type as the value of one flag, such as `3,1,4`, and the flags for lists in workbooks.
 
+use std::path::{Path, PathBuf};
+
+use cairn_client::failure::Failure;
 use cairn_client::text;
 use cairn_ledger::lottery::rows::RowName;
-use clap::ValueEnum;
+use cairn_office::table::{Asked, Part, Reading};
+use clap::{Args, ValueEnum};
+
+/// How a list in a workbook is read.
+#[derive(Debug, Args)]
+pub struct Workbook {
+    /// If the list is in a workbook with several sheets: the sheet to read
+    #[arg(long, value_name = "NAME")]
+    sheet: Option<String>,
+    /// What a workbook hides, but counts: hidden-rows, struck-rows, hidden-columns, hidden-cells
+    #[arg(long, value_name = "PARTS", value_parser = included)]
+    include: Vec<List<Part>>,
+    /// What does not count in a workbook: the parts of --include, formulas (without a result),
+    /// unknown-formats, number-formats. This takes precedence over --include
+    #[arg(long, value_name = "PARTS", value_parser = left_out)]
+    leave_out: Vec<List<Part>>,
+}
+
+impl Workbook {
+    /// The path under which the list in `file` is read as these flags say.
+    pub fn of(&self, file: &Path) -> PathBuf {
+        self.reading().of(file)
+    }
+
+    /// The same for a further list, whose sheet another flag names.
+    pub fn of_sheet(&self, file: &Path, sheet: Option<&str>) -> PathBuf {
+        self.with(sheet).of(file)
+    }
+
+    /// What these flags say.
+    pub fn reading(&self) -> Reading {
+        self.with(self.sheet.as_deref())
+    }
+
+    fn with(&self, sheet: Option<&str>) -> Reading {
+        let reading = sheet.into_iter().fold(Reading::default(), Reading::sheet);
+        let included = all(self.include.clone()).into_iter();
+        let left_out = all(self.leave_out.clone()).into_iter();
+        left_out.fold(included.fold(reading, Reading::include), Reading::leave_out)
+    }
+}
+
+fn included(typed: &str) -> Result<List<Part>, String> {
+    parts(typed, Part::can_be_included)
+}
+
+fn left_out(typed: &str) -> Result<List<Part>, String> {
+    parts(typed, |_| true)
+}
+
+fn parts(typed: &str, is_allowed: fn(Part) -> bool) -> Result<List<Part>, String> {
+    let known = Part::ALL.iter().filter(|part| is_allowed(**part));
+    let known: Vec<&str> = known.map(|part| part.key()).collect();
+    let part = |key: &str| {
+        let part = Part::named(key).filter(|part| is_allowed(*part));
+        part.ok_or_else(|| format!("is not one of: {}", known.join(", ")))
+    };
+    text::list(typed, part).map(List)
+}
+
+/// The flags that answer what a failure asks about a workbook, if it does.
+pub fn remedy(failure: &Failure) -> Option<String> {
+    let asked = Asked::by(failure);
+    let parts = asked
+        .parts
+        .iter()
+        .map(|part| match (part.key(), part.can_be_included()) {
+            (key, true) => format!("add --leave-out {key} or --include {key}"),
+            (key, false) => format!("to go on without them, add --leave-out {key}"),
+        });
+    let sheet = asked.sheet.then(|| "add --sheet NAME".to_owned());
+    let all: Vec<String> = sheet.into_iter().chain(parts).collect();
+    (!all.is_empty()).then(|| all.join("; "))
+}
 
 /// The items in one value of a flag, which can be repeated.
 #[derive(Debug, Clone)]
@@ -60,4 +136,64 @@ pub fn enum_values<T: ValueEnum>(typed: &str) -> Result<List<T>, String> {
         found.map_err(|_| format!("is not one of: {}", known.join(", ")))
     };
     text::list(typed, word).map(List)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::any::TypeId;
+    use std::collections::BTreeMap;
+
+    use clap::{Command, CommandFactory as _};
+
+    use super::*;
+    use crate::cli::Cli;
+
+    /// Removes the files of `command` and its subcommands from `unused`, or adds them to `new`.
+    fn walk(
+        command: &Command,
+        path: &str,
+        kinds: &BTreeMap<&str, &str>,
+        unused: &mut Vec<&str>,
+        new: &mut Vec<String>,
+    ) {
+        let all = command.get_arguments();
+        for arg in all.filter(|arg| arg.get_value_parser().type_id() == TypeId::of::<PathBuf>()) {
+            let value = arg.get_value_names().and_then(<[_]>::first);
+            let name = match arg.get_long() {
+                Some(long) => format!("--{long}"),
+                None => format!("<{}>", value.map_or("", |name| name.as_str())),
+            };
+            let names = [format!("{path} {name}"), format!("* {name}")];
+            match names
+                .iter()
+                .find_map(|name| kinds.get_key_value(name.as_str()))
+            {
+                Some((known, kind)) => {
+                    unused.retain(|it| it != known);
+                    let decides = command.get_arguments().any(|it| it.get_id() == "leave_out");
+                    assert!(decides || *kind != "list", "{known} needs `Workbook`");
+                }
+                None if name.ends_with("-key") => {}
+                None => new.push(format!("{path} {name}")),
+            }
+        }
+        for inner in command.get_subcommands() {
+            let path = format!("{path} {}", inner.get_name());
+            walk(inner, path.trim_start(), kinds, unused, new);
+        }
+    }
+
+    #[test]
+    fn every_file_of_every_command_is_in_the_table_that_tests_walk() {
+        let lines = include_str!("../tests/cli/saved/flags.txt").lines();
+        let rows = lines.filter(|line| !line.starts_with('#'));
+        let rows = rows.filter_map(|line| line.split_once(' '));
+        let kinds: BTreeMap<&str, &str> = rows.map(|(kind, flag)| (flag.trim(), kind)).collect();
+        let (mut unused, mut new) = (kinds.keys().copied().collect(), Vec::new());
+        walk(&Cli::command(), "", &kinds, &mut unused, &mut new);
+        assert!(
+            new.is_empty() && unused.is_empty(),
+            "in tests/cli/saved/flags.txt, add {new:?}, and remove {unused:?}"
+        );
+    }
 }

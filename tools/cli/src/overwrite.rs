@@ -7,7 +7,7 @@ use clap::ArgMatches;
 use crate::exit::Failure;
 
 /// Flags that name such files, besides those of keys. Drafts, checkpoints and trust files may be updated in place.
-const PROTECTED: [&str; 4] = ["csv", "receipts", "holders", "document"];
+const PROTECTED: [&str; 5] = ["csv", "units", "receipts", "holders", "document"];
 
 /// Fails if `--out` names the same file as a protected flag, however the two paths are spelled.
 pub fn check(matches: &ArgMatches) -> Result<(), Failure> {

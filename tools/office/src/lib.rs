@@ -31,6 +31,8 @@
 //! | base | `text` | texts in Chinese and English |
 //! | | [`cores`], `wait` | parallel work; waiting |
 
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
 mod admin;
 pub mod audit;
 pub mod code;
@@ -48,9 +50,9 @@ mod transparency;
 mod wait;
 
 pub use admin::{genesis, members, rules};
-pub use files::{encoding, holders, private_file, problems, scanner, table, totals};
+pub use files::{encoding, entered, holders, private_file, problems, scanner, table, totals};
 pub use gate::{gate_policy, trust};
 pub use keys::{card, key_file, public_part, token};
 pub use print::{paper, qr};
-pub use text::{beacon, language, missing};
+pub use text::{beacon, language, missing, terms};
 pub use transparency::{equivocations, tlog};

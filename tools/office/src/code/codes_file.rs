@@ -2,24 +2,26 @@
 //! identity documents, a column `salt`.
 //!
 //! All invalid lines and duplicates are reported. A file of new codes is complete and synced before
-//! it gets its final name. Document numbers are only read, from the user's file, and never written.
+//! it gets its final name. Each code stands beside its holder's line and masked document number; whole
+//! numbers are never written.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
 use cairn_client::file::{self, Locked};
 use cairn_ledger::hash::Hash;
-use csv::StringRecord;
+use csv::{ByteRecord, StringRecord};
 
-use crate::files::holders;
-use crate::files::private_file;
+use crate::files::entered::{self, Cell};
 use crate::files::problems::{Problems, wrong_width};
 use crate::files::scanner::health_code;
-use crate::files::table::{Table, TableError};
+use crate::files::spreadsheet::{push_text, unmarked};
+use crate::files::table::{Reading, Table, TableError};
 use crate::files::totals::{self, TOTAL};
+use crate::files::{beside, private_file};
+use crate::text::language::Both;
 
 /// Name of the column with the codes. Other columns are ignored.
 const CODE: &str = "code";
@@ -56,10 +58,10 @@ impl List {
     /// Reads the valid codes of a file, and adds the other lines to `problems`.
     #[doc(alias = "read_with_problems")]
     pub fn read_noting(path: &Path, problems: &mut Problems) -> Result<List, Failure> {
-        let listed = unique(path, CODE, problems, code)?;
+        let listed = unique(path, &table(path, CODE)?, CODE, problems, code)?;
         let listed = listed.into_iter().map(|(line, code)| Listed { code, line });
         Ok(List {
-            file: path.to_owned(),
+            file: Reading::split(path).0,
             codes: listed.collect(),
         })
     }
@@ -86,61 +88,139 @@ pub struct NewCode {
 
 /// Reads the codes that an earlier run wrote, with their salts, in the file's order.
 pub fn read_new(path: &Path) -> Result<Vec<NewCode>, Failure> {
-    let codes = List::read(path)?.codes;
-    let table = Table::read(path, None).map_err(|error| file_error(path, error))?;
+    read_written(path, &Holders::default())
+}
+
+/// Like [`read_new`]. Fails if the file says that its codes are for others than these `holders`.
+pub(super) fn read_written(path: &Path, holders: &Holders<'_>) -> Result<Vec<NewCode>, Failure> {
+    let table = table(path, CODE)?.of_any_length();
+    let codes = read_strictly(path, |problems| unique(path, &table, CODE, problems, code))?;
     let salts = match table.has(SALT) {
         false => vec![None; codes.len()],
         true => read_strictly(path, |problems| {
-            unique(path, SALT, problems, |field| hex_32(SALT, field))
+            unique(path, &table, SALT, problems, |cell| hex_32(SALT, cell.text))
         })?
         .into_iter()
         .map(|(_, salt)| Some(salt))
         .collect(),
     };
+    let other = holders.first_other(&table);
+    if let Some(line) = other.map_err(|error| error.failure(path))? {
+        let told = Both::of(
+            format!(
+                "已有的健康码文件第 {line} 行对应的不是名单中的这个人或这一行；请使用上次的名单"
+            ),
+            format!(
+                "the code in line {line} was made for another person or line than the list has in its place; \
+                 to continue, use the list of the first run; for new codes, choose another file"
+            ),
+        );
+        return Err(told
+            .into_failure(Failure::Failed)
+            .during(&path.display().to_string()));
+    }
     let codes = codes.into_iter().zip(salts);
-    let codes = codes.map(|(Listed { code, .. }, salt)| NewCode { code, salt });
-    Ok(codes.collect())
+    Ok(codes
+        .map(|((_, code), salt)| NewCode { code, salt })
+        .collect())
+}
+
+/// The people to whom codes are bound, in the order of the codes.
+#[derive(Debug, Default)]
+pub(super) struct Holders<'a> {
+    /// The numbers of their documents.
+    pub numbers: &'a [String],
+    /// Their lines in their list, if there is one.
+    pub lines: &'a [u64],
+}
+
+impl Holders<'_> {
+    /// What stands beside the code with this index, in the [`beside::COLUMNS`].
+    fn beside(&self, at: usize) -> Option<[String; 2]> {
+        let line = self.lines.get(at).map(u64::to_string).unwrap_or_default();
+        Some([line, beside::masked(self.numbers.get(at)?)])
+    }
+
+    /// The first line of a file of codes that names another holder. Files of earlier releases name none.
+    fn first_other(&self, table: &Table) -> Result<Option<u64>, TableError> {
+        let columns = beside::COLUMNS.map(|name| table.column(name).ok());
+        let (mut rows, mut row) = (table.body()?, StringRecord::new());
+        for expected in (0..).map_while(|at| self.beside(at)) {
+            let Some(line) = rows.next_row(&mut row)? else {
+                break;
+            };
+            let found =
+                columns.map(|at| unmarked(at.and_then(|at| row.get(at)).unwrap_or_default()));
+            let differs = |(found, expected): (&&str, &String)| {
+                !found.is_empty() && !expected.is_empty() && found != expected
+            };
+            if found.iter().zip(&expected).any(differs) {
+                return Ok(Some(line));
+            }
+        }
+        Ok(None)
+    }
 }
 
 /// Reads the holders' document numbers in normalised spelling, in the file's order. They are in the
 /// column with this name.
 pub fn read_id_cards(path: &Path, column: &str) -> Result<Vec<String>, Failure> {
-    let numbers = read_strictly(path, |problems| {
-        unique(path, column, problems, holders::document)
-    })?;
-    Ok(numbers.into_iter().map(|(_, number)| number).collect())
+    read_holders(path, column).map(|(_, numbers)| numbers)
+}
+
+/// Like [`read_id_cards`]: the line of each holder, and the numbers.
+pub fn read_holders(path: &Path, column: &str) -> Result<(Vec<u64>, Vec<String>), Failure> {
+    let table = table(path, column)?;
+    let read = |problems: &mut Problems| unique(path, &table, column, problems, entered::holder);
+    Ok(read_strictly(path, read)?.into_iter().unzip())
 }
 
 /// Writes a new file of codes that only its owner can read, and syncs it to disk.
 pub fn create(path: &Path, codes: &[NewCode]) -> Result<(), Failure> {
-    create_locked(&file::lock(path)?, codes)
+    create_locked(&file::lock(path)?, codes, &Holders::default())
 }
 
 /// Like [`create`], for a caller that has the lock.
-pub(super) fn create_locked(locked: &Locked, codes: &[NewCode]) -> Result<(), Failure> {
+pub(super) fn create_locked(
+    locked: &Locked,
+    codes: &[NewCode],
+    holders: &Holders<'_>,
+) -> Result<(), Failure> {
     let path = locked.path();
     if path.exists() {
         return Err(file_error(path, "the file exists already"));
     }
     let salted = codes.iter().any(|code| code.salt.is_some());
-    let written = private_file::update(locked, |lines| {
-        match salted {
-            true => writeln!(lines, "{CODE},{SALT}")?,
-            false => writeln!(lines, "{CODE}")?,
-        }
-        for NewCode { code, salt } in codes {
-            match salt {
-                Some(salt) => writeln!(lines, "{},{}", hex::encode(code), hex::encode(salt))?,
-                None => writeln!(lines, "{}", hex::encode(code))?,
+    let written = private_file::update(locked, |file| {
+        let mut lines = csv::WriterBuilder::new().flexible(true).from_writer(file);
+        let added = beside::COLUMNS
+            .into_iter()
+            .filter(|_| !holders.numbers.is_empty());
+        lines.write_record(
+            [CODE]
+                .into_iter()
+                .chain(salted.then_some(SALT))
+                .chain(added),
+        )?;
+        let mut record = ByteRecord::new();
+        for (at, NewCode { code, salt }) in codes.iter().enumerate() {
+            record.clear();
+            for bytes in [code].into_iter().chain(salt) {
+                record.push_field(hex::encode(bytes).as_bytes());
             }
+            for field in holders.beside(at).into_iter().flatten() {
+                push_text(&mut record, &field);
+            }
+            lines.write_byte_record(&record)?;
         }
-        Ok(())
+        lines.flush()
     });
-    written.map_err(|error| file_error(path, error))
+    written
+        .map_err(|error| file_error(path, error).in_chinese("无法写入健康码文件。请检查磁盘空间。"))
 }
 
 fn file_error(path: &Path, what: impl Display) -> Failure {
-    Failure::Failed(format!("{}: {what}", path.display()))
+    Failure::Failed(format!("{}: {what}", Reading::split(path).0.display()))
 }
 
 /// Returns the result of `read` if no line was invalid.
@@ -157,34 +237,40 @@ fn read_strictly<T>(
 }
 
 /// A code, also as holders show it: in a pass.
-fn code(field: &str) -> Result<[u8; 32], String> {
-    hex_32(CODE, field).or_else(|what| health_code(field).map(|code| code.0).map_err(|_| what))
+fn code(Cell { text, .. }: Cell<'_>) -> Result<[u8; 32], Both> {
+    hex_32(CODE, text).or_else(|what| health_code(text).map(|code| code.0).map_err(|_| what))
 }
 
-fn hex_32(name: &str, field: &str) -> Result<[u8; 32], String> {
+fn hex_32(name: &str, field: &str) -> Result<[u8; 32], Both> {
     let mut bytes = [0; 32];
-    let read = hex::decode_to_slice(field, &mut bytes);
-    read.map_err(|_| format!("the {name} is not 64 hex digits"))?;
+    hex::decode_to_slice(field, &mut bytes).map_err(|_| {
+        Both::of(
+            format!("“{name}”一列应为 64 位十六进制字符；请对照原来的文件"),
+            format!("the {name} is not 64 hex digits"),
+        )
+    })?;
     Ok(bytes)
+}
+
+/// The list in a file, with the header that names `column`.
+fn table(path: &Path, column: &str) -> Result<Table, Failure> {
+    let table = Table::read(path, None).map_err(|error| error.failure(path))?;
+    Ok(table.headed(&[column]))
 }
 
 /// Reads one column with line numbers, and reports duplicates.
 fn unique<T: Ord + Clone>(
     path: &Path,
+    table: &Table,
     column: &str,
     problems: &mut Problems,
-    value: impl Fn(&str) -> Result<T, String>,
+    value: impl Fn(Cell<'_>) -> Result<T, Both>,
 ) -> Result<Vec<(u64, T)>, Failure> {
     let before = problems.count();
-    let found = Table::read(path, None)
-        .map(|table| table.headed(&[column]))
-        .and_then(|table| parse(&table, column, problems, value))
-        .map_err(|error| file_error(path, error))?;
+    let found = parse(table, column, problems, value).map_err(|error| error.failure(path))?;
     if found.is_empty() && problems.count() == before {
-        return Err(file_error(
-            path,
-            format_args!("there is no {column} in this file"),
-        ));
+        let none = file_error(path, format_args!("there is no {column} in this file"));
+        return Err(none.in_chinese(format!("文件的“{column}”一列没有内容；请检查文件。")));
     }
     Ok(found)
 }
@@ -193,7 +279,7 @@ fn parse<T: Ord + Clone>(
     table: &Table,
     column: &str,
     problems: &mut Problems,
-    value: impl Fn(&str) -> Result<T, String>,
+    value: impl Fn(Cell<'_>) -> Result<T, Both>,
 ) -> Result<Vec<(u64, T)>, TableError> {
     let place = table.column(column)?;
     let mut found = Vec::new();
@@ -205,18 +291,21 @@ fn parse<T: Ord + Clone>(
         let mut extra = row.iter().skip(table.width());
         let fits = row.len() >= table.width() && extra.all(|field| field.trim().is_empty());
         let read = match fits {
-            true => value(&row[place]),
-            false => Err(wrong_width(row.len(), table.width()).en),
+            true => value(rows.cell(&row, place)),
+            false => Err(wrong_width(row.len(), table.width())),
         };
         match read {
             Ok(value) => match lines_of.insert(value.clone(), line) {
-                Some(before) => {
-                    problems.add(line, format_args!("the same {column} as in line {before}"));
-                }
+                Some(before) => problems.tell(line, || {
+                    Both::of(
+                        format!("与第 {before} 行重复；请删掉一行"),
+                        format!("the same {column} as in line {before}"),
+                    )
+                }),
                 None => found.push((line, value)),
             },
-            Err(_) if totals::is_total(&row, place) => problems.add(line, TOTAL),
-            Err(what) => problems.add(line, what),
+            Err(_) if totals::is_total(&row, place) => problems.tell(line, || TOTAL.into()),
+            Err(what) => problems.tell(line, || what),
         }
     }
     Ok(found)
@@ -258,6 +347,39 @@ mod tests {
         create(&path, &salted).unwrap();
         assert_eq!(read_new(&path).unwrap(), salted);
         assert_eq!(read(&path).unwrap(), expected);
+    }
+
+    #[test]
+    fn each_code_stands_beside_its_holder() {
+        let folder = tempfile::tempdir().unwrap();
+        let [list, path] = ["people.csv", "codes.csv"].map(|name| folder.path().join(name));
+        std::fs::write(&list, "id_card,name\nE12345678,A\n,\nE87654321,B\n").unwrap();
+        let (lines, numbers) = read_holders(&list, ID_CARD).unwrap();
+        let codes = [1, 2].map(|n| NewCode {
+            code: [n; 32],
+            salt: Some([n + 2; 32]),
+        });
+        let holders = |numbers| Holders {
+            numbers,
+            lines: &lines,
+        };
+        create_locked(&file::lock(&path).unwrap(), &codes, &holders(&numbers)).unwrap();
+        let text = std::fs::read_to_string(&path).unwrap();
+        let ends: Vec<_> = text
+            .lines()
+            .filter_map(|line| line.splitn(3, ',').last())
+            .collect();
+        assert_eq!(
+            ends,
+            ["list_line,masked_identity", "2,E1****78", "4,E8****21"]
+        );
+        assert_eq!(read_written(&path, &holders(&numbers)).unwrap(), codes);
+        let swapped = [numbers[1].clone(), numbers[0].clone()];
+        let error = read_written(&path, &holders(&swapped)).unwrap_err();
+        assert!(
+            error.to_string().contains("line 2 was made for another"),
+            "{error}"
+        );
     }
 
     #[test]

@@ -1,11 +1,12 @@
 //! Issues new health codes, after writing them to a file.
 //!
 //! The file contains all issued codes and their salts, even if the program is interrupted. Running
-//! the same step again then issues the missing codes. Document numbers are hashed here and never
-//! written.
+//! the same step again then issues the missing codes. Document numbers are hashed here, and written
+//! only masked.
 
 use std::path::PathBuf;
 
+use cairn_client::clock;
 use cairn_client::failure::Failure;
 use cairn_client::file;
 use cairn_client::in_order::{self, Sequence};
@@ -20,7 +21,7 @@ use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, Visibility};
 
-use super::codes_file::{self, NewCode};
+use super::codes_file::{self, Holders, NewCode};
 use super::states;
 
 /// What to issue.
@@ -68,7 +69,21 @@ pub async fn issue(
     what: Issue,
     progress: &dyn Progress,
 ) -> Result<Issued, Failure> {
-    let codes = codes(&what)?;
+    issue_to(session, authority, what, &[], progress).await
+}
+
+/// Like [`issue`], for holders from a list. The file of codes names their `lines` in it
+/// ([`codes_file::read_holders`]).
+pub async fn issue_to(
+    session: &Session,
+    authority: &dyn Signer,
+    what: Issue,
+    lines: &[u64],
+    progress: &dyn Progress,
+) -> Result<Issued, Failure> {
+    // The file is handed out, so it is not written if nothing can be issued.
+    clock::check_now(session).await?;
+    let codes = codes(&what, lines)?;
     let holders = codes.iter().filter(|(_, holder)| holder.is_some()).count();
     let mut entries = Entries {
         session,
@@ -91,7 +106,7 @@ pub async fn issue(
 type Bound = ([u8; 32], Option<Hash>);
 
 /// The codes to issue, in ascending order: from the file if it exists, otherwise new ones.
-fn codes(what: &Issue) -> Result<Vec<Bound>, Failure> {
+fn codes(what: &Issue, lines: &[u64]) -> Result<Vec<Bound>, Failure> {
     let out = &what.out;
     // Another run with the same file waits, and then continues with these codes.
     let locked = file::lock(out)?;
@@ -99,8 +114,12 @@ fn codes(what: &Issue) -> Result<Vec<Bound>, Failure> {
         People::Unnamed(count) => (*count, None),
         People::Holders(numbers) => (numbers.len() as u64, Some(numbers)),
     };
+    let holders = Holders {
+        numbers: numbers.map_or(&[], Vec::as_slice),
+        lines,
+    };
     let codes = if out.exists() {
-        codes_file::read_new(out)?
+        codes_file::read_written(out, &holders)?
     } else {
         let mut codes: Vec<[u8; 32]> = (0..asked).map(|_| system::random()).collect();
         codes.sort_unstable();
@@ -117,17 +136,21 @@ fn codes(what: &Issue) -> Result<Vec<Bound>, Failure> {
         return Err(Failure::Failed(format!(
             "{path} exists, and was written {how} holders; to continue with its codes, issue them \
              {how} holders again; for new codes, choose another file"
-        )));
+        ))
+        .in_chinese("上次生成的健康码文件与这次的填写不符：一次有名单，一次没有。请另行发放。"));
     }
     if found != asked {
         return Err(Failure::Failed(format!(
             "{path} exists, with {} instead of {asked}; to continue with them, ask for \
              {found}; for new codes, choose another file",
             many(found, "code")
+        ))
+        .in_chinese(format!(
+            "上次已生成 {found} 个健康码，这次却要 {asked} 个。请使用上次的名单或数量。"
         )));
     }
     if !out.exists() {
-        codes_file::create_locked(&locked, &codes)?;
+        codes_file::create_locked(&locked, &codes, &holders)?;
     }
     let mut numbers = numbers.into_iter().flatten();
     let bound = codes.into_iter().map(|NewCode { code, salt }| {
@@ -228,7 +251,8 @@ fn same_holder(
             "code {} is issued already, but for another holder than this list names; use the list \
              of holders of the run that wrote the file of codes, or choose another file for them",
             hex::encode(code)
-        ))),
+        ))
+        .in_chinese("有健康码已经发给了另一个人。请使用上次的名单。")),
         _ => Ok(()),
     }
 }

@@ -1,9 +1,6 @@
 //! Decodes the text of a list, or rejects a file that is not text.
 
-use encoding_rs::{GB18030, UTF_8, UTF_16BE, UTF_16LE};
-
-/// The byte order mark of GB18030.
-const GB18030_MARK: &[u8] = b"\x84\x31\x95\x33";
+use cairn_platform::text_file::{self, Charset};
 
 /// The character encoding of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -48,45 +45,38 @@ impl Encoding {
 }
 
 /// Decodes the text, and tells whether the encoding is a guess.
-pub(crate) fn decode(bytes: &[u8], named: Option<Encoding>) -> Result<(String, bool), NoText> {
+pub(crate) fn decode(bytes: Vec<u8>, named: Option<Encoding>) -> Result<(String, bool), NoText> {
     if bytes.starts_with(b"%PDF") {
         return Err(NoText::Pdf);
     }
-    let marked = match bytes.starts_with(GB18030_MARK) {
-        true => Some((GB18030, GB18030_MARK.len())),
-        false => encoding_rs::Encoding::for_bom(bytes),
-    };
-    // In UTF-16, each line ending has a zero byte, and each Latin letter. Some programs also fill up
-    // fields with them.
-    let zeros = bytes.iter().filter(|byte| **byte == 0).count();
-    let is_filled = zeros < bytes.len() / 8 && std::str::from_utf8(bytes).is_ok();
-    let zero = bytes.iter().position(|byte| *byte == 0);
-    let zero = zero.filter(|_| !is_filled);
-    let encoding = match (marked, named, zero) {
-        (Some((encoding, _)), _, _) => encoding,
-        (None, Some(Encoding::Utf16), zero) => utf_16(zero),
-        (None, None, Some(zero)) => utf_16(Some(zero)),
-        (None, Some(Encoding::Gb18030), _) => GB18030,
-        (None, _, _) => UTF_8,
-    };
-    let mark = marked.map_or(0, |(_, len)| len);
-    let decode = |encoding: &'static encoding_rs::Encoding| {
-        encoding.decode_without_bom_handling_and_without_replacement(&bytes[mark..])
+    let marked = Charset::marked(&bytes);
+    let charset = match (marked, named) {
+        (Some(marked), _) => marked,
+        (None, Some(Encoding::Utf8)) => Charset::Utf8,
+        (None, Some(Encoding::Utf16)) => Charset::utf_16(&bytes),
+        (None, Some(Encoding::Gb18030)) => Charset::Gb18030,
+        (None, None) => text_file::detect(&bytes),
     };
     // Markup is ASCII in every encoding.
-    if is_web_page(&encoding.decode(&bytes[..bytes.len().min(1 << 10)]).0) {
+    let markup = bytes
+        .iter()
+        .take(1 << 10)
+        .filter(|byte| matches!(byte, 1..0x80));
+    let markup: String = markup.map(|byte| char::from(*byte)).collect();
+    if is_web_page(&markup) {
         return Err(NoText::WebPage);
     }
-    if let Some(text) = decode(encoding) {
-        return Ok((text.into_owned(), false));
-    }
-    let guess = (marked, named) == (None, None) && encoding == UTF_8;
-    match decode(GB18030).filter(|_| guess) {
-        Some(text) => Ok((text.into_owned(), true)),
-        None => Err(NoText::Invalid(
-            named.map_or(encoding.name(), Encoding::name),
-        )),
-    }
+    let invalid = NoText::Invalid(named.map_or(charset.name(), Encoding::name));
+    let (bytes, charset, is_guess) = match charset {
+        Charset::Utf8 => match String::from_utf8(bytes) {
+            Ok(text) => return Ok((text_file::as_shown(text), false)),
+            Err(_) if marked.is_some() || named.is_some() => return Err(invalid),
+            Err(error) => (error.into_bytes(), Charset::Gb18030, true),
+        },
+        other => (bytes, other, false),
+    };
+    let text = text_file::decode_as(&bytes, charset).map_err(|_| invalid)?;
+    Ok((text, is_guess))
 }
 
 fn is_web_page(beginning: &str) -> bool {
@@ -101,13 +91,4 @@ fn is_web_page(beginning: &str) -> bool {
         "mime-version:",
     ];
     marks.iter().any(|mark| text.starts_with(mark))
-}
-
-/// Detects the byte order by the position of the first zero byte, which is the high byte of a Latin
-/// letter or a line ending.
-fn utf_16(zero: Option<usize>) -> &'static encoding_rs::Encoding {
-    match zero {
-        Some(at) if at.is_multiple_of(2) => UTF_16BE,
-        _ => UTF_16LE,
-    }
 }

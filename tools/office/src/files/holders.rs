@@ -1,26 +1,11 @@
 //! Reads the numbers of the identity documents to which health codes are bound.
 
-use cairn_ledger::code::holder_number;
-use cairn_ledger::spelling::plain;
-
-use crate::files::spreadsheet;
-
-/// Maximum length of a document number, in bytes. A longer value is probably from another column.
-const MAX_LEN: usize = 100;
+use crate::files::entered::{self, Cell};
 
 /// The normalised number in a field of a list of holders, or what is wrong with it. The message does
 /// not contain the number.
 pub fn document(field: &str) -> Result<String, String> {
-    if let Some(what) = spreadsheet::corruption(field) {
-        return Err(what.to_string());
-    }
-    if plain(field).is_empty() || field.len() > MAX_LEN {
-        return Err(format!("the id_card is not 1 to {MAX_LEN} characters long"));
-    }
-    holder_number(field).map_err(|error| match spreadsheet::looks_rounded(field) {
-        true => spreadsheet::ROUNDED.to_string(),
-        false => error.to_string(),
-    })
+    entered::holder(Cell::typed(field)).map_err(|what| what.en)
 }
 
 #[cfg(test)]

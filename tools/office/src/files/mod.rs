@@ -1,17 +1,23 @@
 //! Reading and writing people's files, whatever they are for. Nothing here asks a node.
 //!
-//! - Lists: [`table`] reads them, with [`encoding`] for text and `workbook` for workbooks.
-//! - Their values: `spreadsheet` (what such programs do to them), [`totals`] (rows that name nobody),
-//!   [`holders`] (numbers of identity documents).
+//! - Lists: [`table`] reads them, with [`encoding`] for text, and with `workbook` and `reading` (what a person
+//!   has decided) for workbooks.
+//! - Their values: [`entered`] decides what can be an identity or a unit, with `spreadsheet` (what such programs
+//!   do to values) and [`totals`] (rows that name nobody); [`holders`] (numbers of identity documents).
 //! - Their errors: [`problems`] collects invalid lines, `identity_problem` describes invalid identities.
 //! - Other input: [`scanner`], `toml_file`.
-//! - Output: [`private_file`].
+//! - Output: [`private_file`], and `beside` (columns that match an output with a list).
+//!
+//! All text is decoded in `cairn_platform::text_file`.
 
+pub(super) mod beside;
 pub mod encoding;
+pub mod entered;
 pub mod holders;
 pub(super) mod identity_problem;
 pub mod private_file;
 pub mod problems;
+pub(super) mod reading;
 pub mod scanner;
 pub(super) mod spreadsheet;
 pub mod table;

@@ -9,6 +9,7 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::text::many;
 
+use crate::files::reading::Reading;
 use crate::text::language::Both;
 
 /// Maximum number of lines that are shown.
@@ -88,17 +89,23 @@ impl Problems {
     pub fn into_failure(self, file: &Path) -> Failure {
         let mut text = format!(
             "{}: {}, nothing was submitted; correct the file, then try again",
-            file.display(),
+            Reading::split(file).0.display(),
             many(self.count as u64, "bad line")
+        );
+        let mut zh = format!(
+            "文件中有 {} 行有问题，没有提交任何内容；请更正后重试",
+            self.count
         );
         for (line, what) in &self.shown {
             text.push_str(&format!("\n  line {line}: {}", what.en));
+            zh.push_str(&format!("\n  第 {line} 行：{}", what.zh));
         }
         if self.count > self.shown.len() {
             let more = self.count - self.shown.len();
             text.push_str(&format!("\n  and {more} more"));
+            zh.push_str(&format!("\n  另有 {more} 行"));
         }
-        let failure = Failure::Failed(text);
+        let failure = Failure::Failed(text).in_chinese(zh);
         self.causes.into_iter().fold(failure, Failure::because)
     }
 }

@@ -1,4 +1,4 @@
-//! Recognises rows of a list that name nobody: totals, and notes about who made the list.
+//! Recognises rows of a list that name nobody: totals, titles, and notes about who made the list.
 //!
 //! A person can have such a name, too, so callers ask before they leave a row out or reject it.
 
@@ -69,6 +69,39 @@ pub fn is_total(row: &StringRecord, identity: usize) -> bool {
     })
 }
 
+/// Whether the only value of a row reads like the title of a section. The name of a place does so only
+/// if the list has `several` columns, because a list of one column may consist of places.
+pub(crate) fn is_title(field: &str, several: bool) -> bool {
+    const NUMERALS: &str = "一二三四五六七八九十";
+    const PLACES: [&str; 6] = ["街道", "社区", "名单", "镇", "乡", "区"];
+    const SECTIONS: [&str; 7] = ["组", "批", "批次", "页", "类", "轮", "部分"];
+    let field = field.trim();
+    if field.is_ascii() {
+        return several && field.ends_with(':');
+    }
+    if field.len() > MAX_FIELD {
+        return false;
+    }
+    let text = compact(field);
+    let is_numeral = |c: char| NUMERALS.contains(c) || c.is_ascii_digit();
+    let unmarked = text.trim_start_matches(['(', '第']);
+    let rest = unmarked.trim_start_matches(is_numeral);
+    let is_numbered = rest.len() < unmarked.len()
+        && match text.starts_with('第') {
+            true => SECTIONS
+                .iter()
+                .any(|it| rest.split([':', '(', '共', '/', ',']).next() == Some(it)),
+            false => rest
+                .strip_prefix(['、', ')'])
+                .is_some_and(|title| !title.is_ascii()),
+        };
+    let is_place = several
+        && text.chars().count() > 2
+        && !text.chars().any(|c| c.is_ascii_alphanumeric())
+        && PLACES.iter().any(|place| text.ends_with(place));
+    is_numbered || is_place || text.starts_with('【') && text.ends_with('】') || text.ends_with(':')
+}
+
 fn begins(field: &str) -> bool {
     let first = field.trim_start().bytes().next().unwrap_or(0);
     // Most identities are numbers.
@@ -114,6 +147,33 @@ mod tests {
 
     fn found(fields: [&str; 2]) -> bool {
         is_total(&StringRecord::from(fields.to_vec()), 0)
+    }
+
+    #[test]
+    fn titles_of_sections_are_told_from_people_and_flats() {
+        for title in [
+            "一、城东街道",
+            "（二）城西",
+            "第3批",
+            "第 1 页 共 2 页",
+            "城东街道",
+            "【城东】",
+            "East:",
+        ] {
+            assert!(is_title(title, true), "{title}");
+        }
+        for value in [
+            "周甲",
+            "万甲一",
+            "第五甲",
+            "第3栋301",
+            "3号楼1201",
+            "A区",
+            "M101",
+        ] {
+            assert!(!is_title(value, true), "{value}");
+        }
+        assert!(!is_title("城东街道", false));
     }
 
     #[test]

@@ -18,6 +18,7 @@ use super::values::{BodyVisibility, parse_text, visibility};
 use crate::commands::lottery::facts::Facts;
 use crate::exit::Failure;
 use crate::global::Global;
+use crate::list::Workbook;
 use crate::output::timestamp;
 use crate::progress;
 
@@ -38,9 +39,11 @@ pub struct CheckIn {
         conflicts_with = "from"
     )]
     codes: Vec<Hash>,
-    /// CSV file with the health codes in a column "code"; - is the standard input
+    /// Workbook or CSV file with the health codes in a column "code"; - is the standard input
     #[arg(long, value_name = "FILE")]
     from: Option<PathBuf>,
+    #[command(flatten)]
+    workbook: Workbook,
     /// When the station saw the holders: 2026-06-01T08:30:00+08:00, or the beginning of a day in the
     /// region, 2026-06-01 (default: now)
     #[arg(long, value_name = "TIME", value_parser = parse_moment)]
@@ -80,7 +83,7 @@ pub async fn run(global: &Global, args: CheckIn) -> Result<(), Failure> {
 /// The codes from the file or the command line. Duplicates are an error.
 fn listed(args: &CheckIn) -> Result<List, Failure> {
     if let Some(path) = &args.from {
-        return List::read(path);
+        return List::read(&args.workbook.of(path));
     }
     let mut seen = BTreeSet::new();
     match args.codes.iter().find(|code| !seen.insert(**code)) {

@@ -14,6 +14,7 @@ use serde::Serialize;
 use super::values::{BodyVisibility, visibility};
 use crate::exit::Failure;
 use crate::global::Global;
+use crate::list::Workbook;
 use crate::output::{self, count, line};
 use crate::progress;
 
@@ -34,17 +35,19 @@ pub struct Issue {
         value_parser = clap::value_parser!(u64).range(1..=10_000_000)
     )]
     count: Option<u64>,
-    /// CSV file with a column "id_card": bind each code to the holder's identity document. Only
+    /// Workbook or CSV file with a column "id_card": bind each code to the holder's identity document. Only
     /// salted hashes are submitted; the salts are written to --out
     #[arg(long, value_name = "FILE")]
     holders: Option<PathBuf>,
     /// Column of --holders with the numbers of the documents, if it has another name
     #[arg(long, value_name = "NAME", requires = "holders")]
     identity_column: Option<String>,
+    #[command(flatten)]
+    workbook: Workbook,
     /// Number of days for which the codes are valid
     #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u64).range(1..=36_500))]
     valid_days: u64,
-    /// File for the new codes; with --holders, in the order of that file
+    /// File for the new codes; with --holders, each beside its line and masked number in that file
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     /// Who may read the list of codes on the ledger (default: restricted)
@@ -56,8 +59,9 @@ pub struct Issue {
 pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
     let started = Instant::now();
     let authority = key_file::author(&args.key)?;
+    let (lines, people) = people(&args)?;
     let what = issue::Issue {
-        people: people(&args)?,
+        people,
         region: args.region,
         valid_days: args.valid_days,
         out: args.out.clone(),
@@ -65,7 +69,7 @@ pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
     };
     let session = session::connect(&global.settings()?).await?;
     let bar = progress::bar(global, 0, "codes");
-    let issued = issue::issue(&session, &authority, what, &bar).await?;
+    let issued = issue::issue_to(&session, &authority, what, &lines, &bar).await?;
     bar.finish();
     let issued = Issued {
         codes: issued.codes,
@@ -79,20 +83,21 @@ pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
     Ok(())
 }
 
-/// For whom the codes are: --count people, or those in --holders. Both must agree.
-fn people(args: &Issue) -> Result<People, Failure> {
+/// For whom the codes are: --count people, or those in --holders, with their lines. Both must agree.
+fn people(args: &Issue) -> Result<(Vec<u64>, People), Failure> {
     let Some(path) = &args.holders else {
         // clap requires one of the two.
-        return Ok(People::Unnamed(args.count.unwrap_or(0)));
+        return Ok((Vec::new(), People::Unnamed(args.count.unwrap_or(0))));
     };
     let column = args.identity_column.as_deref();
-    let numbers = codes_file::read_id_cards(path, column.unwrap_or(codes_file::ID_CARD))?;
+    let column = column.unwrap_or(codes_file::ID_CARD);
+    let (lines, numbers) = codes_file::read_holders(&args.workbook.of(path), column)?;
     let holders = numbers.len() as u64;
     match args.count {
         Some(requested) if requested != holders => Err(Failure::Usage(format!(
             "--count is {requested}, but --holders has {holders} rows; omit --count"
         ))),
-        _ => Ok(People::Holders(numbers)),
+        _ => Ok((lines, People::Holders(numbers))),
     }
 }
 

@@ -15,12 +15,13 @@ use clap::{ArgGroup, Args, ValueEnum};
 use super::facts::Facts;
 use crate::exit::Failure;
 use crate::global::{Format, Global};
+use crate::list::Workbook;
 use crate::{output, progress};
 
 /// The file with the applicants.
 #[derive(Debug, Args)]
 pub struct Applicants {
-    /// CSV file with the applicants, or - for standard input; a line above them must name the
+    /// Workbook or CSV file with the applicants, or - for standard input; a line above them must name the
     /// columns
     #[arg(long, value_name = "FILE")]
     pub csv: PathBuf,
@@ -37,6 +38,8 @@ pub struct Applicants {
     /// commas
     #[arg(long, value_name = "LINES", value_delimiter = ',')]
     confirm_lines: Vec<u64>,
+    #[command(flatten)]
+    workbook: Workbook,
 }
 
 /// Arguments of `cairn lottery register`.
@@ -115,7 +118,7 @@ impl Applicants {
     /// The list, with further columns.
     pub fn with(&self, others: ColumnNames) -> applicants::Applicants {
         applicants::Applicants {
-            csv: self.csv.clone(),
+            csv: self.workbook.of(&self.csv),
             columns: ColumnNames {
                 identity: self.identity_column.clone(),
                 tier_values: self.tier_value.iter().cloned().collect(),
@@ -214,8 +217,8 @@ impl Register {
 fn read_salt_seed(path: &Path) -> Result<[u8; 32], Failure> {
     let file_error =
         |what: &dyn std::fmt::Display| Failure::Failed(format!("{}: {what}", path.display()));
-    let text = std::fs::read_to_string(path).map_err(|error| file_error(&error))?;
-    let seed = parse_hash(text.trim_end());
+    let text = cairn_client::file::read_text(path)?;
+    let seed = parse_hash(text.trim());
     seed.map(|seed| seed.0)
         .map_err(|what| file_error(&format!("the salts' seed {what}")))
 }

@@ -40,8 +40,7 @@ pub struct Roster {
     /// Columns that are not for the public, such as identity numbers, separated by commas
     #[arg(long, value_name = "COLUMNS", value_parser = columns)]
     omit: Vec<List<String>>,
-    /// Publish only these columns, and those in --mask. Without this flag: all, also those that a workbook
-    /// hides
+    /// Publish only these columns, and those in --mask. Without this flag: all
     #[arg(long, value_name = "COLUMNS", value_parser = columns)]
     columns: Vec<List<String>>,
     /// Columns that are published masked, such as 3205****5492 for an ID number, separated by commas

@@ -9,10 +9,9 @@ use cairn_ledger::lottery::roster::MAX_WEIGHT;
 use cairn_ledger::spelling::plain;
 use csv::StringRecord;
 
-use crate::files::identity_problem;
+use crate::files::entered::{self, Cell, Instead};
 use crate::files::problems::wrong_width;
-use crate::files::spreadsheet;
-use crate::files::table::{Table, TableError};
+use crate::files::table::{Rows, Table, TableError};
 use crate::text::language::Both;
 
 /// The relevant columns of the file. Others are ignored.
@@ -61,6 +60,8 @@ pub(super) struct Columns {
 /// A valid row.
 pub(super) struct Row<'a> {
     pub identity: Cow<'a, str>,
+    /// What the identity is instead of one. Only a recorded or confirmed row may have this.
+    pub instead: Option<Instead>,
     /// Tier and weight.
     pub cell: (u32, u32),
     /// The tier, if the file gives its number instead of its name.
@@ -97,21 +98,34 @@ impl Columns {
         })
     }
 
-    pub fn row<'a>(&self, record: &'a StringRecord, rules: &RowRules) -> Result<Row<'a>, RowError> {
+    /// Reads the `record` that `rows` returned last.
+    pub fn row<'a>(
+        &self,
+        rows: &Rows<'_>,
+        record: &'a StringRecord,
+        rules: &RowRules,
+    ) -> Result<Row<'a>, RowError> {
+        let cell = rows.cell(record, self.identity);
+        self.fields(cell, record, rules)
+            .map_err(|error| match Instead::of(cell) {
+                // Such a row has no tier either.
+                Some(instead @ (Instead::Header | Instead::Title)) => instead.told().into(),
+                _ => error,
+            })
+    }
+
+    fn fields<'a>(
+        &self,
+        cell: Cell<'a>,
+        record: &StringRecord,
+        rules: &RowRules,
+    ) -> Result<Row<'a>, RowError> {
         // Spreadsheet programs add empty fields at the end.
         let extra = record.iter().skip(self.count);
         if record.len() < self.count || extra.into_iter().any(|field| !field.trim().is_empty()) {
             return Err(wrong_width(record.len(), self.count).into());
         }
-        let written = &record[self.identity];
-        if let Some(what) = spreadsheet::corruption(written) {
-            return Err(Both::from(what).into());
-        }
-        let identity = rules.identity.spell(written);
-        let identity = identity.map_err(|error| match spreadsheet::looks_rounded(written) {
-            true => Both::from(spreadsheet::ROUNDED),
-            false => identity_problem::describe(&error),
-        })?;
+        let (identity, instead) = entered::spelled(cell, rules.identity)?;
         let tier = self.tier.map(|at| self.tier_of(&record[at], &rules.tiers));
         let (tier, position) = match tier.transpose()? {
             None => (0, None),
@@ -122,6 +136,7 @@ impl Columns {
         let holder_key = self.holder_key.map(|at| holder_key_of(&record[at]));
         Ok(Row {
             identity,
+            instead,
             cell: (tier, weight),
             position,
             holder_key: holder_key.transpose()?.flatten(),
@@ -195,10 +210,14 @@ fn holder_key_of(field: &str) -> Result<Option<[u8; 32]>, Both> {
     }
 }
 
-/// Parses a number without sign.
+/// Parses a whole number without sign, also as programs export it: 2.0.
 pub(super) fn number(field: &str) -> Option<usize> {
+    let whole = match field.split_once('.') {
+        Some((whole, zeros)) if ["0", "00"].contains(&zeros) => whole,
+        _ => field,
+    };
     // `parse` would also accept a plus sign.
-    is_number(field).then(|| field.parse().ok()).flatten()
+    is_number(whole).then(|| whole.parse().ok()).flatten()
 }
 
 /// Whether the text has no other characters than digits.

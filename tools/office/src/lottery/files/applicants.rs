@@ -16,13 +16,13 @@ use cairn_proto::v1;
 use super::cohort::{Cohort, ColumnNames, RowRules};
 use crate::files::encoding::Encoding;
 use crate::files::problems::Problems;
-use crate::files::table::{Table, TableError};
+use crate::files::table::{Reading, Table, TableError};
 use crate::lottery::state::Proven;
 
-/// A CSV file with applicants. A line above them names the columns.
+/// A workbook or a CSV file with applicants. A line above them names the columns.
 #[derive(Debug, Clone)]
 pub struct Applicants {
-    /// The file.
+    /// The file; for a workbook, with what a person has decided about it ([`Reading::of`]).
     pub csv: PathBuf,
     /// The columns to read.
     pub columns: ColumnNames,
@@ -56,7 +56,7 @@ impl Applicants {
         registrar_tag_key: &TagKey,
         progress: &dyn Progress,
     ) -> Result<Cohort, Failure> {
-        self.read_table(&self.table()?, lottery, registrar_tag_key, progress)
+        self.read_table(&self.table(progress)?, lottery, registrar_tag_key, progress)
     }
 
     /// Reads the file, and returns its invalid lines instead of failing: all of them, but at most the first
@@ -66,7 +66,8 @@ impl Applicants {
         // Any key is sufficient to find duplicates.
         let key = TagKey::new(&system::random(), &lottery.id);
         let mut problems = Problems::up_to(most);
-        let cohort = self.read_with_problems(&self.table()?, lottery, &key, &mut problems, &())?;
+        let cohort =
+            self.read_with_problems(&self.table(&())?, lottery, &key, &mut problems, &())?;
         Ok((cohort, problems))
     }
 
@@ -86,17 +87,21 @@ impl Applicants {
         }
         let (rows, most) = (cohort.len(), lottery.rules()?.max_rows);
         if rows == 0 {
-            return Err(self.failed(&"the file contains no applicants"));
+            let none = self.failed(&"the file contains no applicants");
+            return Err(none.in_chinese("文件中没有申请人；请检查文件。"));
         }
         if rows as u64 > u64::from(most) {
             let message = format!("{rows} rows, but the rules allow only {most}");
-            return Err(self.failed(&message));
+            let zh = format!("名单有 {rows} 行，但规则最多允许 {most} 行；请检查名单。");
+            return Err(self.failed(&message).in_chinese(zh));
         }
         let tickets = cohort.tickets();
         if tickets > MAX_TICKETS {
             let message =
                 format!("{tickets} tickets, but a lottery can have at most {MAX_TICKETS}");
-            return Err(self.failed(&message));
+            let zh =
+                format!("名单共有 {tickets} 签，但一次摇号最多 {MAX_TICKETS} 签；请检查签数。");
+            return Err(self.failed(&message).in_chinese(zh));
         }
         Ok(cohort)
     }
@@ -136,31 +141,41 @@ impl Applicants {
         let settled = settled(&lottery.state, cohort.len());
         let confirmed = &self.confirmed_lines;
         cohort.note_doubts(row_rules.identity, settled, confirmed, problems);
+        let path = self.name();
+        if let Some((line, what)) = cohort.first_flawed(settled) {
+            let what = what.en;
+            progress.note(&format!(
+                "warning: {path}, line {line} is registered and stays valid, but {what}"
+            ));
+        }
         if cohort.empty_rows() > 0 {
-            let (path, rows) = (self.csv.display(), count(cohort.empty_rows()));
+            let rows = count(cohort.empty_rows());
             progress.note(&format!("{path}: {rows} empty rows are skipped"));
         }
         Ok(cohort)
     }
 
-    /// The file, with its header.
-    pub(crate) fn table(&self) -> Result<Table, Failure> {
+    /// The file, with its header. `progress` is told which parts of a workbook are not read.
+    pub(crate) fn table(&self, progress: &dyn Progress) -> Result<Table, Failure> {
         let table = Table::read(&self.csv, self.encoding);
         let table = table.map_err(|error| self.read_error(&error))?;
-        Ok(table.headed(&self.columns.wanted()))
+        Ok(table
+            .headed(&self.columns.wanted())
+            .noted(&self.csv, progress))
     }
 
     /// The failure for a file that cannot be read.
     pub(crate) fn read_error(&self, error: &TableError) -> Failure {
-        let failure = self.failed(error);
-        match error {
-            TableError::Guessed { .. } => failure.because(Cause::Guessed(Encoding::Gb18030.name())),
-            _ => failure,
-        }
+        error.failure(&self.csv)
+    }
+
+    /// The file, as messages name it.
+    pub fn name(&self) -> String {
+        Reading::split(&self.csv).0.display().to_string()
     }
 
     fn failed(&self, what: &dyn Display) -> Failure {
-        Failure::Failed(format!("{}: {what}", self.csv.display()))
+        Failure::Failed(format!("{}: {what}", self.name()))
     }
 }
 

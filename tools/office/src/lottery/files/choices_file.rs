@@ -7,27 +7,27 @@
 //!
 //! A second file can list the units on offer, in a column `unit`. Then other units are rejected.
 
-use std::collections::BTreeMap;
 use std::path::Path;
 
-use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
-use cairn_client::text::nearest;
 use cairn_ledger::lottery::rows::RowName;
-use cairn_ledger::lottery::unit::plain_name;
 use cairn_ledger::spelling::plain;
 use cairn_proto::v1::ChoiceResult::{self, Absent, Chosen, Renounced};
 use csv::StringRecord;
 
+use super::applicant_row::number;
+use super::offer::{UNITS, name_in, note_days};
 use crate::files::encoding::Encoding;
+use crate::files::entered::{self, Cell};
 use crate::files::problems::Problems;
 use crate::files::spreadsheet::corruption;
 use crate::files::table::{Table, TableError};
+use crate::text::language::{Both, Text};
+
+pub use super::offer::Offer;
 
 /// Names of the column with the winners' numbers.
 const NUMBERS: [&str; 6] = ["number", "编号", "号码", "申请编号", "登记编号", "摇号编号"];
-/// Names of the column with what was chosen.
-const UNITS: [&str; 5] = ["unit", "房号", "房源", "房源编号", "房屋编号"];
 /// Names of the column with results.
 const RESULTS: [&str; 4] = ["result", "结果", "选房结果", "选择结果"];
 /// What that column can say. An empty field beside a unit means that it was chosen.
@@ -46,10 +46,11 @@ const RESULT_NAMES: [(&str, ChoiceResult); 13] = [
     ("弃权", Renounced),
     ("书面放弃", Renounced),
 ];
-/// How spreadsheet programs name months in dates.
-const MONTHS: [&str; 12] = [
-    "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
-];
+
+const NO_UNIT: Text = Text {
+    zh: "没有填写所选的房号；请补上",
+    en: "the unit that was chosen is missing",
+};
 
 /// What a winner did at the turn to choose.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -74,58 +75,31 @@ impl Choice {
             line: None,
         }
     }
-}
 
-/// The units that winners can choose.
-#[derive(Debug)]
-pub struct Offer {
-    /// The name of the file that lists them.
-    file: String,
-    /// The units as the file writes them, by their plain names.
-    units: BTreeMap<String, String>,
+    /// Like [`Choice::new`], for what somebody has typed. Fails if `unit` cannot be the name of one.
+    pub fn checked(row: RowName, result: ChoiceResult, unit: &str) -> Result<Choice, Failure> {
+        let unit = match entered::unit(Cell::typed(unit)) {
+            Ok(None) if result == Chosen => Err(NO_UNIT.into()),
+            unit => unit,
+        };
+        let unit = unit.map_err(|what| what.into_failure(Failure::Usage))?;
+        Ok(Choice::new(row, result, &unit.unwrap_or_default()))
+    }
 }
 
 impl Offer {
-    /// Reads the units in a file.
-    pub fn read(path: &Path, encoding: Option<Encoding>) -> Result<Offer, Failure> {
-        let units = Table::read(path, encoding).and_then(units_in);
-        Ok(Offer {
-            file: path.display().to_string(),
-            units: units.map_err(|error| unreadable(path, &error))?,
-        })
-    }
-
     /// Fails if a unit was chosen that is not on offer. Its name can be written in another way.
     pub fn check(&self, choice: &Choice) -> Result<(), String> {
-        let unit = &choice.unit;
-        if choice.result != Chosen || self.units.contains_key(&plain_name(unit)) {
-            return Ok(());
-        }
-        let near = nearest(self.units.values().map(String::as_str), unit);
-        let near = near.map_or(String::new(), |near| format!("; there is: {near}"));
-        Err(format!("the unit \"{unit}\" is not in {}{near}", self.file))
+        self.check_in_both(choice).map_err(|what| what.en)
     }
-}
 
-/// Reads the column with the units on offer.
-fn units_in(mut table: Table) -> Result<BTreeMap<String, String>, TableError> {
-    for name in UNITS {
-        table = table.headed(&[name]);
-        if table.has(name) {
-            break;
+    /// Like [`Offer::check`], with the message in both languages.
+    pub fn check_in_both(&self, choice: &Choice) -> Result<(), Both> {
+        match choice.result {
+            Chosen => self.expect(&choice.unit),
+            _ => Ok(()),
         }
     }
-    let unit = table.main_column(name_in(&table, &UNITS))?;
-    let mut units = BTreeMap::new();
-    let mut rows = table.body()?;
-    let mut row = StringRecord::new();
-    while rows.next_row(&mut row)?.is_some() {
-        let written = row.get(unit).unwrap_or_default().trim();
-        if !written.is_empty() {
-            units.insert(plain_name(written), written.to_owned());
-        }
-    }
-    Ok(units)
 }
 
 /// Reads the choices in a file, in its order. Invalid lines fail, with their line numbers, and so do
@@ -135,23 +109,22 @@ pub fn read(
     encoding: Option<Encoding>,
     offer: Option<&Offer>,
 ) -> Result<Vec<Choice>, Failure> {
-    let mut problems = Problems::default();
-    let table = Table::read(path, encoding);
-    let choices = table.and_then(|table| read_with_problems(table, offer, &mut problems));
-    let choices = choices.map_err(|error| unreadable(path, &error))?;
-    match problems.is_empty() {
-        true => Ok(choices),
-        false => Err(problems.into_failure(path)),
+    match examine(path, encoding, offer)? {
+        (choices, problems) if problems.is_empty() => Ok(choices),
+        (_, problems) => Err(problems.into_failure(path)),
     }
 }
 
-/// The failure for a file that cannot be read.
-fn unreadable(path: &Path, error: &TableError) -> Failure {
-    let failure = Failure::Failed(format!("{}: {error}", path.display()));
-    match error {
-        TableError::Guessed { .. } => failure.because(Cause::Guessed(Encoding::Gb18030.name())),
-        _ => failure,
-    }
+/// Like [`read`], but returns the invalid lines beside the valid choices.
+pub fn examine(
+    path: &Path,
+    encoding: Option<Encoding>,
+    offer: Option<&Offer>,
+) -> Result<(Vec<Choice>, Problems), Failure> {
+    let mut problems = Problems::default();
+    let table = Table::read(path, encoding);
+    let choices = table.and_then(|table| read_with_problems(table, offer, &mut problems));
+    Ok((choices.map_err(|error| error.failure(path))?, problems))
 }
 
 /// Reads the valid lines, and adds the others to `problems`.
@@ -172,9 +145,9 @@ fn read_with_problems(
     while let Some(line) = rows.next_row(&mut row)? {
         let field = |at: usize| row.get(at).unwrap_or_default().trim();
         let result_text = result.map_or("", field);
-        let read = choice(field(number), field(unit), result_text);
+        let read = choice(rows.cell(&row, number), rows.cell(&row, unit), result_text);
         let offered = match (&read, offer) {
-            (Ok(Some(choice)), Some(offer)) => offer.check(choice),
+            (Ok(Some(choice)), Some(offer)) => offer.check_in_both(choice),
             _ => Ok(()),
         };
         match offered.and(read) {
@@ -182,8 +155,13 @@ fn read_with_problems(
                 line: Some(line),
                 ..choice
             })),
-            Err(why) => problems.add(line, why),
+            Err(why) => problems.tell(line, || why),
         }
+    }
+    if offer.is_none() {
+        let chosen = choices.iter().filter(|choice| choice.result == Chosen);
+        let units = chosen.map(|choice| (choice.line.unwrap_or(0), choice.unit.as_str()));
+        note_days(units, problems);
     }
     Ok(choices)
 }
@@ -201,52 +179,50 @@ fn headed(mut table: Table) -> Table {
     table
 }
 
-/// The name that the table has for a column, or the first one if it lacks the column.
-fn name_in(table: &Table, names: &[&'static str]) -> &'static str {
-    let found = names.iter().copied().find(|name| table.has(name));
-    found.or(names.first().copied()).unwrap_or_default()
-}
-
 /// What a line says. None if the winner's turn is still to come.
-fn choice(number: &str, unit: &str, result_text: &str) -> Result<Option<Choice>, String> {
-    if unit.is_empty() && result_text.is_empty() {
+fn choice(winner: Cell<'_>, unit: Cell<'_>, result_text: &str) -> Result<Option<Choice>, Both> {
+    let unit = entered::unit(unit)?;
+    // A dash stands for "nothing yet" in this column, too.
+    let has_result = entered::unit(Cell::typed(result_text)) != Ok(None);
+    if unit.is_none() && !has_result {
         return Ok(None);
     }
-    if let Some(what) = [number, unit].into_iter().find_map(corruption) {
-        return Err(what.to_string());
+    let written = winner.text.trim();
+    if let Some(what) = corruption(written) {
+        return Err(what.into());
     }
-    if is_date(unit) {
-        return Err(format!(
-            "a spreadsheet program has made the date \"{unit}\" of this unit; format the column as \
-             text, and enter the unit again"
-        ));
-    }
-    let typed = plain(number).parse::<u64>();
-    let typed = typed.map_err(|_| format!("\"{number}\" is not the number of an applicant"))?;
+    let typed = number(&plain(written)).filter(|_| !winner.is_date);
+    let typed = typed.ok_or_else(|| {
+        Both::of(
+            format!("“{written}”不是申请人的编号；请更正"),
+            format!("\"{written}\" is not the number of an applicant"),
+        )
+    })?;
     let word = plain(result_text).to_lowercase();
     let known = RESULT_NAMES.iter().find(|(known, _)| *known == word);
     let result = match known {
         Some((_, result)) => *result,
-        None if word.is_empty() => Chosen,
+        None if !has_result => Chosen,
         None => {
-            return Err(format!(
-                "the result \"{result_text}\" is not known; write chosen, absent or renounced"
+            return Err(Both::of(
+                format!("不认识“{result_text}”这一结果；请写“已选”“未到场”或“放弃”"),
+                format!(
+                    "the result \"{result_text}\" is not known; write chosen, absent or renounced"
+                ),
             ));
         }
     };
-    match (result == Chosen, unit.is_empty()) {
-        (true, true) => Err("the unit that was chosen is missing".to_owned()),
-        (false, false) => Err(format!(
-            "\"{result_text}\" and a unit contradict each other"
+    match (result == Chosen, unit) {
+        (true, None) => Err(NO_UNIT.into()),
+        (false, Some(_)) => Err(Both::of(
+            format!("“{result_text}”与房号互相矛盾；请删掉其中一个"),
+            format!("\"{result_text}\" and a unit contradict each other"),
         )),
-        _ => Ok(Some(Choice::new(RowName::Number(typed), result, unit))),
+        (_, unit) => {
+            let row = RowName::Number(typed as u64);
+            Ok(Some(Choice::new(row, result, &unit.unwrap_or_default())))
+        }
     }
-}
-
-/// Whether this is a date, which spreadsheet programs make of units such as 3-12 and 3-2001.
-fn is_date(unit: &str) -> bool {
-    let in_chinese = unit.contains('月') && unit.ends_with('日');
-    in_chinese || unit.split('-').any(|part| MONTHS.contains(&part))
 }
 
 #[cfg(test)]
@@ -309,6 +285,47 @@ mod tests {
             let error = check(Chosen, "99-typo").unwrap_err();
             assert!(error.ends_with("flats.csv"), "{error}");
         }
+    }
+
+    #[test]
+    fn what_is_no_unit_is_not_recorded_as_one() {
+        assert_eq!(from("number,unit,result\n3,-,\n1,/,-\n").unwrap(), []);
+        let text = "编号,房号\n3,放弃\n1,2026/3/12\n编号,房号\n4,无\n5,46093\n6,3-12\n";
+        let error = from(text).unwrap_err();
+        for expected in [
+            "5 bad lines",
+            "line 2: this is a result, not a flat",
+            "line 3: a spreadsheet program has made the date",
+            "line 4: this repeats the header",
+            "line 5: this stands for a missing value",
+            "line 6: a spreadsheet program has made the date \"46093\"",
+        ] {
+            assert!(error.contains(expected), "{error}");
+        }
+        assert_eq!(from("number,unit\n1,41201\n2.0,31201\n").unwrap().len(), 2);
+        let typed = |unit| Choice::checked(RowName::Number(1), Chosen, unit);
+        assert!(typed("absent").is_err() && typed("-").is_err() && typed("3-12").is_ok());
+    }
+
+    #[test]
+    fn a_list_of_units_has_each_of_them_once() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("flats.csv");
+        let read = |text: &str| {
+            fs::write(&path, text).unwrap();
+            Offer::read(&path, None).map_err(|failure| failure.to_string())
+        };
+        let offer = read("unit,area\n3-2,1\n-,\n１-1,2\n").unwrap();
+        assert_eq!(offer.units(), ["3-2", "1-1"]);
+        let error = read("房号,面积\n3-1a,1\n3 1A,2\n3月12日,3\n合计,6\n").unwrap_err();
+        for expected in [
+            "3: the same unit as in line 2",
+            "4: a spreadsheet",
+            "5: this looks like a total",
+        ] {
+            assert!(error.contains(expected), "{error}");
+        }
+        assert!(read("unit\n").unwrap_err().contains("contains no units"));
     }
 
     #[test]

@@ -16,6 +16,7 @@ use csv::StringRecord;
 
 use super::applicant_row::{Columns, Row, is_number, number};
 use crate::cores;
+use crate::files::entered::Instead;
 use crate::files::problems::{MAX_SHOWN, Problems};
 use crate::files::spreadsheet;
 use crate::files::table::{Table, TableError};
@@ -41,6 +42,8 @@ pub struct Cohort {
     empty_rows: u64,
     /// Serials of rows that are probably totals or notes.
     totals: Vec<usize>,
+    /// Serials of rows whose value is no identity, in ascending order, and what it is instead.
+    flawed: Vec<(usize, Instead)>,
 }
 
 /// Identities, stored one after another in one string.
@@ -106,10 +109,14 @@ impl Cohort {
             let mut emitted = 0;
             while let Some(line) = rows.next_row(&mut record)? {
                 let is_total = totals::is_total(&record, columns.identity);
-                match columns.row(&record, rules) {
+                match columns.row(&rows, &record, rules) {
                     Ok(row) => {
-                        if is_total {
-                            cohort.totals.push(cohort.len());
+                        match row.instead {
+                            None | Some(Instead::Title) if is_total => {
+                                cohort.totals.push(cohort.len())
+                            }
+                            Some(instead) => cohort.flawed.push((cohort.len(), instead)),
+                            None => {}
                         }
                         if let Some(position) = row.position {
                             positions.entry(position).or_insert(line);
@@ -144,8 +151,8 @@ impl Cohort {
         Ok(cohort)
     }
 
-    /// Reports rows that probably name nobody, and people who are probably in the list twice with
-    /// different spellings. Leaves out the first `settled` rows, which are registered, and the lines
+    /// Reports values that are no identities, rows that probably name nobody, and people who are probably
+    /// in the list twice with different spellings. Leaves out the first `settled` rows, which are registered, and the lines
     /// that somebody `confirmed`.
     #[doc(alias = "report_suspicious_rows")]
     pub fn note_doubts(
@@ -155,6 +162,12 @@ impl Cohort {
         confirmed: &[u64],
         problems: &mut Problems,
     ) {
+        let flawed = self.flawed.iter().filter(|(serial, _)| *serial >= settled);
+        let (unsure, refused): (Vec<&(usize, Instead)>, Vec<_>) =
+            flawed.partition(|(_, instead)| instead.can_be_confirmed(rule));
+        for (serial, instead) in refused {
+            problems.tell(self.lines[*serial], || instead.told());
+        }
         let mut doubtful = Vec::new();
         let mut doubt = |serial: usize, what: &dyn Fn() -> Both| {
             let line = self.lines[serial];
@@ -169,6 +182,9 @@ impl Cohort {
                 doubtful.push(line);
             }
         };
+        for (serial, instead) in unsure {
+            doubt(*serial, &|| instead.told());
+        }
         for serial in &self.totals {
             doubt(*serial, &|| TOTAL.into());
         }
@@ -185,7 +201,7 @@ impl Cohort {
             false => Vec::new(),
         };
         for (first, again) in repeated {
-            if self.inner_tags[first] != self.inner_tags[again] {
+            if self.inner_tags[first] != self.inner_tags[again] && self.instead(again).is_none() {
                 let before = self.lines[first];
                 doubt(again, &|| {
                     Both::of(
@@ -203,6 +219,23 @@ impl Cohort {
             doubtful.truncate(MAX_SHOWN);
             problems.because(Cause::Doubtful(doubtful));
         }
+    }
+
+    fn instead(&self, serial: usize) -> Option<Instead> {
+        let found = self
+            .flawed
+            .binary_search_by_key(&serial, |(serial, _)| *serial);
+        found.ok().map(|at| self.flawed[at].1)
+    }
+
+    /// The first of the `settled` rows whose value would be refused today: its line, and why.
+    pub(super) fn first_flawed(&self, settled: usize) -> Option<(u64, Both)> {
+        let mut lost = self
+            .flawed
+            .iter()
+            .filter(|(_, it)| matches!(it, Instead::Lost(_)));
+        let (serial, instead) = lost.next().filter(|(serial, _)| *serial < settled)?;
+        Some((self.lines[*serial], instead.told()))
     }
 
     /// Whether the last row is the number of the rows above it, which are not numbers.
@@ -299,6 +332,7 @@ impl Cohort {
     ) {
         self.push(&Row {
             identity: Cow::Borrowed(identity),
+            instead: None,
             cell,
             position: None,
             holder_key,
@@ -338,7 +372,10 @@ impl Cohort {
     }
 
     fn note_duplicates(&self, problems: &mut Problems) {
-        for (first, again) in repeats(&self.inner_tags) {
+        // Different people can have the same masked number, which is reported as such.
+        let is_known =
+            |(_, again): &(usize, usize)| !matches!(self.instead(*again), Some(Instead::Lost(_)));
+        for (first, again) in repeats(&self.inner_tags).into_iter().filter(is_known) {
             let before = self.lines[first];
             problems.tell(self.lines[again], || {
                 Both::of(

@@ -6,7 +6,7 @@
 //! - Blinding: [`tag_key`], [`tag_files`].
 //! - The roster: `openings` (salts, and the keys of `holder_keys`), `roster` (rows and their root).
 //! - Receipts: all in [`receipts`], one in [`receipt_file`].
-//! - Winners' choices: [`choices_file`].
+//! - Winners' choices: [`choices_file`], and the units of `offer`.
 //! - The public record: [`record`].
 
 mod applicant_row;
@@ -14,6 +14,7 @@ pub mod applicants;
 pub mod choices_file;
 pub mod cohort;
 mod holder_keys;
+mod offer;
 pub(super) mod openings;
 pub(super) mod own_list;
 pub mod receipt_file;

@@ -13,13 +13,22 @@ use cairn_ledger::lottery::identity::IdentityRule;
 use csv::{ByteRecord, StringRecord};
 
 use super::receipts::{Lines, ReceiptsError};
-use crate::files::private_file;
 use crate::files::table::{Table, TableError};
+use crate::files::{beside, private_file};
+
+/// A line of the list.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Line {
+    pub number: u64,
+    /// The identity, masked.
+    pub masked: String,
+    pub fields: StringRecord,
+}
 
 /// The lines of some people. `T` is what is known about a person.
 pub(crate) struct Joined<T> {
     /// In the order of the list.
-    pub lines: Vec<(T, StringRecord)>,
+    pub lines: Vec<(T, Line)>,
     /// People without a line.
     pub missing: Vec<T>,
     /// The line numbers of others.
@@ -58,8 +67,21 @@ pub(crate) fn join<T>(
     let mut row = StringRecord::new();
     while let Some(line) = rows.next_row(&mut row)? {
         let identity = rule.spell(row.get(column).unwrap_or_default());
-        match identity.ok().and_then(|identity| people.remove(&*identity)) {
-            Some(person) => lines.push((person, row.clone())),
+        let person = identity
+            .ok()
+            .and_then(|identity| people.remove_entry(&*identity));
+        match person {
+            Some((identity, person)) => {
+                let (masked, fields) = (beside::masked(&identity), row.clone());
+                lines.push((
+                    person,
+                    Line {
+                        number: line,
+                        masked,
+                        fields,
+                    },
+                ));
+            }
             None => others.push(line),
         }
     }

@@ -17,6 +17,7 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::lottery::roster::TagKey;
 
 use super::compare_roster::{Findings, OnLedger, compare};
+use crate::files::reading::Reading;
 use crate::lottery::files::applicants::Applicants;
 use crate::lottery::files::cohort::Cohort;
 use crate::lottery::files::receipts::{Lines, Receipt, ReceiptsError};
@@ -25,6 +26,7 @@ use crate::lottery::files::roster;
 use crate::lottery::files::tag_files::{self, Of};
 use crate::lottery::files::tag_key::{self, Office};
 use crate::lottery::state::Proven;
+use crate::text::language::Both;
 
 /// What the roster is compared with.
 #[derive(Debug)]
@@ -95,7 +97,7 @@ pub fn audit<'a>(
     let tags = match &with.inner {
         Inner::Key(_) => tag_files::blind(&notary_key, cohort.inner_tags()),
         Inner::File(path) => {
-            let inner = read_inner(path, &of, &cohort, &list.csv)?;
+            let inner = read_inner(path, &of, &cohort, &Reading::split(&list.csv).0)?;
             tag_files::blind(&notary_key, &inner)
         }
     };
@@ -114,7 +116,7 @@ pub fn audit<'a>(
 /// Reads the registrar's inner tags, which must be as many as the people in the list.
 fn read_inner(path: &Path, of: &Of, cohort: &Cohort, csv: &Path) -> Result<Vec<[u8; 32]>, Failure> {
     let inner = tag_files::read_inner(path, of);
-    let inner = inner.map_err(|error| Failure::Failed(error.to_string()))?;
+    let inner = inner.map_err(|error| error.failure())?;
     if inner.len() == cohort.len() {
         return Ok(inner);
     }
@@ -123,7 +125,7 @@ fn read_inner(path: &Path, of: &Of, cohort: &Cohort, csv: &Path) -> Result<Vec<[
         "{} has {tags} applicants, but {} has {people}; use files that belong together",
         path.display(),
         csv.display()
-    )))
+    )).in_chinese(format!("登记单位发来的文件有 {tags} 人，这份名单却有 {people} 人。请向登记单位索取登记时所用的名单。")))
 }
 
 /// Reads the applicants' receipts, by serial.
@@ -132,7 +134,7 @@ fn read_receipts(
     lottery: &Proven,
     findings: &mut Findings<'_>,
 ) -> Result<Vec<Option<Receipt>>, Failure> {
-    let failed = |error: ReceiptsError| Failure::Failed(error.to_string());
+    let failed = ReceiptsError::failure;
     let mut receipts = Vec::new();
     receipts.resize_with(usize::try_from(lottery.state.rows).unwrap_or(0), || None);
     let mut lines = Lines::open(path, &lottery.id).map_err(failed)?;
@@ -141,8 +143,19 @@ fn read_receipts(
         let place = usize::try_from(serial).ok();
         match place.and_then(|place| receipts.get_mut(place)) {
             Some(place @ None) => *place = Some(receipt),
-            Some(Some(_)) => findings.add(None, Some(serial), "the row has two receipts"),
-            None => findings.add(None, Some(serial), "there is a receipt, but no such row"),
+            Some(Some(_)) => findings.tell(
+                None,
+                Some(serial),
+                Both::of("这一编号有两份凭证", "the row has two receipts"),
+            ),
+            None => findings.tell(
+                None,
+                Some(serial),
+                Both::of(
+                    "有凭证，但账本上没有这一编号",
+                    "there is a receipt, but no such row",
+                ),
+            ),
         }
     }
     Ok(receipts)

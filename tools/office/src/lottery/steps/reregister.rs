@@ -73,7 +73,7 @@ pub async fn match_lines(
 
 /// Reads the receipts, by serial. There must be one for each of the registered `rows`.
 fn read_receipts(path: &Path, lottery_id: &Hash, rows: usize) -> Result<Vec<Receipt>, Failure> {
-    let failed = |error: ReceiptsError| Failure::Failed(error.to_string());
+    let failed = ReceiptsError::failure;
     let mut lines = Lines::open(path, lottery_id).map_err(failed)?;
     let mut receipts = Vec::with_capacity(rows);
     let mut is_complete = true;
@@ -87,7 +87,7 @@ fn read_receipts(path: &Path, lottery_id: &Hash, rows: usize) -> Result<Vec<Rece
             "{}: receipts of registered rows are missing; use the complete file from the last run of \
              cairn lottery register",
             path.display()
-        ))),
+        )).in_chinese("凭证文件里缺少一些已登记的人。请从备份恢复完整的文件。")),
     }
 }
 
@@ -148,7 +148,14 @@ impl Matched {
         for (serial, row) in roster.taking_part() {
             let at = Some(serial as u64);
             let Some(person) = self.people[serial] else {
-                findings.add(None, at, "this person takes part, but is not in the list");
+                findings.tell(
+                    None,
+                    at,
+                    Both::of(
+                        "此人仍在参加，但名单里没有",
+                        "this person takes part, but is not in the list",
+                    ),
+                );
                 continue;
             };
             let receipt = &earlier.receipts[serial];
@@ -156,11 +163,14 @@ impl Matched {
                 .holder_key(person)
                 .is_some_and(|key| receipt.holder_key != key);
             let what = match differs(people, person, Some(receipt), row, &tiers) {
-                None if other_key => Some("changed: the list has another holder key".to_owned()),
+                None if other_key => Some(Both::of(
+                    "名单里是另一个领取密钥",
+                    "changed: the list has another holder key",
+                )),
                 what => what,
             };
             if let Some(what) = what {
-                findings.add(Some(people.line(person)), at, what);
+                findings.tell(Some(people.line(person)), at, what);
             }
         }
         match findings.count {
@@ -186,7 +196,7 @@ impl Matched {
              longer in the list, and who has no row yet. Use the list of that run. Or, ten minutes \
              after it ended, delete all lines from this serial on in a text editor, and run the same \
              command again"
-        )))
+        )).in_chinese("上次登记中途停止，其中有人不在这份名单上。请先用上次的名单完成登记。"))
     }
 
     /// Checks that the list does not say the same about people whose rows were removed: perhaps nobody has
@@ -281,12 +291,12 @@ fn contradicted(list: &Corrected<'_>, earlier: &Earlier<'_>, findings: &Findings
         "{}: the list contradicts {} of lottery {id}, and nothing was submitted:\n{}\n\
          Correct the list; or, if the list is right, have the notary remove these rows first, with: \
          cairn lottery correct {id} --remove {} --notary-key KEY --document FILE --out DRAFT",
-        list.applicants.csv.display(),
+        list.applicants.name(),
         many(findings.count as u64, "row"),
         findings.told(),
         numbers,
         id = earlier.lottery_id,
-    ))
+    )).in_chinese(format!("这份名单与已登记的内容有 {} 处不一致，没有提交任何内容。请更正名单；如果名单没有错，请公证处先移除这些编号。\n{}", findings.count, findings.in_chinese()))
 }
 
 #[cfg(test)]

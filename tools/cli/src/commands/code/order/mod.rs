@@ -20,6 +20,7 @@ use clap::Args;
 use super::values::{BodyVisibility, Colour, parse_text, visibility};
 use crate::exit::Failure;
 use crate::global::Global;
+use crate::list::Workbook;
 use crate::{output, progress};
 use view::OrderedView;
 
@@ -53,9 +54,11 @@ pub struct Order {
     /// The new status
     #[arg(long, value_enum)]
     status: Colour,
-    /// CSV file with the health codes in a column "code"
+    /// Workbook or CSV file with the health codes in a column "code"
     #[arg(long, value_name = "FILE")]
     from: PathBuf,
+    #[command(flatten)]
+    workbook: Workbook,
     /// Use at most this many codes of the file
     #[arg(long, value_name = "N")]
     limit: Option<usize>,
@@ -111,7 +114,7 @@ pub async fn run(global: &Global, args: Order) -> Result<(), Failure> {
     if args.dry_run {
         return dry_run::run(global, &args, &signers).await;
     }
-    let what = args.to_order(List::read(&args.from)?)?;
+    let what = args.to_order(List::read(&args.workbook.of(&args.from))?)?;
     let session = session::connect(&global.settings()?).await?;
     let bar = progress::bar(global, 0, "changes");
     let ordered = order::order(&session, &signers, &what, &bar).await;

@@ -16,7 +16,7 @@ pub struct Columns {
 }
 
 impl Columns {
-    /// All columns, also those that a workbook hides.
+    /// All columns that are read.
     pub fn all() -> Columns {
         Columns {
             chosen: None,

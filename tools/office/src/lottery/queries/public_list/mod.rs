@@ -87,11 +87,13 @@ pub async fn prepare(
     let state = &lottery.state;
     if taking_part(state) == 0 {
         let message = format!("nobody is registered in lottery {lottery_id} yet");
-        let nobody = Failure::NotFound(message).because(Cause::StateOf(*lottery_id));
+        let nobody = Failure::NotFound(message)
+            .in_chinese("还没有登记任何人。")
+            .because(Cause::StateOf(*lottery_id));
         return Err(nobody.as_of(&lottery.checkpoint));
     }
     let rule = lottery.identity_rule()?;
-    let table = list.table()?;
+    let table = list.table(progress)?;
     let mut columns = choice
         .find(&table)
         .map_err(|error| list.read_error(&error))?;
@@ -99,7 +101,7 @@ pub async fn prepare(
     // again has the last one.
     let rows: HashMap<u64, u64> = (0..state.rows).map(|serial| (serial, serial)).collect();
     let people = own_list::by_identity(receipts, lottery_id, rows);
-    let people = people.map_err(|error| Failure::Failed(error.to_string()))?;
+    let people = people.map_err(|error| error.failure())?;
     expect_same(session, &lottery, list, &table, &people, progress).await?;
     let identity = &list.columns.identity;
     let joined = own_list::join(&table, identity, rule, people);
@@ -108,7 +110,10 @@ pub async fn prepare(
     if !joined.missing.is_empty() {
         return Err(incomplete(state, joined.missing, list));
     }
-    let lines = joined.lines.into_iter();
+    let lines = joined
+        .lines
+        .into_iter()
+        .map(|(serial, line)| (serial, line.fields));
     let (mut lines, removed): (Vec<Line>, Vec<Line>) =
         lines.partition(|(serial, _)| takes_part(state, *serial));
     lines.sort_by_key(|(serial, _)| *serial);
@@ -175,7 +180,10 @@ impl PublicList {
                 push_text(record, &value);
             }
         });
-        written.map_err(|error| Failure::Failed(format!("{}: {error}", out.display())))
+        written.map_err(|error| {
+            Failure::Failed(format!("{}: {error}", out.display()))
+                .in_chinese("无法写入公示名单。请检查磁盘空间。")
+        })
     }
 
     fn is_corrected(&self) -> bool {
@@ -231,10 +239,15 @@ async fn expect_same(
     Err(Failure::Failed(format!(
         "{}: the list contradicts {} of lottery {}, and nothing was written:\n{}\n\
          Use the list that was registered",
-        list.csv.display(),
+        list.name(),
         many(findings.count as u64, "row"),
         lottery.id,
         findings.told()
+    ))
+    .in_chinese(format!(
+        "这份名单与账本有 {} 处不一致，没有生成文件。请使用登记时的名单。\n{}",
+        findings.count,
+        findings.in_chinese()
     )))
 }
 
@@ -257,7 +270,7 @@ fn differences<'a>(
         let in_list = (tier, if has_tickets { tickets } else { row.weight });
         if on_ledger != in_list {
             let what = changed(on_ledger, in_list, &tiers);
-            findings.add(Some(cohort.line(person)), serial, what);
+            findings.tell(Some(cohort.line(person)), serial, what);
         }
     }
     findings
@@ -301,9 +314,9 @@ fn incomplete(lottery: &v1::LotteryState, mut missing: Vec<u64>, list: &Applican
     Failure::NotFound(format!(
         "{} has no line for {rows} of the roster, and nothing was written: {}{more}; use the list that \
          was registered",
-        list.csv.display(),
+        list.name(),
         names(lottery, &missing)
-    ))
+    )).in_chinese("这份名单里缺少一些已登记的人，没有生成文件。请使用登记时的名单。")
 }
 
 #[cfg(test)]
@@ -349,7 +362,11 @@ mod tests {
         let joined = own_list::join(&table, "id", IdentityRule::Text, people).unwrap();
         assert!(joined.missing.is_empty());
         assert_eq!(joined.others, [4]);
-        let mut lines = joined.lines;
+        let lines = joined
+            .lines
+            .into_iter()
+            .map(|(serial, line)| (serial, line.fields));
+        let mut lines: Vec<Line> = lines.collect();
         lines.sort_by_key(|(serial, _)| *serial);
         let public = PublicList {
             lottery: corrected(),

@@ -1,0 +1,205 @@
+//! What a person has decided about a workbook: which sheet is the list, and whether what it hides counts.
+//!
+//! Released functions and types name a list by its path only. So the decisions are appended to the path, as
+//! a last component that no file has, and thereby reach every function that reads a list.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::path::{Path, PathBuf};
+use std::str::FromStr;
+
+use serde::{Deserialize, Serialize};
+
+/// How the last component of a path with decisions begins.
+const PREFIX: &str = "#read,";
+const INCLUDE: &str = "include";
+const LEAVE_OUT: &str = "leave-out";
+const SHEET: &str = "sheet";
+
+/// A part of a workbook about which a person decides.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Part {
+    /// Rows that are hidden, also by a filter.
+    HiddenRows,
+    /// Rows with text that is struck out.
+    StruckRows,
+    /// Columns that are hidden.
+    HiddenColumns,
+    /// Cells whose text cannot be seen: white text, a format that shows nothing, or a merged cell over them.
+    HiddenCells,
+    /// Formulas without a stored result. They can only be left out.
+    Formulas,
+    /// Number formats that cannot be applied, and conditional formats. If they are left out, those cells are
+    /// read as they are stored.
+    UnknownFormats,
+    /// All number formats. Nobody is asked about them. Leave them out for a list that an earlier release has
+    /// registered, which read 000123 as 123.
+    NumberFormats,
+}
+
+impl Part {
+    /// All parts.
+    pub const ALL: &[Part] = &[
+        Part::HiddenRows,
+        Part::StruckRows,
+        Part::HiddenColumns,
+        Part::HiddenCells,
+        Part::Formulas,
+        Part::UnknownFormats,
+        Part::NumberFormats,
+    ];
+
+    /// A stable name, such as `hidden-rows`.
+    pub fn key(self) -> &'static str {
+        match self {
+            Part::HiddenRows => "hidden-rows",
+            Part::StruckRows => "struck-rows",
+            Part::HiddenColumns => "hidden-columns",
+            Part::HiddenCells => "hidden-cells",
+            Part::Formulas => "formulas",
+            Part::UnknownFormats => "unknown-formats",
+            Part::NumberFormats => "number-formats",
+        }
+    }
+
+    /// The part with this [`key`](Part::key).
+    pub fn named(key: &str) -> Option<Part> {
+        Part::ALL.iter().copied().find(|part| part.key() == key)
+    }
+
+    /// Whether it can be read. Other parts can only be left out.
+    pub fn can_be_included(self) -> bool {
+        !matches!(self, Part::Formulas | Part::UnknownFormats)
+    }
+}
+
+/// How a workbook is read. By default nothing is decided, and a workbook that hides something is refused.
+/// Other files are not affected.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(into = "String", try_from = "String")]
+pub struct Reading {
+    sheet: Option<String>,
+    /// Whether each part is included.
+    parts: BTreeMap<Part, bool>,
+}
+
+impl Reading {
+    /// The list is the sheet with this name, and other sheets are left out.
+    #[must_use]
+    pub fn sheet(mut self, name: impl Into<String>) -> Reading {
+        self.sheet = Some(name.into());
+        self
+    }
+
+    /// The part counts. This decides nothing unless it [can be included](Part::can_be_included).
+    #[must_use]
+    pub fn include(mut self, part: Part) -> Reading {
+        self.parts
+            .extend(part.can_be_included().then_some((part, true)));
+        self
+    }
+
+    /// The part does not count.
+    #[must_use]
+    pub fn leave_out(mut self, part: Part) -> Reading {
+        self.parts.insert(part, false);
+        self
+    }
+
+    /// The path under which functions read the list in `file` in this way.
+    pub fn of(&self, file: &Path) -> PathBuf {
+        let (file, _) = Reading::split(file);
+        match *self == Reading::default() {
+            true => file,
+            false => file.join(format!("{PREFIX}{self}")),
+        }
+    }
+
+    /// The file and the decisions in the path of a list.
+    pub fn split(path: &Path) -> (PathBuf, Reading) {
+        let last = path.file_name().and_then(|name| name.to_str());
+        let reading = last.and_then(|last| last.strip_prefix(PREFIX)?.parse().ok());
+        match (path.parent(), reading) {
+            (Some(file), Some(reading)) => (file.to_owned(), reading),
+            _ => (path.to_owned(), Reading::default()),
+        }
+    }
+
+    pub(crate) fn named_sheet(&self) -> Option<&str> {
+        self.sheet.as_deref()
+    }
+
+    pub(crate) fn is_decided(&self, part: Part) -> bool {
+        self.parts.contains_key(&part)
+    }
+
+    pub(crate) fn leaves_out(&self, part: Part) -> bool {
+        self.parts.get(&part) == Some(&false)
+    }
+}
+
+/// Such as `leave-out=hidden-rows,sheet=e5908de58d95`. A sheet's name may have any character, so it is in hex.
+impl fmt::Display for Reading {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let parts = self.parts.iter().map(|(part, is_included)| {
+            let decision = if *is_included { INCLUDE } else { LEAVE_OUT };
+            format!("{decision}={}", part.key())
+        });
+        let sheet = self.sheet.iter();
+        let sheet = sheet.map(|name| format!("{SHEET}={}", hex::encode(name)));
+        f.write_str(&parts.chain(sheet).collect::<Vec<_>>().join(","))
+    }
+}
+
+impl FromStr for Reading {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Reading, String> {
+        let mut decisions = text.split(',').filter(|decision| !decision.is_empty());
+        let read = decisions.try_fold(Reading::default(), |reading, decision| {
+            Some(match decision.split_once('=')? {
+                (INCLUDE, key) => reading.include(Part::named(key)?),
+                (LEAVE_OUT, key) => reading.leave_out(Part::named(key)?),
+                (SHEET, name) => reading.sheet(String::from_utf8(hex::decode(name).ok()?).ok()?),
+                _ => return None,
+            })
+        });
+        read.ok_or_else(|| format!("\"{text}\" does not say how a workbook is read"))
+    }
+}
+
+impl From<Reading> for String {
+    fn from(reading: Reading) -> String {
+        reading.to_string()
+    }
+}
+
+impl TryFrom<String> for Reading {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Reading, String> {
+        text.parse()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn decisions_come_back_from_a_path() {
+        let decided = Reading::default().include(Part::StruckRows);
+        let decided = decided.leave_out(Part::Formulas).sheet("名单, a/b=#");
+        for file in ["list.xlsx", "/a/#read,b.xlsx", "-"].map(Path::new) {
+            for reading in [Reading::default(), decided.clone()] {
+                let path = reading.of(&decided.of(file));
+                assert_eq!(Reading::split(&path), (file.to_owned(), reading));
+            }
+        }
+        assert_eq!(
+            Reading::default().include(Part::Formulas),
+            Reading::default()
+        );
+    }
+}

@@ -1,0 +1,110 @@
+//! Why a list cannot be read.
+
+use std::path::Path;
+
+use cairn_client::cause::Cause;
+use cairn_client::failure::Failure;
+
+use crate::files::encoding::{Encoding, NoText};
+use crate::files::reading::Reading;
+use crate::files::workbook::WorkbookError;
+use crate::text::language::Both;
+
+/// Why a file cannot be read. Invalid rows are reported separately.
+#[derive(Debug, thiserror::Error)]
+pub enum TableError {
+    /// The file does not exist or cannot be read.
+    #[error(transparent)]
+    Io(#[from] std::io::Error),
+    /// The file is not text.
+    #[error(transparent)]
+    NoText(#[from] NoText),
+    /// The file is a workbook, and its list cannot be read.
+    #[error(transparent)]
+    Workbook(#[from] WorkbookError),
+    /// The file is not UTF-8. GB18030 is possible, but many other files are also valid GB18030.
+    #[error(
+        "this is not UTF-8; read as GB18030, the column \"{column}\" begins with {values}. If these \
+         are wrong, save the file as \"CSV UTF-8\""
+    )]
+    Guessed {
+        /// A column whose values show whether the guess is right.
+        column: String,
+        /// The first values of that column.
+        values: String,
+    },
+    /// The file has no header.
+    #[error("the file is empty; a line above the list must name the columns")]
+    Empty,
+    /// The header lacks a required column.
+    #[error("there is no column \"{wanted}\"; the file{read_as} has: {present}")]
+    ColumnMissing {
+        /// The name of the required column.
+        wanted: String,
+        /// The assumed encoding, if it is a guess.
+        read_as: &'static str,
+        /// The column names in the header.
+        present: String,
+    },
+    /// The header contains a column twice.
+    #[error("the column \"{0}\" appears twice; rename one of them")]
+    ColumnTwice(String),
+    /// A quoted field is not closed, so the following lines cannot be separated.
+    #[error("the quotation mark in line {0} is not closed")]
+    NotClosed(u64),
+    /// The CSV parser reported an error.
+    #[error(transparent)]
+    Csv(#[from] csv::Error),
+}
+
+impl TableError {
+    /// The error for a list with too many rows or bytes.
+    pub(super) fn too_large() -> TableError {
+        let message = "this list is too large: a list has 4,000,000 rows and 768 MiB at most, and half as \
+                       many bytes unless it is UTF-8; split it, or delete columns that are not needed";
+        std::io::Error::new(std::io::ErrorKind::FileTooLarge, message).into()
+    }
+
+    /// The message in both languages.
+    pub fn told(&self) -> Both {
+        let zh = match self {
+            TableError::Io(error) if error.kind() == std::io::ErrorKind::FileTooLarge => {
+                "名单太大：最多 400 万行、768 MiB；请拆分名单，或删掉不需要的列".to_owned()
+            }
+            TableError::Io(error) => format!("无法读取这个文件（{error}）"),
+            TableError::NoText(NoText::WebPage) => {
+                "这个文件其实是网页；请用表格软件打开，把各列设为“文本”，再另存为“CSV UTF-8”"
+                    .to_owned()
+            }
+            TableError::NoText(NoText::Pdf) => {
+                "这是 PDF 文件；请使用制作它所用的原始名单".to_owned()
+            }
+            TableError::NoText(NoText::Invalid(name)) => {
+                format!("这不是有效的 {name} 文本；请另存为“CSV UTF-8”")
+            }
+            TableError::Workbook(error) => error.in_chinese().to_owned(),
+            TableError::Guessed { column, values } => format!(
+                "文件不是 UTF-8 编码；按 GB18030 读取时，“{column}”一列开头是 {values}。如果不对，请另存为“CSV UTF-8”"
+            ),
+            TableError::Empty => "文件是空的；名单上方应有一行写明各列的名称".to_owned(),
+            TableError::ColumnMissing {
+                wanted, present, ..
+            } => format!("没有“{wanted}”这一列；文件中有：{present}"),
+            TableError::ColumnTwice(name) => format!("“{name}”这一列出现了两次；请给其中一列改名"),
+            TableError::NotClosed(line) => format!("第 {line} 行的引号没有闭合；请更正"),
+            TableError::Csv(error) => format!("无法读取这个 CSV 文件（{error}）"),
+        };
+        Both::of(zh, self.to_string())
+    }
+
+    /// The failure for the list with this path, which it names.
+    pub fn failure(&self, path: &Path) -> Failure {
+        let (file, _) = Reading::split(path);
+        let failure = self.told().into_failure(Failure::Failed);
+        let failure = failure.during(&file.display().to_string());
+        match self {
+            TableError::Guessed { .. } => failure.because(Cause::Guessed(Encoding::Gb18030.name())),
+            _ => failure,
+        }
+    }
+}

@@ -1,0 +1,350 @@
+//! Reads tables that people provide: applicants, identity documents, flats, codes.
+//!
+//! Titles above the header are skipped, and so are empty rows. Rows are identified by the line number
+//! that an editor or a spreadsheet program shows. A workbook is read as its sheet shows it, and only after a
+//! person has decided about whatever it hides ([`Reading`]). What a valid value is depends on the column
+//! and is checked by the caller, with [`entered`](crate::entered).
+//!
+//! - Sources: `text`, and `sheet` with `hidden`, which asks the questions.
+//! - For both: `header`, `rows`, `error`.
+
+mod error;
+mod header;
+mod hidden;
+mod rows;
+mod sheet;
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests;
+mod text;
+
+use std::path::Path;
+
+use cairn_client::progress::Progress;
+use csv::StringRecord;
+
+use self::header::{First, Header};
+use self::rows::Origin;
+use self::sheet::Workbook;
+use self::text::{DELIMITERS, Text};
+use crate::files::encoding::Encoding;
+use crate::files::workbook::{self, Numbers, WorkbookError};
+use crate::text::language::Both;
+
+pub use self::error::TableError;
+pub use self::hidden::{Asked, Question};
+pub use self::rows::Rows;
+pub use crate::files::reading::{Part, Reading};
+
+/// Maximum number of rows below the header.
+pub const MAX_ROWS: usize = 4_000_000;
+/// Number of rows among which the header is searched.
+const HEADER_ROWS: usize = 20;
+/// Number of values to show if the encoding is a guess.
+const SHOWN: usize = 3;
+
+/// A list, and its header.
+#[derive(Debug)]
+pub struct Table {
+    source: Source,
+    header: Header,
+    /// Whether somebody was told the notes.
+    is_noted: bool,
+    max_rows: usize,
+}
+
+#[derive(Debug)]
+enum Source {
+    Text(Text),
+    Sheet(Box<Workbook>),
+}
+
+impl Table {
+    /// Reads a file, or standard input (`-`), in the encoding `named`, or detects the encoding. The path
+    /// may have decisions about a workbook ([`Reading::of`]).
+    pub fn read(path: &Path, named: Option<Encoding>) -> Result<Table, TableError> {
+        let (file, reading) = Reading::split(path);
+        Table::new(text::read(&file)?, named, reading)
+    }
+
+    /// Decodes the content of a file, like [`Table::read`].
+    pub fn from_bytes(bytes: &[u8], named: Option<Encoding>) -> Result<Table, TableError> {
+        Table::new(bytes.to_vec(), named, Reading::default())
+    }
+
+    fn new(bytes: Vec<u8>, named: Option<Encoding>, reading: Reading) -> Result<Table, TableError> {
+        let source = match workbook::is_workbook(&bytes) {
+            true => Source::Sheet(Box::new(open(&bytes, reading)?)),
+            false => Source::Text(Text::new(bytes, named)?),
+        };
+        let mut table = Table {
+            source,
+            header: Header::default(),
+            is_noted: false,
+            max_rows: MAX_ROWS,
+        };
+        let first = table.first_rows()?;
+        if first.is_empty() {
+            // All of it may be formulas without results.
+            table.expect_decided()?;
+            return Err(TableError::Empty);
+        }
+        table.header = Header::from(&first, 0, &[]);
+        Ok(table)
+    }
+
+    /// Allows any number of rows, in a file that this crate has written.
+    pub(crate) fn of_any_length(mut self) -> Table {
+        self.max_rows = usize::MAX;
+        self
+    }
+
+    /// Takes the first row that names all `wanted` columns as the header, because lists often have
+    /// a title above it; in a workbook, on the first sheet that has one. If there is none, the header is the
+    /// first row that has several names.
+    pub fn headed(mut self, wanted: &[&str]) -> Table {
+        let (before, others) = self.layouts();
+        for layout in [before].into_iter().chain(others) {
+            self.lay_out(layout);
+            // With another delimiter, a quotation mark may seem to be open.
+            let rows = self.first_rows().unwrap_or_default();
+            if let Some(header) = Header::naming(&rows, wanted) {
+                self.header = header;
+                // A Chinese name confirms a guessed encoding: in any other one, its bytes would be other
+                // characters.
+                if let Source::Text(text) = &mut self.source {
+                    let is_ascii = |name: &&str| cairn_ledger::spelling::plain(name).is_ascii();
+                    text.is_guessed &= wanted.iter().all(is_ascii);
+                }
+                return self;
+            }
+        }
+        self.lay_out(before);
+        let rows = self.first_rows().unwrap_or_default();
+        let several = (0..rows.len()).find(|at| Header::single(&rows, *at).named() > 1);
+        if let Some(at) = several {
+            self.header = Header::from(&rows, at, wanted);
+        }
+        self
+    }
+
+    /// The delimiter or the index of the sheet, and the other possible ones.
+    fn layouts(&self) -> (usize, Vec<usize>) {
+        let (current, mut all): (usize, Vec<usize>) = match &self.source {
+            Source::Text(text) => (text.delimiter.into(), DELIMITERS.map(usize::from).into()),
+            Source::Sheet(workbook) => {
+                let sheets = &workbook.book.sheets;
+                let is_free = workbook.reading.named_sheet().is_none();
+                let shown = (0..sheets.len()).filter(|at| is_free && !sheets[*at].is_hidden);
+                (workbook.at, shown.collect())
+            }
+        };
+        all.retain(|layout| *layout != current);
+        (current, all)
+    }
+
+    fn lay_out(&mut self, layout: usize) {
+        match &mut self.source {
+            Source::Text(text) => text.delimiter = u8::try_from(layout).unwrap_or(b','),
+            Source::Sheet(workbook) if workbook.at != layout => workbook.turn_to(layout),
+            Source::Sheet(_) => {}
+        }
+    }
+
+    /// The rows among which the header is.
+    fn first_rows(&self) -> Result<Vec<First>, TableError> {
+        if let Source::Text(text) = &self.source {
+            text.check()?;
+        }
+        let mut rows = self.rows();
+        let mut row = StringRecord::new();
+        let mut first = Vec::new();
+        while first.len() < HEADER_ROWS
+            && let Some(line) = rows.next_row(&mut row)?
+        {
+            // No spreadsheet program has more columns.
+            let fields = row.iter().take(1 << 14);
+            first.push(First {
+                line,
+                fields: fields.map(|name| name.trim().to_owned()).collect(),
+                marks: rows.marks.clone(),
+            });
+        }
+        Ok(first)
+    }
+
+    /// What a person has to decide next, before the rows can be read.
+    pub fn question(&self) -> Option<Question> {
+        self.questions().into_iter().next()
+    }
+
+    fn questions(&self) -> Vec<Question> {
+        match &self.source {
+            Source::Text(_) => Vec::new(),
+            Source::Sheet(workbook) => hidden::questions(workbook, self.is_noted),
+        }
+    }
+
+    /// Fails with all open questions.
+    fn expect_decided(&self) -> Result<(), TableError> {
+        let texts = self.questions().into_iter().map(|question| question.text);
+        let all = texts.reduce(|all, next| {
+            Both::of(
+                format!("{}\n{}", all.zh, next.zh),
+                format!("{}\n{}", all.en, next.en),
+            )
+        });
+        all.map_or(Ok(()), |all| Err(WorkbookError::Undecided(all).into()))
+    }
+
+    /// Which sheets of a workbook are not read, and what was included or left out by a decision.
+    pub fn notes(&self) -> Vec<Both> {
+        match &self.source {
+            Source::Text(_) => Vec::new(),
+            Source::Sheet(workbook) => hidden::notes(workbook),
+        }
+    }
+
+    /// Tells `progress` the notes about the list with this path, once the header is found. Then a sheet with
+    /// nothing but instructions needs no decision.
+    pub(crate) fn noted(mut self, path: &Path, progress: &dyn Progress) -> Table {
+        self.is_noted = true;
+        if self.questions().is_empty() {
+            let (file, _) = Reading::split(path);
+            for note in self.notes() {
+                progress.note(&format!("{}: {}", file.display(), note.en));
+            }
+        }
+        self
+    }
+
+    /// Number of columns in the header.
+    pub fn width(&self) -> usize {
+        self.header.names.len()
+    }
+
+    /// The names of the columns.
+    pub fn header(&self) -> &[String] {
+        &self.header.names
+    }
+
+    /// Whether the header contains `column`.
+    pub fn has(&self, column: &str) -> bool {
+        self.header.has_all(&[column])
+    }
+
+    fn is_guessed(&self) -> bool {
+        matches!(&self.source, Source::Text(text) if text.is_guessed)
+    }
+
+    /// The index of the column `wanted`.
+    pub fn column(&self, wanted: &str) -> Result<usize, TableError> {
+        match self.header.places(wanted)[..] {
+            [place] => return Ok(place),
+            // The reason may be a part that is hidden.
+            _ => self.expect_decided()?,
+        }
+        Err(match self.has(wanted) {
+            true => TableError::ColumnTwice(wanted.to_owned()),
+            false => TableError::ColumnMissing {
+                wanted: wanted.to_owned(),
+                read_as: if self.is_guessed() {
+                    ", read as GB18030,"
+                } else {
+                    ""
+                },
+                present: self.header().join(", "),
+            },
+        })
+    }
+
+    /// The index of the main column. If the encoding is a guess, fails and shows the first values of
+    /// a column, so that the user can confirm it. That is the main column, unless its values are
+    /// ASCII, which is the same in most encodings.
+    pub fn main_column(&self, wanted: &str) -> Result<usize, TableError> {
+        let place = self.column(wanted)?;
+        if !self.is_guessed() {
+            return Ok(place);
+        }
+        let mut rows = self.body()?;
+        let mut row = StringRecord::new();
+        let mut first = Vec::new();
+        while first.len() < SHOWN && rows.next_row(&mut row)?.is_some() {
+            first.push(row.clone());
+        }
+        let values = |at: usize| first.iter().filter_map(move |row| row.get(at));
+        let has_non_ascii = |at: &usize| values(*at).any(|value| !value.is_ascii());
+        let mut columns = [place].into_iter().chain(0..self.width());
+        let shown = columns.find(has_non_ascii).unwrap_or(place);
+        let values = values(shown).map(|value| format!("\"{value}\""));
+        let values: Vec<String> = values.collect();
+        Err(TableError::Guessed {
+            column: self.header().get(shown).cloned().unwrap_or_default(),
+            values: values.join(", "),
+        })
+    }
+
+    /// The rows below the header. Fails while there is a [`question`](Table::question), and if there are
+    /// more than [`MAX_ROWS`].
+    pub fn body(&self) -> Result<Rows<'_>, TableError> {
+        self.expect_decided()?;
+        let most_rows = match &self.source {
+            Source::Text(text) => text.most_rows(),
+            Source::Sheet(workbook) => workbook.sheet().rows().count(),
+        };
+        if most_rows > self.max_rows {
+            self.rows_after(self.header.rows + self.max_rows)?
+                .next_row(&mut StringRecord::new())?
+                .map_or(Ok(()), |_| Err(TableError::too_large()))?;
+        }
+        self.rows_after(self.header.rows)
+    }
+
+    fn rows_after(&self, skipped: usize) -> Result<Rows<'_>, TableError> {
+        let mut rows = self.rows();
+        let mut row = StringRecord::new();
+        for _ in 0..skipped {
+            rows.next_row(&mut row)?;
+        }
+        rows.empty = 0;
+        Ok(rows)
+    }
+
+    fn rows(&self) -> Rows<'_> {
+        let origin = match &self.source {
+            Source::Text(text) => Origin::Text(Box::new(text.rows())),
+            Source::Sheet(workbook) => Origin::Sheet(workbook.rows()),
+        };
+        Rows::new(origin, &self.header)
+    }
+}
+
+/// Opens a workbook at the sheet that is named, or else at the first one that is shown.
+fn open(bytes: &[u8], reading: Reading) -> Result<Workbook, TableError> {
+    let numbers = match reading.leaves_out(Part::NumberFormats) {
+        true => Numbers::Stored,
+        false => Numbers::Shown,
+    };
+    let book = workbook::read(bytes, numbers)?;
+    let sheets = &book.sheets;
+    if sheets.is_empty() {
+        return Err(TableError::Empty);
+    }
+    let at = match reading.named_sheet() {
+        None => sheets
+            .iter()
+            .position(|sheet| !sheet.is_hidden)
+            .unwrap_or(0),
+        Some(name) => {
+            let exact = sheets.iter().position(|sheet| sheet.name == name);
+            let near = || {
+                sheets
+                    .iter()
+                    .position(|sheet| sheet.name.trim() == name.trim())
+            };
+            let missing = || WorkbookError::Undecided(hidden::no_such_sheet(name, sheets));
+            exact.or_else(near).ok_or_else(missing)?
+        }
+    };
+    Ok(Workbook::new(book, reading, at))
+}

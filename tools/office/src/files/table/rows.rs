@@ -1,0 +1,94 @@
+//! The rows of a list, from a text file or a sheet.
+
+use csv::StringRecord;
+
+use super::error::TableError;
+use super::header::Header;
+use super::sheet::SheetRows;
+use super::text::TextRows;
+use crate::files::entered::Cell;
+use crate::files::totals;
+use crate::files::workbook::Marks;
+
+#[derive(Debug)]
+pub(super) enum Origin<'a> {
+    Text(Box<TextRows<'a>>),
+    Sheet(SheetRows<'a>),
+}
+
+/// An iterator over the rows of a table.
+#[derive(Debug)]
+pub struct Rows<'a> {
+    origin: Origin<'a>,
+    header: &'a Header,
+    /// Whether the header names several columns.
+    has_several: bool,
+    /// Those of the last row. Empty in a text file.
+    pub(super) marks: Vec<Marks>,
+    pub(super) empty: u64,
+}
+
+impl<'a> Rows<'a> {
+    pub(super) fn new(origin: Origin<'a>, header: &'a Header) -> Rows<'a> {
+        Rows {
+            origin,
+            header,
+            has_several: header.named() > 1,
+            marks: Vec::new(),
+            empty: 0,
+        }
+    }
+
+    /// Reads the next non-empty row, and returns its first line number, starting from 1.
+    pub fn next_row(&mut self, row: &mut StringRecord) -> Result<Option<u64>, TableError> {
+        match &mut self.origin {
+            Origin::Text(rows) => Ok(rows.next_row(row, &mut self.empty)?),
+            Origin::Sheet(rows) => Ok(rows.next_row(row, &mut self.marks, &mut self.empty)),
+        }
+    }
+
+    /// Number of rows that contained only delimiters. Spreadsheet programs write them below a
+    /// table.
+    pub fn empty(&self) -> u64 {
+        self.empty
+    }
+
+    /// A field of the `row` that was read last, for the checks of [`entered`](crate::entered).
+    pub fn cell<'r>(&self, row: &'r StringRecord, column: usize) -> Cell<'r> {
+        let text = row.get(column).unwrap_or_default();
+        let name = self
+            .header
+            .names
+            .get(column)
+            .filter(|name| !name.is_empty());
+        // The name of a column may begin with that of its group.
+        let is_name = |name: &String| {
+            let own = name.rsplit_once(' ').filter(|(_, own)| !own.is_ascii());
+            name.eq_ignore_ascii_case(text.trim()) || own.is_some_and(|(_, own)| own == text.trim())
+        };
+        Cell {
+            text,
+            is_date: self.has(column, Marks::DATE),
+            is_header: name.is_some_and(is_name),
+            is_title: self.is_title(row),
+        }
+    }
+
+    fn has(&self, column: usize, marks: Marks) -> bool {
+        self.marks.get(column).is_some_and(|it| it.has(marks))
+    }
+
+    /// Whether the row has one value, which is merged over other columns or reads like a title.
+    fn is_title(&self, row: &StringRecord) -> bool {
+        let is_own = |(at, field): &(usize, &str)| {
+            !field.trim().is_empty() && !self.has(*at, Marks::CONTINUED)
+        };
+        let mut values = row.iter().enumerate().filter(is_own);
+        let (Some((at, text)), None) = (values.next(), values.next()) else {
+            return false;
+        };
+        // In some forms, all cells of a column are merged.
+        let is_wide = self.has(at, Marks::WIDE) && self.header.is_wide.get(at) != Some(&true);
+        is_wide || totals::is_title(text, self.has_several)
+    }
+}

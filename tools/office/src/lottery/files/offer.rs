@@ -1,0 +1,148 @@
+//! Reads the list of the units on offer, such as flats: a column `unit`, or one with a Chinese name for it.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use cairn_client::failure::Failure;
+use cairn_client::text::nearest;
+use cairn_ledger::lottery::unit::plain_name;
+use csv::StringRecord;
+
+use crate::files::encoding::Encoding;
+use crate::files::entered::{self, made_a_date};
+use crate::files::problems::Problems;
+use crate::files::reading::Reading;
+use crate::files::table::{Table, TableError};
+use crate::files::totals;
+use crate::text::language::{Both, Text};
+
+/// Names of the column with the units.
+pub(super) const UNITS: [&str; 5] = ["unit", "房号", "房源", "房源编号", "房屋编号"];
+/// The numbers with which spreadsheet programs store the days from 2000 to 2050.
+const DAYS: std::ops::RangeInclusive<u32> = 36_526..=55_153;
+
+const TOTAL: Text = Text {
+    zh: "这一行像是合计或备注，不是房源；请删掉这一行",
+    en: "this looks like a total or a note, not like a unit; delete the line",
+};
+
+/// The units that winners can choose.
+#[derive(Debug)]
+pub struct Offer {
+    /// What lists them, such as the name of a file.
+    name: String,
+    units: Vec<String>,
+    /// Their indexes, by their plain names.
+    places: BTreeMap<String, usize>,
+}
+
+impl Offer {
+    /// Units that are in no file. Messages call them `name`.
+    pub fn of(name: &str, units: &[String]) -> Offer {
+        let places = units.iter().map(|unit| plain_name(unit)).zip(0..);
+        Offer {
+            name: name.to_owned(),
+            units: units.to_vec(),
+            places: places.collect(),
+        }
+    }
+
+    /// Reads the units in a file. Fails with their lines if some are invalid or repeated, and if there are none.
+    pub fn read(path: &Path, encoding: Option<Encoding>) -> Result<Offer, Failure> {
+        match Offer::examine(path, encoding)? {
+            (offer, problems) if problems.is_empty() => Ok(offer),
+            (_, problems) => Err(problems.into_failure(path)),
+        }
+    }
+
+    /// Like [`Offer::read`], but returns the invalid lines beside the valid units.
+    pub fn examine(path: &Path, encoding: Option<Encoding>) -> Result<(Offer, Problems), Failure> {
+        let mut problems = Problems::default();
+        let units = Table::read(path, encoding).and_then(|table| units_in(table, &mut problems));
+        let units = units.map_err(|error| error.failure(path))?;
+        let name = Reading::split(path).0.display().to_string();
+        if units.is_empty() && problems.is_empty() {
+            let none = Both::of("文件中没有房源；请检查文件", "the file contains no units");
+            return Err(none.into_failure(Failure::Failed).during(&name));
+        }
+        Ok((Offer::of(&name, &units), problems))
+    }
+
+    /// The units, in the order of their list.
+    pub fn units(&self) -> &[String] {
+        &self.units
+    }
+
+    /// Fails unless a unit is on offer. Its name can be written in another way.
+    pub(super) fn expect(&self, unit: &str) -> Result<(), Both> {
+        if self.places.contains_key(&plain_name(unit)) {
+            return Ok(());
+        }
+        let mut told = Both::of(
+            format!("房源清单中没有“{unit}”"),
+            format!("the unit \"{unit}\" is not in {}", self.name),
+        );
+        if let Some(near) = nearest(self.units.iter().map(String::as_str), unit) {
+            told.zh.push_str(&format!("；相近的有：{near}"));
+            told.en.push_str(&format!("; there is: {near}"));
+        }
+        Err(told)
+    }
+}
+
+/// The name that the table has for a column, or the first one if it lacks the column.
+pub(super) fn name_in(table: &Table, names: &[&'static str]) -> &'static str {
+    let found = names.iter().copied().find(|name| table.has(name));
+    found.or(names.first().copied()).unwrap_or_default()
+}
+
+fn units_in(mut table: Table, problems: &mut Problems) -> Result<Vec<String>, TableError> {
+    for name in UNITS {
+        table = table.headed(&[name]);
+        if table.has(name) {
+            break;
+        }
+    }
+    let column = table.main_column(name_in(&table, &UNITS))?;
+    let (mut units, mut lines) = (Vec::new(), BTreeMap::new());
+    let mut rows = table.body()?;
+    let mut row = StringRecord::new();
+    while let Some(line) = rows.next_row(&mut row)? {
+        match entered::unit(rows.cell(&row, column)) {
+            Ok(None) => {}
+            Ok(Some(_)) if totals::is_total(&row, column) => problems.tell(line, || TOTAL.into()),
+            Ok(Some(unit)) => match *lines.entry(plain_name(&unit)).or_insert(line) {
+                first if first == line => units.push((line, unit)),
+                first => problems.tell(line, || same_unit(first)),
+            },
+            Err(what) => problems.tell(line, || what),
+        }
+    }
+    note_days(
+        units.iter().map(|(line, unit)| (*line, unit.as_str())),
+        problems,
+    );
+    Ok(units.into_iter().map(|(_, unit)| unit).collect())
+}
+
+/// The problem with a unit that line `first` has, too.
+fn same_unit(first: u64) -> Both {
+    Both::of(
+        format!("与第 {first} 行是同一个房号；请更正其中一行"),
+        format!("the same unit as in line {first}; correct one of the lines"),
+    )
+}
+
+/// Reports dates that have lost their format: 46093 among units such as 3-12. Alone, it could be a unit.
+pub(super) fn note_days<'a>(
+    units: impl Iterator<Item = (u64, &'a str)> + Clone,
+    problems: &mut Problems,
+) {
+    let is_day = |unit: &str| unit.parse().is_ok_and(|day| DAYS.contains(&day));
+    let mut others = units.clone().filter(|(_, unit)| !is_day(unit)).peekable();
+    if others.peek().is_some() && others.all(|(_, unit)| unit.contains(['-', '/'])) {
+        for (line, unit) in units.filter(|(_, unit)| is_day(unit)) {
+            problems.tell(line, || made_a_date(unit));
+        }
+    }
+}
