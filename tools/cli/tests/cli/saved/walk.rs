@@ -1,0 +1,538 @@
+//! Gives every command that takes a list or a text the same content, saved in every way, and expects the same
+//! result. `flags.txt` says which commands these are.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
+use std::fs;
+
+use cairn_ledger::lottery::beacon;
+use serde_json::{Value, json};
+
+use super::{texts, workbooks};
+use crate::command::{cairn, plan};
+use crate::fake::Ledger;
+use crate::fake::genesis::{BEACON, REGION, SHOP, public, seed_key};
+use crate::scene::Scene;
+use crate::scene::city::pass;
+use crate::scene::codes::code;
+use crate::scene::live::Live;
+use crate::scene::lottery::housing::{MINUTES, ORDER};
+use crate::scene::lottery::office::receipts;
+use crate::scene::lottery::{Lottery, ROWS, identity};
+
+/// The commands and flags of one kind in `flags.txt` whose commands begin with one of these words.
+fn listed(kind: &str, beginnings: &[&str]) -> BTreeSet<String> {
+    let lines = include_str!("flags.txt").lines();
+    let flags = lines
+        .filter_map(|line| line.strip_prefix(kind))
+        .map(str::trim);
+    let flags = flags.filter(|flag| beginnings.iter().any(|it| flag.starts_with(it)));
+    flags.map(str::to_owned).collect()
+}
+
+/// Runs commands in the folder of a scene, with its node.
+struct Walk {
+    live: Live,
+    /// The id of the scene's lottery.
+    id: String,
+    runs: Cell<usize>,
+    walked: RefCell<BTreeSet<String>>,
+}
+
+impl Walk {
+    fn of(ledger: Ledger) -> Walk {
+        let live = Live::of(ledger);
+        for key in [
+            "notary",
+            "organiser",
+            "registrar",
+            "authority",
+            "health",
+            "registrar-tag",
+            "notary-tag",
+        ] {
+            live.key(key);
+        }
+        Walk {
+            live,
+            id: String::new(),
+            runs: Cell::default(),
+            walked: RefCell::default(),
+        }
+    }
+
+    fn lottery(lottery: &Lottery) -> Walk {
+        let (walk, id) = (Walk::of(lottery.ledger.clone()), lottery.id.to_string());
+        walk.live
+            .write("receipts.csv", receipts(&id, &lottery.people, &[]));
+        Walk { id, ..walk }
+    }
+
+    /// Runs a command. In it, ID is the lottery, and NEW a file that does not exist. Returns the exit code and
+    /// the values of `keys` in the result or, if there are no such keys, the error output.
+    fn run(&self, line: &str, more: &[&str], keys: &[&str]) -> (i32, Value) {
+        let new = format!("new-{}", self.runs.replace(self.runs.get() + 1));
+        let words = line.split_whitespace().map(|word| match word {
+            "ID" => &self.id,
+            "NEW" => &new,
+            word => word,
+        });
+        let mut command = cairn(&words.collect::<Vec<_>>());
+        command
+            .env("CAIRN_NODE", &self.live.node.url)
+            .env("CAIRN_GENESIS", "genesis.bin");
+        command
+            .current_dir(self.live.path(""))
+            .args(more)
+            .args(["-o", "json"]);
+        let output = command.output().unwrap();
+        let stdout = String::from_utf8(output.stdout).unwrap();
+        let results = stdout
+            .lines()
+            .filter_map(|line| serde_json::from_str::<Value>(line).ok());
+        let values = results.flat_map(|result| keys.iter().map(move |key| result[key].clone()));
+        let values: Vec<Value> = values.filter(|value| !value.is_null()).collect();
+        let outcome = match values.is_empty() {
+            true => String::from_utf8_lossy(&output.stderr).into(),
+            false => values.into(),
+        };
+        (output.status.code().unwrap(), outcome)
+    }
+
+    fn make(&self, line: &str) {
+        let (code, outcome) = self.run(line, &[], &[]);
+        assert_eq!(code, 0, "{line}: {outcome}");
+    }
+
+    fn read(&self, name: &str) -> String {
+        fs::read_to_string(self.live.path(name)).unwrap()
+    }
+
+    /// Gives a command the text in the file `input`. Returns the result, which each way of saving it must have.
+    fn text(&self, flag: &str, line: &str, text: &str, keys: &[&str]) -> (i32, Value) {
+        self.walked.borrow_mut().insert(flag.to_owned());
+        let with = |bytes: &[u8]| {
+            self.live.write("input", bytes);
+            self.run(line, &[], keys)
+        };
+        let expected = with(text.as_bytes());
+        assert!(
+            keys.is_empty() || expected.1.is_array(),
+            "{flag}: {expected:?}"
+        );
+        assert_ne!(
+            with(b"wrong\n"),
+            expected,
+            "{flag}: the file makes no difference"
+        );
+        for (name, bytes, must_be_read) in texts(text) {
+            let found = with(&bytes);
+            let message = found.1.as_str().unwrap_or_default();
+            let is_refused = found.0 != 0 && message.contains("input") && message.contains("UTF-8");
+            assert!(
+                found == expected || is_refused && !must_be_read,
+                "{flag}, {name}: {found:?}"
+            );
+        }
+        expected
+    }
+
+    /// The same for TOML, which may also come from a web page.
+    fn toml(&self, flag: &str, line: &str, text: &str, keys: &[&str]) {
+        let expected = self.text(flag, line, &format!("# 备注\n{text}"), keys);
+        self.live
+            .write("input", text.replace(" = ", "\u{a0}=\u{a0}\u{200b}"));
+        assert_eq!(self.run(line, &[], keys), expected, "{flag}, pasted");
+        self.live.write("input", format!("\ntitle = “a”\n{text}"));
+        let (_, refusal) = self.run(line, &[], keys);
+        assert!(
+            refusal.to_string().contains("input: line 2: the character"),
+            "{flag}: {refusal}"
+        );
+    }
+
+    /// The same for a list, also as a workbook of each kind.
+    fn list(&self, flag: &str, line: &str, csv: &str, keys: &[&str]) {
+        let expected = self.text(flag, line, csv, keys);
+        assert_eq!(expected.0, 0, "{flag}: {expected:?}");
+        let fields = |line: &str| line.split(',').map(str::to_owned).collect();
+        let sheet = if flag.ends_with("--units") {
+            "--units-sheet"
+        } else {
+            "--sheet"
+        };
+        for book in workbooks(&csv.lines().map(fields).collect::<Vec<_>>()) {
+            let name = &book.name;
+            self.live.write("input", &book.bytes);
+            let flags = book
+                .flags
+                .iter()
+                .map(|flag| if *flag == "--sheet" { sheet } else { flag });
+            let flags: Vec<&str> = flags.collect();
+            for decided in (0..flags.len()).step_by(2) {
+                let (code, refusal) = self.run(line, &flags[..decided], keys);
+                let names_flag = refusal.to_string().contains(flags[decided]);
+                assert!(code == 1 && names_flag, "{flag}, {name}: {refusal}");
+            }
+            assert_eq!(self.run(line, &flags, keys), expected, "{flag}, {name}");
+        }
+    }
+
+    fn has_walked(self, kind: &str, beginnings: &[&str]) {
+        assert_eq!(self.walked.into_inner(), listed(kind, beginnings));
+    }
+}
+
+fn applicants(people: u8) -> String {
+    let line = |n| format!("甲{n},{},{}\n", identity(n), n + 1);
+    format!(
+        "姓名,id,tickets\n{}",
+        (0..people).map(line).collect::<String>()
+    )
+}
+
+/// The beginnings of the commands that each test below walks.
+const REGISTERING: [&str; 2] = ["lottery tag", "lottery register"];
+const COMPARING: [&str; 2] = ["lottery audit-roster", "lottery roster"];
+const CHOOSING: [&str; 2] = ["lottery winners", "lottery choose"];
+const CODES: [&str; 1] = ["code"];
+const DRAWING: [&str; 1] = ["lottery beacon"];
+const WINNING: [&str; 3] = ["lottery check", "lottery present", "lottery redeem"];
+const SETTINGS: [&str; 7] = [
+    "*",
+    "key",
+    "genesis",
+    "entry",
+    "lottery open",
+    "member",
+    "pass",
+];
+
+#[test]
+fn no_command_with_a_list_or_a_text_is_left_out() {
+    let lists = [&REGISTERING[..], &COMPARING, &CHOOSING, &CODES].concat();
+    assert_eq!(listed("list", &lists), listed("list", &[""]));
+    let texts = [&REGISTERING[..], &COMPARING, &DRAWING, &WINNING, &SETTINGS].concat();
+    assert_eq!(listed("text", &texts), listed("text", &[""]));
+}
+
+const LIST: &str = "--csv input --identity-column id";
+const TAG_INNER: &str =
+    "lottery tag inner ID --identity-column id --registrar-tag-key registrar-tag.key";
+const REGISTER: &str = "lottery register ID --identity-column id --registrar-key registrar.key \
+                        --registrar-tag-key registrar-tag.key --receipts own.csv";
+const AUDIT: &str = "lottery audit-roster ID --identity-column id --weight-column tickets \
+                     --receipts receipts.csv --notary-tag-key notary-tag.key";
+
+#[test]
+fn a_list_is_registered_however_it_was_saved() {
+    let (walk, list) = (
+        Walk::lottery(&Lottery::open(Ledger::current())),
+        applicants(3),
+    );
+    let line = format!("{TAG_INNER} --csv input --out NEW");
+    walk.list("lottery tag inner --csv", &line, &list, &["rows"]);
+    let line = format!("{REGISTER} --csv input --notary-tag-key notary-tag.key");
+    walk.list(
+        "lottery register --csv",
+        &line,
+        &list,
+        &["rows", "roster_root"],
+    );
+    walk.has_walked("list", &REGISTERING);
+}
+
+#[test]
+fn tags_are_read_however_they_were_saved() {
+    let walk = Walk::lottery(&Lottery::open(Ledger::current()));
+    walk.live.write("list.csv", applicants(3));
+    walk.make(&format!("{TAG_INNER} --csv list.csv --out inner"));
+    let outer = "lottery tag outer ID --notary-tag-key notary-tag.key";
+    walk.make(&format!("{outer} --inner inner --out tags"));
+    let line = format!("{outer} --inner input --out NEW");
+    walk.text(
+        "lottery tag outer --inner",
+        &line,
+        &walk.read("inner"),
+        &["rows"],
+    );
+    let line = format!("{REGISTER} --csv list.csv --tags tags --salt-seed-file input");
+    let seed = "5c".repeat(32) + "\n";
+    walk.text(
+        "lottery register --salt-seed-file",
+        &line,
+        &seed,
+        &["roster_root"],
+    );
+    let line = format!("{REGISTER} --csv list.csv --tags input");
+    walk.text(
+        "lottery register --tags",
+        &line,
+        &walk.read("tags"),
+        &["roster_root"],
+    );
+    walk.has_walked("text", &REGISTERING);
+}
+
+#[test]
+fn a_list_is_compared_and_published_however_it_was_saved() {
+    let mut lottery = Lottery::open(Ledger::current());
+    lottery.fill();
+    let (walk, list) = (Walk::lottery(&lottery), applicants(ROWS));
+    let line = format!("{AUDIT} --csv input --registrar-tag-key registrar-tag.key");
+    walk.list(
+        "lottery audit-roster --csv",
+        &line,
+        &list,
+        &["rows", "people"],
+    );
+    let line = format!(
+        "lottery roster ID {LIST} --receipts receipts.csv --columns 姓名,tickets --preview"
+    );
+    walk.list("lottery roster --csv", &line, &list, &["lines"]);
+    walk.has_walked("list", &COMPARING);
+
+    let walk = Walk::lottery(&lottery);
+    walk.live.write("list.csv", list);
+    walk.make(&format!("{TAG_INNER} --csv list.csv --out inner"));
+    let line = format!("{AUDIT} --csv list.csv --inner input");
+    walk.text(
+        "lottery audit-roster --inner",
+        &line,
+        &walk.read("inner"),
+        &["rows", "people"],
+    );
+    walk.has_walked("text", &COMPARING);
+}
+
+#[test]
+fn winners_and_their_flats_are_found_however_the_lists_were_saved() {
+    let lottery = Lottery::housing();
+    let walk = Walk::lottery(&lottery);
+    let line = format!("lottery winners ID {LIST} --receipts receipts.csv --out NEW");
+    walk.list(
+        "lottery winners --csv",
+        &line,
+        &applicants(10),
+        &["winners"],
+    );
+    let [first, second] = [0, 1].map(|rank| lottery.ranks(ORDER)[rank] + 1);
+    let (choices, flats) = (
+        format!("编号,房号\n{first},3-1201\n{second},3-1202\n"),
+        "房号\n3-1201\n3-1202\n",
+    );
+    for (name, content) in [
+        ("minutes", MINUTES.as_ref()),
+        ("choices.csv", choices.as_bytes()),
+        ("flats.csv", flats.as_bytes()),
+    ] {
+        walk.live.write(name, content);
+    }
+    let choose = "lottery choose ID --notary-key notary.key --document minutes --out NEW";
+    let line = format!("{choose} --csv input --units flats.csv");
+    walk.list("lottery choose --csv", &line, &choices, &["choices"]);
+    let line = format!("{choose} --csv choices.csv --units input");
+    walk.list("lottery choose --units", &line, flats, &["choices"]);
+    walk.has_walked("list", &CHOOSING);
+}
+
+#[test]
+fn holders_and_codes_are_read_however_they_were_saved() {
+    let walk = Walk::of(Scene::city().ledger);
+    let line = format!(
+        "code issue --key authority.key --region {REGION} --valid-days 9 --holders input --out NEW"
+    );
+    walk.list(
+        "code issue --holders",
+        &line,
+        "姓名,id_card\n甲,E12345678\n乙,E87654321\n",
+        &["holders"],
+    );
+    let codes = format!("姓名,code\n甲,{}\n乙,{}\n", code(2), code(3));
+    let line = format!(
+        "code order --key authority.key --region {REGION} --reason exposure --basis Order --status yellow \
+         --contact tel --operator desk --rule-version 3 --dry-run --from input"
+    );
+    walk.list("code order --from", &line, &codes, &["codes"]);
+    let line = format!("code check-in --key health.key --region {REGION} --from input");
+    walk.list("code check-in --from", &line, &codes, &["codes"]);
+    walk.has_walked("list", &CODES);
+}
+
+#[test]
+fn a_round_and_a_receipt_are_read_however_they_were_saved() {
+    let mut lottery = Lottery::with_beacon(Ledger::current()).contributed();
+    lottery.close();
+    let walk = Walk::lottery(&lottery);
+    // Another round than the agreed one, so that the lottery stays as it is.
+    let round = lottery.state().beacon_round + 1;
+    let signature = hex::encode(beacon::sign_round(&seed_key(BEACON), round));
+    let text = format!("{:#}\n", json!({"round": round, "signature": signature}));
+    let line = "lottery beacon ID --author-key notary.key --from-file input";
+    walk.text("lottery beacon --from-file", line, &text, &[]);
+    walk.has_walked("text", &DRAWING);
+
+    let walk = Walk::lottery(&Lottery::whole(Ledger::current()));
+    walk.make("lottery receipt ID --receipts receipts.csv --serial 0 --out receipt");
+    let receipt = walk.read("receipt");
+    walk.text(
+        "lottery check <RECEIPT|ID>",
+        "lottery check input",
+        &receipt,
+        &["serial"],
+    );
+    let shop = hex::encode(public(SHOP));
+    let line = format!("lottery present input --shop {shop} --attempt 1 --signed-at-ms 1000");
+    let (_, code) = walk.text("lottery present <RECEIPT>", &line, &receipt, &["code"]);
+    let secret = cairn_keys::Secret::new([SHOP; 32].into());
+    let key = walk.live.path("shop.key");
+    cairn_keys::create(key.as_ref(), cairn_keys::Purpose::Author, &secret).unwrap();
+    let line = "lottery redeem ID --shop-key shop.key --scan input";
+    let scanned = format!("{}\n", code[0].as_str().unwrap());
+    walk.text(
+        "lottery redeem --scan",
+        line,
+        &scanned,
+        &["serial", "number"],
+    );
+    walk.has_walked("text", &WINNING);
+}
+
+#[test]
+fn rules_plans_forms_policies_and_settings_are_read_however_they_were_saved() {
+    let walk = Walk::of(Scene::city().ledger);
+    let live = &walk.live;
+    let line = "lottery open --rules input --organiser-key organiser.key --out NEW";
+    let rules = fs::read_to_string(live.lottery_rules("湖滨家园")).unwrap();
+    walk.toml("lottery open --rules", line, &rules, &["title"]);
+    let line = "entry draft input --key notary.key --out NEW --yes";
+    walk.toml(
+        "entry draft <FORM>",
+        line,
+        "entry = \"lottery-void\"\nattempt = 1\n",
+        &["kind"],
+    );
+    let genesis = plan(live.path("").as_ref(), "");
+    walk.toml(
+        "genesis new --plan",
+        "genesis new --plan input --out NEW",
+        &genesis,
+        &["members"],
+    );
+
+    for (n, role) in (1..).zip(["notary", "government", "institute"]) {
+        walk.make(&format!("key new --purpose author --out office-{n}.key"));
+        walk.make(&format!(
+            "key card --institution 单位{n} --role {role} --address 127.0.0.1:{n} --network network-{n}.key \
+             --cosign cosign-{n}.key --seed seed-{n}.key --office office-{n}.key --out card-{n}"
+        ));
+    }
+    let (card, cards) = (
+        walk.read("card-1"),
+        "--card input --card card-2 --card card-3 --out NEW",
+    );
+    walk.toml(
+        "genesis new --card",
+        &format!("genesis new --name a {cards}"),
+        &card,
+        &["members"],
+    );
+    walk.toml(
+        "member recover --card",
+        &format!("member recover --key notary.key {cards}"),
+        &card,
+        &[],
+    );
+    let propose = "member propose --key notary.key --out NEW";
+    walk.toml(
+        "member propose --card",
+        &format!("{propose} --card input"),
+        &card,
+        &["next"],
+    );
+    walk.toml(
+        "member propose --plan",
+        &format!("{propose} --plan input"),
+        "remove = [77]\n",
+        &[],
+    );
+
+    walk.toml(
+        "member propose --rotate",
+        &format!("{propose} --rotate input"),
+        &card,
+        &[],
+    );
+    walk.toml(
+        "member rekey <CARD>",
+        "member rekey input --out NEW",
+        &card,
+        &["institution"],
+    );
+
+    walk.make("trust export --out gate.trust");
+    let passes = format!("{}\n", pass(&live.ledger, 6).to_text());
+    let verify = format!("pass verify --trust gate.trust --now-ms {}", live.start());
+    walk.text(
+        "pass verify --from",
+        &format!("{verify} --from input"),
+        &passes,
+        &["code"],
+    );
+    live.write("passes", passes);
+    let line = format!("{verify} --from passes --policy input");
+    walk.toml(
+        "pass verify --policy",
+        &line,
+        "accept = [\"red\"]\n",
+        &["reason"],
+    );
+
+    walk.toml(
+        "* --profile",
+        "key show notary.key --profile input",
+        "timeout = 5\n",
+        &["public_key"],
+    );
+    fs::copy(live.key("notary"), live.path("input")).unwrap();
+    walk.text(
+        "key show <FILE>",
+        "key show input",
+        &walk.read("notary.key"),
+        &["public_key"],
+    );
+    live.write("passphrase", "口令 a\n");
+    walk.make(
+        "key new --purpose author --passphrase --passphrase-file passphrase --out locked.key",
+    );
+    let line = "intake begin --journal NEW --key locked.key --region a --passphrase-file input";
+    walk.text("* --passphrase-file", line, "口令 a\n", &["region"]);
+
+    // The node has no TLS, which is found out only if the files can be used.
+    let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
+    let (certificate, key) = (made.cert.pem(), made.key_pair.serialize_pem());
+    live.write("client.pem", &certificate);
+    live.write("client.key", &key);
+    let address = live.node.url.trim_start_matches("http://");
+    for (flag, files, text) in [
+        ("* --ca", "--ca input", &certificate),
+        (
+            "* --client-certificate",
+            "--ca client.pem --client-certificate input --client-key client.key",
+            &certificate,
+        ),
+        (
+            "* --client-key",
+            "--ca client.pem --client-certificate client.pem --client-key input",
+            &key,
+        ),
+    ] {
+        walk.text(
+            flag,
+            &format!("checkpoint show --node https://{address} {files}"),
+            text,
+            &[],
+        );
+    }
+    walk.has_walked("text", &SETTINGS);
+}
