@@ -130,6 +130,7 @@ fn not_certified_in_time(expected: u64) -> Failure {
         "{expected} are committed, but were not all certified before the timeout; run the same \
          command again to continue"
     ))
+    .in_chinese("已经记入账本，但成员机构还没有全部认证。请再点一次：同一条记录不会记两次。")
 }
 
 /// Ignores poisoning: a panic cannot leave the list of numbers inconsistent.

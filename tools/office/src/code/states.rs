@@ -11,6 +11,7 @@ use cairn_proto::v1;
 
 use super::codes_file::List;
 use crate::files::problems::Problems;
+use crate::text::language::Both;
 
 /// Maximum number of codes that a node accepts in one call.
 const PAGE: usize = 1_000;
@@ -80,10 +81,15 @@ pub async fn of_region(
     let mut found = Vec::with_capacity(codes.len());
     for (listed, state) in listed.codes.iter().zip(states) {
         match state {
-            None => problems.add(listed.line, "this code was never issued"),
+            None => problems.tell(listed.line, || {
+                Both::of("这个健康码从未发放；请核对", "this code was never issued")
+            }),
             Some(state) if state.region != region => {
                 let region = state.region;
-                problems.add(listed.line, format_args!("this code is of region {region}"));
+                let zh = format!("这个健康码属于地区 {region}；请删掉这一行");
+                problems.tell(listed.line, || {
+                    Both::of(zh, format!("this code is of region {region}"))
+                });
             }
             Some(state) => found.push((listed.code, state)),
         }

@@ -36,7 +36,9 @@ pub(super) fn login_error(error: &Error, length: Option<usize>, rules: &PinRules
         RvError::UserAlreadyLoggedIn => {
             let message = "the token stays logged in, and so does not check the PIN: end other programs \
                            that use it, or unplug it and plug it in again";
-            return Failure::Failed(message.to_owned());
+            return Failure::Failed(message.to_owned()).in_chinese(
+                "令牌仍处于登录状态，不会核对 PIN 码。请关闭使用它的其他程序，或拔下令牌再插上。",
+            );
         }
         RvError::PinLenRange => true,
         // The answer of Yubico's module.
@@ -81,7 +83,7 @@ pub(super) fn cannot_repeat_pin(error: &Error) -> Failure {
     Failure::Failed(format!(
         "this key wants the PIN for each signature (CKA_ALWAYS_AUTHENTICATE), which works only with a module \
          that signs in parts: use a key that wants the PIN once ({error})"
-    ))
+    )).in_chinese("这个密钥每次签名都要 PIN 码，而令牌的模块不支持。请使用只要求输入一次 PIN 码的密钥。")
 }
 
 /// Why a module was not loaded.
@@ -98,7 +100,7 @@ pub(super) fn load_error(module: &Path, error: &Error) -> Failure {
             "{name} is no PKCS#11 module ({error}): install the software of the token's manufacturer, and name \
              its module"
         ),
-    })
+    }).in_chinese("无法加载令牌的 PKCS#11 模块。请核对文件的位置；模块可能还需要它旁边的其他库。")
 }
 
 /// Any other error of a token.

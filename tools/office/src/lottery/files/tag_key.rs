@@ -30,5 +30,6 @@ pub fn key_for(lottery: &Proven, office: Office, key: &Secret) -> Result<TagKey,
         "this is not the {name}'s tag key to which the rules of lottery {} commit; use the file \
          with the right key",
         lottery.id
-    )))
+    ))
+    .in_chinese("这不是规则中写的标签密钥。请换用正确的密钥文件。"))
 }

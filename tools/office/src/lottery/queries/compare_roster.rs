@@ -14,6 +14,7 @@ use serde::Serialize;
 use crate::files::problems::MAX_SHOWN;
 use crate::lottery::files::cohort::Cohort;
 use crate::lottery::files::receipts::Receipt;
+use crate::text::language::Both;
 
 /// Maximum number of findings that are listed. All are counted.
 pub const MAX_LISTED: usize = 1_000;
@@ -69,34 +70,49 @@ pub fn compare(
         let Some(serial) = by_tag.get(tag).copied() else {
             let before = removed.get(tag).map(|serial| *serial as u64);
             let what = match before {
-                Some(_) => "missing: this person's row was removed, and there is no other",
-                None => "missing: no row on the ledger has this person's tag",
+                Some(_) => Both::of(
+                    "此人已从名单移除，没有重新登记",
+                    "missing: this person's row was removed, and there is no other",
+                ),
+                None => Both::of(
+                    "此人没有登记",
+                    "missing: no row on the ledger has this person's tag",
+                ),
             };
-            findings.add(Some(line), before, what);
+            findings.tell(Some(line), before, what);
             continue;
         };
         // The people in a list differ, so the registrar's inner tags are wrong.
         if std::mem::replace(&mut wanted[serial], true) {
-            let what = "missing: the only row with this line's tag is that of another line";
-            findings.add(Some(line), Some(serial as u64), what);
+            let what = Both::of(
+                "此人没有登记：对应的编号属于另一行",
+                "missing: the only row with this line's tag is that of another line",
+            );
+            findings.tell(Some(line), Some(serial as u64), what);
             continue;
         }
         match last {
-            Some((before, at)) if in_order && serial < before => findings.add(
+            Some((before, at)) if in_order && serial < before => findings.tell(
                 Some(line),
                 Some(serial as u64),
-                format!("moved: on the ledger this row stands before that of line {at}"),
+                Both::of(
+                    format!("顺序不同：在账本上排在第 {at} 行的人之前"),
+                    format!("moved: on the ledger this row stands before that of line {at}"),
+                ),
             ),
             _ => last = Some((serial, line)),
         }
         let receipt = receipts.get(serial).and_then(Option::as_ref);
         if let Some(what) = differs(cohort, person, receipt, &rows[serial], &tiers) {
-            findings.add(Some(line), Some(serial as u64), what);
+            findings.tell(Some(line), Some(serial as u64), what);
         }
     }
     for (serial, _) in roster.taking_part().filter(|(serial, _)| !wanted[*serial]) {
-        let what = "extra: nobody in the list has this row's tag";
-        findings.add(None, Some(serial as u64), what);
+        let what = Both::of(
+            "账本上有这一编号，名单里却没有这个人",
+            "extra: nobody in the list has this row's tag",
+        );
+        findings.tell(None, Some(serial as u64), what);
     }
 }
 
@@ -107,40 +123,51 @@ pub(crate) fn differs(
     receipt: Option<&Receipt>,
     row: &Row,
     tiers: &[&str],
-) -> Option<String> {
+) -> Option<Both> {
     let (on_ledger, in_list) = ((row.tier, row.weight), cohort.cell(person));
     if on_ledger != in_list {
         return Some(changed(on_ledger, in_list, tiers));
     }
     let Some(receipt) = receipt else {
-        return Some("there is no receipt for this row, so nobody can show whose it is".into());
+        return Some(Both::of(
+            "这一编号没有凭证，无法证明它属于谁",
+            "there is no receipt for this row, so nobody can show whose it is",
+        ));
     };
     let identity = cohort.identity(person);
     if receipt.identity != identity {
-        return Some("the receipt of this row is another person's".into());
+        return Some(Both::of(
+            "这一编号的凭证是另一个人的",
+            "the receipt of this row is another person's",
+        ));
     }
     let opened = roster::commitment(&receipt.salt, identity.as_bytes(), &receipt.holder_key);
     (opened.0 != row.commitment).then(|| {
-        "the row's commitment does not open with the receipt's salt, identity and holder key".into()
+        Both::of(
+            "凭证与账本上的这一编号对不上",
+            "the row's commitment does not open with the receipt's salt, identity and holder key",
+        )
     })
 }
 
 /// Describes a difference in tier, in the number of tickets, or in both.
-pub(crate) fn changed(on_ledger: (u32, u32), in_list: (u32, u32), tiers: &[&str]) -> String {
+pub(crate) fn changed(on_ledger: (u32, u32), in_list: (u32, u32), tiers: &[&str]) -> Both {
     let name = |tier: u32| {
         let name = usize::try_from(tier).ok().and_then(|at| tiers.get(at));
         name.map_or_else(|| tier.to_string(), |name| format!("\"{name}\""))
     };
-    let mut parts = Vec::new();
+    let (mut zh, mut parts) = (Vec::new(), Vec::new());
     if on_ledger.0 != in_list.0 {
         let (row, list) = (name(on_ledger.0), name(in_list.0));
+        zh.push(format!("账本上的组别是 {row}，名单里是 {list}"));
         parts.push(format!("the row is in tier {row}, the list says {list}"));
     }
     if on_ledger.1 != in_list.1 {
         let (row, list) = (many(on_ledger.1.into(), "ticket"), in_list.1);
+        zh.push(format!("账本上有 {} 签，名单里是 {list} 签", on_ledger.1));
         parts.push(format!("the row has {row}, the list says {list}"));
     }
-    format!("changed: {}", parts.join("; "))
+    Both::of(zh.join("；"), format!("changed: {}", parts.join("; ")))
 }
 
 /// The differences between roster and list.
@@ -150,6 +177,8 @@ pub struct Findings<'a> {
     pub listed: Vec<Finding>,
     /// Number of all findings.
     pub count: usize,
+    /// The descriptions of the first findings in Chinese.
+    chinese: Vec<String>,
     lottery: &'a v1::LotteryState,
 }
 
@@ -173,12 +202,19 @@ impl<'a> Findings<'a> {
         Findings {
             listed: Vec::new(),
             count: 0,
+            chinese: Vec::new(),
             lottery,
         }
     }
 
     /// Adds a finding.
     pub fn add(&mut self, line: Option<u64>, serial: Option<u64>, what: impl Into<String>) {
+        let what = what.into();
+        self.tell(line, serial, Both::of(what.clone(), what));
+    }
+
+    /// Adds a finding that is described in both languages.
+    pub(crate) fn tell(&mut self, line: Option<u64>, serial: Option<u64>, what: Both) {
         self.count += 1;
         if self.listed.len() < MAX_LISTED {
             let row = serial.map(|serial| RowName::of(self.lottery, serial));
@@ -186,8 +222,9 @@ impl<'a> Findings<'a> {
                 line,
                 serial,
                 number: row.and_then(RowName::number),
-                what: what.into(),
+                what: what.en,
             });
+            self.chinese.push(what.zh);
         }
     }
 
@@ -199,6 +236,23 @@ impl<'a> Findings<'a> {
         let more = self.count - lines.len();
         if more > 0 {
             lines.push(format!("  and {} more", count(more as u64)));
+        }
+        lines.join("\n")
+    }
+
+    /// The same as [`Findings::told`], in Chinese.
+    pub fn in_chinese(&self) -> String {
+        let shown = self.listed.iter().zip(&self.chinese).take(MAX_SHOWN);
+        let shown = shown.map(|(found, what)| {
+            let line = found.line.map(|line| format!("第 {line} 行"));
+            let row = found.number.or(found.serial).map(|row| format!("{row} 号"));
+            let place: Vec<String> = line.into_iter().chain(row).collect();
+            format!("{}：{what}", place.join("，"))
+        });
+        let mut lines: Vec<String> = shown.collect();
+        let more = self.count - lines.len();
+        if more > 0 {
+            lines.push(format!("另有 {} 处", count(more as u64)));
         }
         lines.join("\n")
     }
@@ -377,7 +431,7 @@ mod tests {
                  the list says 1",
             ),
         ] {
-            assert_eq!(changed(on_ledger, (0, 1), &tiers), expected);
+            assert_eq!(changed(on_ledger, (0, 1), &tiers).en, expected);
         }
     }
 

@@ -79,7 +79,7 @@ pub async fn issue_all(
 ) -> Result<Issued, Failure> {
     let made = cairn_platform::create_private_folder(folder);
     made.map_err(|error| failed(folder, &error))?;
-    let read_error = |error: ReceiptsError| Failure::Failed(error.to_string());
+    let read_error = ReceiptsError::failure;
     let takes_part = |receipt: &Receipt| {
         let lottery = issuer.lottery;
         lottery.is_none_or(|lottery| takes_part(lottery, receipt.serial))
@@ -110,6 +110,7 @@ pub async fn issue_all(
 
 fn failed(path: &Path, why: &dyn Display) -> Failure {
     Failure::Failed(format!("{}: {why}", path.display()))
+        .in_chinese("无法写入凭证。请检查文件夹的权限和磁盘空间。")
 }
 
 #[cfg(test)]
