@@ -126,7 +126,11 @@ impl Failure {
                 reason,
                 message: with(message),
             },
-            Failure::Unknown(message) => Failure::Unknown(with(message)),
+            // What is added belongs to the cause in the first line, not to the last node.
+            Failure::Unknown(message) => Failure::Unknown(match message.split_once("\n  ") {
+                Some((cause, nodes)) => format!("{}\n  {nodes}", with(cause.to_owned())),
+                None => with(message),
+            }),
             Failure::Usage(message) => Failure::Usage(with(message)),
             Failure::NotFound(message) => Failure::NotFound(with(message)),
             Failure::Rejected(message) => Failure::Rejected(with(message)),
@@ -179,6 +183,14 @@ mod tests {
         assert_eq!(failure.reason(), "NOT_FOUND");
         assert!(matches!(failure.kind(), Failure::NotFound(_)));
         assert_eq!(failure.to_string(), "w: m");
+    }
+
+    #[test]
+    fn advice_stands_before_the_lines_of_the_nodes() {
+        let failure = Failure::Unknown("cause\n  a: down\n  b: down".into());
+        let failure = failure.map(|message| format!("{message}; try again"));
+        let expected = "cause; try again\n  a: down\n  b: down";
+        assert_eq!(failure.to_string(), expected);
     }
 
     #[test]

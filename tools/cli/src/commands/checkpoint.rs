@@ -12,7 +12,7 @@ use cairn_client::cause_key::NODE_BEHIND;
 use cairn_client::file;
 use cairn_client::history::{self, Relation};
 use cairn_client::session::{self, Session};
-use cairn_client::settings::Settings;
+use cairn_client::settings::{Settings, TIMEOUT};
 use cairn_client::streams::{Checkpoints, Event};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::{canonical, equivocation};
@@ -28,7 +28,8 @@ use crate::exit::{self, Failure};
 use crate::global::Global;
 use crate::output::{self, count, entries, line};
 
-/// A node that has not answered after this time is left out of a comparison.
+/// A node that has not answered after this time is left out of a comparison. A longer timeout than the
+/// default extends it in proportion.
 const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 
 /// `cairn checkpoint …`
@@ -282,7 +283,9 @@ async fn compare(global: &Global, evidence: Option<&Path>) -> Result<(), Failure
 }
 
 async fn ask(settings: &Settings, node: &str) -> Result<(Session, CertifiedCheckpoint), Failure> {
-    let session = session::connect(&settings.alone(node, ANSWER_WITHIN)).await?;
+    let factor = settings.timeout.div_duration_f64(TIMEOUT).max(1.0);
+    let alone = settings.alone(node, ANSWER_WITHIN.mul_f64(factor));
+    let session = session::connect(&alone).await?;
     let checkpoint = session.checkpoint().await?;
     Ok((session, checkpoint))
 }
