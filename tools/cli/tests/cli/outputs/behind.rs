@@ -10,7 +10,7 @@ use cairn_ledger::canonical;
 use cairn_proto::v1;
 
 use super::commands::{RUNS, Run};
-use super::coverage::{WRITING, commands};
+use super::coverage::{LEFT_OUT, WRITING, commands};
 use super::names::Names;
 use super::{files, ledger, without_durations};
 use crate::command::cairn;
@@ -42,6 +42,7 @@ fn every_reading_command_passes_over_a_node_that_is_behind_and_says_when_its_ans
     let mut untested = BTreeSet::new();
     commands("", &mut untested);
     let tested = runs.iter().map(|run| run.command);
+    let tested = tested.chain(LEFT_OUT.iter().map(|(command, _)| *command));
     for command in tested.chain(ASK_EACH_NODE).chain(WRITING.iter().copied()) {
         untested.remove(command);
     }

@@ -46,13 +46,17 @@ pub const WRITING: &[&str] = &[
     "intake sync",
     "trust update",
     "evidence record",
+    "member init",
+    "member rekey",
+    "member activate",
+    "member withdraw",
     "member propose",
     "member recover",
     "rules propose",
 ];
 
 /// Commands that read, and why they are not run.
-const LEFT_OUT: &[(&str, &str)] = &[];
+pub const LEFT_OUT: &[(&str, &str)] = &[("completion", "clap makes its output from the flags")];
 
 /// The commands below `path`, as their help lists them; `path` too, where it does something by itself.
 pub fn commands(path: &str, found: &mut BTreeSet<String>) {
