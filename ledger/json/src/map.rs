@@ -12,6 +12,7 @@ pub(crate) fn schema_of(namespace: &str, key: &[u8]) -> Option<&'static Schema> 
         signers::KEY_NAMESPACE => v1::AuthorKey::schema(),
         members::NAMESPACE if key.is_empty() => v1::MembershipState::schema(),
         members::NAMESPACE => v1::MemberSet::schema(),
+        members::PREPARED_NAMESPACE => v1::PreparedMembers::schema(),
         upgrade::NAMESPACE => v1::RulesChange::schema(),
         allowance::NAMESPACE => v1::AuthorHour::schema(),
         evidence::NAMESPACE => v1::EvidenceState::schema(),

@@ -1,4 +1,5 @@
-//! What a draft does not say itself: the names behind its ids, and warnings about a lottery's rules.
+//! What a draft does not say itself: the names behind its ids, warnings about a lottery's rules, and what it
+//! changes about the members.
 //!
 //! The genesis names only the first authors. A node proves the names of later ones, and is asked only if
 //! the user named one, because drafts are also read and signed without a network.
@@ -10,11 +11,13 @@ use cairn_client::drafts;
 use cairn_client::session::{self, Session, read_genesis};
 use cairn_office::entries;
 use cairn_office::lottery::open;
+use cairn_office::members::review;
 use cairn_proto::v1::{self, EntryKind};
 
 use crate::exit::Failure;
 use crate::global::{DEFAULT_NODE, Global};
 use crate::output;
+use crate::review::ReviewView;
 
 /// How long a command that needs no node waits for one.
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -28,6 +31,8 @@ pub struct Context {
     pub unnamed: &'static str,
     /// What to consider before signing.
     pub warnings: Vec<String>,
+    /// What it changes, if it is about members.
+    pub review: Option<ReviewView>,
 }
 
 impl Context {
@@ -41,7 +46,15 @@ impl Context {
                 Err(failure) => vec![failure.to_string()],
             };
         }
+        let review = match review::is_about_members(entry) {
+            true => Some(match review::review(session, entry).await {
+                Ok(review) => ReviewView::of(&review),
+                Err(failure) => ReviewView::unknown(failure),
+            }),
+            false => None,
+        };
         Ok(Context {
+            review,
             names: entries::names(session, entry).await?,
             unnamed: "no registered author",
             warnings,
@@ -56,12 +69,17 @@ impl Context {
             names: names.unwrap_or_default(),
             unnamed: "name unknown here; before you sign, look it up with: cairn entry check",
             warnings: Vec::new(),
+            review: review::is_about_members(entry).then(|| {
+                ReviewView::unknown("no node was asked; before you sign, run cairn member diff")
+            }),
         };
         let mentioned = entries::mentioned(entry)?;
         let signers = entry.signatures.iter().map(|one| &one.public_key);
         let mut all = signers.chain(mentioned.iter().map(|(_, id)| id));
         let is_lottery = opens_lottery(entry)?;
-        let needs_node = is_lottery || all.any(|id| offline.names.get(id).is_empty());
+        let needs_node = is_lottery
+            || offline.review.is_some()
+            || all.any(|id| offline.names.get(id).is_empty());
         let is_pinned = global.genesis.is_some() || global.chain_id.is_some();
         if needs_node && is_pinned && global.nodes != [DEFAULT_NODE] {
             match Context::asked(global, entry).await {

@@ -20,8 +20,9 @@ use serde::Serialize;
 use super::context::Context;
 use crate::drafts::{Approve, Proposal};
 use crate::exit::Failure;
-use crate::global::{Global, pinned_chain_id};
+use crate::global::{Format, Global, pinned_chain_id};
 use crate::output::{self, line, timestamp};
+use crate::review::ReviewView;
 
 /// `cairn entry new`
 #[derive(Debug, Args)]
@@ -57,6 +58,9 @@ pub struct Draft {
 pub struct Sign {
     #[command(flatten)]
     approve: Approve,
+    /// Then submit the draft, and wait until it is certified; for the last one who has to sign
+    #[arg(long)]
+    pub submit: bool,
     #[command(flatten)]
     confirmation: Confirmation,
 }
@@ -93,6 +97,9 @@ struct DraftView {
     /// check this kind of entry before it is submitted.
     #[serde(skip_serializing_if = "Option::is_none")]
     awaits: Option<Option<Vec<String>>>,
+    /// What it changes about the members, if it is about them.
+    #[serde(flatten)]
+    review: Option<ReviewView>,
 }
 
 /// An author that a form names.
@@ -150,6 +157,7 @@ impl DraftView {
             not_after: timestamp(envelope.not_after_ms),
             signed_by: entry.signatures.iter().map(signer).collect(),
             awaits: None,
+            review: context.review.clone(),
         })
     }
 
@@ -170,6 +178,8 @@ impl DraftView {
         if let Some(rows) = &self.rows {
             lines.insert(2, line("rows", rows));
         }
+        // Last, next to the question whether to sign.
+        lines.extend(self.review.iter().flat_map(ReviewView::table));
         lines.extend(
             self.awaits
                 .as_ref()
@@ -332,8 +342,8 @@ fn print_draft(global: &Global, context: &Context, entry: &v1::SignedEntry) -> R
     Ok(())
 }
 
-/// Adds an approval to a draft.
-pub async fn sign(global: &Global, sign: &Sign) -> Result<(), Failure> {
+/// Adds an approval to a draft, and returns its file.
+pub async fn sign(global: &Global, sign: Sign) -> Result<PathBuf, Failure> {
     let chain_id = pinned_chain_id(global)?;
     if let Some(path) = &global.genesis {
         clock::now_after(read_genesis(path)?.genesis.created_at_ms, "the genesis")?;
@@ -343,7 +353,11 @@ pub async fn sign(global: &Global, sign: &Sign) -> Result<(), Failure> {
     let context = Context::available(global, &entry).await?;
     confirm(global, &context, &entry, &sign.confirmation)?;
     let signed = entries::approve(&chain_id, &sign.approve.draft, entry, &key)?;
-    print_draft(global, &context, &signed)
+    // In JSON, the result of the submission is the only one.
+    if !sign.submit || global.output == Format::Table {
+        print_draft(global, &context, &signed)?;
+    }
+    Ok(sign.approve.draft)
 }
 
 /// Asks a node whether the rules would accept the draft now.

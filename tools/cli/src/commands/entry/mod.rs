@@ -135,7 +135,14 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         Command::New(new) => draft::new(&new),
         Command::Draft(draft) => draft::draft(global, &draft).await,
         Command::Show { draft } => draft::show(global, &draft).await,
-        Command::Sign(sign) => draft::sign(global, &sign).await,
+        Command::Sign(sign) => {
+            let then_submit = sign.submit;
+            let draft = draft::sign(global, sign).await?;
+            match then_submit {
+                true => submit(global, &session().await?, &[draft], v1::WaitFor::Certified).await,
+                false => Ok(()),
+            }
+        }
         Command::Check { draft } => draft::check(global, &draft).await,
         Command::Status { id } => status(global, &session().await?, &id).await,
         Command::Get { entry, body_out } => {
