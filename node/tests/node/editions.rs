@@ -85,8 +85,9 @@ async fn http_get(cluster: &Cluster, id: u8, path: &str) -> String {
     String::from_utf8_lossy(&answer).into_owned()
 }
 
-/// Stops a member, and begins edition 5 with a block after which certificates need all members. So that
-/// block stays the newest certified one, however fast the machine is. Returns the node that is stopped.
+/// Stops a member, and begins edition 5 with a block that replaces the cosigning key of another one. Only
+/// two can cosign then, so that block stays the newest certified one, however fast the machine is.
+/// Returns the node that is stopped.
 async fn switch_and_halt(cluster: &mut Cluster, leader: u8) -> u8 {
     let away = leader % 4 + 1;
     cluster.stop(away).await;
@@ -101,7 +102,12 @@ async fn switch_and_halt(cluster: &mut Cluster, leader: u8) -> u8 {
     cluster.certified(leader, agreed).await;
 
     let mut members = cluster.next_members();
-    members.policy.as_mut().unwrap().threshold = 4;
+    let other = members
+        .members
+        .iter_mut()
+        .find(|m| m.raft_id == u64::from(away % 4 + 1));
+    let unused = ed25519_dalek::SigningKey::from_bytes(&[0x77; 32]).verifying_key();
+    other.unwrap().cosign_key = unused.to_bytes().to_vec().into();
     let halt = cluster.change(&members, &[1, 2, 3, 4]);
     cluster.certified(leader, halt).await;
     away
