@@ -11,6 +11,9 @@ use cairn_proto::v1;
 /// How much later than its timestamp a block can be certified without a postponement. Members accept a
 /// leader whose clock is as far behind.
 pub const TOLERANCE_MS: u64 = 10_000;
+/// The most postponements of one lottery: its state and every applicant's proof contain them. Further
+/// periods count from their blocks' timestamps.
+pub const MAX_POSTPONEMENTS: usize = 256;
 
 /// From when a period counts that began in a block of `since_ms`.
 pub fn start(lottery: &v1::LotteryState, since_ms: u64) -> u64 {

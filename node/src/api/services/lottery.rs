@@ -5,13 +5,14 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::{NAMESPACE, index, prove};
 use cairn_proto::v1;
 use cairn_proto::v1::lottery_service_server::LotteryService;
+use prost::Message as _;
 use tonic::{Code, Request, Response, Status};
 
-use super::reader::{Page, Reader, hash, page_size, proven};
+use super::reader::{ByteBudget, MAX_LIST_BYTES, Page, Reader, hash, page_size, proven};
 use crate::api::errors::{self, Failure, not_found, reason};
 
-/// Lotteries in one page: with all their rules and results at most 30 kB each.
-pub(super) const MAX_LOTTERIES: u32 = 100;
+/// Lotteries in one page. It ends earlier if their states are too large.
+const MAX_LOTTERIES: u32 = 100;
 /// Serials in one page of a ranking.
 pub(super) const MAX_SERIALS: u32 = 10_000;
 
@@ -60,18 +61,21 @@ impl LotteryService for LotteryApi {
         // One more than the page holds tells where the next one begins.
         let mut found = prove::lotteries(state, page.next, size + 1).map_err(errors::state)?;
         found.retain(|(leaf, _)| *leaf < page.tree_size);
-        let next = (found.len() > size).then(|| found[size].0);
-        found.truncate(size);
-        let summary = |(_, id): (u64, Hash)| {
-            let lottery = prove::lottery(state, &id).map_err(errors::state)?;
-            let lottery_id = id.to_bytes();
-            Ok::<_, Status>(v1::LotterySummary {
-                lottery_id,
-                lottery,
-            })
-        };
+        let mut budget = ByteBudget::new(MAX_LIST_BYTES);
+        let mut lotteries = Vec::new();
+        for (_, id) in found.iter().take(size) {
+            let summary = v1::LotterySummary {
+                lottery_id: id.to_bytes(),
+                lottery: prove::lottery(state, id).map_err(errors::state)?,
+            };
+            if !budget.try_take(summary.encoded_len()) {
+                break;
+            }
+            lotteries.push(summary);
+        }
+        let next = found.get(lotteries.len()).map(|(leaf, _)| *leaf);
         Ok(Response::new(v1::ListLotteriesResponse {
-            lotteries: found.into_iter().map(summary).collect::<Result<_, _>>()?,
+            lotteries,
             next_page_token: next
                 .map(|next| Page::token(page.tree_size, next))
                 .unwrap_or_default(),

@@ -8,6 +8,7 @@ use std::collections::HashMap;
 
 use cairn_ledger::genesis::{MAX_ENTRY_BYTES, MAX_GENESIS_BYTES};
 use cairn_ledger::log::MAX_PATH;
+use cairn_ledger::lottery::periods::MAX_POSTPONEMENTS;
 use cairn_ledger::lottery::rules::{
     MAX_CONTRIBUTORS, MAX_CORRECTIONS, MAX_DICE, MAX_REMOVED, MAX_TIERS,
 };
@@ -116,6 +117,16 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("LotteryOpen.contributors", Times(MAX_CONTRIBUTORS)),
     ("LotteryOpen.identity_rule", Bytes(100)),
     ("LotteryOpen.contact", Bytes(400)),
+    // A lottery's state has only their number.
+    ("LotteryOpen.units", Bytes(0)),
+    ("LotteryInstitutions.organiser", Bytes(200)),
+    ("LotteryInstitutions.notary", Bytes(200)),
+    ("LotteryInstitutions.registrar", Bytes(200)),
+    (
+        "LotteryInstitutions.contributors",
+        Bytes(MAX_CONTRIBUTORS * (HEAD + 200)),
+    ),
+    ("LotteryState.postponements", Times(MAX_POSTPONEMENTS)),
     ("Tier.name", Bytes(100)),
     ("Contributor.institution", Bytes(200)),
     ("LotteryState.contributions", Times(MAX_CONTRIBUTORS)),
@@ -127,15 +138,13 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("LotteryState.voids", Times(16)),
     ("LotteryState.dropped", Times(MAX_CONTRIBUTORS)),
     ("AttemptVoid.reason", Bytes(500)),
-    (
-        "ListLotteriesResponse.lotteries",
-        Times(lottery::MAX_LOTTERIES as usize),
-    ),
+    ("ListLotteriesResponse.lotteries", Bytes(LIST)),
     ("ListLotteriesResponse.next_page_token", Bytes(KEY)),
     // Lotteries and places are far smaller than the largest values.
     ("ApplicantProof.lottery", Bytes(64 << 10)),
     ("ApplicantProof.place", Bytes(64 << 10)),
     ("ApplicantProof.removed", Bytes(64 << 10)),
+    ("ApplicantProof.uncertified", Bytes(64 << 10)),
     ("ApplicantProof.whole_lottery", Bytes(64 << 10)),
     ("ApplicantProof.epoch_changes", Bytes(MAX_CHANGES_BYTES)),
     (

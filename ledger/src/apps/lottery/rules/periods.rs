@@ -11,9 +11,10 @@
 
 use cairn_proto::v1::{self, LotteryStage, RejectReason, SeedProfile};
 
-use super::{RuleError, listed, require_with, rules_of, save, seeding};
-use crate::apps::lottery::UNCONFIRMED_NAMESPACE;
-use crate::apps::lottery::periods::TOLERANCE_MS;
+use super::{RuleError, listed, require_with, rules_of, save};
+use crate::apps::lottery::notice::notice_until;
+use crate::apps::lottery::periods::{MAX_POSTPONEMENTS, TOLERANCE_MS, start};
+use crate::apps::lottery::{UNCONFIRMED_NAMESPACE, beacon, recompute};
 use crate::crypto::hash::Hash;
 use crate::data::checkpoint::CertifiedCheckpoint;
 use crate::data::state::StateError;
@@ -100,7 +101,7 @@ pub(crate) fn confirm_periods(
     confirm(ctx, (parent.timestamp_ms, parent.tree_size), certified)
 }
 
-pub(super) fn confirm(
+fn confirm(
     ctx: &mut Ctx<'_, '_>,
     (parent_ms, tree_size): (u64, u64),
     (height, certified_by_ms): (u64, u64),
@@ -126,7 +127,8 @@ pub(super) fn confirm(
             true => certified_by_ms.max(parent_ms),
             false => certified_by_ms,
         };
-        if is_past_close || until_ms > period.from_ms.saturating_add(TOLERANCE_MS) {
+        let is_late = is_past_close || until_ms > period.from_ms.saturating_add(TOLERANCE_MS);
+        if is_late && lottery.postponements.len() < MAX_POSTPONEMENTS {
             let postponement = v1::Postponement {
                 from_ms: period.from_ms,
                 until_ms,
@@ -148,7 +150,28 @@ pub(crate) fn postpone(
     lottery.postponements.push(postponement);
     if lottery.stage() == LotteryStage::Contributing {
         let since_ms = lottery.contributing_since_ms;
-        seeding::set_close(ctx, &mut lottery, since_ms)?;
+        set_close(ctx, &mut lottery, since_ms)?;
     }
     save(ctx, id, lottery)
+}
+
+/// Sets the close and the beacon's round for contributions that began in a block of `since_ms`.
+pub(super) fn set_close(
+    ctx: &Ctx<'_, '_>,
+    lottery: &mut v1::LotteryState,
+    since_ms: u64,
+) -> Result<(), StateError> {
+    let rules = rules_of(lottery)?;
+    let begin = notice_until(lottery).unwrap_or(0);
+    let begin = begin.max(start(lottery, since_ms));
+    let close = begin.saturating_add(rules.contribution_window_ms);
+    lottery.beacon_round = match rules.seed_profile() {
+        SeedProfile::Closed => 0,
+        SeedProfile::Beacon => {
+            let chain = recompute::beacon_of(ctx.chain, rules)?;
+            beacon::pinned_round(chain, close, rules.beacon_margin_ms)
+        }
+    };
+    lottery.contributions_close_ms = close;
+    Ok(())
 }

@@ -16,7 +16,6 @@ use super::{
 };
 use crate::apps::lottery::close::{self, Shown};
 use crate::apps::lottery::notice::notice_until;
-use crate::apps::lottery::periods::start;
 use crate::apps::lottery::rows::{takes_part, taking_part};
 use crate::apps::lottery::{beacon, recompute, seed};
 use crate::crypto::hash::Hash;
@@ -124,7 +123,7 @@ pub(super) fn begin_contributing(
     if lottery.rules_version >= 5 {
         lottery.contributing_since_ms = ctx.timestamp_ms;
     }
-    set_close(ctx, &mut lottery, ctx.timestamp_ms)?;
+    periods::set_close(ctx, &mut lottery, ctx.timestamp_ms)?;
     let rules = rules_of(&lottery)?;
     periods::begin(ctx, id, &lottery, rules.contribution_window_ms)?;
     // A closed lottery waits for its contributors, not for a certificate and a round.
@@ -135,27 +134,6 @@ pub(super) fn begin_contributing(
         save_contributing(ctx, ids, list.revision);
     }
     Ok(save(ctx, id, lottery)?)
-}
-
-/// Sets the close and the beacon's round for contributions that began in a block of `since_ms`.
-pub(super) fn set_close(
-    ctx: &Ctx<'_, '_>,
-    lottery: &mut v1::LotteryState,
-    since_ms: u64,
-) -> Result<(), StateError> {
-    let rules = rules_of(lottery)?;
-    let begin = notice_until(lottery).unwrap_or(0);
-    let begin = begin.max(start(lottery, since_ms));
-    let close = begin.saturating_add(rules.contribution_window_ms);
-    lottery.beacon_round = match rules.seed_profile() {
-        SeedProfile::Closed => 0,
-        SeedProfile::Beacon => {
-            let chain = recompute::beacon_of(ctx.chain, rules)?;
-            beacon::pinned_round(chain, close, rules.beacon_margin_ms)
-        }
-    };
-    lottery.contributions_close_ms = close;
-    Ok(())
 }
 
 pub(super) fn contribution(

@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
 use super::*;
-use crate::apps::lottery::periods::TOLERANCE_MS;
+use crate::apps::lottery::periods::{MAX_POSTPONEMENTS, TOLERANCE_MS};
 use crate::engine::apply;
 
 /// An entry that has to wait for the end of a period.
@@ -153,6 +153,19 @@ fn a_clock_that_is_a_little_behind_postpones_nothing() {
         scene.block(Vec::new());
         assert_eq!(scene.state().postponements.len(), postponements);
     }
+}
+
+#[test]
+fn a_leader_cannot_make_a_state_grow_without_end() {
+    let mut scene = Scene::new(5);
+    scene.draw();
+    scene.finish();
+    for _ in 0..=MAX_POSTPONEMENTS {
+        scene.backdated_ms = DAY;
+        scene.object(0);
+    }
+    scene.block(Vec::new());
+    assert_eq!(scene.state().postponements.len(), MAX_POSTPONEMENTS);
 }
 
 #[test]
