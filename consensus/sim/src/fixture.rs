@@ -53,7 +53,7 @@ impl Ledger {
             institution: format!("institution {raft_id}"),
             role: roles[usize::try_from(raft_id % 3).unwrap()] as i32,
             cosign_key: public(&key(raft_id)),
-            peer_id: Bytes::copy_from_slice(&raft_id.to_be_bytes()),
+            peer_id: Ledger::peer_id(raft_id),
             office_key: public(&key(OFFICES + raft_id)),
             ..v1::Member::default()
         };
@@ -107,6 +107,11 @@ impl Ledger {
         key(raft_id)
     }
 
+    /// The peer id of a member's node.
+    pub fn peer_id(raft_id: u64) -> Bytes {
+        Bytes::copy_from_slice(&raft_id.to_be_bytes())
+    }
+
     /// The description of a new member with this number.
     #[allow(dead_code)] // Not every test that uses this fixture changes members.
     pub fn newcomer(&self, raft_id: u64) -> v1::Member {
@@ -115,7 +120,7 @@ impl Ledger {
             institution: format!("institution {raft_id}"),
             role: v1::Role::Institute as i32,
             cosign_key: public(&key(raft_id)),
-            peer_id: Bytes::copy_from_slice(&raft_id.to_be_bytes()),
+            peer_id: Ledger::peer_id(raft_id),
             office_key: public(&key(OFFICES + raft_id)),
             ..v1::Member::default()
         }
@@ -176,13 +181,22 @@ impl Ledger {
         let body = canonical::encode(&v1::MembershipChange {
             next_members: Some(next.clone()),
         });
-        let mut nonce = [0; 16];
-        nonce[..8].copy_from_slice(&next.epoch.to_be_bytes());
+        self.signed_by_members(v1::EntryKind::MembershipChange, body, signers, next.epoch)
+    }
+
+    /// An entry without a subject, signed with the governance keys of `signers`.
+    pub fn signed_by_members(
+        &self,
+        kind: v1::EntryKind,
+        body: Bytes,
+        signers: &[u64],
+        nonce: u64,
+    ) -> Admitted {
         let draft = Draft {
-            kind: v1::EntryKind::MembershipChange,
+            kind,
             visibility: v1::Visibility::Public,
             subject: Bytes::new(),
-            nonce,
+            nonce: u128::from(nonce).to_be_bytes(),
             not_after_ms: EPOCH_MS + LIFETIME_MS / 2,
             body,
         };

@@ -288,6 +288,8 @@ impl World {
                 raft_id: id,
                 chain: self.ledger.chain.clone(),
                 cosign_key: self.ledger.cosign_key(id),
+                peer_id: Ledger::peer_id(id),
+                map_cache_bytes: 64 << 20,
                 raft_disk: Arc::new(raft_disk),
                 ledger: Arc::new(ledger),
                 snapshots: SNAPSHOTS,

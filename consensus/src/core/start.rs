@@ -3,13 +3,13 @@
 //! The order of the steps and of the spawns determines the simulator's trace of each seed.
 
 use std::hash::{BuildHasher as _, RandomState};
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::sync::{Arc, Mutex};
 
 use cairn_ledger::chain::Chain;
+use cairn_ledger::epochs::{Epochs, Standing};
 use cairn_ledger::members;
 use cairn_storage::{Durability, LogError, LogStore, SignGuard, Slot, StateStore, StoreError};
-use ed25519_dalek::SigningKey;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
@@ -19,7 +19,7 @@ use super::quorum_monitor::QuorumMonitor;
 use super::shared::Shared;
 use crate::apply::applier::{self, Applier};
 use crate::apply::installer::Installer;
-use crate::cosign::{Cosigner, gossip};
+use crate::cosign::{Cosigner, gossip, stored_epochs};
 use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::leadership::relay::Relay;
 use crate::leadership::step_down::LeaderMonitor;
@@ -39,6 +39,7 @@ use crate::raft::log::{Durable, RaftLog, SyncTimes};
 use crate::raft::log_hashes::LogHashes;
 use crate::raft::membership::MembershipFollower;
 use crate::raft::network::RaftNetworks;
+use crate::raft::presence::Presence;
 use crate::raft::purge;
 use crate::raft::snapshot_transfer::receive::Receiver;
 use crate::raft::state_machine::StateMachine;
@@ -60,10 +61,9 @@ pub(super) enum StartMode {
 pub(super) async fn start(config: CoreConfig, mode: StartMode) -> Result<Shared, StartError> {
     check_blocks(&config.chain)?;
     let stores = open_stores(&config)?;
-    if mode == StartMode::Member {
-        check_member(&stores.state, config.raft_id, &config.cosign_key)?;
-    }
+    let epochs = stored_epochs(&config.chain, &stores.state)?;
     let ledger = open_ledger(&config, stores)?;
+    check_member(&config, mode, &epochs, &ledger)?;
     let raft = start_raft(&config, &ledger).await?;
     let durable = raft.durable.clone();
     let (publisher, leadership) = watch::channel(Leadership::default());
@@ -126,7 +126,7 @@ fn open_ledger(config: &CoreConfig, stores: Stores) -> Result<LedgerParts, Start
     let admitted = Arc::new(AdmittedCache::default());
     let tracker = Arc::new(Tracker::default());
     let queue = Arc::new(Queue::default());
-    let state = Arc::new(LedgerState::of(stores.state));
+    let state = Arc::new(LedgerState::of(stores.state, config.map_cache_bytes));
     let cosigner = Arc::new(Cosigner::open(
         config.raft_id,
         config.chain.clone(),
@@ -215,7 +215,15 @@ fn assemble(
     let (me, store) = (config.raft_id, ledger.state.store.clone());
     let stopped = watch::Sender::new(None);
     let quorum = watch::Sender::new(None);
+    let links = Arc::new(Links::new(config.timing.longest_round_trip()));
+    let presence = Presence {
+        me,
+        raft: raft.handle.clone(),
+        network: config.network.clone(),
+        links: links.clone(),
+    };
     let submitter = Submitter {
+        presence,
         chain: config.chain.clone(),
         store: store.clone(),
         admitted: ledger.admitted,
@@ -264,7 +272,9 @@ fn assemble(
         sync_times: raft.sync_times,
         fast_clock_leaders: FastClockLeaders::default(),
         transfer: Arc::new(transfer),
-        links: Arc::new(Links::new(config.timing.longest_round_trip())),
+        links,
+        node_keys: config.node_keys(),
+        released: AtomicBool::new(false),
         lag: watch::Sender::new(Lag::Unknown),
         quorum,
         transferred_term: AtomicU64::new(0),
@@ -397,6 +407,8 @@ fn spawn_membership(shared: &Shared) -> [JoinHandle<()>; 3] {
         network: shared.network.clone(),
         links: shared.links.clone(),
         stopped: shared.stopped.clone(),
+        store: shared.store.clone(),
+        presence: shared.submitter.presence.clone(),
         reachable: shared.reachable.clone(),
     };
     membership.spawn()
@@ -425,17 +437,26 @@ fn check_blocks(chain: &Chain) -> Result<(), StartError> {
     Ok(())
 }
 
-/// Checks that the newest members in the state include this one, with its key.
-fn check_member(store: &StateStore, raft_id: u64, key: &SigningKey) -> Result<(), StartError> {
-    let set = members::newest(store)?.unwrap_or_default();
-    let mut members = set.members.iter();
-    let member = members
-        .find(|member| member.raft_id == raft_id)
-        .ok_or(StartError::NotAMember { raft_id })?;
-    if member.cosign_key[..] == key.verifying_key().as_bytes()[..] {
-        Ok(())
-    } else {
-        Err(StartError::WrongKey { raft_id })
+/// Checks that the ledger lists this node with its keys, or may still come to do so.
+fn check_member(
+    config: &CoreConfig,
+    mode: StartMode,
+    epochs: &Epochs,
+    ledger: &LedgerParts,
+) -> Result<(), StartError> {
+    let (raft_id, node) = (config.raft_id, config.node_keys());
+    // A change that is recorded may wait for its certificate.
+    let recorded = members::newest(&*ledger.state.store)?.unwrap_or_default();
+    let voters = ledger.applier.position().membership;
+    match epochs.standing(&node) {
+        Standing::Member => Ok(()),
+        // The others may need its vote to take it out of Raft's configuration.
+        Standing::Removed { .. } if voters.voter_ids().any(|id| id == raft_id) => Ok(()),
+        Standing::Removed { height } => Err(StartError::Removed { raft_id, height }),
+        Standing::KeysReplaced { height } => Err(StartError::KeysReplaced { raft_id, height }),
+        Standing::NotListed if mode == StartMode::Joining || node.is_in(&recorded) => Ok(()),
+        Standing::NotListed if epochs.has(raft_id) => Err(StartError::WrongKey { raft_id }),
+        Standing::NotListed => Err(StartError::NotAMember { raft_id }),
     }
 }
 

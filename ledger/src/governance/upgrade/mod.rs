@@ -23,6 +23,7 @@
 //!   the closed profile needs two contributing institutions, prizes keep their choices, a unit is taken
 //!   away only after a hearing, units can be listed, records are complete, proofs name the organiser's
 //!   uncertified draws, and certificates confirm when periods begin.
+//!   A change of members can be prepared first, and its addresses must be valid.
 
 mod deprecated;
 
