@@ -53,12 +53,10 @@ export function others({ count: all, draws }: Pick<Others, "count" | "draws">): 
       ? "The organiser has another real draw that the notary has not confirmed."
       : `The organiser has ${count(number)} other real draws that the notary has not confirmed.`,
   );
-  return notice(
-    "care",
-    h("p", null, h("strong", null, title)),
-    ...draws.map((draw) => h("p", null, h("a", { href: `#/lottery/${draw.id}` }, draw.title))),
-    h("p", null, t("如果针对的是同一件事，请向公证处询问原因。", "If it was held for the same event, ask the notary why.")),
-  );
+  const links = draws.flatMap(({ id, title }) => [h("a", { href: `#/lottery/${id}` }, title), " · "]);
+  const advice = t("如果针对的是同一件事，请向公证处询问原因。", "If this is about the same event, ask the notary why.");
+  // One paragraph for all, so that a hall still sees the winners.
+  return notice("care", h("p", null, h("strong", null, title)), h("p", null, ...links, advice));
 }
 
 /** What a proof does not show, by the keys of these limits. */

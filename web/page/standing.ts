@@ -291,7 +291,7 @@ function flat({ unit, firstUnit, replacements, isComplete }: ChoiceHistory): Chi
       : isComplete
         ? t("您选了：", "You chose ")
         : t("记录的房号是：", "The flat that is recorded for you is ");
-  return h("p", null, words, h("strong", null, unit));
+  return h("p", null, words, h("strong", { class: "unit" }, unit));
 }
 
 /** What a winner does with the prize, or did. */
