@@ -9,7 +9,8 @@
 //! The generated files are in the repository: the compilers of Protocol Buffers would be a tenth of the first build.
 //! A test fails where the files are not what this program writes.
 //!
-//! `labels` reads `labels.toml`, `http` makes the table of HTTP addresses, and `openapi` describes them. `terms` reads
+//! `labels` reads `labels.toml`, `http` makes the table of HTTP addresses, and `openapi` describes them, with
+//! limits and examples from `openapi_requests`, and what nodes add to answers from `openapi_facts`. `terms` reads
 //! `terms.toml`, and writes it as Rust for `tools/office` and as TypeScript for `web`.
 
 mod http;
