@@ -105,7 +105,12 @@ impl Dispatcher {
     {
         connection.mark_used();
         if self.http_api.is_some() && json::is_call(&request) {
-            return self.http(request, connection).await;
+            let is_head = request.method() == tonic::codegen::http::Method::HEAD;
+            let answer = self.http(request, connection).await;
+            return match is_head {
+                true => json::without_content(answer),
+                false => answer,
+            };
         }
         let web = BrowserRequest::of(&request).filter(|_| self.callers == Callers::Public);
         match web {

@@ -15,7 +15,8 @@
 //!   `drafts` and `list` are flags that several commands share. `passphrase` asks for passphrases.
 //!   `overwrite` refuses an `--out` that names an input.
 //! - Output: only `output` writes to the terminal, and it shows text from others safely. `progress` draws
-//!   bars, `certificate` formats certificates, `fields` bodies and values, and `age` warns of old answers.
+//!   bars, `certificate` formats certificates, `fields` bodies and values, `review` changes of
+//!   members, and `age` warns of old answers.
 //! - Failures: `exit` has the exit codes, and the advice for each cause.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
@@ -34,6 +35,7 @@ mod overwrite;
 mod passphrase;
 mod profile;
 mod progress;
+mod review;
 
 use std::process::ExitCode;
 

@@ -433,6 +433,8 @@ fn rejection(id: &Hash, rejected: SubmitRejected, next_hour: Duration) -> Status
         SubmitRejected::SignerUnknown => Code::PermissionDenied,
         SubmitRejected::ApprovalMissing
         | SubmitRejected::ApprovalUnexpected
+        | SubmitRejected::TooFewMembersRun
+        | SubmitRejected::NewMemberNotReady
         | SubmitRejected::EditionTooEarly => Code::FailedPrecondition,
         _ => Code::Unavailable,
     };
