@@ -203,6 +203,7 @@ class VectorsTest(unittest.TestCase):
         """In the form that the vectors have."""
         result = facts["result"]
         for one in result["replacements"]:
+            self.assertEqual(one.pop("after_others"), one["after_hearing"])
             one["act"] = {name: one.pop(name) for name in ("at_ms", "leaf_index", "document_hash")}
         others = facts["other_lotteries"]["lotteries"]
         return {
