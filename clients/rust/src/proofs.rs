@@ -10,6 +10,7 @@ use cairn_ledger::{lottery, verify};
 use cairn_proto::v1;
 use serde_json::Value;
 
+use crate::cause_key::OLD_ANSWER;
 use crate::failure::Failure;
 use crate::ids::EntryKey;
 use crate::session::{Session, lottery_client, rejected};
@@ -141,9 +142,10 @@ async fn absent(
     let is_absent = found.as_ref().is_none_or(|lottery| lottery.rows <= serial);
     if is_absent && age::is_old(checkpoint.latest_as_of_ms(), system::now_ms()) {
         let message = format!(
-            "{node} has only an old certificate, and may be behind. It said: {node_message}"
+            "{node} has only an old certificate, and may be behind; by it, lottery {lottery_id} has \
+             no serial {serial} ({OLD_ANSWER})"
         );
-        return Ok(Failure::Unknown(message).as_of(&checkpoint));
+        return Ok(Failure::Unknown(message));
     }
     Ok(match found {
         None => Failure::NotFound(format!("there is no lottery {lottery_id}")),
