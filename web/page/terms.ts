@@ -27,6 +27,7 @@ export const cause = {
   "lottery-not-found": ["没有这次摇号。", "There is no such lottery."],
   "method-restricted": ["节点不在这个地址回答这种请求。请联系运维人员。", "The node does not answer this request at this address. Ask your operator."],
   "method-unknown": ["节点不认识这个请求，它的版本可能较旧。", "The node does not know this request. It may have an older version."],
+  "new-member-not-ready": ["已准备的变更中，有新节点还没有同步账本。请先启动它，再试一次。", "A new node of the prepared change has not caught up. Start it, and try again."],
   "no-answer": ["节点没有回答，所以结果不明。请检查网络，再试一次。", "No node answered, so nothing is known. Check the connection, and try again."],
   "no-ca-certificate": ["读不出根证书。请向运维人员索取。", "The certificate of the authority to trust cannot be read. Ask your operator for it."],
   "no-certified-view": ["节点刚刚启动，或有成员机构不在线。请稍后再试。", "The node has just started, or members are missing. Try again in a moment."],
@@ -40,6 +41,7 @@ export const cause = {
   "no-token": ["令牌没有插好或没有回应。没有签名。请插好令牌，再试一次。", "The token is not plugged in, or does not answer. Nothing was signed. Plug it in, and try again."],
   "node-behind": ["节点的数据落后了，现在的情况不明。请再试一次，或改用其他节点。", "The node is behind, so the present state is unknown. Try again, or use another node."],
   "node-stopped": ["这个节点已停止工作。请改用其他节点，并联系运维人员。", "The node has stopped taking part. Use another one, and tell your operator."],
+  "node-stopping": ["这个节点正在关闭。请再试一次，或改用其他节点。", "The node shuts down. Try again, or use another one."],
   "not-a-draft": ["这是表格，不是草稿。", "This is a form, not a draft."],
   "not-certified": ["已经记入账本，但成员机构还没有认证。请再试一次：同一条记录不会记两次。", "It is recorded, and members have not certified it yet. Try again: the same entry is not recorded twice."],
   "not-drawn": ["还没有摇号。", "The lottery is not drawn yet."],
@@ -66,6 +68,7 @@ export const cause = {
   "stream-idle": ["连接闲置太久。请再试一次。", "The connection was idle for too long. Try again."],
   "tier-not-found": ["这次摇号没有这个组别。", "The lottery has no such tier."],
   "tier-numbers": ["名单用数字表示组别。请说明每个数字的含义。", "The list gives tiers by numbers. Say what they mean."],
+  "too-few-members-run": ["这项成员变更之后，在运行的成员机构太少。请先启动没有运行的节点，或先准备这项变更。", "After this change of members, too few of them would run. Start those that are away, or prepare the change first."],
   "uncertified-tail-too-long": ["等待成员机构认证的记录太多。请稍后再试，并联系运维人员。", "Too much waits for the members' certificate. Try again later, and tell your operator."],
   "undecided": ["已经提交，但还不知道结果。请再试一次：同一条记录不会记两次。", "It was submitted, but the result is not known yet. Try again: the same entry is not recorded twice."],
   "usage": ["有一项填得不对，原因见下面。", "Something was not filled in correctly. The reason is below."],
@@ -132,6 +135,7 @@ export const kind = {
   "mandate-grant": ["授权", "Mandate"],
   "mandate-revoke": ["撤销授权", "Revocation of a mandate"],
   "membership-change": ["成员变更", "Change of members"],
+  "membership-preparation": ["成员变更准备", "Preparation of a change of members"],
   "membership-restart": ["重启账本", "Restart of the ledger"],
   "objection": ["异议", "Objection"],
   "order-rejection": ["拒绝赋码决定", "Rejection of an order"],
@@ -221,15 +225,17 @@ export const rejectReason = {
   "lottery-wrong-stage": ["摇号目前所处的阶段不能做这一步。", "The lottery's stage does not allow this entry."],
   "mandate-unknown": ["该部门在这个地区没有有效的授权。", "This authority has no mandate in force for this region."],
   "mandate-wrong-granter": ["该单位不能发出授权。", "The genesis does not name the author as a granter of mandates."],
+  "membership-address": ["有节点地址无法连接，或两家成员机构用了同一地址。", "A new address cannot be dialled, or two members have the same one."],
   "membership-key-taken": ["有密钥已被其他成员机构或单位用过。", "A cosigning or governance key was used by another member or author before."],
   "membership-no-restart": ["重启账本不能作为记录提交。新成员从备份启动时才会执行。", "A restart cannot be submitted as an entry. New members apply it when they start from a backup."],
+  "membership-not-prepared": ["这项成员变更不是已准备的那一项：它已被撤回、替换，或已经生效。", "This change of members is not the prepared one: it was withdrawn, replaced or made already."],
   "membership-pending": ["上一次成员变更还没有得到认证。请稍后再试。", "The chain does not carry the certificate of the previous change of members yet."],
   "membership-policy": ["新的签名规则无法满足，或一家机构就能破坏它。", "The next set's policy can never be satisfied, or one institution alone could break it."],
   "membership-raft-id": ["成员编号不对。", "A raft_id is neither 0 nor that of a current member of the same institution, or is out of order."],
   "membership-stale-epoch": ["另一次成员变更先完成了。请重新起草。", "The next set's epoch is not the current epoch + 1: another change came first."],
   "membership-unchanged": ["成员和签名规则与现在的相同。", "Members and policy are the current ones."],
   "membership-unsound": ["有成员机构的资料不对，或两家成员机构用了同一密钥。", "A member has an invalid field, two members share a key, or an author with the same key has another name."],
-  "membership-wrong-office": ["签名密钥不是现任成员机构的。", "The author is not the governance key of a current member."],
+  "membership-wrong-office": ["签名密钥不是现任成员机构的。", "The author is not the governance key of a current member, or withdraws a prepared change that it did not sign."],
   "not-after-too-far": ["提交期限太长，超过账本允许的范围。", "not_after_ms is further ahead than the ledger's max_entry_lifetime_ms allows."],
   "notice-period": ["名单的公示时间还没有达到规则的要求。", "The roster has not been public for as long as the lottery's rules say."],
   "objection-late": ["异议期已过。结果确认后，只能对具体的人提出异议。", "The period for objections is over. Against a certified result only single rows can be objected to."],
@@ -283,12 +289,6 @@ export const role = {
   "point-of-sale": ["销售点", "Point of sale"],
   "registrar": ["登记单位", "Registrar"],
   "unspecified": ["未选择", "Not chosen"],
-} as const;
-
-export const source = {
-  "closed": ["封闭式摇号", "contributors only"],
-  "private-beacon": ["非公共的随机数来源", "private beacon"],
-  "public-beacon": ["公共随机数", "public beacon"],
 } as const;
 
 export const stage = {

@@ -1,6 +1,6 @@
 //! The terms and reasons of all front ends, from `terms.toml` and the labels of enums, as Rust and as TypeScript.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::error::Error;
 use std::fmt::{self, Write as _};
 
@@ -76,8 +76,6 @@ impl Terms {
                     wrong.push(format!("{group}.{name} must be written {}", key(name)));
                 } else if en.is_empty() || !zh.contains(is_chinese) {
                     wrong.push(format!("{group}.{name} needs English, and then Chinese"));
-                } else if placeholders(en) != placeholders(zh) {
-                    wrong.push(format!("{group}.{name} has other values in each language"));
                 }
             }
         }
@@ -146,12 +144,6 @@ fn is_chinese(c: char) -> bool {
     ('\u{4e00}'..='\u{9fff}').contains(&c)
 }
 
-/// The words in braces.
-fn placeholders(text: &str) -> BTreeSet<&str> {
-    let rests = text.split('{').skip(1);
-    rests.filter_map(|rest| rest.split('}').next()).collect()
-}
-
 /// The keys of an enum's values, with their comments.
 fn values(set: &FileDescriptorSet, of: &str) -> BTreeMap<String, String> {
     let prefix = format!("{}_", constant(of));
@@ -198,11 +190,5 @@ mod tests {
         assert_eq!(error, "[reject_reason] lacks the row unit-taken");
         let error = error_with("\nunit-taken =", "\nunit-taken = \"Taken.\" #");
         assert!(error.contains("unit-taken needs English, and then Chinese"));
-    }
-
-    #[test]
-    fn both_languages_have_the_same_values() {
-        let error = error_with("[term]", "[term]\nx = [\"{a} won\", \"{b} 中签\"]");
-        assert_eq!(error, "term.x has other values in each language");
     }
 }

@@ -36,7 +36,7 @@ use crate::print::paper::{self, Both, Sheet};
 use crate::print::qr::Qr;
 
 const TITLE: Both<'static> = ("登记凭证", "Receipt");
-const TEST_TITLE: Both<'static> = ("测试摇号（不作数）", "Test draw: not valid");
+const TEST_TITLE: Both<'static> = ("测试摇号（无效）", "Test draw: not valid");
 
 /// Number of sheets in a file of a stack, which then has about 6 MB.
 const STACKED: usize = 100;
@@ -62,7 +62,7 @@ const STEPS: [Both<'static>; 2] = [
 ];
 
 const TEST_STEP: Both<'static> = (
-    "这是测试摇号，结果不作数，任何人都不会因此获得名额或房源。",
+    "这是测试摇号，结果无效，任何人都不会因此获得名额或房源。",
     "This is a test draw. Its result does not count, and nobody gets a prize or a home by it.",
 );
 const NOTICE_STEP: Both<'static> = (
@@ -367,7 +367,7 @@ mod tests {
         lottery.rules.as_mut().unwrap().test_draw = true;
         let test = sheet(Some(&lottery));
         assert!(test.starts_with("<h1>测试摇号"), "{test}");
-        assert!(test.contains("Test draw: not valid") && test.contains("结果不作数"));
+        assert!(test.contains("Test draw: not valid") && test.contains("结果无效"));
     }
 
     #[test]

@@ -180,7 +180,7 @@ impl MadeTags {
             lottery_id: lottery.id,
         };
         let tags = tag_files::read_outer(path, &of, cohort.inner_tags());
-        let tags = tags.map_err(|error| Failure::Failed(error.to_string()))?;
+        let tags = tags.map_err(|error| error.failure())?;
         Ok(MadeTags::Read(tags))
     }
 
@@ -226,7 +226,7 @@ fn expect_receipts(what: &Registration, lottery: &Proven) -> Result<(), Failure>
     Err(Failure::Failed(format!(
         "{rows} rows of lottery {id} are registered already, but {path} does not exist; name the file \
          of receipts of that run, which contains their salts"
-    )))
+    )).in_chinese(format!("已经登记了 {rows} 人，但本机没有那次生成的凭证文件。请从备份恢复它。")))
 }
 
 /// The number of rows with a holder key, and the rows. Their receipts are on disk.
@@ -245,7 +245,7 @@ fn roster<'a>(
     let office_keys = what.with_holder_keys;
     openings::openings(&what.receipts, about, cohort, &source, office_keys, hash)
         .map(|(openings, roster)| (openings.keys(), roster))
-        .map_err(|error| Failure::Failed(error.to_string()))
+        .map_err(|error| error.failure())
 }
 
 /// Warns if winners redeem prizes with a holder key and rows have none, because rows cannot be
@@ -300,7 +300,10 @@ impl Chunks<'_> {
                 "the {} rows registered in lottery {id} are not the first rows of this file with \
                  these receipts; use the CSV file and the receipts of the first run",
                 state.rows
-            ))),
+            ))
+            .in_chinese(
+                "这份名单的开头与已经登记的人不一致。请使用上次登记的名单，把新增的人放在最后。",
+            )),
         }
     }
 }

@@ -31,7 +31,7 @@ pub async fn inner(
     let (of, lottery) = open_lottery(session, lottery_id).await?;
     let key = key_for(&lottery, Office::Registrar, registrar_tag_key)?;
     let cohort = applicants.read(&lottery, &key, progress)?;
-    tag_files::write_inner(out, &of, cohort.inner_tags()).map_err(failed)?;
+    tag_files::write_inner(out, &of, cohort.inner_tags()).map_err(TagFileError::failure)?;
     Ok(cohort.len())
 }
 
@@ -46,9 +46,9 @@ pub async fn outer(
 ) -> Result<usize, Failure> {
     let (of, lottery) = open_lottery(session, lottery_id).await?;
     let key = key_for(&lottery, Office::Notary, notary_tag_key)?;
-    let inner_tags = tag_files::read_inner(inner, &of).map_err(failed)?;
+    let inner_tags = tag_files::read_inner(inner, &of).map_err(TagFileError::failure)?;
     let tags = tag_files::blind(&key, &inner_tags);
-    tag_files::write_outer(out, &of, &inner_tags, &tags).map_err(failed)?;
+    tag_files::write_outer(out, &of, &inner_tags, &tags).map_err(TagFileError::failure)?;
     Ok(tags.len())
 }
 
@@ -59,8 +59,4 @@ async fn open_lottery(session: &Session, id: &Hash) -> Result<(Of, Proven), Fail
         lottery_id: *id,
     };
     Ok((of, lottery))
-}
-
-fn failed(error: TagFileError) -> Failure {
-    Failure::Failed(error.to_string())
 }

@@ -27,6 +27,7 @@ pub static CAUSE: Group = Group(&[
     ("lottery-not-found", Text { zh: "没有这次摇号。", en: "There is no such lottery." }),
     ("method-restricted", Text { zh: "节点不在这个地址回答这种请求。请联系运维人员。", en: "The node does not answer this request at this address. Ask your operator." }),
     ("method-unknown", Text { zh: "节点不认识这个请求，它的版本可能较旧。", en: "The node does not know this request. It may have an older version." }),
+    ("new-member-not-ready", Text { zh: "已准备的变更中，有新节点还没有同步账本。请先启动它，再试一次。", en: "A new node of the prepared change has not caught up. Start it, and try again." }),
     ("no-answer", Text { zh: "节点没有回答，所以结果不明。请检查网络，再试一次。", en: "No node answered, so nothing is known. Check the connection, and try again." }),
     ("no-ca-certificate", Text { zh: "读不出根证书。请向运维人员索取。", en: "The certificate of the authority to trust cannot be read. Ask your operator for it." }),
     ("no-certified-view", Text { zh: "节点刚刚启动，或有成员机构不在线。请稍后再试。", en: "The node has just started, or members are missing. Try again in a moment." }),
@@ -40,6 +41,7 @@ pub static CAUSE: Group = Group(&[
     ("no-token", Text { zh: "令牌没有插好或没有回应。没有签名。请插好令牌，再试一次。", en: "The token is not plugged in, or does not answer. Nothing was signed. Plug it in, and try again." }),
     ("node-behind", Text { zh: "节点的数据落后了，现在的情况不明。请再试一次，或改用其他节点。", en: "The node is behind, so the present state is unknown. Try again, or use another node." }),
     ("node-stopped", Text { zh: "这个节点已停止工作。请改用其他节点，并联系运维人员。", en: "The node has stopped taking part. Use another one, and tell your operator." }),
+    ("node-stopping", Text { zh: "这个节点正在关闭。请再试一次，或改用其他节点。", en: "The node shuts down. Try again, or use another one." }),
     ("not-a-draft", Text { zh: "这是表格，不是草稿。", en: "This is a form, not a draft." }),
     ("not-certified", Text { zh: "已经记入账本，但成员机构还没有认证。请再试一次：同一条记录不会记两次。", en: "It is recorded, and members have not certified it yet. Try again: the same entry is not recorded twice." }),
     ("not-drawn", Text { zh: "还没有摇号。", en: "The lottery is not drawn yet." }),
@@ -66,6 +68,7 @@ pub static CAUSE: Group = Group(&[
     ("stream-idle", Text { zh: "连接闲置太久。请再试一次。", en: "The connection was idle for too long. Try again." }),
     ("tier-not-found", Text { zh: "这次摇号没有这个组别。", en: "The lottery has no such tier." }),
     ("tier-numbers", Text { zh: "名单用数字表示组别。请说明每个数字的含义。", en: "The list gives tiers by numbers. Say what they mean." }),
+    ("too-few-members-run", Text { zh: "这项成员变更之后，在运行的成员机构太少。请先启动没有运行的节点，或先准备这项变更。", en: "After this change of members, too few of them would run. Start those that are away, or prepare the change first." }),
     ("uncertified-tail-too-long", Text { zh: "等待成员机构认证的记录太多。请稍后再试，并联系运维人员。", en: "Too much waits for the members' certificate. Try again later, and tell your operator." }),
     ("undecided", Text { zh: "已经提交，但还不知道结果。请再试一次：同一条记录不会记两次。", en: "It was submitted, but the result is not known yet. Try again: the same entry is not recorded twice." }),
     ("usage", Text { zh: "有一项填得不对，原因见下面。", en: "Something was not filled in correctly. The reason is below." }),
@@ -136,6 +139,7 @@ pub static KIND: Group = Group(&[
     ("mandate-grant", Text { zh: "授权", en: "Mandate" }),
     ("mandate-revoke", Text { zh: "撤销授权", en: "Revocation of a mandate" }),
     ("membership-change", Text { zh: "成员变更", en: "Change of members" }),
+    ("membership-preparation", Text { zh: "成员变更准备", en: "Preparation of a change of members" }),
     ("membership-restart", Text { zh: "重启账本", en: "Restart of the ledger" }),
     ("objection", Text { zh: "异议", en: "Objection" }),
     ("order-rejection", Text { zh: "拒绝赋码决定", en: "Rejection of an order" }),
@@ -228,15 +232,17 @@ pub static REJECT_REASON: Group = Group(&[
     ("lottery-wrong-stage", Text { zh: "摇号目前所处的阶段不能做这一步。", en: "The lottery's stage does not allow this entry." }),
     ("mandate-unknown", Text { zh: "该部门在这个地区没有有效的授权。", en: "This authority has no mandate in force for this region." }),
     ("mandate-wrong-granter", Text { zh: "该单位不能发出授权。", en: "The genesis does not name the author as a granter of mandates." }),
+    ("membership-address", Text { zh: "有节点地址无法连接，或两家成员机构用了同一地址。", en: "A new address cannot be dialled, or two members have the same one." }),
     ("membership-key-taken", Text { zh: "有密钥已被其他成员机构或单位用过。", en: "A cosigning or governance key was used by another member or author before." }),
     ("membership-no-restart", Text { zh: "重启账本不能作为记录提交。新成员从备份启动时才会执行。", en: "A restart cannot be submitted as an entry. New members apply it when they start from a backup." }),
+    ("membership-not-prepared", Text { zh: "这项成员变更不是已准备的那一项：它已被撤回、替换，或已经生效。", en: "This change of members is not the prepared one: it was withdrawn, replaced or made already." }),
     ("membership-pending", Text { zh: "上一次成员变更还没有得到认证。请稍后再试。", en: "The chain does not carry the certificate of the previous change of members yet." }),
     ("membership-policy", Text { zh: "新的签名规则无法满足，或一家机构就能破坏它。", en: "The next set's policy can never be satisfied, or one institution alone could break it." }),
     ("membership-raft-id", Text { zh: "成员编号不对。", en: "A raft_id is neither 0 nor that of a current member of the same institution, or is out of order." }),
     ("membership-stale-epoch", Text { zh: "另一次成员变更先完成了。请重新起草。", en: "The next set's epoch is not the current epoch + 1: another change came first." }),
     ("membership-unchanged", Text { zh: "成员和签名规则与现在的相同。", en: "Members and policy are the current ones." }),
     ("membership-unsound", Text { zh: "有成员机构的资料不对，或两家成员机构用了同一密钥。", en: "A member has an invalid field, two members share a key, or an author with the same key has another name." }),
-    ("membership-wrong-office", Text { zh: "签名密钥不是现任成员机构的。", en: "The author is not the governance key of a current member." }),
+    ("membership-wrong-office", Text { zh: "签名密钥不是现任成员机构的。", en: "The author is not the governance key of a current member, or withdraws a prepared change that it did not sign." }),
     ("not-after-too-far", Text { zh: "提交期限太长，超过账本允许的范围。", en: "not_after_ms is further ahead than the ledger's max_entry_lifetime_ms allows." }),
     ("notice-period", Text { zh: "名单的公示时间还没有达到规则的要求。", en: "The roster has not been public for as long as the lottery's rules say." }),
     ("objection-late", Text { zh: "异议期已过。结果确认后，只能对具体的人提出异议。", en: "The period for objections is over. Against a certified result only single rows can be objected to." }),
@@ -291,13 +297,6 @@ pub static ROLE: Group = Group(&[
     ("point-of-sale", Text { zh: "销售点", en: "Point of sale" }),
     ("registrar", Text { zh: "登记单位", en: "Registrar" }),
     ("unspecified", Text { zh: "未选择", en: "Not chosen" }),
-]);
-
-/// The group `source` of the table.
-pub static SOURCE: Group = Group(&[
-    ("closed", Text { zh: "封闭式摇号", en: "contributors only" }),
-    ("private-beacon", Text { zh: "非公共的随机数来源", en: "private beacon" }),
-    ("public-beacon", Text { zh: "公共随机数", en: "public beacon" }),
 ]);
 
 /// The group `stage` of the table.

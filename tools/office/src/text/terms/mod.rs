@@ -35,24 +35,6 @@ impl Group {
         self.get(key).map_or_else(|| Both::of(key, key), Both::from)
     }
 
-    /// As [`name`](Group::name), with each word in braces replaced by the value of that name.
-    pub fn fill(&self, key: &str, values: &[(&str, Both)]) -> Both {
-        // In one pass, because a value may contain braces.
-        let fill = |text: &str, language: fn(&Both) -> &str| {
-            let mut parts = text.split('{');
-            let mut filled = parts.next().unwrap_or_default().to_owned();
-            for part in parts {
-                let (name, rest) = part.split_once('}').unwrap_or((part, ""));
-                let value = values.iter().find(|(known, _)| *known == name);
-                filled.push_str(value.map_or("?", |(_, value)| language(value)));
-                filled.push_str(rest);
-            }
-            filled
-        };
-        let Both { zh, en } = self.name(key);
-        Both::of(fill(&zh, |both| &both.zh), fill(&en, |both| &both.en))
-    }
-
     /// The text for a value of an enum. The generator ensures that the table has it.
     fn of_value(&self, prefix: &str, name: &'static str) -> Text {
         let text = self.get(name.strip_prefix(prefix).unwrap_or(name));
@@ -139,16 +121,5 @@ mod tests {
             assert_eq!(VERDICT.name(key).zh, "没有中签");
         }
         assert_eq!(VERDICT.name("newer"), Both::of("newer", "newer"));
-    }
-
-    #[test]
-    fn values_are_filled_in_as_they_are() {
-        const TEXT: Text = Text {
-            zh: "{b}和{a}",
-            en: "{a} and {b}",
-        };
-        let values = [("a", Both::of("甲{b}", "A{b}")), ("b", Both::of("乙", "B"))];
-        let filled = Group(&[("both", TEXT)]).fill("both", &values);
-        assert_eq!(filled, Both::of("乙和甲{b}", "A{b} and B"));
     }
 }
