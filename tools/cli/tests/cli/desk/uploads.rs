@@ -184,8 +184,8 @@ fn the_list_of_applicants_is_registered_and_compared() {
     compared.send("list.csv", other.as_bytes()).unwrap();
     desk.post("/language", &[], &[]).unwrap();
     let differs = step("compare");
-    shows(&differs, "核对不一致：2 处", "another list");
-    shows(&differs, "第 3 行：此人没有登记", "another list");
+    shows(&differs, "核对不一致：1 处", "another list");
+    shows(&differs, "第 3 行，1 号：这一编号的凭证", "another list");
 }
 
 #[test]
