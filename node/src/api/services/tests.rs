@@ -180,6 +180,7 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("GetNodeStatusResponse.institution", Bytes(200)),
     ("GetNodeStatusResponse.version", Bytes(KEY)),
     ("GetNodeStatusResponse.raft_state", Bytes(KEY)),
+    ("GetNodeStatusResponse.standing", Bytes(KEY)),
     ("GetNodeStatusResponse.peers", Times(2 * MAX_MEMBERS)),
     ("GetNodeStatusResponse.log_fork", Bytes(1_000)),
     ("GetNodeStatusResponse.stopped", Bytes(1_000)),
