@@ -52,8 +52,9 @@ pub fn message(failure: &Failure) -> String {
     let (what, hint) = match failure {
         Failure::Caused { failure, cause } => {
             let what = match **failure {
-                Failure::Caused { .. } => message(failure),
-                _ => failure.to_string(),
+                // The cause has the better advice.
+                Failure::Unknown(_) => failure.to_string(),
+                _ => message(failure),
             };
             (what, advice(cause))
         }

@@ -65,6 +65,14 @@ fn parts(typed: &str, is_allowed: fn(Part) -> bool) -> Result<List<Part>, String
     text::list(typed, part).map(List)
 }
 
+/// The failure of a further list, with the `flag` that names its sheet if it asks for one.
+pub fn with_sheet_flag(failure: Failure, flag: &str) -> Failure {
+    match Asked::by(&failure).sheet {
+        true => failure.map(|message| format!("{message}; add {flag} NAME")),
+        false => failure,
+    }
+}
+
 /// The flags that answer what a failure asks about a workbook, if it does.
 pub fn remedy(failure: &Failure) -> Option<String> {
     let asked = Asked::by(failure);
@@ -75,7 +83,8 @@ pub fn remedy(failure: &Failure) -> Option<String> {
             (key, true) => format!("add --leave-out {key} or --include {key}"),
             (key, false) => format!("to go on without them, add --leave-out {key}"),
         });
-    let sheet = asked.sheet.then(|| "add --sheet NAME".to_owned());
+    let names_flag = failure.to_string().contains("-sheet NAME");
+    let sheet = (asked.sheet && !names_flag).then(|| "add --sheet NAME".to_owned());
     let all: Vec<String> = sheet.into_iter().chain(parts).collect();
     (!all.is_empty()).then(|| all.join("; "))
 }

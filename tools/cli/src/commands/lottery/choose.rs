@@ -109,7 +109,8 @@ impl Choose {
             .units
             .as_deref()
             .map(|path| self.workbook.of_sheet(path, sheet));
-        let offer = units.map(|path| Offer::read(&path, named)).transpose()?;
+        let offer = units.map(|path| Offer::read(&path, named)).transpose();
+        let offer = offer.map_err(|failure| list::with_sheet_flag(failure, "--units-sheet"))?;
         let choices = match (&self.csv, self.number) {
             (Some(path), _) => choices_file::read(&self.workbook.of(path), named, offer.as_ref())?,
             (None, Some(number)) => {

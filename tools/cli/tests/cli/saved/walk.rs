@@ -6,15 +6,16 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use cairn_ledger::lottery::beacon;
+use cairn_proto::v1;
 use serde_json::{Value, json};
 
 use super::{texts, workbooks};
 use crate::command::{cairn, plan};
 use crate::fake::Ledger;
-use crate::fake::genesis::{BEACON, REGION, SHOP, public, seed_key};
+use crate::fake::genesis::{BEACON, HEALTH, REGION, SHOP, public, seed_key};
 use crate::scene::Scene;
 use crate::scene::city::pass;
-use crate::scene::codes::code;
+use crate::scene::codes::{DAY, GRANTERS, code};
 use crate::scene::live::Live;
 use crate::scene::lottery::housing::{MINUTES, ORDER};
 use crate::scene::lottery::office::receipts;
@@ -28,6 +29,15 @@ fn listed(kind: &str, beginnings: &[&str]) -> BTreeSet<String> {
         .map(str::trim);
     let flags = flags.filter(|flag| beginnings.iter().any(|it| flag.starts_with(it)));
     flags.map(str::to_owned).collect()
+}
+
+/// The message of a failure, without the age of the answer, which depends on how long the test has run.
+fn message(stderr: &str) -> String {
+    let last = serde_json::from_str::<Value>(stderr.lines().last().unwrap_or_default());
+    let last = last.unwrap_or_default();
+    let message = last["error"]["message"].as_str().unwrap_or(stderr);
+    let (what, _) = message.split_once("this is as of").unwrap_or((message, ""));
+    what.trim_end_matches([';', ' ', '\n']).to_owned()
 }
 
 /// Runs commands in the folder of a scene, with its node.
@@ -69,7 +79,7 @@ impl Walk {
     }
 
     /// Runs a command. In it, ID is the lottery, and NEW a file that does not exist. Returns the exit code and
-    /// the values of `keys` in the result or, if there are no such keys, the error output.
+    /// the values of `keys` in the result or, if there are no such keys, the error's message.
     fn run(&self, line: &str, more: &[&str], keys: &[&str]) -> (i32, Value) {
         let new = format!("new-{}", self.runs.replace(self.runs.get() + 1));
         let words = line.split_whitespace().map(|word| match word {
@@ -93,7 +103,7 @@ impl Walk {
         let values = results.flat_map(|result| keys.iter().map(move |key| result[key].clone()));
         let values: Vec<Value> = values.filter(|value| !value.is_null()).collect();
         let outcome = match values.is_empty() {
-            true => String::from_utf8_lossy(&output.stderr).into(),
+            true => message(&String::from_utf8_lossy(&output.stderr)).into(),
             false => values.into(),
         };
         (output.status.code().unwrap(), outcome)
@@ -338,7 +348,18 @@ fn winners_and_their_flats_are_found_however_the_lists_were_saved() {
 
 #[test]
 fn holders_and_codes_are_read_however_they_were_saved() {
-    let walk = Walk::of(Scene::city().ledger);
+    let mut ledger = Scene::city().ledger;
+    let rule = v1::RegionRule {
+        region: REGION.to_owned(),
+        check_ins: 2,
+        release_from: vec![v1::CodeStatus::Yellow.into()],
+        release_to: v1::CodeStatus::Green.into(),
+        stations: vec![public(HEALTH)],
+        check_in_delay_ms: DAY,
+        ..Default::default()
+    };
+    ledger.submit(v1::EntryKind::RegionRule, &GRANTERS, &[], &rule);
+    let walk = Walk::of(ledger);
     let line = format!(
         "code issue --key authority.key --region {REGION} --valid-days 9 --holders input --out NEW"
     );
@@ -351,7 +372,7 @@ fn holders_and_codes_are_read_however_they_were_saved() {
     let codes = format!("姓名,code\n甲,{}\n乙,{}\n", code(2), code(3));
     let line = format!(
         "code order --key authority.key --region {REGION} --reason exposure --basis Order --status yellow \
-         --contact tel --operator desk --rule-version 3 --dry-run --from input"
+         --contact tel --operator desk --rule-version 3 --approver-key health.key --dry-run --from input"
     );
     walk.list("code order --from", &line, &codes, &["codes"]);
     let line = format!("code check-in --key health.key --region {REGION} --from input");
@@ -405,13 +426,13 @@ fn rules_plans_forms_policies_and_settings_are_read_however_they_were_saved() {
     let line = "lottery open --rules input --organiser-key organiser.key --out NEW";
     let rules = fs::read_to_string(live.lottery_rules("湖滨家园")).unwrap();
     walk.toml("lottery open --rules", line, &rules, &["title"]);
-    let line = "entry draft input --key notary.key --out NEW --yes";
-    walk.toml(
-        "entry draft <FORM>",
-        line,
-        "entry = \"lottery-void\"\nattempt = 1\n",
-        &["kind"],
+    let form = format!(
+        "entry = \"region-rule\"\nregion = \"{REGION}\"\ncheck_ins = 2\nrelease_from = [\"yellow\"]\n\
+         release_to = \"green\"\nstations = [\"{}\"]\ncheck_in_delay_ms = \"24 hours\"\n",
+        hex::encode(public(HEALTH))
     );
+    let line = "entry draft input --key notary.key --out NEW --yes";
+    walk.toml("entry draft <FORM>", line, &form, &["kind"]);
     let genesis = plan(live.path("").as_ref(), "");
     walk.toml(
         "genesis new --plan",
@@ -441,14 +462,14 @@ fn rules_plans_forms_policies_and_settings_are_read_however_they_were_saved() {
         "member recover --card",
         &format!("member recover --key notary.key {cards}"),
         &card,
-        &[],
+        &["kind"],
     );
     let propose = "member propose --key notary.key --out NEW";
     walk.toml(
         "member propose --card",
         &format!("{propose} --card input"),
         &card,
-        &["next"],
+        &[],
     );
     walk.toml(
         "member propose --plan",
@@ -503,7 +524,7 @@ fn rules_plans_forms_policies_and_settings_are_read_however_they_were_saved() {
     );
     live.write("passphrase", "口令 a\n");
     walk.make(
-        "key new --purpose author --passphrase --passphrase-file passphrase --out locked.key",
+        "key new --purpose author --with-passphrase --passphrase-file passphrase --out locked.key",
     );
     let line = "intake begin --journal NEW --key locked.key --region a --passphrase-file input";
     walk.text("* --passphrase-file", line, "口令 a\n", &["region"]);
