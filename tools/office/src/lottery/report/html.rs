@@ -88,6 +88,13 @@ const FOOT: &str = r#""; font: 7pt sans-serif; } }
 </style>
 "#;
 
+/// Makes space on the first page for the row of notes, which the first form does not have.
+const DENSE: &str = r"<style>
+.cover { font-size: 9.5pt; }
+.cover th, .cover td { padding: 0.6mm 1.8mm; }
+</style>
+";
+
 /// A page that is being written.
 #[derive(Debug)]
 pub struct Html {
@@ -124,6 +131,9 @@ impl Html {
             end: "</body>\n</html>\n",
         };
         page.markup(HEAD);
+        if form != Form::First {
+            page.markup(DENSE);
+        }
         if mark.is_some() {
             page.markup(MARK);
         }
