@@ -27,7 +27,8 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     std::fs::write("permit.proof", verify::write_file(&receipt.file))?;
 
     // Anybody can verify the file, without a node.
-    let proven = proof::verify(&chain_id, &std::fs::read("permit.proof")?, None)?;
+    let file = std::fs::read("permit.proof")?;
+    let proven = proof::verify_at(&chain_id, &file, None, cairn_client::system::now_ms())?;
     assert_eq!(proven["envelope"]["subject"], document);
     println!("recorded as entry {id}");
     Ok(())
