@@ -48,7 +48,7 @@ pub use apps::health_codes::{code, intake};
 pub use apps::{evidence, lottery, spelling};
 pub use crypto::{bls, ed25519, hash};
 pub use data::{
-    admission, chain, checkpoint, entry, header, keyspace, log, map, policy, state, tlog,
+    address, admission, chain, checkpoint, entry, header, keyspace, log, map, policy, state, tlog,
 };
 pub use encoding::{base45, canonical, duration, file, visible};
 pub use engine::{apply, genesis, kinds};

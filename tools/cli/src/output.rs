@@ -7,7 +7,7 @@
 //! for is marked ([`ledger_time`]). If the reader closes the pipe (`| head`), the command ends
 //! quietly.
 
-use std::fmt::{Display, Write as _};
+use std::fmt::Display;
 use std::io::{self, IsTerminal as _, Write as _};
 
 use cairn_client::age::is_old;
@@ -213,22 +213,7 @@ fn json<T: Serialize + ?Sized>(value: &T) {
 fn json_text<T: Serialize + ?Sized>(value: &T) -> String {
     let text = serde_json::to_string(value);
     let text = text.unwrap_or_else(|error| format!(r#"{{"unprintable":"{error}"}}"#));
-    if !text.contains(visible::is_hidden) {
-        return text;
-    }
-    // Control characters occur only inside JSON strings, where the escape has the same meaning.
-    let mut escaped = String::with_capacity(text.len() + 16);
-    for character in text.chars() {
-        if visible::is_hidden(character) {
-            for unit in character.encode_utf16(&mut [0; 2]) {
-                // Writing to a string does not fail.
-                let _ = write!(escaped, "\\u{unit:04x}");
-            }
-        } else {
-            escaped.push(character);
-        }
-    }
-    escaped
+    visible::escape_json(text)
 }
 
 /// Formats names and values in two columns. Further lines of a value are indented below its first.

@@ -20,6 +20,8 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds::{self, Kind};
 use cairn_proto::v1;
 
+use crate::admin::members::review;
+
 /// Writes an empty form. An existing file is never replaced, because somebody may have filled it in.
 pub fn write_form(kind: &Kind, out: &Path) -> Result<(), Failure> {
     file::create(out, form::blank(kind).as_bytes())
@@ -87,6 +89,7 @@ pub async fn compose(
 ) -> Result<v1::SignedEntry, Failure> {
     let entry = drafts::compose(session, kind, visibility, body, author)?;
     clock::check(session, drafts::envelope(&entry)?.not_after_ms).await?;
+    review::check_addresses(session, &entry).await?;
     Ok(entry)
 }
 
