@@ -1,4 +1,4 @@
-//! Finds names of units that probably mean one flat, in lotteries that have no list of units.
+//! Finds names of units that probably mean one flat.
 
 use cairn_ledger::lottery::unit::plain_name;
 

@@ -237,6 +237,11 @@ fn rules_commit_to_the_list_of_flats_beside_them_and_warn_without_one() {
     let opened = open(listed, &["--notary-key", &notary]);
     let shown = live.run(&["lottery", "show", opened["lottery_id"].as_str().unwrap()]);
     assert_eq!(shown["listed_units"], 2);
+
+    assert!(!drafted["warnings"].to_string().contains("may be one flat"));
+    live.write("flats.csv", "房号,面积\n1-101,80\n1-101室,95\n");
+    let drafted = open(listed, &["--out", &live.path("alike.draft")]);
+    assert_says(&drafted["warnings"].to_string(), &["may be one flat"]);
 }
 
 #[test]

@@ -81,7 +81,8 @@ pub enum ReceiptsError {
     #[error(
         "{path} belongs to another list: in line {line} of the list is another person than in the \
          receipt of serial {serial}; keep the people of the first run in their order, and add \
-         others below them; for another list, use another file of receipts"
+         others below them; for another list, use another file of receipts; a workbook must be \
+         read with the same --sheet, --include and --leave-out as before"
     )]
     OtherList {
         /// Path of the file.

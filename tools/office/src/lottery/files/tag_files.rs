@@ -118,7 +118,8 @@ pub fn read_outer(
             line_of(serial),
             "this is not the tag of the person at this position in the CSV file: the list was \
              changed or sorted since; use the CSV file from cairn lottery tag inner, or run that \
-             command again and ask the notary for new tags",
+             command again and ask the notary for new tags; a workbook must be read with the same \
+             --sheet, --include and --leave-out as before",
         ));
     }
     if found.len() != inner_tags.len() {
@@ -128,7 +129,8 @@ pub fn read_outer(
             1,
             format_args!(
                 "the file has {has} applicants, but the CSV file has {wanted}; run cairn lottery \
-                 tag inner again"
+                 tag inner again; a workbook must be read with the same --sheet, --include and \
+                 --leave-out as before"
             ),
         ));
     }

@@ -122,10 +122,11 @@ fn read_inner(path: &Path, of: &Of, cohort: &Cohort, csv: &Path) -> Result<Vec<[
     }
     let (tags, people) = (inner.len(), cohort.len());
     Err(Failure::Failed(format!(
-        "{} has {tags} applicants, but {} has {people}; use files that belong together",
+        "{} has {tags} applicants, but {} has {people}; use files that belong together; a workbook \
+         must be read with the same --sheet, --include and --leave-out as before",
         path.display(),
         csv.display()
-    )).in_chinese(format!("登记单位发来的文件有 {tags} 人，这份名单却有 {people} 人。请向登记单位索取登记时所用的名单。")))
+    )).in_chinese(format!("登记单位发来的文件有 {tags} 人，这份名单却有 {people} 人。请向登记单位索取登记时所用的名单。如果名单是工作簿，所选的工作表和行须与登记时相同。")))
 }
 
 /// Reads the applicants' receipts, by serial.

@@ -5,7 +5,7 @@
 //! come only after the second signature. A long list becomes several drafts. Choices that are
 //! recorded are left out, so the same list is used again for the next one.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use cairn_client::failure::Failure;
@@ -21,6 +21,7 @@ use cairn_ledger::lottery::rounds::choice_tier;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_ledger::lottery::rules::MAX_CHOICES;
 use cairn_ledger::lottery::schedule::Moment;
+use cairn_ledger::lottery::unit::plain_name;
 use cairn_ledger::lottery::units::is_listed;
 use cairn_proto::v1::{self, ChoiceResult, EntryKind, LotteryStage};
 
@@ -153,6 +154,7 @@ async fn next_choices(
     let replaced = chosen.filter_map(|choice| choosers.unit(choice.serial));
     let replaced: Vec<String> = replaced.map(str::to_owned).collect();
     let listed = units::listed(session, lottery).await?;
+    spell_as_listed(&listed, given.iter_mut().map(|(_, choice)| choice));
     let now_ms = Moment::of(&lottery.checkpoint, system::now_ms()).next_block_ms();
     let mut state = lottery.state.clone();
     for (line, choice) in &given {
@@ -170,6 +172,17 @@ async fn next_choices(
         left,
         replaced,
     })
+}
+
+/// Gives units the spelling that they have in the list, so that the record has one name for each.
+fn spell_as_listed<'a>(listed: &[String], choices: impl Iterator<Item = &'a mut v1::UnitChoice>) {
+    let names = listed.iter().map(|unit| (plain_name(unit), unit));
+    let names: BTreeMap<String, &String> = names.collect();
+    for choice in choices {
+        if let Some(&unit) = names.get(&plain_name(&choice.unit)) {
+            choice.unit.clone_from(unit);
+        }
+    }
 }
 
 /// Fails if the rules list the units, and the chosen one is not among them.
@@ -242,5 +255,20 @@ fn in_line(line: Option<u64>, failure: Failure) -> Failure {
     match line {
         Some(line) => failure.during(&format!("line {line}")),
         None => failure,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_listed_unit_gets_the_spelling_of_the_list() {
+        let mut choices = ["1 - 101a", "1 - 102", ""].map(|unit| v1::UnitChoice {
+            unit: unit.to_owned(),
+            ..Default::default()
+        });
+        spell_as_listed(&["1-101A".to_owned()], choices.iter_mut());
+        assert_eq!(choices.map(|choice| choice.unit), ["1-101A", "1 - 102", ""]);
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! Whoever signs them reads their [`review`] first.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
 use bytes::Bytes;
@@ -20,6 +21,7 @@ use cairn_proto::v1::{self, EntryKind, Role, SignaturePurpose};
 use super::step::Recorded;
 use crate::lottery::files::choices_file::Offer;
 use crate::lottery::files::rules_file;
+use crate::lottery::likeness::likeness;
 use crate::lottery::queries::list;
 use crate::lottery::state::{Proven, found_draws, name_in};
 use crate::lottery::told;
@@ -100,6 +102,8 @@ pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review
         warnings.extend(told::others(&others));
         warnings.extend(without_units(&rules, edition));
     }
+    warnings.extend(alike_units(&rules.units));
+    warnings.extend(too_few_units(&rules));
     Ok(Review {
         offices: offices.map(|(role, key)| (role, name(key))).into(),
         influence,
@@ -143,6 +147,45 @@ fn without_units(rules: &v1::LotteryOpen, edition: u32) -> Option<Both> {
     })
 }
 
+/// Warns if the list has names that probably mean one flat. It names the first pair only.
+fn alike_units(units: &[String]) -> Option<Both> {
+    let mut seen: BTreeMap<String, &String> = BTreeMap::new();
+    let mut pairs = Vec::new();
+    for unit in units {
+        if let Some(earlier) = seen.insert(likeness(unit), unit) {
+            pairs.push((earlier, unit));
+        }
+    }
+    let (one, other) = pairs.first()?;
+    let count = pairs.len();
+    Some(Both::of(
+        format!(
+            "房源清单上的“{one}”和“{other}”可能是同一套房源，账本却会把它们当作两套（这样的情况共 {count} 处）。请在开设前核对清单。"
+        ),
+        format!(
+            "\"{one}\" and \"{other}\" in the list of units may be one flat, which the ledger would \
+             give to two winners (such pairs: {count}); check the list before the lottery is opened"
+        ),
+    ))
+}
+
+/// Warns if the list has no unit for some winners.
+fn too_few_units(rules: &v1::LotteryOpen) -> Option<Both> {
+    let units = rules.units.len() as u64;
+    let prizes: u64 = rules.tiers.iter().map(|tier| u64::from(tier.quota)).sum();
+    (units > 0 && units < prizes).then(|| {
+        Both::of(
+            format!(
+                "房源清单上只有 {units} 套房源，名额却有 {prizes} 个：排在后面的中签人可能无房可选。请在开设前核对清单和名额。"
+            ),
+            format!(
+                "the list has fewer units ({units}) than there are prizes ({prizes}), so the last \
+                 winners may find none; check the list and the quotas before the lottery is opened"
+            ),
+        )
+    })
+}
+
 /// Opens a lottery where organiser and notary are one program, as in a rehearsal. With the same
 /// rules within five minutes, this is the same lottery.
 pub async fn open(
@@ -182,4 +225,25 @@ pub async fn submit(
     let as_opened = |state: &v1::LotteryState| state.rules.as_ref() == Some(&rules);
     let lottery = Proven::wait_until(session, &id, "the opening", as_opened).await?;
     Ok(Recorded { lottery, status })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_list_with_fewer_units_than_prizes_is_a_warning() {
+        let tier = v1::Tier {
+            quota: 1,
+            ..Default::default()
+        };
+        for (units, warns) in [(0, false), (1, true), (2, false), (3, false)] {
+            let rules = v1::LotteryOpen {
+                tiers: vec![tier.clone(), tier.clone()],
+                units: (0..units).map(|n| format!("1-10{n}")).collect(),
+                ..Default::default()
+            };
+            assert_eq!(too_few_units(&rules).is_some(), warns, "{units}");
+        }
+    }
 }
