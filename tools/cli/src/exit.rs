@@ -72,7 +72,7 @@ pub fn message(failure: &Failure) -> String {
         Some((cause, nodes)) if is_about_nodes(failure) => format!("{cause}; {hint}\n{nodes}"),
         // Behind a list, on a line of its own.
         Some(_) => format!("{what}\n{hint}"),
-        None => format!("{what}; {hint}"),
+        None => format!("{}; {hint}", what.strip_suffix('.').unwrap_or(&what)),
     }
 }
 

@@ -113,8 +113,13 @@ pub(crate) fn of_purpose(purpose: Purpose, path: &Path) -> Result<Secret, Failur
     if found == purpose {
         return Ok(secret);
     }
+    let a = |purpose: Purpose| match purpose.name().starts_with(['a', 'e', 'i', 'o']) {
+        true => format!("an {purpose}"),
+        false => format!("a {purpose}"),
+    };
+    let (is, needed) = (a(found), a(purpose));
     let what = format!(
-        "is a {found} key, but a {purpose} key is needed; check whether two key files were swapped"
+        "is {is} key, but {needed} key is needed; check whether two key files were swapped"
     );
     Err(failed(path, what).because(Cause::OtherPurpose(purpose.name())))
 }
