@@ -183,7 +183,35 @@ pub fn choice(history: &ChoiceHistory) -> Vec<Both> {
             format!("two institutions recorded a renunciation{}{en}", had.en),
         ));
     }
+    events.extend(lost_unit(history).map(|Both { zh, en }| Both::of(format!("{zh}。"), en)));
     events
+}
+
+/// The unit that a row lost with its prize, other than by a renunciation. None before edition 5, where
+/// the last unit may be unknown.
+pub(super) fn lost_unit(history: &ChoiceHistory) -> Option<Both> {
+    if !history.is_complete || history.unit.is_some() || history.renunciation.is_some() {
+        return None;
+    }
+    let (unit, zh, en) = match history.replacements.last() {
+        Some(last) => (&last.to, "换得", "replacement"),
+        None => (history.first_unit.as_ref()?, "已选", "chosen"),
+    };
+    Some(Both::of(
+        format!("{zh}的 {unit} 随名额一并收回"),
+        format!("the {en} unit {unit} was lost with the prize"),
+    ))
+}
+
+/// Why a prize that went to the waiting list was free, in words that follow "the prize was". None before
+/// edition 5, where the state of a prize does not keep a renunciation.
+pub fn why_vacated(lottery: &v1::LotteryState, history: &ChoiceHistory) -> Option<&'static str> {
+    let rules = lottery.rules.as_ref().filter(|_| history.is_complete)?;
+    Some(match (&history.renunciation, rules.redemption_window_ms) {
+        (Some(_), _) => "recorded as renounced",
+        (None, 0) => "struck, because an objection was upheld",
+        (None, _) => "struck or not redeemed in time",
+    })
 }
 
 fn replacement(replacement: &Replacement) -> Both {
@@ -300,6 +328,49 @@ fn nothing() -> Both {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_vacated_row_reads_which_unit_it_lost_and_why() {
+        let recorded = |result: v1::ChoiceResult, unit: &str| v1::RecordedChoice {
+            result: result.into(),
+            unit: unit.to_owned(),
+            ..Default::default()
+        };
+        let lottery = |rules_version, redemption_window_ms| v1::LotteryState {
+            rules_version,
+            rules: Some(v1::LotteryOpen {
+                redemption_window_ms,
+                ..Default::default()
+            }),
+            ..Default::default()
+        };
+        let mut place = v1::PlaceState {
+            status: v1::PlaceStatus::Vacated.into(),
+            choices: vec![recorded(v1::ChoiceResult::Chosen, "1-102")],
+            ..Default::default()
+        };
+        let history = ChoiceHistory::of_place(&lottery(5, 0), &place);
+        assert_eq!(
+            choice(&history)[0].en,
+            "the chosen unit 1-102 was lost with the prize"
+        );
+        let struck = Some("struck, because an objection was upheld");
+        assert_eq!(why_vacated(&lottery(5, 0), &history), struck);
+        let either = Some("struck or not redeemed in time");
+        assert_eq!(why_vacated(&lottery(5, 1), &history), either);
+
+        let earlier = ChoiceHistory::of_place(&lottery(4, 0), &place);
+        assert!(choice(&earlier).is_empty());
+        assert_eq!(why_vacated(&lottery(4, 0), &earlier), None);
+
+        place
+            .choices
+            .push(recorded(v1::ChoiceResult::Renounced, ""));
+        let history = ChoiceHistory::of_place(&lottery(5, 0), &place);
+        assert_eq!(lost_unit(&history), None);
+        let renounced = Some("recorded as renounced");
+        assert_eq!(why_vacated(&lottery(5, 0), &history), renounced);
+    }
 
     #[test]
     fn every_caveat_has_its_chinese_in_the_table_of_terms() {

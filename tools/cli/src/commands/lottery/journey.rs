@@ -1,7 +1,7 @@
 //! An applicant's journey through a lottery, in JSON and in words: what came before the draw, the rounds, the
 //! choice, and the notary's certificate.
 
-use cairn_ledger::lottery::check::Checked;
+use cairn_ledger::lottery::check::{Checked, Verdict};
 use cairn_ledger::lottery::choices::ChoiceHistory;
 use cairn_ledger::lottery::journey::{Choice, Journey, Round};
 use cairn_office::lottery::told;
@@ -74,6 +74,11 @@ impl JourneyView {
                 document_hash: document,
             }
         });
+        let why = match checked.verdict {
+            Verdict::Vacated { .. } => told::why_vacated(lottery, history),
+            _ => None,
+        };
+        lines.extend(why.map(|why| line("vacated", format!("the prize was {why}"))));
         JourneyView {
             preparation,
             rounds: journey.rounds.iter().map(RoundView::from).collect(),
@@ -162,7 +167,6 @@ fn choice_label(choice: &Choice<'_>, history: &ChoiceHistory) -> String {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use cairn_ledger::lottery::check::Verdict;
     use cairn_ledger::lottery::roster::Row;
     use cairn_proto::v1;
 

@@ -47,7 +47,7 @@ pub fn row(
     if facts.lottery.is_test_draw {
         said.push("it is a test draw, which gives nobody a prize".to_owned());
     }
-    said.push(verdict(facts));
+    said.push(verdict(&checked.lottery, facts));
     if let Some(round) = facts.round {
         said.push(format!(
             "that rank is in round {round}, {}",
@@ -66,13 +66,18 @@ pub fn row(
             },
         );
     }
-    said.extend(told::choice(&facts.choice).into_iter().map(|one| one.en));
+    let mut events = told::choice(&facts.choice).into_iter().map(|one| one.en);
+    // An absence comes first, and its clause has no subject.
+    if facts.choice.absence.is_some() {
+        said.extend(events.next().map(|absence| format!("it {absence}")));
+    }
+    said.extend(events);
     said.extend(contested(checked));
     said.extend(prize.and_then(|prize| redemption(checked, prize)));
     said
 }
 
-fn verdict(facts: &ApplicantFacts) -> String {
+fn verdict(lottery: &v1::LotteryState, facts: &ApplicantFacts) -> String {
     let is_test = facts.lottery.is_test_draw;
     let rank = count(facts.verdict.rank().unwrap_or(0) + 1);
     let rank = format!("rank {rank} of the draw");
@@ -104,7 +109,9 @@ fn verdict(facts: &ApplicantFacts) -> String {
         Verdict::NotWon { .. } => format!("it did not win: {rank}, behind the waiting list"),
         Verdict::Struck { .. } => format!("it was struck, because an objection was upheld: {rank}"),
         Verdict::Vacated { .. } => {
-            format!("its prize was struck, renounced or not redeemed in time: {rank}")
+            let why = told::why_vacated(lottery, &facts.choice);
+            let why = why.unwrap_or("struck, renounced or not redeemed in time");
+            format!("its prize was {why}: {rank}")
         }
         Verdict::Renounced { .. } => {
             format!("two institutions recorded that its winner gave up the prize: {rank}")

@@ -190,7 +190,8 @@ fn remarks_on(history: &ChoiceHistory) -> Vec<Both> {
             format!("chose {unit}, which two institutions replaced"),
         )
     });
-    late.into_iter().chain(first).collect()
+    let lost = told::lost_unit(history);
+    late.into_iter().chain(first).chain(lost).collect()
 }
 
 /// Says that a table does not contain everything.
