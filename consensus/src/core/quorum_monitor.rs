@@ -8,6 +8,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use cairn_ledger::epochs::Epochs;
 use openraft::async_runtime::Instant as _;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use tokio::sync::watch;
@@ -25,6 +26,7 @@ const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 pub(crate) struct QuorumMonitor {
     pub(crate) me: u64,
     pub(crate) raft: RaftHandle,
+    pub(crate) epochs: watch::Receiver<Arc<Epochs>>,
     pub(crate) network: Arc<dyn Network>,
     pub(crate) links: Arc<Links>,
     pub(crate) stopped: watch::Receiver<Option<String>>,
@@ -48,6 +50,8 @@ impl QuorumMonitor {
             }
             let was_lost = self.quorum.borrow().is_some_and(|quorum| quorum.is_lost());
             match found {
+                // Others do not answer a node that is no member, and that is no fault of theirs.
+                _ if !self.epochs.borrow().has(self.me) => {}
                 Some(quorum) if quorum.is_lost() && !was_lost => {
                     tracing::warn!("{quorum}: start the members that are away");
                 }

@@ -323,6 +323,7 @@ fn spawn_monitors(
         election: config.timing.election,
     };
     let quorum_monitor = QuorumMonitor {
+        epochs: shared.cosigner.epochs(),
         me: shared.me,
         raft: shared.raft.clone(),
         network: shared.network.clone(),

@@ -11,6 +11,9 @@
 //! majority that this node was part of, because majority - 1 + ceil(n/2) > n - 1. One case is not
 //! detected: a vote or cosignature that reached only members that are down now. Answers are checked
 //! in `cosign`.
+//!
+//! The answers also say under which number the others know this node's network key. A node with another
+//! `raft_id` stops: it would acknowledge entries as one member, and cosign as none.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -47,6 +50,14 @@ pub(crate) struct RollbackCheck {
     pub(crate) stopped: watch::Sender<Option<String>>,
 }
 
+/// What enough members have answered.
+enum Answers {
+    /// The highest term that they know.
+    Term(u64),
+    /// They know this node under this number, which is not its own.
+    OtherNumber(u64),
+}
+
 /// How many of `others` must answer.
 fn needed(others: usize) -> usize {
     match others {
@@ -60,7 +71,17 @@ impl RollbackCheck {
     pub(crate) async fn run(self) {
         let started = Instant::now();
         let term = match self.ask().await {
-            Ok(term) => term,
+            Ok(Answers::Term(term)) => term,
+            Ok(Answers::OtherNumber(known)) => {
+                let me = self.checks.me;
+                let reason = format!(
+                    "the members know this node's network key as that of member {known}, not {me}: set \
+                     raft_id = {known}, and start it with an empty data folder"
+                );
+                tracing::error!("{reason}");
+                self.stopped.send_replace(Some(reason));
+                return;
+            }
             Err(error) => return gossip::stop(&self.stopped, &error),
         };
         // After a restart with new members, the Raft log continues, but no member knows its earlier
@@ -83,10 +104,10 @@ impl RollbackCheck {
         self.raft.runtime_config().elect(true);
     }
 
-    /// Waits until enough others have answered. Returns the highest term that they know.
-    async fn ask(&self) -> Result<u64, CosignError> {
+    /// Waits until enough others have answered.
+    async fn ask(&self) -> Result<Answers, CosignError> {
         let mut epochs = self.cosigner.epochs();
-        let mut terms = BTreeMap::new();
+        let (mut terms, mut disagreeing) = (BTreeMap::new(), BTreeSet::new());
         let (started, mut warned) = (Instant::now(), false);
         loop {
             let others: BTreeSet<u64> = {
@@ -104,12 +125,19 @@ impl RollbackCheck {
                     .collect();
                 let needed = needed(others.len());
                 if others.len() - silent.len() >= needed {
-                    return Ok(terms.values().copied().max().unwrap_or(0));
+                    return Ok(Answers::Term(terms.values().copied().max().unwrap_or(0)));
                 }
                 tokio::select! {
                     biased;
                     Some((member, answer)) = asked.next() => {
-                        if self.cosigner.rollback_verdict(member, &answer)? == RollbackVerdict::Known {
+                        if ![0, self.checks.me].contains(&answer.raft_id) {
+                            // One member alone cannot stop this node by a false answer.
+                            disagreeing.insert(member);
+                            if disagreeing.len() >= needed {
+                                return Ok(Answers::OtherNumber(answer.raft_id));
+                            }
+                            asked.push(self.answer_of(member, Some(RETRY_INTERVAL)));
+                        } else if self.cosigner.rollback_verdict(member, &answer)? == RollbackVerdict::Known {
                             terms.insert(member, answer.term);
                         } else {
                             // The pause keeps a member that repeats such an answer from keeping

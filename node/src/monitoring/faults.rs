@@ -157,7 +157,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
     }
     // A node that has stopped follows no leader and fetches no blocks, whatever others do.
     let takes_part = status.stopped.is_empty();
-    if let Some(lost) = lost_quorum(status) {
+    if let Some(lost) = lost_quorum(status).filter(|_| status.standing != standing::JOINING) {
         let (answering, needed) = (status.answering_members, status.needed_members);
         add(
             format!(

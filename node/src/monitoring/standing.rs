@@ -31,6 +31,8 @@ pub fn fault(status: &v1::GetNodeStatusResponse) -> Option<Fault> {
             format!("成员机构已在第 {height} 个区块更换这个节点的密钥。请用新密钥重启它。"),
             format!("the members replaced this node's keys in block {height}: restart it with the new ones"),
         ),
+        // Its reason for stopping says more.
+        JOINING if !status.stopped.is_empty() => return None,
         JOINING if status.leader != 0 && status.applied_height > 0 => (
             "这个节点正在复制账本，但还不是成员。如果变更已经准备好，请运行 cairn member activate。".to_owned(),
             "this node copies the ledger, but is no member yet: if the change is prepared, an office makes it with \
@@ -38,10 +40,10 @@ pub fn fault(status: &v1::GetNodeStatusResponse) -> Option<Fault> {
                 .to_owned(),
         ),
         JOINING => (
-            "这个节点还不是成员，正在等待其他成员接纳。如果变更已经提交，请用 cairn member show 核对它的编号和密钥。"
+            "这个节点还不是成员，正在等待其他成员接纳。如果变更已经提交，请用 cairn member show 核对它的编号和密钥：已准备的变更也可能被撤回了。"
                 .to_owned(),
             "this node is no member yet, and waits for the change that lets it in. If that was submitted, compare \
-             this node's raft_id and keys with cairn member show"
+             this node's raft_id and keys with cairn member show: a prepared change may have been withdrawn"
                 .to_owned(),
         ),
         _ => return None,

@@ -141,6 +141,8 @@ pub enum EntryKind {
     MembershipRestart = 44,
     /// Body: RulesChange.
     RulesChange = 45,
+    /// Body: MembershipPreparation. Since edition 5.
+    MembershipPreparation = 46,
     /// Body: Recognition.
     Recognition = 50,
     /// Body: RecognitionRevoke.
@@ -188,6 +190,7 @@ impl EntryKind {
             Self::AuthorRevoke => "ENTRY_KIND_AUTHOR_REVOKE",
             Self::MembershipRestart => "ENTRY_KIND_MEMBERSHIP_RESTART",
             Self::RulesChange => "ENTRY_KIND_RULES_CHANGE",
+            Self::MembershipPreparation => "ENTRY_KIND_MEMBERSHIP_PREPARATION",
             Self::Recognition => "ENTRY_KIND_RECOGNITION",
             Self::RecognitionRevoke => "ENTRY_KIND_RECOGNITION_REVOKE",
             Self::OrderRejection => "ENTRY_KIND_ORDER_REJECTION",
@@ -229,6 +232,7 @@ impl EntryKind {
             "ENTRY_KIND_AUTHOR_REVOKE" => Some(Self::AuthorRevoke),
             "ENTRY_KIND_MEMBERSHIP_RESTART" => Some(Self::MembershipRestart),
             "ENTRY_KIND_RULES_CHANGE" => Some(Self::RulesChange),
+            "ENTRY_KIND_MEMBERSHIP_PREPARATION" => Some(Self::MembershipPreparation),
             "ENTRY_KIND_RECOGNITION" => Some(Self::Recognition),
             "ENTRY_KIND_RECOGNITION_REVOKE" => Some(Self::RecognitionRevoke),
             "ENTRY_KIND_ORDER_REJECTION" => Some(Self::OrderRejection),
@@ -508,7 +512,7 @@ pub enum RejectReason {
     ErasureTooEarly = 75,
     /// The body is erased already.
     ErasureTwice = 76,
-    /// The author is not the governance key of a current member.
+    /// The author is not the governance key of a current member, or withdraws a prepared change that it did not sign.
     MembershipWrongOffice = 80,
     /// The chain does not carry the certificate of the previous change of members yet.
     MembershipPending = 81,
@@ -528,6 +532,10 @@ pub enum RejectReason {
     MembershipNoRestart = 88,
     /// rules_version is not the current one + 1, or from_height is not ahead.
     RulesOutOfOrder = 89,
+    /// This change of members is not the prepared one: it was withdrawn, replaced or made already. Since edition 5.
+    MembershipNotPrepared = 78,
+    /// A new address cannot be dialled, or two members have the same one. Since edition 5.
+    MembershipAddress = 79,
     /// No author has this id. An author's id is the first key that it signed with.
     AuthorUnknown = 90,
     /// The key belongs or belonged to an author or a member. Each needs a key of its own.
@@ -662,6 +670,8 @@ impl RejectReason {
             Self::MembershipKeyTaken => "REJECT_REASON_MEMBERSHIP_KEY_TAKEN",
             Self::MembershipNoRestart => "REJECT_REASON_MEMBERSHIP_NO_RESTART",
             Self::RulesOutOfOrder => "REJECT_REASON_RULES_OUT_OF_ORDER",
+            Self::MembershipNotPrepared => "REJECT_REASON_MEMBERSHIP_NOT_PREPARED",
+            Self::MembershipAddress => "REJECT_REASON_MEMBERSHIP_ADDRESS",
             Self::AuthorUnknown => "REJECT_REASON_AUTHOR_UNKNOWN",
             Self::AuthorKeyTaken => "REJECT_REASON_AUTHOR_KEY_TAKEN",
             Self::AuthorRevoked => "REJECT_REASON_AUTHOR_REVOKED",
@@ -770,6 +780,8 @@ impl RejectReason {
             "REJECT_REASON_MEMBERSHIP_KEY_TAKEN" => Some(Self::MembershipKeyTaken),
             "REJECT_REASON_MEMBERSHIP_NO_RESTART" => Some(Self::MembershipNoRestart),
             "REJECT_REASON_RULES_OUT_OF_ORDER" => Some(Self::RulesOutOfOrder),
+            "REJECT_REASON_MEMBERSHIP_NOT_PREPARED" => Some(Self::MembershipNotPrepared),
+            "REJECT_REASON_MEMBERSHIP_ADDRESS" => Some(Self::MembershipAddress),
             "REJECT_REASON_AUTHOR_UNKNOWN" => Some(Self::AuthorUnknown),
             "REJECT_REASON_AUTHOR_KEY_TAKEN" => Some(Self::AuthorKeyTaken),
             "REJECT_REASON_AUTHOR_REVOKED" => Some(Self::AuthorRevoked),
@@ -1510,9 +1522,32 @@ pub struct MemberSet {
 /// Replaces the members. Signed with governance keys of members who satisfy the current policy.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct MembershipChange {
-    /// The complete next set, with the current epoch + 1. New members have raft_id 0 and come last.
+    /// The complete next set, with the current epoch + 1. New members have raft_id 0 and come last. If it is the
+    /// prepared set, with the numbers that the new members got then, one member's governance key is enough.
     #[prost(message, optional, tag = "1")]
     pub next_members: ::core::option::Option<MemberSet>,
+}
+/// Prepares a change of members: new nodes get their numbers and copy the ledger, but neither vote nor cosign.
+/// Signed like a change of members. It replaces an earlier preparation.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct MembershipPreparation {
+    /// The complete next set, as in a change of members. To withdraw: the prepared set.
+    #[prost(message, optional, tag = "1")]
+    pub next_members: ::core::option::Option<MemberSet>,
+    /// Withdraws the prepared change. The governance key of one member that signed it is enough.
+    #[prost(bool, tag = "2")]
+    pub withdraw: bool,
+}
+/// The map's value under ("prepared", no key): the change of members that was prepared last.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PreparedMembers {
+    /// The next set, with the numbers of new members. It counts while its epoch is the current one + 1. Absent: it was
+    /// withdrawn.
+    #[prost(message, optional, tag = "1")]
+    pub next_members: ::core::option::Option<MemberSet>,
+    /// The raft_ids of the members that signed the preparation, or its withdrawal, ascending.
+    #[prost(uint64, repeated, tag = "2")]
+    pub signed_by: ::prost::alloc::vec::Vec<u64>,
 }
 /// Continues a ledger whose members can no longer certify: new members go on from the newest certified block
 /// that is left, the base. Signed like a change of members.
@@ -2009,6 +2044,16 @@ pub struct GetNodeStatusResponse {
     /// What is wrong with this node, its disk, and its links to the other members.
     #[prost(message, repeated, tag = "31")]
     pub faults: ::prost::alloc::vec::Vec<Fault>,
+    /// Whether the members include this node with its keys: "member"; "joining": not yet; "removed"; or "keys replaced".
+    /// Empty: a node of an older version, which does not say.
+    #[prost(string, tag = "32")]
+    pub standing: ::prost::alloc::string::String,
+    /// The block in which the members removed this node or replaced its keys. 0: they did not.
+    #[prost(uint64, tag = "33")]
+    pub standing_height: u64,
+    /// Whether the others may still need the vote of this node, although it was removed.
+    #[prost(bool, tag = "34")]
+    pub still_votes: bool,
 }
 /// The request of SetLogLevels.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2663,6 +2708,9 @@ pub struct RollbackCheckResponse {
     /// The newest epoch that the answering node knows.
     #[prost(uint64, tag = "3")]
     pub epoch: u64,
+    /// The number under which the answering node knows the sender's network key. 0: an older version, which does not say.
+    #[prost(uint64, tag = "4")]
+    pub raft_id: u64,
 }
 /// The highest header that each member cosigned, as a node stores it next to its Raft log.
 #[derive(Clone, PartialEq, ::prost::Message)]

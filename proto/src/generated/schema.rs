@@ -33,6 +33,7 @@ pub static ENTRY_KIND: Enum = Enum { values: &[
     Value { number: 43, name: "AUTHOR_REVOKE", doc: doc!("Body: AuthorRevoke."), label: label!("Revocation of an author's key", "撤销单位密钥", ""), since: 1 },
     Value { number: 44, name: "MEMBERSHIP_RESTART", doc: doc!("Body: MembershipRestart."), label: label!("Restart of the ledger", "重启账本", ""), since: 1 },
     Value { number: 45, name: "RULES_CHANGE", doc: doc!("Body: RulesChange."), label: label!("Change of the rules", "升级规则", ""), since: 1 },
+    Value { number: 46, name: "MEMBERSHIP_PREPARATION", doc: doc!("Body: MembershipPreparation. Since edition 5."), label: label!("Preparation of a change of members", "成员变更准备", ""), since: 5 },
     Value { number: 50, name: "RECOGNITION", doc: doc!("Body: Recognition."), label: label!("Recognition of another ledger", "承认其他账本", ""), since: 1 },
     Value { number: 51, name: "RECOGNITION_REVOKE", doc: doc!("Body: RecognitionRevoke."), label: label!("End of a recognition", "撤销承认", ""), since: 1 },
     Value { number: 52, name: "ORDER_REJECTION", doc: doc!("Body: OrderRejection."), label: label!("Rejection of an order", "拒绝赋码决定", ""), since: 1 },
@@ -133,7 +134,7 @@ pub static REJECT_REASON: Enum = Enum { values: &[
     Value { number: 74, name: "ERASURE_NOT_ALLOWED", doc: doc!("The body is public, empty, or of a kind that must be kept."), label: NO_LABEL, since: 1 },
     Value { number: 75, name: "ERASURE_TOO_EARLY", doc: doc!("The chunk's order has not taken effect."), label: NO_LABEL, since: 1 },
     Value { number: 76, name: "ERASURE_TWICE", doc: doc!("The body is erased already."), label: NO_LABEL, since: 1 },
-    Value { number: 80, name: "MEMBERSHIP_WRONG_OFFICE", doc: doc!("The author is not the governance key of a current member."), label: NO_LABEL, since: 1 },
+    Value { number: 80, name: "MEMBERSHIP_WRONG_OFFICE", doc: doc!("The author is not the governance key of a current member, or withdraws a prepared change that it did not sign."), label: NO_LABEL, since: 1 },
     Value { number: 81, name: "MEMBERSHIP_PENDING", doc: doc!("The chain does not carry the certificate of the previous change of members yet."), label: NO_LABEL, since: 1 },
     Value { number: 82, name: "MEMBERSHIP_STALE_EPOCH", doc: doc!("The next set's epoch is not the current epoch + 1: another change came first."), label: NO_LABEL, since: 1 },
     Value { number: 83, name: "MEMBERSHIP_UNCHANGED", doc: doc!("Members and policy are the current ones."), label: NO_LABEL, since: 1 },
@@ -143,6 +144,8 @@ pub static REJECT_REASON: Enum = Enum { values: &[
     Value { number: 87, name: "MEMBERSHIP_KEY_TAKEN", doc: doc!("A cosigning or governance key was used by another member or author before."), label: NO_LABEL, since: 1 },
     Value { number: 88, name: "MEMBERSHIP_NO_RESTART", doc: doc!("A restart cannot be submitted as an entry. New members apply it when they start from a backup."), label: NO_LABEL, since: 1 },
     Value { number: 89, name: "RULES_OUT_OF_ORDER", doc: doc!("rules_version is not the current one + 1, or from_height is not ahead."), label: NO_LABEL, since: 1 },
+    Value { number: 78, name: "MEMBERSHIP_NOT_PREPARED", doc: doc!("This change of members is not the prepared one: it was withdrawn, replaced or made already. Since edition 5."), label: NO_LABEL, since: 5 },
+    Value { number: 79, name: "MEMBERSHIP_ADDRESS", doc: doc!("A new address cannot be dialled, or two members have the same one. Since edition 5."), label: NO_LABEL, since: 5 },
     Value { number: 90, name: "AUTHOR_UNKNOWN", doc: doc!("No author has this id. An author's id is the first key that it signed with."), label: NO_LABEL, since: 1 },
     Value { number: 91, name: "AUTHOR_KEY_TAKEN", doc: doc!("The key belongs or belonged to an author or a member. Each needs a key of its own."), label: NO_LABEL, since: 1 },
     Value { number: 92, name: "AUTHOR_REVOKED", doc: doc!("The author's key is revoked already."), label: NO_LABEL, since: 1 },
@@ -468,9 +471,19 @@ pub(crate) static MEMBER_SET: Schema = Schema { name: "MemberSet", doc: doc!("Th
 ] };
 impl Described for crate::v1::MemberSet { fn schema() -> &'static Schema { &MEMBER_SET } }
 pub(crate) static MEMBERSHIP_CHANGE: Schema = Schema { name: "MembershipChange", doc: doc!("Replaces the members. Signed with governance keys of members who satisfy the current policy."), label: label!("Change of members", "成员变更", "用新一届成员机构取代现任的，须由现任成员机构按签名规则签名。"), fields: &[
-    Field { tag: 1, name: "next_members", doc: doc!("The complete next set, with the current epoch + 1. New members have raft_id 0 and come last."), label: label!("Next members", "新一届成员机构", "请填写全部成员机构，包括没有变化的。"), kind: Kind::Message(&MEMBER_SET), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 1, name: "next_members", doc: doc!("The complete next set, with the current epoch + 1. New members have raft_id 0 and come last. If it is the prepared set, with the numbers that the new members got then, one member's governance key is enough."), label: label!("Next members", "新一届成员机构", "请填写全部成员机构，包括没有变化的。"), kind: Kind::Message(&MEMBER_SET), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::MembershipChange { fn schema() -> &'static Schema { &MEMBERSHIP_CHANGE } }
+pub(crate) static MEMBERSHIP_PREPARATION: Schema = Schema { name: "MembershipPreparation", doc: doc!("Prepares a change of members: new nodes get their numbers and copy the ledger, but neither vote nor cosign. Signed like a change of members. It replaces an earlier preparation."), label: label!("Preparation of a change of members", "成员变更准备", "新节点先取得编号并同步账本，但还不参与认证。须像成员变更一样签名。"), fields: &[
+    Field { tag: 1, name: "next_members", doc: doc!("The complete next set, as in a change of members. To withdraw: the prepared set."), label: label!("Next members", "新一届成员机构", "请填写全部成员机构，包括没有变化的。撤回时，请填写已准备的名单。"), kind: Kind::Message(&MEMBER_SET), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "withdraw", doc: doc!("Withdraws the prepared change. The governance key of one member that signed it is enough."), label: label!("Withdraw", "撤回", "撤回已准备的变更。签署过它的任何一家成员机构都可以撤回。"), kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::MembershipPreparation { fn schema() -> &'static Schema { &MEMBERSHIP_PREPARATION } }
+pub(crate) static PREPARED_MEMBERS: Schema = Schema { name: "PreparedMembers", doc: doc!("The map's value under (\"prepared\", no key): the change of members that was prepared last."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "next_members", doc: doc!("The next set, with the numbers of new members. It counts while its epoch is the current one + 1. Absent: it was withdrawn."), label: NO_LABEL, kind: Kind::Message(&MEMBER_SET), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "signed_by", doc: doc!("The raft_ids of the members that signed the preparation, or its withdrawal, ascending."), label: NO_LABEL, kind: Kind::Uint64, repeated: true, ascending: true, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::PreparedMembers { fn schema() -> &'static Schema { &PREPARED_MEMBERS } }
 pub(crate) static MEMBERSHIP_RESTART: Schema = Schema { name: "MembershipRestart", doc: doc!("Continues a ledger whose members can no longer certify: new members go on from the newest certified block that is left, the base. Signed like a change of members."), label: label!("Restart of the ledger", "重启账本", "现任成员机构已无法认证账本时，由新成员从最后一个得到认证的区块继续，须由现任成员机构按签名规则签名。它不能作为记录提交，新成员从备份启动时才会执行。"), fields: &[
     Field { tag: 1, name: "base_hash", doc: doc!("32 bytes: header hash of the base."), label: label!("Fingerprint of the last certified block", "最后认证区块的指纹", "账本从这个区块继续，之后的内容作废。"), kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "next_members", doc: doc!("The complete next set, with the current epoch + 1. Every member has a new raft_id and a new cosign_key."), label: label!("Next members", "新一届成员机构", "请填写全部成员机构，每家都要有新的成员编号和新的认证密钥。"), kind: Kind::Message(&MEMBER_SET), repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -657,6 +670,7 @@ pub(crate) static ROLLBACK_CHECK_RESPONSE: Schema = Schema { name: "RollbackChec
     Field { tag: 1, name: "cosigned", doc: doc!("The cosignature of the asking member with the greatest height that the answering member has seen. Absent: it has seen none."), label: NO_LABEL, kind: Kind::Message(&COSIGNATURE_NOTICE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "term", doc: doc!("The highest Raft term that the answering node knows."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "epoch", doc: doc!("The newest epoch that the answering node knows."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "raft_id", doc: doc!("The number under which the answering node knows the sender's network key. 0: an older version, which does not say."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::RollbackCheckResponse { fn schema() -> &'static Schema { &ROLLBACK_CHECK_RESPONSE } }
 pub(crate) static OBSERVED: Schema = Schema { name: "Observed", doc: doc!("The highest header that each member cosigned, as a node stores it next to its Raft log."), label: NO_LABEL, fields: &[

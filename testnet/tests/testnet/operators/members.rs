@@ -42,6 +42,17 @@ fn one_member_is_replaced_while_another_is_down_and_a_mistake_is_taken_back() {
     let read = site.propose("--remove 3 --card 6/member.card --prepare");
     assert!(!read.contains("would stop"), "{read}");
     site.ok(LAST_SIGNS);
+    site.start_with(6, "--raft-id 5 --data mistaken");
+    until("set raft_id = 6", || site.node(6, "status --data mistaken"));
+    let refused = site.refused("member activate --key 1/office.key");
+    assert!(refused.contains("has not caught up"), "{refused}");
+    site.kill(6);
+    // A node that does not vote yet may begin again.
+    site.start_with(6, "--data first");
+    until("cairn member activate", || {
+        site.node(6, "status --data first")
+    });
+    site.kill(6);
     site.start(6);
     until("cairn member activate", || site.node(6, "status"));
     assert!(site.readiness(6).contains("503"));

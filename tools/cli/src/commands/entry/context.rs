@@ -9,6 +9,7 @@ use std::time::Duration;
 use cairn_client::authors::Names;
 use cairn_client::drafts;
 use cairn_client::session::{self, Session, read_genesis};
+use cairn_client::submit::entry_id;
 use cairn_office::entries;
 use cairn_office::lottery::open;
 use cairn_office::members::review;
@@ -47,10 +48,12 @@ impl Context {
             };
         }
         let review = match review::is_about_members(entry) {
-            true => Some(match review::review(session, entry).await {
-                Ok(review) => ReviewView::of(&review),
-                Err(failure) => ReviewView::unknown(failure),
-            }),
+            true => match review::review(session, entry).await {
+                Ok(review) => Some(ReviewView::of(&review)),
+                // A recorded change cannot be compared with the members before it any more.
+                Err(_) if session.entry_status(&entry_id(entry)).await?.height > 0 => None,
+                Err(failure) => Some(ReviewView::unknown(failure)),
+            },
             false => None,
         };
         Ok(Context {

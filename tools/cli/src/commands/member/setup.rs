@@ -163,7 +163,8 @@ pub fn rekey(global: &Global, rekey: &Rekey) -> Result<(), Failure> {
         Key::Office => Purpose::Author,
     });
     let card = setup::rekey(&rekey.card, &purposes.collect::<Vec<_>>(), &rekey.out)?;
-    let next = "a member proposes the change: cairn member propose --rotate CARD";
+    let next = "a member proposes the change: cairn member propose --rotate CARD\n\
+                or, if the node's data are lost: cairn member propose --remove N --card CARD";
     print(global, card, &rekey.out, None, next);
     Ok(())
 }

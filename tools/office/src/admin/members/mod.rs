@@ -2,9 +2,17 @@
 //! quorum was lost.
 //!
 //! Changes become drafts that several institutions sign. The rules decide whether one is allowed.
+//!
+//! - `setup`: keys, card and settings of a member; `plan`: a change as people write it.
+//! - `review`: what a draft changes, and whether the ledger would go on.
+//! - `prepared`: makes or withdraws a prepared change.
+//! - `recovery`: restarts; `status`: who takes part.
 
 mod plan;
+pub mod prepared;
 pub mod recovery;
+pub mod review;
+pub mod setup;
 pub mod status;
 
 use std::path::PathBuf;
@@ -12,7 +20,8 @@ use std::path::PathBuf;
 use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
-use cairn_ledger::members;
+use cairn_client::text::many;
+use cairn_ledger::{address, members};
 use cairn_proto::v1;
 
 use crate::files::toml_file;
@@ -29,6 +38,20 @@ pub struct Change {
     pub cards: Vec<PathBuf>,
 }
 
+/// Common parts of a change, which need no plan.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct Edits {
+    /// Numbers of members to remove.
+    pub remove: Vec<u64>,
+    /// Cards with new keys of members.
+    pub rotate: Vec<PathBuf>,
+    /// Numbers of members with their new addresses.
+    pub addresses: Vec<(u64, String)>,
+    /// How many members a certificate needs from then on.
+    pub threshold: Option<u32>,
+}
+
 /// The members that certify the next block.
 pub async fn in_force(session: &Session) -> Result<v1::MemberSet, Failure> {
     let missing = || Failure::InvalidProof("the map contains no members".to_owned());
@@ -41,15 +64,35 @@ pub async fn in_force(session: &Session) -> Result<v1::MemberSet, Failure> {
 
 /// The members after a change of those `in_force`.
 pub fn next(in_force: v1::MemberSet, change: &Change) -> Result<v1::MemberSet, Failure> {
-    let plan: Plan = match &change.plan {
+    next_with(in_force, change, &Edits::default())
+}
+
+/// The members after a change and further `edits` of those `in_force`.
+pub fn next_with(
+    in_force: v1::MemberSet,
+    change: &Change,
+    edits: &Edits,
+) -> Result<v1::MemberSet, Failure> {
+    let mut plan: Plan = match &change.plan {
         Some(path) => toml_file::read(path)?,
         None => Plan::default(),
     };
-    let mut next = plan.next(in_force)?;
+    plan.add_edits(edits, &in_force)?;
+    let mut next = plan.next(in_force.clone())?;
     for card in &change.cards {
         next.members.push(card::read(card)?.format());
     }
+    check_addresses(&in_force, &next)?;
     Ok(next)
+}
+
+/// Fails if `next` has a new address that cannot work. The rules check this only from edition 5 on.
+pub(crate) fn check_addresses(
+    in_force: &v1::MemberSet,
+    next: &v1::MemberSet,
+) -> Result<(), Failure> {
+    address::check_members(&next.members, &in_force.members)
+        .map_err(|error| Failure::Failed(error.to_string()))
 }
 
 /// The member set that a draft proposes. Fails if the members have changed since.
@@ -57,16 +100,24 @@ pub fn proposed(
     entry: &v1::SignedEntry,
     in_force: &v1::MemberSet,
 ) -> Result<v1::MemberSet, Failure> {
-    let kind = v1::EntryKind::MembershipChange;
-    let body: v1::MembershipChange = drafts::body_of(entry, kind)?;
-    let next = body.next_members.unwrap_or_default();
+    let next = match drafts::envelope(entry)?.kind() {
+        kind @ v1::EntryKind::MembershipPreparation => {
+            drafts::body_of::<v1::MembershipPreparation>(entry, kind)?.next_members
+        }
+        _ => {
+            let kind = v1::EntryKind::MembershipChange;
+            drafts::body_of::<v1::MembershipChange>(entry, kind)?.next_members
+        }
+    };
+    let next = next.unwrap_or_default();
     if next.epoch != in_force.epoch + 1 {
         return Err(Failure::Failed(format!(
             "the draft is for epoch {}, but the members are in epoch {} now; draft the change \
              again, and have it signed again",
             next.epoch.saturating_sub(1),
             in_force.epoch
-        )));
+        ))
+        .in_chinese("起草之后，成员机构已经变更过。请重新起草并签名。"));
     }
     Ok(next)
 }
@@ -99,8 +150,14 @@ pub fn differences(old: &v1::MemberSet, next: &v1::MemberSet) -> Vec<Both> {
                 member.office_key != new.office_key,
             ),
             (("角色", "role"), member.role != new.role),
-            (("节点地址", "address"), member.address != new.address),
         ];
+        if member.address != new.address {
+            let (from, to) = (&member.address, &new.address);
+            changes.push(Both::of(
+                format!("{name}（{id}）的节点地址从“{from}”改为“{to}”"),
+                format!("{id}  {name} gets another address: \"{to}\" instead of \"{from}\""),
+            ));
+        }
         let changed = fields.iter().filter(|(_, is_other)| *is_other);
         let (zh, en): (Vec<&str>, Vec<&str>) = changed.map(|(names, _)| *names).unzip();
         if !en.is_empty() {
@@ -110,13 +167,29 @@ pub fn differences(old: &v1::MemberSet, next: &v1::MemberSet) -> Vec<Both> {
             ));
         }
     }
-    let new = next.members.iter().filter(|member| member.raft_id == 0);
+    let is_old = |id| id != 0 && old.members.iter().any(|member| member.raft_id == id);
+    let new = next.members.iter().filter(|member| !is_old(member.raft_id));
     changes.extend(new.map(|member| {
         let name = &member.institution;
         Both::of(format!("{name}加入"), format!("new  {name} comes in"))
     }));
     if old.policy != next.policy {
-        changes.push(Both::of("签名规则改变", "the policy becomes another"));
+        let policy = next.policy.unwrap_or_default();
+        let (threshold, members, roles) = (policy.threshold, next.members.len(), policy.min_roles);
+        let (weak_zh, weak) = match policy.detect_only {
+            true => (
+                "；一家机构就能破坏这条规则",
+                "; one institution could break it",
+            ),
+            false => ("", ""),
+        };
+        changes.push(Both::of(
+            format!("签名规则改为 {members} 家中至少 {threshold} 家、{roles} 种角色{weak_zh}"),
+            format!(
+                "the policy becomes another: {threshold} of {members} members, from {}{weak}",
+                many(roles.into(), "role")
+            ),
+        ));
     }
     changes
 }
