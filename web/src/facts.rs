@@ -4,10 +4,10 @@
 
 use cairn_ledger::facts::{NotShown, not_shown};
 use cairn_ledger::lottery::facts::{self, LotteryFacts};
+use cairn_ledger::lottery::others::OtherDraws;
 use cairn_ledger::lottery::{choices, influence};
 use wasm_bindgen::prelude::*;
 
-use crate::others::Others;
 use crate::text::escape;
 
 /// What to know about a lottery beside its result.
@@ -200,6 +200,43 @@ impl Source {
         Source {
             at_ms: source.at_ms.map(|at| at as f64),
             leaf: source.leaf_index.map(|leaf| leaf as f64),
+        }
+    }
+}
+
+/// What is known about the other draws.
+#[wasm_bindgen(getter_with_clone)]
+#[derive(Debug, Clone)]
+pub struct Others {
+    /// How many there are; none if that is unknown.
+    #[wasm_bindgen(readonly)]
+    pub count: Option<f64>,
+    /// Those that the proof names.
+    #[wasm_bindgen(readonly)]
+    pub draws: Vec<OtherDraw>,
+}
+
+/// One of them.
+#[wasm_bindgen(getter_with_clone)]
+#[derive(Debug, Clone)]
+pub struct OtherDraw {
+    /// Its id: 64 hex digits.
+    #[wasm_bindgen(readonly)]
+    pub id: String,
+    /// Its title.
+    #[wasm_bindgen(readonly)]
+    pub title: String,
+}
+
+impl Others {
+    pub(crate) fn of(others: &OtherDraws) -> Others {
+        let draws = others.draws().iter().map(|draw| OtherDraw {
+            id: draw.id.to_string(),
+            title: escape(&draw.title),
+        });
+        Others {
+            count: others.count().map(|count| count as f64),
+            draws: draws.collect(),
         }
     }
 }

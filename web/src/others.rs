@@ -11,33 +11,9 @@ use wasm_bindgen::prelude::*;
 
 use crate::certificate::Certificate;
 use crate::error::Rejected;
+use crate::facts::{OtherDraw, Others};
 use crate::ledger::Ledger;
 use crate::lottery::Lottery;
-use crate::text::escape;
-
-/// What is known about the other draws.
-#[wasm_bindgen(getter_with_clone)]
-#[derive(Debug, Clone)]
-pub struct Others {
-    /// How many there are; none if that is unknown.
-    #[wasm_bindgen(readonly)]
-    pub count: Option<f64>,
-    /// Those that the proof names.
-    #[wasm_bindgen(readonly)]
-    pub draws: Vec<OtherDraw>,
-}
-
-/// One of them.
-#[wasm_bindgen(getter_with_clone)]
-#[derive(Debug, Clone)]
-pub struct OtherDraw {
-    /// Its id: 64 hex digits.
-    #[wasm_bindgen(readonly)]
-    pub id: String,
-    /// Its title.
-    #[wasm_bindgen(readonly)]
-    pub title: String,
-}
 
 /// The other draws under a certificate.
 #[wasm_bindgen(getter_with_clone)]
@@ -49,19 +25,6 @@ pub struct ProvenOthers {
     /// As of when.
     #[wasm_bindgen(readonly)]
     pub certificate: Certificate,
-}
-
-impl Others {
-    pub(crate) fn of(others: &OtherDraws) -> Others {
-        let draws = others.draws().iter().map(|draw| OtherDraw {
-            id: draw.id.to_string(),
-            title: escape(&draw.title),
-        });
-        Others {
-            count: others.count().map(|count| count as f64),
-            draws: draws.collect(),
-        }
-    }
 }
 
 #[wasm_bindgen]
