@@ -37,7 +37,7 @@ fn message(stderr: &str) -> String {
     let last = last.unwrap_or_default();
     let message = last["error"]["message"].as_str().unwrap_or(stderr);
     let (what, _) = message.split_once("this is as of").unwrap_or((message, ""));
-    what.trim_end_matches([';', ' ', '\n']).to_owned()
+    what.trim_end_matches([';', '.', ' ', '\n']).to_owned()
 }
 
 /// Runs commands in the folder of a scene, with its node.
