@@ -179,6 +179,11 @@ impl Sequencer {
             return Due::Never;
         };
         let checkpoint = view.checkpoint();
+        // Before edition 5, an older program may lead, which makes no such blocks. Offices must not
+        // come to rely on something that depends on who leads.
+        if checkpoint.header().rules_version < 5 {
+            return Due::Never;
+        }
         let wanted_at = match leader_term.wanted_at {
             Some((header, at)) if header == checkpoint.header_hash() => at,
             _ => match apply::block_wanted_at(&self.chain, &*view, checkpoint.header()) {

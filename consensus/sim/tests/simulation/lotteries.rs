@@ -32,30 +32,36 @@ async fn record(world: &World, entry: Admitted) {
 }
 
 /// Runs `scenario` on a ledger whose lottery has just begun to take contributions.
-fn contributing<F: Future<Output = ()>>(scenario: impl Fn(Arc<World>, Hash) -> F) {
+fn contributing<F: Future<Output = ()>>(edition: u32, scenario: impl Fn(Arc<World>, Hash) -> F) {
     logs();
-    for edition in [4, 5] {
-        let setup = Setup {
-            lotteries: Some(edition),
-            ..Setup::FOUR
-        };
-        let scenario = &scenario;
-        simulate(edition.into(), setup, |world| async move {
-            begin(&world).await;
-            let opening = world.ledger.opening();
-            let id = opening.id;
-            record(&world, opening).await;
-            record(&world, world.ledger.roster(&id)).await;
-            let freeze = world.ledger.freeze(&id, &certified(&world, &id).1);
-            record(&world, freeze).await;
-            scenario(world, id).await;
-        });
-    }
+    let setup = Setup {
+        lotteries: Some(edition),
+        ..Setup::FOUR
+    };
+    simulate(edition.into(), setup, |world| async move {
+        begin(&world).await;
+        let opening = world.ledger.opening();
+        let id = opening.id;
+        record(&world, opening).await;
+        record(&world, world.ledger.roster(&id)).await;
+        let freeze = world.ledger.freeze(&id, &certified(&world, &id).1);
+        record(&world, freeze).await;
+        scenario(world, id).await;
+    });
+}
+
+#[test]
+fn before_edition_5_the_leader_makes_no_blocks_of_its_own() {
+    contributing(4, |world, id| async move {
+        let (height, _) = certified(&world, &id);
+        pass(WINDOW_MS + MARGIN_MS).await;
+        assert_eq!(certified(&world, &id).0, height);
+    });
 }
 
 #[test]
 fn the_leader_certifies_a_close_with_two_blocks_of_its_own() {
-    contributing(|world, id| async move {
+    contributing(5, |world, id| async move {
         let (height, lottery) = certified(&world, &id);
         pass(lottery.contributions_close_ms - world.now_ms() - 100).await;
         assert_eq!(certified(&world, &id).0, height, "a block before the close");
@@ -70,7 +76,7 @@ fn the_leader_certifies_a_close_with_two_blocks_of_its_own() {
 
 #[test]
 fn the_next_leader_certifies_a_close_if_the_first_one_fails_just_before() {
-    contributing(|world, id| async move {
+    contributing(5, |world, id| async move {
         let close_ms = certified(&world, &id).1.contributions_close_ms;
         pass(close_ms - world.now_ms() - 10).await;
         world.crash(&[world.leader().unwrap()], false).await;
@@ -81,7 +87,7 @@ fn the_next_leader_certifies_a_close_if_the_first_one_fails_just_before() {
 
 #[test]
 fn a_close_that_all_nodes_slept_through_is_shown_as_missed_and_blocks_end() {
-    contributing(|world, id| async move {
+    contributing(5, |world, id| async move {
         world.crash(&world.ids(), false).await;
         pass(WINDOW_MS + MARGIN_MS / 2).await;
         world.start_all().await;

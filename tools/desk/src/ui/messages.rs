@@ -368,7 +368,7 @@ messages! {
     contribute() "参与" "Contribute";
     stop_waiting() "停止等待" "Stop waiting";
     still_awaited() "还没有参与的单位：" "Still awaited:";
-    draw_hint() "程序等待随机数公布，然后摇号。不必守着：随机数公布之后，任何单位都可以随时摇号，结果相同。" "This waits for the random number, and then draws. Nobody has to wait: once the number is out, any office can draw at any time, with the same result.";
+    draw_hint() "程序等待随机数公布，然后摇号。账本使用第 5 版或更新的规则时，不必守着：随机数公布之后，任何单位都可以随时摇号，结果相同。" "This waits for the random number, and then draws. From edition 5 of the ledger on, nobody has to wait: once the number is out, any office can draw at any time, with the same result.";
     draw_is_due() "随机数已经公布，还没有单位摇号。任何单位都可以现在摇号，结果相同。" "The random number is out, and no office has drawn yet. Any office can do so now, with the same result.";
     draw_now() "现在摇号" "Draw now";
     round_file() "这一期随机数的文件" "File with the round";

@@ -222,7 +222,7 @@ Example:
   cairn lottery close ID --author-key notary.key
 
 The round is accepted only if the chain proves that contributions closed before anybody could know it.
-Nodes see to that by themselves, so this command is needed only while they run an older program. Then start
+Nodes see to that by themselves, so this command is needed only on a ledger before edition 5. Then start
 it before contributions close: it submits the entries that produce the proof.")]
     Close(beacon::Close),
     /// Submit the beacon's round, which completes the seed; waits until the round is published

@@ -2,7 +2,7 @@
 //!
 //! A beacon's round counts only if contributions closed before the round could be known. The proof
 //! is a certificate, in a later block, of a checkpoint after the close. The leader makes these blocks by
-//! itself. An older leader does not, so this step submits entries if the proof is missing.
+//! itself. Before edition 5 it does not, so this step submits entries if the proof is missing.
 //!
 //! The close and the round move if the block that began the period was certified late. So both are
 //! taken from the newest state.
@@ -159,7 +159,7 @@ fn too_late(lottery: &Proven, latest: u64) -> Failure {
         "no certificate on the chain proves that contributions to lottery {id} were closed before \
          {latest}, in time before round {round}: this attempt cannot be drawn. After the time of \
          the round, members can end it with: cairn lottery void {id}. Enough nodes have to run when \
-         contributions close; if they run an older program, start cairn lottery close before that. \
+         contributions close; on a ledger before edition 5, start cairn lottery close before that. \
          A new lottery may need a longer beacon_margin_ms"
     ))
     .in_chinese(

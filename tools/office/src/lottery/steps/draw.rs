@@ -33,7 +33,7 @@ pub struct Drawn {
 }
 
 /// Waits for the close and for the pinned round, and submits the round as any registered author.
-/// Nobody has to wait with it: the round can be submitted at any later time.
+/// From edition 5 on, nobody has to wait with it: the round can be submitted at any later time.
 /// `early` is for tests with a private beacon: the round is submitted before its time. The progress
 /// counts seconds.
 pub async fn draw(
