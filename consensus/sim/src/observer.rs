@@ -45,6 +45,8 @@ struct State {
     heard: BTreeMap<(u64, u64), BTreeSet<u64>>,
     /// Whether members change, so that a majority of members is not one of all disks.
     members_change: bool,
+    /// The fewest members that there will be, if that is less than at first.
+    fewest_members: Option<u64>,
     /// The lying member, if there is one. What it acknowledges need not be true.
     liar: Option<u64>,
 }
@@ -106,6 +108,11 @@ impl Observer {
         self.state().members_change = true;
     }
 
+    /// Notes that there may be as few as `members` later.
+    pub fn members_may_shrink_to(&self, members: u64) {
+        self.state().fewest_members = Some(members);
+    }
+
     /// Checks a message of `from`. Returns true if it is the first one of a new leader.
     pub fn sent(&self, from: u64, frame: &Frame) -> bool {
         let notes = &self.notes;
@@ -127,8 +134,8 @@ impl Observer {
             } => {
                 let new = state.messages.led(notes, *leader);
                 if new {
-                    // During changes, the number of members is the initial one, or larger by one.
-                    let majority = usize::try_from(self.members / 2 + 1).unwrap();
+                    let fewest = state.fewest_members.unwrap_or(self.members);
+                    let majority = usize::try_from(fewest / 2 + 1).unwrap();
                     durable::elected(notes, *leader, &media(state), majority, state.liar);
                 }
                 if let Some(committed) = committed {

@@ -340,13 +340,7 @@ async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
     if shared.stopped.borrow().is_some() {
         return Err(stopped_for(shared.stopped.borrow().as_ref()));
     }
-    let configuration = shared
-        .raft
-        .metrics()
-        .borrow_watched()
-        .membership_config
-        .clone();
-    if configuration.voter_ids().all(|voter| voter != from) {
+    if !shared.submitter.presence.votes(from) {
         // A learner may begin again with an empty folder: no commit has counted on its log. This
         // fails, and is not needed, unless this node leads.
         let _ = shared.raft.trigger().allow_next_revert(&from, true).await;

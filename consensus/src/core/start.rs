@@ -222,7 +222,10 @@ fn assemble(
         network: config.network.clone(),
         links: links.clone(),
     };
+    let transfer = LeadershipTransfer::new(me, raft.handle.clone(), config.network.clone());
+    let transfer = Arc::new(transfer);
     let submitter = Submitter {
+        transfer: transfer.clone(),
         presence,
         chain: config.chain.clone(),
         store: store.clone(),
@@ -249,7 +252,6 @@ fn assemble(
         io: config.io,
         transfers: Arc::default(),
     };
-    let transfer = LeadershipTransfer::new(me, raft.handle.clone(), config.network.clone());
     Shared {
         me,
         chain: config.chain.clone(),
@@ -271,7 +273,7 @@ fn assemble(
         hashes: raft.hashes,
         sync_times: raft.sync_times,
         fast_clock_leaders: FastClockLeaders::default(),
-        transfer: Arc::new(transfer),
+        transfer,
         links,
         node_keys: config.node_keys(),
         released: AtomicBool::new(false),

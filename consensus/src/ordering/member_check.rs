@@ -12,6 +12,33 @@ use prost::Message as _;
 use crate::pending::rejected::SubmitRejected;
 use crate::raft::presence::Presence;
 
+/// The member that should lead instead of this node before the change is queued, because it removes
+/// this node. From its certificate on, the others reject this node's appends. As leader it would be
+/// left with entries that they lack, and so refuse them a vote that they may need.
+pub(super) fn successor(
+    entry: &v1::SignedEntry,
+    current: &v1::MemberSet,
+    presence: &Presence,
+) -> Option<u64> {
+    // Other authors must not be able to move leadership with changes that the rules reject.
+    let author = v1::Envelope::decode(entry.envelope.clone()).ok()?.author;
+    let is_by_office = current
+        .members
+        .iter()
+        .any(|member| member.office_key == author);
+    let next = v1::MembershipChange::decode(entry.body.clone())
+        .ok()?
+        .next_members?;
+    let stays = |id: &u64| next.members.iter().any(|member| member.raft_id == *id);
+    if !is_by_office || next.epoch <= current.epoch || stays(&presence.me) {
+        return None;
+    }
+    let members = current.members.iter().map(|member| member.raft_id);
+    members
+        .filter(stays)
+        .find(|id| presence.votes(*id) && presence.has_caught_up(*id))
+}
+
 /// Checks a change of the `current` members. One that the rules reject passes, so that its author
 /// gets their reason.
 pub(super) fn check(

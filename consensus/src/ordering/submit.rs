@@ -20,6 +20,7 @@ use tokio::time::Instant;
 
 use super::member_check;
 use crate::cosign::{Cosigner, Progress};
+use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::network::{Clock, Lane, Network};
 use crate::peers::log_throttle::ProblemKind;
 use crate::peers::quorum::Quorum;
@@ -47,6 +48,7 @@ pub(crate) struct Submitter {
     pub(crate) cosigner: Arc<Cosigner>,
     pub(crate) network: Arc<dyn Network>,
     pub(crate) presence: Presence,
+    pub(crate) transfer: Arc<LeadershipTransfer>,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) leadership: watch::Receiver<Leadership>,
     pub(crate) stopped: watch::Receiver<Option<String>>,
@@ -183,6 +185,14 @@ impl Submitter {
         if entry.kind == v1::EntryKind::MembershipChange {
             let epochs = self.cosigner.epochs().borrow().clone();
             member_check::check(&entry.signed, epochs.newest(), &self.store, &self.presence)?;
+            if let Some(to) =
+                member_check::successor(&entry.signed, epochs.newest(), &self.presence)
+            {
+                let transfer = self.transfer.clone();
+                tokio::spawn(async move { transfer.step_down(term, Some(to)).await });
+                // The entry is then sent to the next leader.
+                return Err(SubmitRejected::NoLeader);
+            }
         }
         self.queue.push(entry, term, progress)
     }

@@ -30,6 +30,17 @@ impl Presence {
         id == self.me || self.network.connected(id) && !self.links.is_silent(id, true)
     }
 
+    /// Whether a node is a voter in Raft's newest configuration.
+    pub(crate) fn votes(&self, id: u64) -> bool {
+        let configuration = self
+            .raft
+            .metrics()
+            .borrow_watched()
+            .membership_config
+            .clone();
+        configuration.voter_ids().any(|voter| voter == id)
+    }
+
     /// Whether a voter or a learner follows this leader, and has almost all of its log.
     pub(crate) fn has_caught_up(&self, id: u64) -> bool {
         let progress = || {

@@ -32,6 +32,7 @@ struct Offices<'a> {
 pub async fn scenario(world: Arc<World>) -> Result<(), Violation> {
     begin(&world).await;
     world.network.observer.members_change();
+    world.network.observer.members_may_shrink_to(3);
     let mut offices = Offices {
         world: &world,
         members: world.ledger.chain.members.clone(),

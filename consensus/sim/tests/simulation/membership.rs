@@ -56,7 +56,7 @@ fn others_go_on_from_what_one_disk_has_while_their_power_fails() {
 #[test]
 fn no_change_of_members_that_the_leader_accepts_stops_the_ledger() {
     logs();
-    for seed in 0..6 {
+    for seed in 0..12 {
         let (outcome, _) = simulate(seed, Setup::FOUR, reconfigure::scenario);
         outcome.unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
     }

@@ -74,7 +74,8 @@ impl Site {
             .unwrap();
             site.start(n);
         }
-        until("is formed", || site.node(1, "init --wait 30"));
+        // The node that forms the cluster usually leads it, and tests remove this one.
+        until("is formed", || site.node(3, "init --wait 30"));
         site.record();
         site
     }
