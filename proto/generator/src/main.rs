@@ -82,6 +82,8 @@ fn generate(top: &Path) -> Result<(), Box<dyn Error>> {
     tonic_prost_build::configure()
         .out_dir(out)
         .bytes(".")
+        // Released with these traits. prost leaves them out for a message with a list of messages.
+        .type_attribute(".cairn.v1.PlaceState", "#[derive(Eq, Hash)]")
         .client_mod_attribute(".", "#[cfg(feature = \"grpc\")]")
         .server_mod_attribute(".", "#[cfg(feature = \"grpc\")]")
         .compile_fds(descriptors)?;

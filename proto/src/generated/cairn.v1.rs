@@ -6636,6 +6636,7 @@ pub struct ObjectionState {
 }
 /// The map's value under ("place", lottery id ‖ attempt ‖ serial): the state of a row's prize. Absent: nothing has
 /// happened to it.
+#[derive(Eq, Hash)]
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PlaceState {
     /// What has happened.

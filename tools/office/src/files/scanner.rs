@@ -7,13 +7,12 @@
 use std::io::{self, BufRead as _, BufReader, Read};
 use std::path::Path;
 
+use cairn_client::json::scanned;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::redemption_code::TEXT_LEN;
 use cairn_ledger::pass::{PREFIX, Pass};
 use cairn_ledger::visible::is_hidden;
 use cairn_platform::own_file;
-
-pub use cairn_client::json::scanned::{pass_in, text_in};
 
 /// Read buffer in bytes.
 const BUFFER: usize = 1 << 18;
@@ -98,6 +97,17 @@ impl<R: Read> Scans<R> {
         come.iter()
             .all(|byte| *byte == 0 || LINE_ENDS.contains(byte))
     }
+}
+
+/// Extracts the text from a scanned line, without what scanners and input methods add.
+pub fn text_in(typed: &[u8]) -> String {
+    scanned::text_in(typed)
+}
+
+/// The pass in a scanned or typed text, which may be a link that contains it. Other text is returned
+/// in capital letters.
+pub fn pass_in(text: &str) -> String {
+    scanned::pass_in(text)
 }
 
 /// Extracts a code from a scanned line: a pass or a redemption code. They have no lower-case letters:
