@@ -1,0 +1,1 @@
+//! An auditor's verified copy of a ledger.
