@@ -61,6 +61,11 @@ pub trait Acceptor: Send + 'static {
 
     /// The next connection with its address, and its user if the system knows it.
     fn next_connection(&self) -> impl Future<Output = io::Result<(Self::Stream, Caller)>> + Send;
+
+    /// Further sockets of the same port, each for a thread of its own.
+    fn take_other_sockets(&mut self) -> Vec<std::net::TcpListener> {
+        Vec::new()
+    }
 }
 
 /// Who connects.

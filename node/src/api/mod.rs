@@ -5,7 +5,7 @@
 //! down the operator, institutions or gates.
 //!
 //! A request passes these in turn:
-//! - `listener`: accepts connections, with or without TLS.
+//! - `listener`: accepts connections, with or without TLS; `read_threads`: on several threads.
 //! - `dispatch`: checks access and load, and picks the handler and its thread.
 //! - `services`: the gRPC methods. Or `http`: JSON, gRPC-web, the page for browsers, tiles, probes.
 //!
@@ -22,6 +22,7 @@ mod errors;
 mod http;
 mod limits;
 mod listener;
+mod read_threads;
 mod readiness;
 mod services;
 
@@ -50,6 +51,7 @@ use self::limits::pools::SchedulingDelay;
 pub use self::limits::pools::{self, WorkerPools};
 use self::limits::{KNOWN_CALLS, MAX_REQUEST, PUBLIC_CALLS};
 use self::listener::{Acceptor, Listener};
+pub use self::read_threads::{BACKLOG, ReadSockets};
 use self::readiness::follow_health;
 use self::services::{admin, code, ledger, lottery};
 use crate::config::Config;
@@ -103,7 +105,7 @@ impl ApiServer {
         let (health, health_service) = tonic_health::server::health_reporter();
         let following = follow_health(self.core.clone(), health, &SERVICES, self.stop.clone());
         let following = AbortOnDropHandle::new(tokio::spawn(following));
-        let delay = SchedulingDelay(self.metrics.scheduling_delay(callers.name()));
+        let delay = SchedulingDelay::new(self.metrics.scheduling_delay(callers.name()));
         let measuring = AbortOnDropHandle::new(tokio::spawn(delay.clone().measure()));
 
         let routes = self.routes(callers)?;
@@ -118,7 +120,7 @@ impl ApiServer {
             Callers::Public => {
                 let api = HttpApi::new(self.core.clone(), self.chain.clone());
                 let dispatcher = dispatcher
-                    .with_pools(self.pools.clone(), delay)
+                    .with_pools(self.pools.clone(), delay.clone())
                     .with_http(api);
                 (dispatcher, PUBLIC_CALLS)
             }
@@ -140,11 +142,7 @@ impl ApiServer {
             max_concurrent_calls,
             dispatcher: Arc::new(dispatcher),
         };
-        // As a task: a runtime gives those their turn one after the other, and its main future more often.
-        let served = listener::serve(acceptor, Arc::new(listener), self.stop.clone());
-        if let Err(error) = tokio::spawn(served).await {
-            tracing::error!(%error, "a listener for clients ended");
-        }
+        read_threads::serve(acceptor, Arc::new(listener), delay, self.stop.clone()).await?;
         drop((following, measuring));
         Ok(())
     }

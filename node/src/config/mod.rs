@@ -107,6 +107,7 @@ struct File {
     network_key: Option<PathBuf>,
     cosign_key: Option<PathBuf>,
     memory_mib: Option<u64>,
+    read_threads: Option<usize>,
     log: Option<String>,
     log_json: Option<bool>,
     timing: FileTiming,
@@ -210,6 +211,9 @@ pub struct Flags {
     /// The memory to stay within, in MiB (default: half of the machine's, or of the container's limit)
     #[arg(long, env = "CAIRN_MEMORY_MIB", value_name = "MIB")]
     memory_mib: Option<u64>,
+    /// Threads for the public's reads and TLS handshakes (default: the number of cores)
+    #[arg(long, env = "CAIRN_READ_THREADS", value_name = "N")]
+    read_threads: Option<usize>,
     /// What to log: error, warn, info, debug, trace, or directives such as info,libp2p=warn
     #[arg(long, env = "CAIRN_LOG", value_name = "LEVEL")]
     log: Option<String>,
@@ -305,6 +309,8 @@ pub struct Config {
     pub cosign_key: PathBuf,
     /// How much memory the node may use.
     pub memory: MemoryBudget,
+    /// Threads of the public listener.
+    pub read_threads: std::num::NonZeroUsize,
     /// Logging directives.
     pub log: String,
     /// Log as JSON.

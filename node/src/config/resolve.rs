@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
+use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -20,6 +21,8 @@ const WEB: &str = "/usr/share/cairn/web";
 const SOCKET: &str = "admin.sock";
 /// Of a path, as `unix(7)` has it, without the zero at its end.
 const MAX_SOCKET_PATH: usize = 107;
+/// More threads are a typing error, and each takes a socket and a stack.
+const MAX_READ_THREADS: usize = 256;
 
 /// Lays the flags over the file at `path`, and checks the whole.
 pub(super) fn resolve(flags: Flags, file: File, path: &Path) -> Result<Config, ConfigError> {
@@ -127,6 +130,7 @@ pub(super) fn resolve(flags: Flags, file: File, path: &Path) -> Result<Config, C
         network_key: path_of(flags.network_key, file.network_key, "network_key")?,
         cosign_key,
         memory: MemoryBudget::new(flags.memory_mib.or(file.memory_mib))?,
+        read_threads: read_threads(flags.read_threads.or(file.read_threads))?,
         log: flags
             .log
             .or(file.log)
@@ -156,6 +160,17 @@ fn socket(path: PathBuf) -> Result<PathBuf, ConfigError> {
     Err(ConfigError::Invalid {
         key: "admin",
         detail,
+    })
+}
+
+/// The number of threads that was set, or else one for each core that the node may use.
+pub(super) fn read_threads(set: Option<usize>) -> Result<NonZeroUsize, ConfigError> {
+    let cores = || std::thread::available_parallelism().map_or(1, |cores| cores.get());
+    let threads = set.unwrap_or_else(|| cores().min(MAX_READ_THREADS));
+    let valid = NonZeroUsize::new(threads).filter(|_| threads <= MAX_READ_THREADS);
+    valid.ok_or_else(|| ConfigError::Invalid {
+        key: "read_threads",
+        detail: format!("is {threads}, but must be from 1 to {MAX_READ_THREADS}"),
     })
 }
 

@@ -31,7 +31,7 @@ pub use super::member::runtime;
 use super::member::{Disks, Member, RaftThread};
 use super::reload::Reloader;
 use super::systemd;
-use crate::api::{ApiServer, AuditLog, Callers, Site, WorkerPools, pools};
+use crate::api::{ApiServer, AuditLog, BACKLOG, Callers, ReadSockets, Site, WorkerPools, pools};
 use crate::config::Config;
 use crate::config::setup::Setup;
 use crate::disk::data_folder::{DataError, DataFolder};
@@ -42,9 +42,6 @@ use crate::transparency::publisher::Publisher;
 
 /// How long the handover of leadership may take. After that, the others elect a leader.
 const LEADERSHIP_TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
-/// The listen backlog. During a surge, clients wait here for up to a third of a second; further
-/// ones try again after a second.
-const BACKLOG: i32 = 1_024;
 /// How long calls under way may take to end once the node stops.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long the last threads may take to close the databases.
@@ -310,7 +307,7 @@ async fn wait_for_exit(
 /// The sockets for clients, the operator and collectors: bound before anything starts, so that a
 /// port in use is known at once.
 struct Listeners {
-    grpc: TcpListener,
+    grpc: ReadSockets,
     offices: Option<TcpListener>,
     admin: Socket,
     auditors: Option<(TcpListener, Arc<Auditors>)>,
@@ -326,7 +323,7 @@ impl Listeners {
             anyhow::Ok((bind("auditors", auditors.listen)?, Arc::new(known)))
         });
         Ok(Listeners {
-            grpc: bind("grpc", config.grpc)?,
+            grpc: ReadSockets::replace(bind("grpc", config.grpc)?, config.read_threads)?,
             offices: offices.transpose()?,
             admin: bind_socket(&config.admin)?,
             auditors: auditors.transpose()?,
@@ -425,7 +422,13 @@ fn serve(
             services.serve(listener, callers, auditors).await
         })
     };
-    let mut threads = vec![clients(listeners.grpc, Callers::Public, None)?];
+    let (public, sockets) = (services.clone(), listeners.grpc);
+    let public = async move {
+        let acceptor = sockets.into_acceptor()?;
+        public.serve(acceptor, Callers::Public, None).await
+    };
+    let name = Callers::Public.name();
+    let mut threads = vec![listen(name, &services.stop, &failed, public)?];
     if let Some(listener) = listeners.offices {
         threads.push(clients(listener, Callers::Offices, None)?);
     }

@@ -5,6 +5,9 @@
 //! is that cannot be used is in `files`.
 
 mod files;
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod resumption_tests;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -24,7 +27,7 @@ use tokio_rustls::rustls::pki_types::pem::PemObject as _;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
 use tokio_rustls::rustls::server::WantsServerCert;
 use tokio_rustls::rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
-use tokio_rustls::rustls::server::{ClientHello, ResolvesServerCert};
+use tokio_rustls::rustls::server::{ClientHello, NoServerSessionStorage, ResolvesServerCert};
 use tokio_rustls::rustls::sign::CertifiedKey;
 use tokio_rustls::rustls::{
     CertificateError, DigitallySignedStruct, DistinguishedName, Error, SignatureScheme,
@@ -194,13 +197,16 @@ impl ClientCertVerifier for Auditors {
     }
 }
 
-fn acceptor(
+/// A configuration under which no session is resumed.
+fn server_config(
     config: ConfigBuilder<ServerConfig, WantsServerCert>,
     current: &Arc<CurrentCertificate>,
-) -> TlsAcceptor {
+) -> ServerConfig {
     let mut config = config.with_cert_resolver(current.clone());
     config.alpn_protocols = PROTOCOLS.map(<[u8]>::to_vec).into();
-    TlsAcceptor::from(Arc::new(config))
+    config.session_storage = Arc::new(NoServerSessionStorage {});
+    config.send_tls13_tickets = 0;
+    config
 }
 
 /// TLS for listeners.
@@ -223,8 +229,13 @@ impl Tls {
         let config = ServerConfig::builder_with_provider(Arc::new(provider()))
             .with_safe_default_protocol_versions()?
             .with_no_client_auth();
+        let mut config = server_config(config, &current);
+        // Clients keep their own sessions, so their number costs the node nothing. The tickets' key
+        // is only in memory, and changes every six hours.
+        config.ticketer = ring::Ticketer::new()?;
+        config.send_tls13_tickets = 1;
         Ok(Tls {
-            acceptor: acceptor(config, &current),
+            acceptor: Arc::new(config).into(),
             files,
             read,
             current,
@@ -245,7 +256,8 @@ impl Tls {
         let config = ServerConfig::builder_with_provider(Arc::new(provider()))
             .with_safe_default_protocol_versions()?
             .with_client_cert_verifier(auditors);
-        Ok(acceptor(config, &self.current))
+        // Without resumption, which would skip the check of the certificate and let a removed client in.
+        Ok(Arc::new(server_config(config, &self.current)).into())
     }
 
     /// When the certificate that clients are shown ends, in seconds since 1970.

@@ -6,7 +6,7 @@
 
 use std::collections::HashMap;
 use std::net::{IpAddr, Ipv6Addr};
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock};
 use std::time::{Duration, Instant};
 
@@ -20,6 +20,9 @@ use crate::api::errors::overloaded;
 
 /// The most connections on one listener. Each costs a file descriptor and some tens of kilobytes.
 const MAX_CONNECTIONS: i64 = 2_048;
+/// A listener with many threads takes this many for each: a thread makes some thousand TLS
+/// handshakes a second, and a phone needs a few round trips for its call.
+const CONNECTIONS_PER_THREAD: i64 = 1_024;
 /// The most connections of one address. Many people may share a router's address, each with an
 /// application that keeps its connection open.
 const MAX_PER_ADDRESS: usize = 128;
@@ -55,6 +58,8 @@ pub struct ConnectionSlots {
     taken: Gauge,
     /// Notified when a connection ends.
     left: Notify,
+    /// The threads that serve the connections.
+    threads: AtomicI64,
 }
 
 #[derive(Debug, Default)]
@@ -213,7 +218,19 @@ impl ConnectionSlots {
             proxies,
             taken,
             left: Notify::new(),
+            threads: AtomicI64::new(1),
         }
+    }
+
+    /// Raises the limit for a listener with this many threads.
+    pub fn scale_to(&self, threads: usize) {
+        let threads = i64::try_from(threads).unwrap_or(1);
+        self.threads.store(threads, Ordering::Relaxed);
+    }
+
+    fn is_full(&self) -> bool {
+        let scaled = CONNECTIONS_PER_THREAD * self.threads.load(Ordering::Relaxed);
+        self.taken.get() >= MAX_CONNECTIONS.max(scaled)
     }
 
     fn lock(&self) -> MutexGuard<'_, Open> {
@@ -235,7 +252,7 @@ impl ConnectionSlots {
     /// Whether to wait for a connection to end by itself, instead of closing one that is in use. No
     /// other connection is accepted meanwhile.
     fn should_wait(&self, from: IpAddr) -> bool {
-        if self.taken.get() < MAX_CONNECTIONS {
+        if !self.is_full() {
             return false;
         }
         let open = self.lock();
@@ -264,7 +281,7 @@ impl ConnectionSlots {
         let evicted = if at_limit {
             let evicted = least_recently_used(neighbours.into_iter().flatten());
             Some(evicted.filter(|evicted| !evicted.is_used())?)
-        } else if self.taken.get() >= MAX_CONNECTIONS {
+        } else if self.is_full() {
             least_recently_used(open.connections.values().flatten())
         } else {
             None

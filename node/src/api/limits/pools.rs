@@ -1,10 +1,11 @@
 //! Worker pools: the threads on which calls are processed, and the measurement of their load.
 //!
-//! For the public, writes, long reads and short reads have a thread each. The listener for
+//! For the public, writes and long reads have a thread each, and short reads `read_threads`. The listener for
 //! institutions and gates has another one, and so has the operator's. The kernel divides processor
 //! time between the threads, so no pool can block another.
 
 use std::io;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use prometheus_client::metrics::gauge::Gauge;
@@ -103,16 +104,31 @@ pub fn thread(name: &str) -> io::Result<Runtime> {
 /// calls would not show the load: most reads end in the poll that begins them, and waiting ones are
 /// still in sockets.
 #[derive(Debug, Clone, Default)]
-pub struct SchedulingDelay(pub Gauge);
+pub struct SchedulingDelay(pub Gauge, Arc<Mutex<Vec<i64>>>);
 
 impl SchedulingDelay {
+    /// A delay that is shown in `gauge`. With several threads, it is that of the slowest.
+    pub fn new(gauge: Gauge) -> Self {
+        Self(gauge, Arc::default())
+    }
+
     /// Measures it on this thread, for ever.
     pub async fn measure(self) {
+        let threads = || self.1.lock().unwrap_or_else(PoisonError::into_inner);
+        let own = {
+            let mut threads = threads();
+            threads.push(0);
+            threads.len() - 1
+        };
         loop {
             let start = Instant::now();
             tokio::task::yield_now().await;
             let took = i64::try_from(start.elapsed().as_micros()).unwrap_or(i64::MAX);
-            self.0.set(took.max(self.0.get() / 8 * 7));
+            {
+                let mut threads = threads();
+                threads[own] = took.max(threads[own] / 8 * 7);
+                self.0.set(threads.iter().copied().max().unwrap_or(0));
+            }
             tokio::time::sleep(SAMPLE_INTERVAL).await;
         }
     }
