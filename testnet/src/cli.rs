@@ -71,6 +71,9 @@ struct Up {
     /// The edition of the rules with which a new cluster begins [default: the newest]
     #[arg(long, value_name = "N")]
     rules: Option<u32>,
+    /// Give the institutions, regions and reasons of a new cluster Chinese names
+    #[arg(long)]
+    chinese: bool,
 }
 
 #[derive(Debug, Args)]
@@ -135,7 +138,8 @@ async fn run(cli: Cli) -> anyhow::Result<()> {
             nodes,
             granters,
             rules,
-        }) => manage::up(layout(&name)?, nodes, granters, rules).await,
+            chinese,
+        }) => manage::up(layout(&name)?, nodes, granters, rules, chinese).await,
         Command::Down(Down { name, delete, node }) => match node {
             Some(node) => manage::stop_node(layout(&name)?, node).await,
             None => manage::down(layout(&name)?, delete).await,

@@ -20,7 +20,7 @@ pub use echo::Echo;
 pub use generator::{LEAD, LoadGenerator, Message, Pace, connect, source};
 pub use http2::{Attempt, Http2, Scheme};
 pub use tally::Tally;
-pub use tls::tls;
+pub use tls::{resuming_tls, tls};
 
 /// The method that the public uses most: the status of a health code.
 pub const GET_STATUS: &str = "/cairn.v1.CodeStatusService/GetStatus";

@@ -15,13 +15,23 @@ use tokio_rustls::rustls::{ClientConfig, DigitallySignedStruct, Error, Signature
 /// Certificates are not checked: no secrets are sent, and checking would cost more than the node's
 /// part of the handshake.
 pub fn tls() -> Result<TlsConnector, Error> {
+    connector(Resumption::disabled())
+}
+
+/// Resumes a TLS session for each connection, like clients that come back within some hours. All
+/// connections share their tickets; rustls keeps eight of a server, so use at most that many at once.
+pub fn resuming_tls() -> Result<TlsConnector, Error> {
+    connector(Resumption::default())
+}
+
+fn connector(resumption: Resumption) -> Result<TlsConnector, Error> {
     let mut config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
         .with_safe_default_protocol_versions()?
         .dangerous()
         .with_custom_certificate_verifier(Arc::new(NoCertVerifier))
         .with_no_client_auth();
     config.alpn_protocols = vec![b"h2".to_vec()];
-    config.resumption = Resumption::disabled();
+    config.resumption = resumption;
     Ok(TlsConnector::from(Arc::new(config)))
 }
 

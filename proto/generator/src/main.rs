@@ -11,13 +11,15 @@
 //!
 //! `labels` reads `labels.toml`, `http` makes the table of HTTP addresses, and `openapi` describes them, with
 //! limits and examples from `openapi_requests`, and what nodes add to answers from `openapi_facts`. `terms` reads
-//! `terms.toml`, and writes it as Rust for `tools/office` and as TypeScript for `web`.
+//! `terms.toml`, and writes it as Rust for `tools/office` and as TypeScript for `web`. `page_fields` writes the fields of
+//! bodies for `web`.
 
 mod http;
 mod labels;
 mod openapi;
 mod openapi_facts;
 mod openapi_requests;
+mod page_fields;
 mod terms;
 
 use std::collections::HashMap;
@@ -74,6 +76,8 @@ fn generate(top: &Path) -> Result<(), Box<dyn Error>> {
     write(out.join("reasons.rs"), terms.reasons()?)?;
     write(top.join(terms::RUST), terms.rust()?)?;
     write(top.join(terms::TYPESCRIPT), terms.typescript()?)?;
+    let fields = page_fields::typescript(&descriptors, &labels)?;
+    write(top.join(page_fields::PATH), fields)?;
     let routes = http::routes(&descriptors)?;
     write(out.join("routes.rs"), http::table(&routes)?)?;
     let description = openapi::description(&descriptors, &routes)?;

@@ -203,8 +203,34 @@ async fn peaks(load: &Load, options: &Options, time: Duration) -> anyhow::Result
             peak = found.rate();
         }
     }
+    if options.tls {
+        handshakes(load, time).await?;
+    }
     println!();
     Ok(peak)
+}
+
+/// A new TLS connection for each call, without and with a ticket of an earlier one.
+async fn handshakes(load: &Load, time: Duration) -> anyhow::Result<()> {
+    for (name, tls) in [
+        ("8 connections at once, full handshakes", cairn_load::tls()?),
+        ("the same, resumed", cairn_load::resuming_tls()?),
+    ] {
+        let phones = LoadGenerator {
+            connections: 8,
+            tls: Some(tls),
+            ..load.saturating(true)
+        };
+        let measured = load.together(vec![phones], time).await?;
+        // The generator's part of a handshake is as large as the node's, and may be the limit.
+        let each = measured.busy[0] / measured.rate() * 1e6;
+        print_group(
+            &[name],
+            &measured,
+            &format!("{each:.0} µs of the node each"),
+        );
+    }
+    Ok(())
 }
 
 /// One row for each group; `share` is the first one's.
