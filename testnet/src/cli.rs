@@ -57,7 +57,9 @@ enum Command {
 }
 
 #[derive(Debug, Args)]
-#[command(after_help = "Example:\n  testnet/up\n  testnet/up seven --nodes 7")]
+#[command(
+    after_help = "Example:\n  testnet/up\n  testnet/up seven --nodes 7\n  testnet/up city --replicas 2"
+)]
 struct Up {
     /// The cluster's name, a folder below the data folder
     #[arg(default_value = "local")]
@@ -65,6 +67,9 @@ struct Up {
     /// The number of institutions of a new cluster
     #[arg(long, value_name = "N", value_parser = institutions::parse_count)]
     nodes: Option<usize>,
+    /// Add read replicas until the cluster has this many, as the nodes 101, 102 and so on
+    #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u64).range(..=crate::harness::cluster::MAX_REPLICAS))]
+    replicas: u64,
     /// How many members of a new cluster sign a mandate [default: 2]
     #[arg(long, value_name = "N")]
     granters: Option<u32>,
@@ -136,10 +141,11 @@ async fn run(cli: Cli) -> anyhow::Result<()> {
         Command::Up(Up {
             name,
             nodes,
+            replicas,
             granters,
             rules,
             chinese,
-        }) => manage::up(layout(&name)?, nodes, granters, rules, chinese).await,
+        }) => manage::up(layout(&name)?, nodes, replicas, granters, rules, chinese).await,
         Command::Down(Down { name, delete, node }) => match node {
             Some(node) => manage::stop_node(layout(&name)?, node).await,
             None => manage::down(layout(&name)?, delete).await,

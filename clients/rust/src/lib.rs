@@ -15,6 +15,7 @@
 //! | | `keyed` | one entry with an idempotency key, which is never recorded twice |
 //! | | `in_order` | many entries that the ledger accepts only in one order |
 //! | | `drafts`, `form` | entries that several parties sign; bodies as TOML |
+//! | | `inbox` | drafts and other messages that travel through the nodes |
 //! | | `submit` | signing, submitting, and waiting for the outcome |
 //! | | `clock` | this machine's clock against the ledger's |
 //! | reading | `proofs` | proofs as files |
@@ -54,6 +55,7 @@ pub mod history;
 pub mod ids;
 #[doc(alias = "batch")]
 pub mod in_order;
+pub mod inbox;
 #[doc(alias = "idempotency")]
 pub mod keyed;
 pub mod nodes;

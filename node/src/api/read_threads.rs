@@ -174,7 +174,7 @@ mod tests {
         let listener = Arc::new(Listener {
             slots: Arc::default(),
             tls: None,
-            auditors: None,
+            clients: None,
             max_concurrent_calls: 1,
             dispatcher: Arc::new(dispatcher),
         });

@@ -8,7 +8,7 @@ use prost_types::FileDescriptorSet;
 use crate::{Docs, METHODS, SERVICES, constant};
 
 /// Stands before the address in a method's comment, after everything else.
-const MARK: &str = "HTTP: ";
+pub const MARK: &str = "HTTP: ";
 
 /// A method with its address.
 pub struct Route {

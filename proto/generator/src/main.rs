@@ -12,7 +12,8 @@
 //! `labels` reads `labels.toml`, `http` makes the table of HTTP addresses, and `openapi` describes them, with
 //! limits and examples from `openapi_requests`, and what nodes add to answers from `openapi_facts`. `terms` reads
 //! `terms.toml`, and writes it as Rust for `tools/office` and as TypeScript for `web`. `page_fields` writes the fields of
-//! bodies for `web`.
+//! bodies for `web`. `reference` writes the pages
+//! on the API and on rejections in `docs/reference/`.
 
 mod http;
 mod labels;
@@ -20,6 +21,7 @@ mod openapi;
 mod openapi_facts;
 mod openapi_requests;
 mod page_fields;
+mod reference;
 mod terms;
 
 use std::collections::HashMap;
@@ -82,6 +84,15 @@ fn generate(top: &Path) -> Result<(), Box<dyn Error>> {
     write(out.join("routes.rs"), http::table(&routes)?)?;
     let description = openapi::description(&descriptors, &routes)?;
     write(out.join("openapi.json"), description)?;
+    let examples = fs::read_to_string(proto.join("generator/examples.toml"))?;
+    write(
+        top.join(reference::API),
+        reference::api(&descriptors, &examples)?,
+    )?;
+    write(
+        top.join(reference::REJECTIONS),
+        reference::rejections(&descriptors)?,
+    )?;
 
     tonic_prost_build::configure()
         .out_dir(out)
@@ -298,7 +309,8 @@ mod tests {
             .map(|name| format!("{GENERATED}/{}", name.display()))
             .collect();
         assert_eq!(names.len(), 6, "{names:?}");
-        names.extend([terms::RUST, terms::TYPESCRIPT].map(str::to_owned));
+        names.extend([terms::RUST, terms::TYPESCRIPT, page_fields::PATH].map(str::to_owned));
+        names.extend([reference::API, reference::REJECTIONS].map(str::to_owned));
         for name in &names {
             let kept = fs::read(proto().join("..").join(name)).expect(name);
             let new = fs::read(fresh.path().join(name)).expect(name);

@@ -831,6 +831,103 @@ pub(crate) static LIST_ORDERS_RESPONSE: Schema = Schema { name: "ListOrdersRespo
     Field { tag: 2, name: "log", doc: doc!("The proof of the authority's log, or that it has none."), label: NO_LABEL, kind: Kind::Message(&MAP_RECEIPT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::ListOrdersResponse { fn schema() -> &'static Schema { &LIST_ORDERS_RESPONSE } }
+/// `DraftAction`
+pub static DRAFT_ACTION: Enum = Enum { values: &[
+    Value { number: 0, name: "UNSPECIFIED", doc: doc!("Not valid."), label: NO_LABEL, since: 1 },
+    Value { number: 1, name: "SHARE", doc: doc!("Here is the draft, with the signatures that the sender has."), label: NO_LABEL, since: 1 },
+    Value { number: 2, name: "REFUSE", doc: doc!("The sender does not sign it."), label: NO_LABEL, since: 1 },
+    Value { number: 3, name: "WITHDRAW", doc: doc!("Its author asks the others not to sign it. Signatures that were given stay valid."), label: NO_LABEL, since: 1 },
+] };
+pub(crate) static INBOX_DELEGATION: Schema = Schema { name: "InboxDelegation", doc: doc!("An author's permission for another key to sign messages and queries for it. That key cannot sign entries."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "inbox_key", doc: doc!("32 bytes, Ed25519: the key that may sign."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "not_after_ms", doc: doc!("End of the permission, in milliseconds since 1970."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "signature", doc: doc!("64 bytes, Ed25519: the author's signature."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::InboxDelegation { fn schema() -> &'static Schema { &INBOX_DELEGATION } }
+pub(crate) static INBOX_SIGNATURE: Schema = Schema { name: "InboxSignature", doc: doc!("The signature of a message or a query."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "public_key", doc: doc!("32 bytes, Ed25519: the key with which the author signs entries."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "signature", doc: doc!("64 bytes, Ed25519: made with the key of the delegation, or with public_key if there is none."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "delegation", doc: doc!("Absent: the author's own key has signed."), label: NO_LABEL, kind: Kind::Message(&INBOX_DELEGATION), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::InboxSignature { fn schema() -> &'static Schema { &INBOX_SIGNATURE } }
+pub(crate) static DRAFT_MESSAGE: Schema = Schema { name: "DraftMessage", doc: doc!("A draft, for those who have signed it or can sign it."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "entry", doc: doc!("The draft."), label: NO_LABEL, kind: Kind::Message(&SIGNED_ENTRY), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "action", doc: doc!("What the sender says about it."), label: NO_LABEL, kind: Kind::Enum(&DRAFT_ACTION), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "reason", doc: doc!("Why the sender refuses, at most 2,000 bytes."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::DraftMessage { fn schema() -> &'static Schema { &DRAFT_MESSAGE } }
+pub(crate) static TAGS_MESSAGE: Schema = Schema { name: "TagsMessage", doc: doc!("The tags that a lottery's registrar and notary exchange to register people."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "lottery_id", doc: doc!("32 bytes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "inner_tags", doc: doc!("32 bytes for each applicant: the registrar's part."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "tags", doc: doc!("32 bytes for each applicant: the notary's answer. Absent in the registrar's message."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::TagsMessage { fn schema() -> &'static Schema { &TAGS_MESSAGE } }
+pub(crate) static CARD_MESSAGE: Schema = Schema { name: "CardMessage", doc: doc!("What an organiser needs to name the sender as notary or registrar of a lottery."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "tag_key_commitment", doc: doc!("32 bytes: the commitment of the sender's tag key."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::CardMessage { fn schema() -> &'static Schema { &CARD_MESSAGE } }
+pub(crate) static INBOX_MESSAGE: Schema = Schema { name: "InboxMessage", doc: doc!("A message. Exactly one of the fields 2 to 4 is present. It replaces the sender's earlier message about the same draft, its earlier tags for the same lottery, or its earlier card."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "sent_ms", doc: doc!("Milliseconds since 1970, by the sender's clock."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "draft", doc: doc!("A draft, a signature or a refusal."), label: NO_LABEL, kind: Kind::Message(&DRAFT_MESSAGE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "tags", doc: doc!("Tags of applicants."), label: NO_LABEL, kind: Kind::Message(&TAGS_MESSAGE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "card", doc: doc!("The sender's card."), label: NO_LABEL, kind: Kind::Message(&CARD_MESSAGE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::InboxMessage { fn schema() -> &'static Schema { &INBOX_MESSAGE } }
+pub(crate) static SIGNED_INBOX_MESSAGE: Schema = Schema { name: "SignedInboxMessage", doc: doc!("A message with its signature. The plain BLAKE3 of its canonical bytes is the message's id."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "message", doc: doc!("Canonical bytes of an InboxMessage."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: Some(&INBOX_MESSAGE) },
+    Field { tag: 2, name: "signature", doc: doc!("The sender's signature."), label: NO_LABEL, kind: Kind::Message(&INBOX_SIGNATURE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::SignedInboxMessage { fn schema() -> &'static Schema { &SIGNED_INBOX_MESSAGE } }
+pub(crate) static INBOX_QUERY: Schema = Schema { name: "InboxQuery", doc: doc!("Shows which author asks."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "at_ms", doc: doc!("Milliseconds since 1970. At most five minutes from the node's clock."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "signature", doc: doc!("The author's signature."), label: NO_LABEL, kind: Kind::Message(&INBOX_SIGNATURE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::InboxQuery { fn schema() -> &'static Schema { &INBOX_QUERY } }
+pub(crate) static SEND_MESSAGE_REQUEST: Schema = Schema { name: "SendMessageRequest", doc: doc!("The request of SendMessage."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "message", doc: doc!("At most 2 MiB."), label: NO_LABEL, kind: Kind::Message(&SIGNED_INBOX_MESSAGE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::SendMessageRequest { fn schema() -> &'static Schema { &SEND_MESSAGE_REQUEST } }
+pub(crate) static SEND_MESSAGE_RESPONSE: Schema = Schema { name: "SendMessageResponse", doc: doc!("The answer of SendMessage."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "copies", doc: doc!("How many nodes have the message on disk, at least. The others fetch it later."), label: NO_LABEL, kind: Kind::Uint32, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "kept_until_ms", doc: doc!("When nodes delete the message at the latest, in milliseconds since 1970."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::SendMessageResponse { fn schema() -> &'static Schema { &SEND_MESSAGE_RESPONSE } }
+pub(crate) static LIST_MESSAGES_REQUEST: Schema = Schema { name: "ListMessagesRequest", doc: doc!("The request of ListMessages."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "query", doc: doc!("Who asks."), label: NO_LABEL, kind: Kind::Message(&INBOX_QUERY), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::ListMessagesRequest { fn schema() -> &'static Schema { &LIST_MESSAGES_REQUEST } }
+pub(crate) static LIST_MESSAGES_RESPONSE: Schema = Schema { name: "ListMessagesResponse", doc: doc!("The answer of ListMessages."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "ids", doc: doc!("32 bytes each, the oldest message first."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::ListMessagesResponse { fn schema() -> &'static Schema { &LIST_MESSAGES_RESPONSE } }
+pub(crate) static GET_MESSAGE_REQUEST: Schema = Schema { name: "GetMessageRequest", doc: doc!("The request of GetMessage."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "query", doc: doc!("Who asks."), label: NO_LABEL, kind: Kind::Message(&INBOX_QUERY), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "id", doc: doc!("32 bytes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::GetMessageRequest { fn schema() -> &'static Schema { &GET_MESSAGE_REQUEST } }
+pub(crate) static GET_MESSAGE_RESPONSE: Schema = Schema { name: "GetMessageResponse", doc: doc!("The answer of GetMessage."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "message", doc: doc!("Absent: the node has no such message, or the author may not read it."), label: NO_LABEL, kind: Kind::Message(&SIGNED_INBOX_MESSAGE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::GetMessageResponse { fn schema() -> &'static Schema { &GET_MESSAGE_RESPONSE } }
+pub(crate) static STORED_INBOX_MESSAGE: Schema = Schema { name: "StoredInboxMessage", doc: doc!("A message as nodes store it and copy it to each other."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "message", doc: doc!("The message."), label: NO_LABEL, kind: Kind::Message(&SIGNED_INBOX_MESSAGE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "sender", doc: doc!("32 bytes: the id of the author that sent it."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "readers", doc: doc!("32 bytes each: the ids of the authors that may read it."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "reader_roles", doc: doc!("Every author with one of these roles may read it, too."), label: NO_LABEL, kind: Kind::Enum(&ROLE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::StoredInboxMessage { fn schema() -> &'static Schema { &STORED_INBOX_MESSAGE } }
+pub(crate) static INBOX_EXCHANGE_REQUEST: Schema = Schema { name: "InboxExchangeRequest", doc: doc!("What a node asks the node of another member. Exactly one field is present."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "offered", doc: doc!("A message to store."), label: NO_LABEL, kind: Kind::Message(&STORED_INBOX_MESSAGE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "digest", doc: doc!("32 bytes: plain BLAKE3 of the sorted ids of the asking node's messages. Asks for the other's ids if they differ."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "wanted", doc: doc!("32 bytes: the id of a message to return."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::InboxExchangeRequest { fn schema() -> &'static Schema { &INBOX_EXCHANGE_REQUEST } }
+pub(crate) static INBOX_EXCHANGE_RESPONSE: Schema = Schema { name: "InboxExchangeResponse", doc: doc!("The answer to an InboxExchangeRequest."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "stored", doc: doc!("Whether the offered message is on disk."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "ids", doc: doc!("32 bytes each: the ids of all messages."), label: NO_LABEL, kind: Kind::Bytes, repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "message", doc: doc!("The wanted message. Absent: it is gone."), label: NO_LABEL, kind: Kind::Message(&STORED_INBOX_MESSAGE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::InboxExchangeResponse { fn schema() -> &'static Schema { &INBOX_EXCHANGE_RESPONSE } }
 pub(crate) static INTAKE_RECORD: Schema = Schema { name: "IntakeRecord", doc: doc!("One record. Exactly one of the fields 4 to 7 is present."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "sequence", doc: doc!("Number of the record, from 0."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "previous", doc: doc!("32 bytes: plain BLAKE3 of the previous frame. Absent in the first record."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -1480,6 +1577,30 @@ pub(crate) static LIST_RESULTS_RESPONSE: Schema = Schema { name: "ListResultsRes
     Field { tag: 3, name: "next_page_token", doc: doc!("For the next request. Empty: this is the last page."), label: NO_LABEL, kind: Kind::String, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::ListResultsResponse { fn schema() -> &'static Schema { &LIST_RESULTS_RESPONSE } }
+pub(crate) static REPLICA_POSITION: Schema = Schema { name: "ReplicaPosition", doc: doc!("The checkpoint whose map and log a replica has."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "height", doc: doc!("The checkpoint's height."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "tree_size", doc: doc!("The number of leaves in its log."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::ReplicaPosition { fn schema() -> &'static Schema { &REPLICA_POSITION } }
+pub(crate) static STREAM_MAP_REQUEST: Schema = Schema { name: "StreamMapRequest", doc: doc!("The request of StreamMap."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "after", doc: doc!("What the replica has. Absent: nothing, and the first step is the whole map."), label: NO_LABEL, kind: Kind::Message(&REPLICA_POSITION), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "known_epoch", doc: doc!("The newest epoch whose members the replica knows."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::StreamMapRequest { fn schema() -> &'static Schema { &STREAM_MAP_REQUEST } }
+pub(crate) static MAP_PAIR: Schema = Schema { name: "MapPair", doc: doc!("A key of the map with its value."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "key", doc: doc!("The hashed key, 32 bytes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "value", doc: doc!("The value. It is never empty."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::MapPair { fn schema() -> &'static Schema { &MAP_PAIR } }
+pub(crate) static STREAM_MAP_RESPONSE: Schema = Schema { name: "StreamMapResponse", doc: doc!("One part of a step."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "checkpoint", doc: doc!("The checkpoint that the step leads to. Only in its first part."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "epoch_changes", doc: doc!("The changes of members that the replica does not know yet. Only in the first part."), label: NO_LABEL, kind: Kind::Message(&EPOCH_CHANGE), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "pairs", doc: doc!("Pairs as of the checkpoint, in the order of their keys over all parts: at least those that have changed."), label: NO_LABEL, kind: Kind::Message(&MAP_PAIR), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "leaf_hashes", doc: doc!("The hashes of the log's next leaves, 32 bytes each."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "more", doc: doc!("Whether the step has another part."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "last_pair_proof", doc: doc!("Proves the last of the pairs, if the step is the whole map. Its left siblings cover all pairs so far, so each part is verified when it arrives."), label: NO_LABEL, kind: Kind::Message(&MAP_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::StreamMapResponse { fn schema() -> &'static Schema { &STREAM_MAP_RESPONSE } }
 pub(crate) static TRUST_FILE: Schema = Schema { name: "TrustFile", doc: doc!("The members of one or more ledgers, with proofs from each genesis. `cairn trust export` writes it as text (RFC 7468) with the label CAIRN TRUST. Which ledgers a gate accepts, and for what, is set in the gate's own policy."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "ledgers", doc: doc!("The gate's own ledger first, then the others ascending by chain id."), label: NO_LABEL, kind: Kind::Message(&TRUSTED_LEDGER), repeated: true, ascending: true, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "not_after_ms", doc: doc!("Milliseconds since 1970: when the file expires."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },

@@ -94,6 +94,14 @@ pub fn time_of(pid: u32) -> Duration {
     ticks(&stat).map_or(Duration::ZERO, |ticks| TICK * ticks)
 }
 
+/// The most memory that a running process has had, in MiB.
+pub fn peak_memory_mib(pid: u32) -> anyhow::Result<u64> {
+    let status = fs::read_to_string(format!("/proc/{pid}/status")).context("the process ended")?;
+    let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));
+    let kib = line.and_then(|line| line.split_whitespace().next()?.parse::<u64>().ok());
+    Ok(kib.context("the system reports no peak of memory")? >> 10)
+}
+
 /// The processor time of this thread.
 pub fn time_of_this_thread() -> Duration {
     let stat = fs::read_to_string("/proc/thread-self/stat").unwrap_or_default();

@@ -5,7 +5,8 @@
 //! of nodes and generator is printed, too.
 
 use std::fs;
-use std::path::PathBuf;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -68,6 +69,8 @@ pub struct ConnectionMode {
 /// One node, and what is asked of it.
 pub struct Load {
     pub node: NodePlan,
+    /// Where citizens call: at the node, or at a replica.
+    public: SocketAddr,
     /// Where its operator asks.
     socket: PathBuf,
     /// Where the nodes run, and where this process does.
@@ -119,10 +122,19 @@ impl Load {
     /// Issues codes, and gives the nodes that run and this process a processor each. The leader is
     /// asked: it has most to do.
     pub async fn prepare(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<Load> {
-        cpu::allow_connections()?;
         let file = scene.issue("codes.csv", CODES).await?;
+        Load::for_codes(scene, cluster, &file).await
+    }
+
+    /// Like [`Load::prepare`], for the codes in `file`, which are issued already.
+    pub async fn for_codes(
+        scene: &Scene,
+        cluster: &mut Cluster,
+        file: &Path,
+    ) -> anyhow::Result<Load> {
+        cpu::allow_connections()?;
         let mut requests = Vec::new();
-        for code in code_files::read(&file)? {
+        for code in code_files::read(file)? {
             let code = Bytes::from(hex::decode(code)?);
             requests.push(Bytes::from(v1::GetStatusRequest { code }.encode_to_vec()));
         }
@@ -156,9 +168,17 @@ impl Load {
             status: Arc::new(move |number| requests[number as usize % requests.len()].clone()),
             answer_bytes: answer_bytes(&node, first, None).await?,
             tls: None,
+            public: node.ports.grpc,
             node,
         };
         Ok(load)
+    }
+
+    /// From now on citizens call a replica, which counts as "the node" in processor times.
+    pub fn ask_replica(&mut self, address: SocketAddr, pid: u32) {
+        self.public = address;
+        let member = std::mem::replace(&mut self.pids.0, pid);
+        self.pids.1.push(member);
     }
 
     /// From now on the node speaks TLS with all but its operator.
@@ -209,7 +229,7 @@ impl Load {
     /// People who look at their codes, `rate` times a second.
     pub fn citizens(&self, rate: f64, mode: ConnectionMode) -> LoadGenerator {
         LoadGenerator {
-            address: self.node.ports.grpc,
+            address: self.public,
             socket: None,
             path: GET_STATUS,
             message: self.status.clone(),

@@ -9,6 +9,7 @@ mod auditors;
 mod cpu;
 pub mod etcd;
 pub mod load;
+mod replica;
 mod table;
 
 use std::time::Duration;
@@ -42,6 +43,7 @@ Examples:
   testnet/bench --tls                   everybody comes over TLS
   testnet/bench --strangers             each attack by strangers, with honest clients beside it
   testnet/bench --auditors              proofs and receipts, as many as there can be
+  testnet/bench --replica --nodes 3     a read replica: its first copy, answers and age
 
 Offered, accepted, rejected and in time are calls a second; in time means answered before the run ended.
 Answered is a share of all calls. p50 and p99 are the times within which 50 % and 99 % of all calls were
@@ -80,6 +82,12 @@ pub struct Options {
     /// Ask for proofs and receipts instead, as auditors do
     #[arg(long, conflicts_with_all = ["strangers", "tls"])]
     auditors: bool,
+    /// Measure a read replica instead
+    #[arg(long, conflicts_with_all = ["strangers", "tls", "auditors"])]
+    replica: bool,
+    /// How many health codes the replica copies
+    #[arg(long, default_value_t = 1_000_000, value_name = "N", requires = "replica", value_parser = clap::value_parser!(u32).range(1..=20_000_000))]
+    codes: u32,
     /// How many institutions run a node: 3, 4, 5 or 7
     #[arg(long, default_value = "4", value_name = "N", value_parser = institutions::parse_count)]
     nodes: usize,
@@ -117,8 +125,16 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
 }
 
 async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> anyhow::Result<()> {
+    if options.replica {
+        cluster.serve_replicas()?;
+    }
     cluster.start_all().await?;
     cluster.form().await?;
+    if options.replica {
+        let time = Duration::from_secs(options.seconds);
+        let (codes, writes) = (options.codes as usize, options.writes.into());
+        return replica::run(scene, cluster, codes, writes, time).await;
+    }
     let mut load = Load::prepare(&mut scene, cluster).await?;
     if options.tls {
         load.over_tls(cluster).await?;

@@ -19,6 +19,7 @@ mod unattended;
 mod upgrade;
 mod voided;
 mod vouchers;
+mod xian;
 
 use std::path::PathBuf;
 use std::time::Instant;
@@ -65,6 +66,8 @@ enum Scenario {
     Cities,
     /// A surge of ten times a node's capacity, during which gates must be served
     Surge,
+    /// A surge on two read replicas; one is killed, and an order is given meanwhile
+    Xian,
     /// All disks but one are lost, and the ledger continues on new nodes
     Lost,
     /// Nodes are upgraded one after the other, then the rules change
@@ -174,6 +177,7 @@ impl Scenario {
             Scenario::Field => "A field team's day.",
             Scenario::Cities => "Two cities that recognise each other.",
             Scenario::Surge => "8:31, and everybody opens the app.",
+            Scenario::Xian => "A morning in Xi'an: the whole city asks two replicas.",
             Scenario::Lost => "All disks but one are gone.",
             Scenario::Upgrade => "A newer program, and newer rules, while the ledger runs.",
         }
@@ -190,6 +194,9 @@ async fn run_steps(
     let began = Instant::now();
     if let Some(older) = &options.older {
         upgrade::begin_with(cluster, older)?;
+    }
+    if options.scenario == Scenario::Xian {
+        cluster.serve_replicas()?;
     }
     cluster.start_all().await?;
     cluster.form().await?;
@@ -208,6 +215,7 @@ async fn run_steps(
         (Scenario::Field, _) => field::run(&mut scene).await,
         (Scenario::Cities, Some(east)) => cities::run(&mut scene, east, programs).await,
         (Scenario::Surge, _) => surge::run(&mut scene, cluster).await,
+        (Scenario::Xian, _) => xian::run(&mut scene, cluster).await,
         (Scenario::Lost, _) => lost::run(&mut scene, cluster, programs).await,
         (Scenario::Upgrade, _) => upgrade::run(&mut scene, cluster).await,
         (Scenario::Cities, None) => Err(anyhow!("there is one city")),

@@ -22,3 +22,29 @@ fn a_node_is_asked_for_more_than_it_can_do_and_all_groups_are_counted() {
         );
     }
 }
+
+#[test]
+fn a_replica_is_measured_from_its_first_copy_to_the_surge() {
+    let data = tempfile::tempdir().unwrap();
+    let options = [
+        "bench",
+        "--replica",
+        "--codes=2000",
+        "--seconds=1",
+        "--nodes=3",
+    ];
+    let output = testnet(data.path(), &options);
+    let text = printed(&output);
+    assert!(output.status.success(), "{text}");
+    for row in [
+        "first copy of 2,000",
+        "the replica,",
+        "age behind",
+        "members' appends",
+    ] {
+        assert!(
+            text.lines().any(|line| line.starts_with(row)),
+            "{row}: {text}"
+        );
+    }
+}

@@ -4,6 +4,7 @@
 mod bench;
 mod chaos;
 mod demo;
+mod manual;
 mod operators;
 mod repository;
 mod scenarios;

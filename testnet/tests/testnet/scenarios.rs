@@ -72,3 +72,8 @@ fn a_ledger_of_one_disk_goes_on_with_other_nodes() {
 fn nodes_are_replaced_by_newer_ones_and_rules_change_while_documents_are_recorded() {
     scenario("upgrade");
 }
+
+#[test]
+fn phones_see_an_order_given_in_a_surge_in_which_a_replica_is_killed() {
+    scenario("xian");
+}

@@ -22,6 +22,7 @@
 //! | | `gate` | trust files and policies, with which gates verify passes |
 //! | | `evidence` | hashes of documents |
 //! | | `entries` | entries of any kind, as drafts that several parties sign |
+//! | | `inbox` | drafts and tags that travel through the nodes |
 //! | | `admin` | creating a ledger, changes of members, restarts, new rules |
 //! | checks | `audit` | replaying the ledger, and the acts of authorities |
 //! | | `transparency` | the log for other tools, proofs of equivocation |
@@ -41,6 +42,7 @@ pub mod entries;
 pub mod evidence;
 mod files;
 mod gate;
+pub mod inbox;
 pub mod intake;
 mod keys;
 pub mod lottery;

@@ -68,6 +68,7 @@ const MAY_REPLACE: &[&str] = &[
     "tools/cli/src/commands/lottery/report.rs",
     "tools/cli/src/commands/pass/show.rs",
     "tools/cli/src/commands/proof/mod.rs",
+    "tools/office/src/code/handout.rs",
     "tools/office/src/lottery/files/own_list.rs",
     "tools/office/src/lottery/files/receipt_file.rs",
     "tools/office/src/lottery/files/receipts.rs",

@@ -1,0 +1,100 @@
+//! The references of commands, which are the programs' help.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use super::shell::repository;
+use crate::printed;
+
+/// The heading of the flags that every command repeats.
+const SHARED: &str = "\nFlags of every command:\n";
+
+fn help(words: &[&str]) -> String {
+    let program = Path::new(env!("CARGO_BIN_EXE_cairn-testnet")).with_file_name(words[0]);
+    let mut command = Command::new(program);
+    let output = command
+        .env_clear()
+        .args(&words[1..])
+        .arg("--help")
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{}", printed(&output));
+    let lines = printed(&output);
+    lines
+        .lines()
+        .map(|line| line.trim_end().to_owned() + "\n")
+        .collect()
+}
+
+/// The names and descriptions in the section `Commands:`.
+fn subcommands(help: &str) -> Vec<(&str, &str)> {
+    let listed = help
+        .split_once("\nCommands:\n")
+        .map_or("", |(_, rest)| rest);
+    let lines = listed.lines().take_while(|line| !line.is_empty());
+    let named = lines.filter_map(|line| line.trim().split_once(' '));
+    named
+        .filter(|(name, _)| *name != "help")
+        .map(|(name, what)| (name, what.trim()))
+        .collect()
+}
+
+fn without_shared_flags(help: &str) -> String {
+    let Some((before, flags)) = help.split_once(SHARED) else {
+        return help.to_owned();
+    };
+    let after = flags
+        .lines()
+        .skip_while(|line| line.is_empty() || line.starts_with(' '));
+    after.fold(format!("{before}\n"), |text, line| text + line + "\n")
+}
+
+/// Adds the help of each command below `words`.
+fn sections(page: &mut String, words: &[&str]) {
+    for (name, _) in subcommands(&help(words)) {
+        let words = [words, &[name]].concat();
+        let (level, text) = ("#".repeat(words.len()), without_shared_flags(&help(&words)));
+        write!(
+            page,
+            "\n{level} {}\n\n```text\n{}\n```\n",
+            words.join(" "),
+            text.trim_end()
+        )
+        .unwrap();
+        sections(page, &words);
+    }
+}
+
+fn page(program: &str) -> String {
+    let mut page = format!(
+        "# The program `{program}`\n\nThis page is generated from `--help`. To write it again, run \
+         `CAIRN_STORE_OUTPUTS=1 tools/test manual::commands`.\n\n| command | what it does |\n|---|---|\n"
+    );
+    let top = help(&[program]);
+    for (name, what) in subcommands(&top) {
+        writeln!(page, "| [{name}](#{program}-{name}) | {what} |").unwrap();
+    }
+    write!(page, "\n```text\n{top}```\n").unwrap();
+    sections(&mut page, &[program]);
+    page
+}
+
+#[test]
+fn the_references_of_commands_are_current() {
+    for program in ["cairn", "cairn-node"] {
+        let (path, page) = (
+            repository().join(format!("docs/reference/{program}.md")),
+            page(program),
+        );
+        assert!(page.matches("\n## ").count() > 10, "{page}");
+        if std::env::var_os("CAIRN_STORE_OUTPUTS").is_some() {
+            fs::write(&path, &page).unwrap();
+        }
+        assert!(
+            fs::read_to_string(&path).is_ok_and(|stored| stored == page),
+            "docs/reference/{program}.md is out of date: run CAIRN_STORE_OUTPUTS=1 tools/test manual::commands"
+        );
+    }
+}

@@ -1,0 +1,5 @@
+//! The manual against the programs: its commands run as printed, and generated pages are current.
+
+mod commands;
+mod shell;
+mod tutorial;

@@ -1,0 +1,83 @@
+//! Runs the commands of a page in bash, in a folder that stands in for a clone.
+
+use std::fs;
+use std::os::unix::fs::{PermissionsExt as _, symlink};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use crate::{printed, testnet};
+
+pub fn repository() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+/// The `sh` blocks of a page, in their order.
+pub fn blocks(page: &str) -> Vec<String> {
+    let text = fs::read_to_string(repository().join(page)).unwrap();
+    let fenced = text.split("```").skip(1).step_by(2);
+    let blocks = fenced.filter_map(|block| block.strip_prefix("sh\n"));
+    blocks.map(str::to_owned).collect()
+}
+
+/// A clone whose scripts run the programs under test, without compiling. Its testnets end with it.
+pub struct Checkout(tempfile::TempDir);
+
+impl Checkout {
+    pub fn new() -> Checkout {
+        let clone = Checkout(tempfile::tempdir().unwrap());
+        fs::create_dir_all(clone.data()).unwrap();
+        symlink(
+            repository().join("verifiers"),
+            clone.0.path().join("verifiers"),
+        )
+        .unwrap();
+        let (program, data) = (env!("CARGO_BIN_EXE_cairn-testnet"), clone.data());
+        for command in ["up", "down", "status"] {
+            let script = clone.0.path().join("testnet").join(command);
+            let text = format!(
+                "#!/bin/sh\nexec '{program}' --data '{}' {command} \"$@\"\n",
+                data.display()
+            );
+            fs::write(&script, text).unwrap();
+            fs::set_permissions(script, fs::Permissions::from_mode(0o755)).unwrap();
+        }
+        clone
+    }
+
+    fn data(&self) -> PathBuf {
+        self.0.path().join("testnet/data")
+    }
+
+    /// What the script printed. Every command must succeed.
+    #[track_caller]
+    pub fn run(&self, script: &str) -> String {
+        let mut bash = Command::new("bash");
+        bash.args([
+            "-eo",
+            "pipefail",
+            "-c",
+            &format!("exec 2>&1; trap 'echo \"failed: $BASH_COMMAND\"' ERR\n{script}"),
+        ]);
+        let settings = std::env::vars().map(|(name, _)| name);
+        for name in
+            settings.filter(|name| name.starts_with("CAIRN_") && name != "CAIRN_TESTNET_PORTS")
+        {
+            bash.env_remove(name);
+        }
+        bash.current_dir(self.0.path()).env("TMPDIR", self.0.path());
+        let output = bash.stdin(Stdio::null()).output().unwrap();
+        assert!(output.status.success(), "{}", printed(&output));
+        printed(&output)
+    }
+}
+
+impl Drop for Checkout {
+    fn drop(&mut self) {
+        for folder in fs::read_dir(self.data()).into_iter().flatten().flatten() {
+            testnet(
+                &self.data(),
+                &["down", &folder.file_name().to_string_lossy()],
+            );
+        }
+    }
+}
