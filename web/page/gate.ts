@@ -199,8 +199,8 @@ const REASONS: { [reason: string]: [string, string] } = {
 /** Read from two metres: a shape, a word, a colour. */
 function told(judged: GateResult): HTMLElement {
   const [zh, en] = REASONS[judged.reason] ?? [judged.message, judged.message];
-  const colour = judged.accepted ? "green" : judged.status === "yellow" ? "amber" : "red";
-  const kind: Shape = judged.accepted ? "yes" : colour === "amber" ? "care" : "no";
+  const colour = judged.accepted ? "green" : judged.status === "yellow" ? "yellow" : "red";
+  const kind: Shape = judged.accepted ? "yes" : colour === "yellow" ? "care" : "no";
   return h(
     "div",
     { class: `pass ${colour}`, "data-accepted": judged.accepted, "data-reason": judged.reason },

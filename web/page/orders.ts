@@ -1,31 +1,47 @@
 // The acts of issuing authorities on health codes: when, why and how many, with a proof that none
 // is missing.
 
-import { type Act, type Acts, askActs } from "../generated/cairn.js";
-import { Unknown } from "./answer.js";
-import { type Child, h } from "./dom.js";
+import { type Act, type Acts, type Order, askActs, askReceipt, orderIn } from "../generated/cairn.js";
+import { type Answer, Unknown } from "./answer.js";
+import { type Names, author, names } from "./authors.js";
+import { type Child, fill, h } from "./dom.js";
 import type { Row } from "./files.js";
 import { Spot } from "./kept.js";
 import type { Place } from "./main.js";
 import { busy, cautions, figure, notice, page, saves, signed, table, unknown } from "./parts.js";
 import type { Session } from "./session.js";
 import { shape } from "./shapes.js";
-import { count, moment, t } from "./words.js";
+import { status } from "./terms.js";
+import { count, moment, named, t } from "./words.js";
 
 /** What is shown at first. */
 const DAYS = 30;
 const DAY_MS = 86_400_000;
+/** Rows that are added at once. Each order among them needs two more calls. */
+const ROWS = 50;
+
+/** The acts of one authority. */
+type Found = { authority: string; proven: Acts };
+type Listed = { authority: string; act: Act };
+/** What an order says, and the keys that approved it. */
+type About = { order: Order; approvers: string[] };
 
 export async function orders(place: Place): Promise<Child> {
   const title = t("谁改变了健康码？", "Who changed people's codes?");
   const session = await place.session;
   if (session instanceof Unknown) return page(title, unknown(session, place.again));
-  const { authorities } = session.ledger;
+  // A holder's page links to the authority of an order, which the genesis need not name.
+  const linked = /^[0-9a-f]{64}$/.test(place.name) ? [place.name] : [];
+  const first = session.ledger.authorities;
+  const authorities = [...new Set([...first, ...linked])];
   if (authorities.length === 0) {
     const none = t("这个账本不管理健康码。", "No authority of this ledger orders changes of codes.");
     return page(title, notice("care", h("p", null, none)));
   }
-  const who = h("select", { id: "who", "data-kept": "yes" }, ...authorities.map((id) => h("option", { value: id }, session.ledger.authorName(id))));
+  const name = names(session);
+  const options = await Promise.all(authorities.map(async (id) => h("option", { value: id, selected: id === place.name }, (await name(id)) ?? id)));
+  const all = first.length > 1 && h("option", { value: "" }, t("建账时的全部部门", "All authorities of the genesis"));
+  const who = h("select", { id: "who", "data-kept": "yes" }, all, ...options);
   const since = h("input", {
     id: "since",
     type: "date",
@@ -33,25 +49,18 @@ export async function orders(place: Place): Promise<Child> {
     required: true,
     value: new Date(Date.now() - DAYS * DAY_MS).toISOString().slice(0, 10),
   });
-  const found = Spot.in(place, "orders");
-  let asked = 0;
-  const look = async () => {
-    const mine = ++asked;
-    found.show(() => busy());
-    const [authority, from] = [who.value, since.valueAsNumber];
-    const judge = (answer: Uint8Array) => session.ledger.acts(authority, from, answer);
-    const shown = await session.ask("CodeStatusService/ListOrders", askActs(authority, from), judge);
-    if (mine !== asked) return;
-    found.show(() =>
-      shown instanceof Unknown ? unknown(shown, () => void look()) : h("div", { class: "page" }, ...acts(session, authority, shown)),
-    );
+  const spot = Spot.in(place, "orders");
+  const look = () => {
+    const asked = ask(session, who.value ? [who.value] : first, since.valueAsNumber);
+    const words = asked.then((found) => () => (found instanceof Unknown ? unknown(found, look) : h("div", { class: "page" }, ...acts(session, found))));
+    void spot.answer(() => busy(), words);
   };
   const submit = (event: Event) => {
     event.preventDefault();
-    void look();
+    look();
   };
-  who.addEventListener("change", () => void look());
-  if (found.isEmpty) void look();
+  who.addEventListener("change", look);
+  if (spot.isEmpty) look();
   return page(
     title,
     h(
@@ -71,46 +80,93 @@ export async function orders(place: Place): Promise<Child> {
       since,
       h("button", { class: "second" }, t("查看", "Show")),
     ),
-    found.element,
+    spot.element,
   );
 }
 
-/** What `authority` did. */
-function acts(session: Session, authority: string, shown: Acts): Child[] {
-  const all = shown.acts;
-  const changed = all.filter(({ kind }) => kind === "took effect").reduce((sum, { codes }) => sum + codes, 0);
-  const ordered = all.filter(({ kind }) => kind === "ordered").length;
+/** The acts of all these authorities. If those of one are unknown, so is the whole. */
+async function ask(session: Session, authorities: string[], from: number): Promise<Answer<Found[]>> {
+  const found: Found[] = [];
+  for (const authority of authorities) {
+    const judge = (answer: Uint8Array) => session.ledger.acts(authority, from, answer);
+    const proven = await session.ask("CodeStatusService/ListOrders", askActs(authority, from), judge);
+    if (proven instanceof Unknown) return proven;
+    found.push({ authority, proven });
+  }
+  return found;
+}
+
+/** What the authorities did. */
+function acts(session: Session, found: Found[]): Child[] {
+  const lists = found.map(({ proven }) => proven);
+  // The list is complete only up to the end of its shortest part.
+  const cut = Math.min(...lists.filter(({ more }) => more).map(({ untilMs }) => untilMs));
+  const all = found
+    .flatMap(({ authority, proven }) => proven.acts.map((act) => ({ authority, act })))
+    .filter(({ act }) => act.timeMs < cut)
+    .sort((a, b) => a.act.leaf - b.act.leaf);
+  const changed = all.filter(({ act }) => act.kind === "took effect").reduce((sum, { act }) => sum + act.codes, 0);
+  const ordered = all.filter(({ act }) => act.kind === "ordered").length;
+  const oldest = lists.map(({ certificate }) => certificate).reduce((a, b) => (b.asOfMs < a.asOfMs ? b : a));
+  const file = found.length > 1 ? "orders" : `orders-${found[0]?.authority.slice(0, 8)}`;
   return [
-    cautions(session, shown.certificate),
+    cautions(session, oldest),
     figure(count(changed), t(`个码被改变，共 ${count(ordered)} 项赋码决定`, `codes changed, by ${count(ordered)} orders`)),
-    h("p", { class: "progress", role: "status" }, shape("tick"), whole(shown)),
-    all.length > 0 &&
-      table(
-        t("赋码决定", "Orders"),
-        [
-          t("时间", "When"),
-          t("内容", "What"),
-          t("地区", "Region"),
-          t("理由", "Reason"),
-          t("码", "Codes"),
-          t("记录", "Entry"),
-        ],
-        h("tbody", null, ...all.map(row).reverse()),
-      ),
-    h("div", { class: "actions" }, ...saves(`orders-${authority.slice(0, 8)}`, () => all.map(plain))),
-    signed(shown.certificate),
+    h("p", { class: "progress", role: "status" }, shape("tick"), whole(all.length, cut)),
+    ...(all.length > 0 ? rows(session, [...all].reverse()) : []),
+    h("div", { class: "actions" }, ...saves(file, () => all.map(plain))),
+    signed(oldest),
   ];
 }
 
-function whole({ acts, more, untilMs }: Acts): string {
-  const some = count(acts.length);
-  if (acts.length === 0) return t("这段时间它没有作出赋码决定。", "It did nothing in this time.");
-  return more
+function whole(acts: number, cut: number): string {
+  const some = count(acts);
+  if (acts === 0) return t("这段时间没有任何行为。", "Nothing was done in this time.");
+  return Number.isFinite(cut)
     ? t(
-        `到 ${moment(untilMs)} 为止一条不漏，共 ${some} 条。之后还有：请选更晚的日期。`,
-        `All ${some} acts up to ${moment(untilMs)}. There are later ones: choose a later day.`,
+        `到 ${moment(cut)} 为止一条不漏，共 ${some} 条。之后还有：请选更晚的日期。`,
+        `All ${some} acts up to ${moment(cut)}. There are later ones: choose a later day.`,
       )
     : t(`一条不漏，共 ${some} 条。`, `All ${some} acts; none is left out.`);
+}
+
+/** The table, and the button that adds rows to it. */
+function rows(session: Session, all: Listed[]): Child[] {
+  const [body, name] = [h("tbody", null), names(session)];
+  const asked = new Map<string, Promise<Answer<About>>>();
+  const about = (id: string) => {
+    if (!asked.has(id)) asked.set(id, aboutOrder(session, id));
+    return asked.get(id);
+  };
+  const add = () => {
+    const next = all.slice(body.rows.length, body.rows.length + ROWS);
+    body.append(...next.map((one) => row(one, name, one.act.order ? about(one.act.order) : undefined)));
+    more.hidden = body.rows.length === all.length;
+  };
+  const more = h("button", { class: "second", on: { click: add } }, t("更早的行为", "Earlier acts"));
+  add();
+  const heads = [
+    t("时间", "When"),
+    t("部门和地区", "Authority and region"),
+    t("内容", "What"),
+    t("码", "Codes"),
+    t("理由", "Reason"),
+    t("新状态", "New status"),
+    t("法律依据", "Legal basis"),
+    t("批准单位", "Approved by"),
+    t("记录", "Entry"),
+  ];
+  return [table(t("赋码决定", "Orders"), heads, body), more];
+}
+
+async function aboutOrder(session: Session, id: string): Promise<Answer<About>> {
+  const [state, entry] = await Promise.all([
+    session.value("order", id),
+    session.fetch("LedgerService/GetReceipt", askReceipt(id), (answer) => session.ledger.entry(id, answer)),
+  ]);
+  if (state instanceof Unknown) return state;
+  if (entry instanceof Unknown) return entry;
+  return state.bytes ? { order: orderIn(state.bytes), approvers: entry.signers.slice(1) } : new Unknown("behind", `no order ${id} yet`);
 }
 
 const KINDS: { [kind: string]: [string, string] } = {
@@ -121,21 +177,35 @@ const KINDS: { [kind: string]: [string, string] } = {
   "mandate revoked": ["授权被撤销", "Mandate revoked"],
 };
 
-function row(act: Act): HTMLElement {
+function row({ authority, act }: Listed, name: Names, about: Promise<Answer<About>> | undefined): HTMLElement {
   const [zh, en] = KINDS[act.kind] ?? [act.kind, act.kind];
   const rejected = act.rejected > 0 && t(`（另有 ${count(act.rejected)} 个未变）`, ` (${count(act.rejected)} more did not)`);
+  const cell = () => h("td", null, about ? "…" : "–");
+  const [colour, basis, approvers] = [cell(), cell(), cell()];
+  void about?.then((found) => {
+    if (found instanceof Unknown) {
+      for (const one of [colour, basis, approvers]) fill(one, t("还不知道", "not known"));
+      return;
+    }
+    fill(colour, named(status, found.order.status));
+    fill(basis, found.order.basis);
+    fill(approvers, ...found.approvers.map((key) => h("div", null, author(name, key))), found.approvers.length === 0 && t("无", "nobody"));
+  });
   return h(
     "tr",
     null,
     h("td", null, moment(act.timeMs)),
+    h("td", null, author(name, authority), h("small", null, act.region)),
     h("td", null, t(zh, en)),
-    h("td", null, act.region),
-    h("td", null, act.reason || "–"),
     h("td", null, act.codes > 0 ? count(act.codes) : "–", rejected),
-    h("td", null, h("a", { href: `#/log/${act.leaf}` }, count(act.leaf))),
+    h("td", null, act.reason || "–"),
+    colour,
+    basis,
+    approvers,
+    h("td", null, h("a", { href: `#/entry/${act.leaf}` }, count(act.leaf))),
   );
 }
 
-function plain({ timeMs, kind, leaf, region, order, reason, codes, rejected }: Act): Row {
-  return { timestamp_ms: timeMs, act: kind, leaf_index: leaf, region, order, reason, codes, rejected };
+function plain({ authority, act: { timeMs, kind, leaf, region, order, reason, codes, rejected } }: Listed): Row {
+  return { timestamp_ms: timeMs, act: kind, leaf_index: leaf, region, order, reason, codes, rejected, authority };
 }

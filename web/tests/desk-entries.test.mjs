@@ -58,7 +58,8 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   const order = page.locator("form[action='/codes/order']");
   await order.locator("[name=codes]").setInputFiles(some);
   await order.locator("[name=status]").selectOption({ label: "红码" });
-  for (const [name, value] of Object.entries({ reason: "close contact", basis: "第 12 号令第三条", lapses: "7", contact: "12345", operator: "7 号台", version: "1" }))
+  await order.locator("[name=reason]").selectOption("close contact");
+  for (const [name, value] of Object.entries({ basis: "第 12 号令第三条", lapses: "7", contact: "12345", operator: "7 号台", version: "1" }))
     await order.locator(`[name=${name}]`).fill(value);
   await shot(page, "desk-codes");
   assert.deepEqual(await barriers(page), []);
@@ -72,7 +73,9 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   await shot(health.page, "desk-order");
   await health.press("签名并提交");
   await health.page.getByText("已记入账本，第").waitFor();
+  await health.page.getByText("健康码还没有改变").waitFor();
   await authority.go("/codes");
+  await page.getByText("已批准，但健康码还没有改变").waitFor();
   await authority.press("继续");
   await page.getByText("赋码决定已生效，改变了 10 个健康码。").waitFor();
   const code = codes[1].split(",")[0];

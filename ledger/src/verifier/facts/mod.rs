@@ -3,14 +3,16 @@
 //! Each question has one function here. The command, HTTP, the packages and the page only format the
 //! answers, so they cannot disagree. `cairn-json` has their form in JSON.
 //!
-//! - A health code's status: [`CodeFacts`].
+//! - A health code's status: [`CodeFacts`], and [`ReleaseFacts`] for its release by check-ins.
 //! - A lottery: [`lottery()`]. An applicant: [`crate::lottery::facts`], and [`PrizeFacts`] for the prize.
 //! - What a proof does not show: [`not_shown`].
 
 mod code;
 mod lottery;
 pub mod not_shown;
+mod release;
 
 pub use code::{CodeFacts, EffectiveStatus, SetBy};
 pub use lottery::{PrizeFacts, lottery};
 pub use not_shown::NotShown;
+pub use release::ReleaseFacts;

@@ -4,15 +4,121 @@
 //! ([`document_hash`](crate::evidence::document_hash)). A decision does not change a health code:
 //! that needs a correcting order.
 
-use cairn_client::failure::Failure;
-use cairn_client::session::Session;
-use cairn_client::single;
-use cairn_client::submit::draft;
-use cairn_ledger::canonical;
-use cairn_ledger::entry::Signer;
-use cairn_proto::v1::{self, EntryKind, Visibility};
+use std::collections::BTreeMap;
 
-use super::record;
+use bytes::Bytes;
+use cairn_client::failure::Failure;
+use cairn_client::session::{EntryKey, Session};
+use cairn_client::submit::draft;
+use cairn_client::{entries, single};
+use cairn_ledger::canonical;
+use cairn_ledger::code::{APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE};
+use cairn_ledger::entry::Signer;
+use cairn_ledger::hash::{self, Hash};
+use cairn_proto::v1::{self, CodeStatus, EntryKind, Visibility};
+
+use super::{record, states};
+
+/// An appeal that the ledger has accepted.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Filed {
+    /// The id of its entry.
+    pub id: Hash,
+    /// The envelope of its entry.
+    pub envelope: v1::Envelope,
+    /// Its proven state, with the decision if there is one.
+    pub state: v1::AppealState,
+    /// The id of the order that it contests.
+    pub order_id: Bytes,
+    /// The proven state of that order.
+    pub order: v1::OrderState,
+}
+
+impl Filed {
+    /// Whether it was filed for this code. The body is restricted, but its hash is public and the code
+    /// is its only secret: an office that knows the codes of the order finds the one without a node.
+    pub fn is_for(&self, code: &Hash) -> bool {
+        let body = canonical::encode(&v1::Appeal {
+            code: code.to_bytes(),
+            ..self.state.appeal.clone().unwrap_or_default()
+        });
+        hash::plain(&body).0[..] == self.envelope.body_hash
+    }
+}
+
+/// The order against which the holder of a code appeals: the last one that changed the code. Fails if
+/// there is none, or if it set the code to green.
+pub async fn contested_order(session: &Session, code: &Hash) -> Result<Hash, Failure> {
+    let (state, checkpoint) = session.proven_message(NAMESPACE, code.as_bytes()).await?;
+    let state: v1::CodeState = state.ok_or_else(|| {
+        states::never_issued(code, &checkpoint).in_chinese("这个健康码从未发放。请核对。")
+    })?;
+    let is_cleared = state.status() == CodeStatus::Green && state.released_at_leaf == 0;
+    let order = Hash::from_slice(&state.order_id).filter(|_| !is_cleared);
+    order.ok_or_else(|| {
+        let message = "this code is green and under no order, so there is nothing to appeal; for an \
+                       earlier order, name its id";
+        let none = Failure::NotFound(message.to_owned()).as_of(&checkpoint);
+        none.in_chinese("这是绿码，没有可以申诉的赋码决定。")
+    })
+}
+
+/// The id of the newest appeal for a code against the last order that changed it.
+pub async fn of_code(session: &Session, code: &Hash) -> Result<Option<Hash>, Failure> {
+    let order = contested_order(session, code).await?;
+    let key = [order.0, code.0].concat();
+    let (_, newest) = session.map_receipt(APPEAL_OF_NAMESPACE, &key).await?;
+    Ok(newest.value.and_then(|id| Hash::from_slice(&id)))
+}
+
+/// The appeal with this id.
+pub async fn find(session: &Session, id: &Hash) -> Result<Option<Filed>, Failure> {
+    let (_, entry) = session.receipt(EntryKey::Id(*id)).await?;
+    Ok(with_states(session, vec![(*id, entry.envelope)])
+        .await?
+        .pop())
+}
+
+/// All appeals, the oldest first.
+pub async fn all(session: &Session) -> Result<Vec<Filed>, Failure> {
+    let genesis = &session.chain.genesis;
+    // Such a ledger can never have health codes, so its log need not be read.
+    if genesis.mandates.is_empty() && genesis.mandate_policy.is_none() {
+        return Ok(Vec::new());
+    }
+    with_states(session, entries::of_kind(session, EntryKind::Appeal).await?).await
+}
+
+async fn with_states(
+    session: &Session,
+    entries: Vec<(Hash, v1::Envelope)>,
+) -> Result<Vec<Filed>, Failure> {
+    let mut orders = BTreeMap::<Bytes, v1::OrderState>::new();
+    let mut found = Vec::new();
+    for (id, envelope) in entries {
+        let state: Option<v1::AppealState> =
+            session.map_message(APPEAL_NAMESPACE, id.as_bytes()).await?;
+        let Some(state) = state else { continue };
+        let order_id = state.appeal.clone().unwrap_or_default().order_id;
+        let order = match orders.get(&order_id) {
+            Some(order) => order.clone(),
+            None => {
+                let order = session.map_message(ORDER_NAMESPACE, &order_id).await?;
+                order.unwrap_or_default()
+            }
+        };
+        orders.insert(order_id.clone(), order.clone());
+        found.push(Filed {
+            id,
+            envelope,
+            state,
+            order_id,
+            order,
+        });
+    }
+    Ok(found)
+}
 
 /// Records an appeal for the holder of a code. Any registered author may submit it.
 pub async fn appeal(

@@ -21,10 +21,11 @@ use crate::files::spreadsheet::{push_text, unmarked};
 use crate::files::table::{Reading, Table, TableError};
 use crate::files::totals::{self, TOTAL};
 use crate::files::{beside, private_file};
+use crate::print::mask::Personal;
 use crate::text::language::Both;
 
 /// Name of the column with the codes. Other columns are ignored.
-const CODE: &str = "code";
+pub(super) const CODE: &str = "code";
 /// Column with the salt that opens the commitment to the holder's document. Only the holder should
 /// get it.
 const SALT: &str = "salt";
@@ -166,6 +167,28 @@ impl Holders<'_> {
 /// column with this name.
 pub fn read_id_cards(path: &Path, column: &str) -> Result<Vec<String>, Failure> {
     read_holders(path, column).map(|(_, numbers)| numbers)
+}
+
+/// The column with the numbers of identity documents: [`ID_CARD`], or the only one whose name says so.
+/// Fails with the names of all columns if there is none, or more than one.
+pub fn identity_column(path: &Path) -> Result<String, Failure> {
+    let table = table(path, ID_CARD)?;
+    if table.has(ID_CARD) {
+        return Ok(ID_CARD.to_owned());
+    }
+    let has_numbers = |name: &&String| {
+        let is_id = ["id", "id number", "id_number"].contains(&name.to_lowercase().as_str());
+        is_id || Personal::of(name, std::iter::empty()) == Some(Personal::Documents)
+    };
+    let found: Vec<&String> = table.header().iter().filter(has_numbers).collect();
+    if let [column] = found[..] {
+        return Ok(column.clone());
+    }
+    let all = table.header().join(", ");
+    let unclear = format_args!("name the column with the identity numbers, one of: {all}");
+    Err(file_error(path, unclear).in_chinese(format!(
+        "看不出证件号码在哪一列。请填写其中一列的名称：{all}"
+    )))
 }
 
 /// Like [`read_id_cards`]: the line of each holder, and the numbers.
@@ -440,6 +463,22 @@ mod tests {
         assert_eq!(read_id_cards(&path, "证件号码").unwrap(), ["11X"]);
         let text = read_id_cards(&path, ID_CARD).unwrap_err().to_string();
         assert!(text.contains("no column \"id_card\""), "{text}");
+    }
+
+    #[test]
+    fn the_column_of_identities_is_found_unless_it_is_unclear() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("people.csv");
+        for (list, expected) in [
+            ("北区名单,\n姓名,身份证号\n甲,11X\n", Some("身份证号")),
+            ("passport,id_card\nE1,11X\n", Some("id_card")),
+            ("ID,name\n11X,A\n", Some("ID")),
+            ("证件号码,配偶证件号码\n11X,12X\n", None),
+            ("name,number\nA,11X\n", None),
+        ] {
+            std::fs::write(&path, list).unwrap();
+            assert_eq!(identity_column(&path).ok().as_deref(), expected, "{list}");
+        }
     }
 
     #[test]

@@ -204,6 +204,10 @@ impl Sequence for Entries<'_> {
             .enumerate()
             .filter(|(_, state)| state.is_none());
         let missing: Vec<usize> = absent.map(|(number, _)| number).collect();
+        // A run that has nothing left to issue reports the validity that the codes have.
+        if let (true, Some(Some(state))) = (missing.is_empty(), states.first()) {
+            self.valid_until_ms = state.valid_until_ms;
+        }
         self.missing = missing.into_iter();
         let left = self
             .missing

@@ -7,6 +7,7 @@ pub mod appeal;
 pub mod check_in;
 pub mod codes_file;
 pub mod days;
+pub mod handout;
 pub mod issue;
 pub mod mandate;
 pub mod order;

@@ -9,6 +9,7 @@
 mod bytes;
 pub mod certify;
 pub mod gate;
+pub mod link;
 pub mod rejection;
 
 use cairn_proto::v1;

@@ -22,9 +22,9 @@ pub struct Appeal {
     /// The author key that submits the appeal; any registered author may do so
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
-    /// The order, 64 hex digits; it must be in effect
+    /// The order, 64 hex digits; it must be in effect (default: the last one that changed the code)
     #[arg(long, value_name = "ORDER", value_parser = parse_hash)]
-    order: Hash,
+    order: Option<Hash>,
     /// The holder's health code, or pass
     #[arg(long, value_name = "CODE", value_parser = health_code)]
     code: Hash,
@@ -65,8 +65,12 @@ pub async fn appeal(global: &Global, args: Appeal) -> Result<(), Failure> {
     let key = key_file::author(&args.key)?;
     let statement = document_hash(&args.statement)?;
     let session = session::connect(&global.settings()?).await?;
+    let order = match args.order {
+        Some(order) => order,
+        None => appeal::contested_order(&session, &args.code).await?,
+    };
     let appeal = v1::Appeal {
-        order_id: args.order.to_bytes(),
+        order_id: order.to_bytes(),
         code: args.code.to_bytes(),
         statement_commitment: statement.to_bytes(),
     };
@@ -75,7 +79,7 @@ pub async fn appeal(global: &Global, args: Appeal) -> Result<(), Failure> {
     Facts::default()
         .with_entry(&session, &status)
         .await?
-        .with("order_id", args.order.to_string())
+        .with("order_id", order.to_string())
         .with("code", args.code.to_string())
         .with("statement_commitment", statement.to_string())
         .print(global);

@@ -1,14 +1,16 @@
 //! `cairn code issue`: issues new health codes, after writing them to a file.
 
-use std::path::PathBuf;
+use std::fs;
+use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-use cairn_client::session;
+use cairn_client::session::{self, Session};
 use cairn_office::code::codes_file;
+use cairn_office::code::handout::{Handout, page_address};
 use cairn_office::code::issue::{self, People};
 use cairn_office::key_file;
 use cairn_proto::v1::EntryKind;
-use clap::Args;
+use clap::{ArgGroup, Args};
 use serde::Serialize;
 
 use super::values::{BodyVisibility, visibility};
@@ -20,6 +22,7 @@ use crate::progress;
 
 /// Arguments of `cairn code issue`.
 #[derive(Debug, Args)]
+#[command(group = ArgGroup::new("handout").multiple(true).requires("page"))]
 pub struct Issue {
     /// The authority's author key
     #[arg(long, value_name = "FILE")]
@@ -53,6 +56,22 @@ pub struct Issue {
     /// Who may read the list of codes on the ledger (default: restricted)
     #[arg(long, value_enum)]
     visibility: Option<BodyVisibility>,
+    /// Address of the page for browsers, where holders open their codes: for --links and --sheets
+    #[arg(long, value_name = "URL", value_parser = page_address, requires = "handout")]
+    page: Option<String>,
+    /// Also write each holder's link to this CSV file, for sending
+    #[arg(long, value_name = "FILE", group = "handout")]
+    links: Option<PathBuf>,
+    /// Also write a sheet to print for each holder into this folder, 100 in an HTML file
+    #[arg(long, value_name = "DIR", group = "handout")]
+    sheets: Option<PathBuf>,
+}
+
+impl Issue {
+    fn identity_column(&self) -> &str {
+        let column = self.identity_column.as_deref();
+        column.unwrap_or(codes_file::ID_CARD)
+    }
 }
 
 /// Issues codes.
@@ -62,7 +81,7 @@ pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
     let (lines, people) = people(&args)?;
     let what = issue::Issue {
         people,
-        region: args.region,
+        region: args.region.clone(),
         valid_days: args.valid_days,
         out: args.out.clone(),
         visibility: visibility(EntryKind::CodeIssue, args.visibility),
@@ -71,16 +90,62 @@ pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
     let bar = progress::bar(global, 0, "codes");
     let issued = issue::issue_to(&session, &authority, what, &lines, &bar).await?;
     bar.finish();
+    let seconds = started.elapsed().as_secs_f64();
+    let sheets = hand_out(global, &session, &args).await.map_err(|failure| {
+        let next = "the codes are issued: run the command again with the same --out";
+        failure.map(|message| format!("{message}; {next}"))
+    })?;
     let issued = Issued {
         codes: issued.codes,
         entries: issued.entries,
         file: args.out.display().to_string(),
         holders: issued.holders,
         valid_until_ms: issued.valid_until_ms,
-        seconds: started.elapsed().as_secs_f64(),
+        seconds,
+        links: args.links.map(|path| path.display().to_string()),
+        sheets,
     };
     output::print(global, &issued, Issued::table);
     Ok(())
+}
+
+/// Writes what holders get, and returns the files of sheets.
+async fn hand_out(
+    global: &Global,
+    session: &Session,
+    args: &Issue,
+) -> Result<Vec<String>, Failure> {
+    let Some(page) = &args.page else {
+        return Ok(Vec::new());
+    };
+    let mut handout = Handout::read(&session.chain.id, &args.out, page)?;
+    if let Some(links) = &args.links {
+        let mut inputs = [&args.out, &args.key].into_iter().chain(&args.holders);
+        if inputs.any(|input| is_same_file(input, links)) {
+            let links = links.display();
+            let message = format!("--links would overwrite {links}; choose another file");
+            return Err(Failure::Usage(message));
+        }
+        handout.write_links(links)?;
+    }
+    let Some(folder) = &args.sheets else {
+        return Ok(Vec::new());
+    };
+    if let Some(list) = &args.holders {
+        handout.add_names(&args.workbook.of(list), args.identity_column())?;
+    }
+    let bar = progress::bar(global, 0, "sheets");
+    let files = handout.write_sheets(session, folder, &bar).await?;
+    bar.finish();
+    Ok(files
+        .iter()
+        .map(|path| path.display().to_string())
+        .collect())
+}
+
+fn is_same_file(one: &Path, other: &Path) -> bool {
+    let [one, other] = [one, other].map(|path| fs::canonicalize(path).ok());
+    one.is_some() && one == other
 }
 
 /// For whom the codes are: --count people, or those in --holders, with their lines. Both must agree.
@@ -89,8 +154,7 @@ fn people(args: &Issue) -> Result<(Vec<u64>, People), Failure> {
         // clap requires one of the two.
         return Ok((Vec::new(), People::Unnamed(args.count.unwrap_or(0))));
     };
-    let column = args.identity_column.as_deref();
-    let column = column.unwrap_or(codes_file::ID_CARD);
+    let column = args.identity_column();
     let (lines, numbers) = codes_file::read_holders(&args.workbook.of(path), column)?;
     let holders = numbers.len() as u64;
     match args.count {
@@ -111,17 +175,30 @@ struct Issued {
     holders: u64,
     valid_until_ms: u64,
     seconds: f64,
+    /// The file with the holders' links.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    links: Option<String>,
+    /// The files with the holders' sheets.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    sheets: Vec<String>,
 }
 
 impl Issued {
     fn table(&self) -> Vec<(String, String)> {
-        vec![
+        let mut lines = vec![
             line("codes", format!("{}, all green", count(self.codes))),
             line("bound to holders", count(self.holders)),
             line("entries", count(self.entries)),
             line("valid until", output::timestamp(self.valid_until_ms)),
             line("file", &self.file),
             line("time", format!("{:.2} s, certified", self.seconds)),
-        ]
+        ];
+        lines.extend(self.links.iter().map(|file| line("links", file)));
+        match &self.sheets[..] {
+            [] => {}
+            [only] => lines.push(line("sheets", only)),
+            [first, .., last] => lines.push(line("sheets", format!("{first} to {last}"))),
+        }
+        lines
     }
 }

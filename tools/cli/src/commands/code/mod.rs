@@ -27,9 +27,10 @@ Examples:
   cairn code issue --key authority.key --region suzhou --count 20000 --valid-days 30 \\
     --out codes.csv
   cairn code issue --key authority.key --region suzhou --holders people.csv --valid-days 30 \\
-    --out codes.csv
+    --out codes.csv --page https://health.example --links links.csv --sheets sheets
 
-If the command is interrupted, run it again with the same file: it continues with the same codes.")]
+If the command is interrupted, run it again with the same file: it continues with the same codes.
+Run it again in the same way to write links or sheets for codes that are issued already.")]
     Issue(issue::Issue),
     /// Change the status of many health codes with one order, all or none
     #[command(after_help = "\
@@ -62,7 +63,8 @@ If the command is interrupted, run it again: within five minutes, it is the same
     CheckIn(check_in::CheckIn),
     /// Record an appeal against an order, for the holder of a health code
     #[command(after_help = "\
-Example:
+Examples:
+  cairn code appeal --key notary.key --code \"$SCANNED_PASS\" --statement letter.pdf
   cairn code appeal --key notary.key --order 77…e0 --code 9f…07 --statement letter.pdf
 
 If the command is interrupted, run it again: within five minutes, the same statement about the same code is

@@ -1,53 +1,100 @@
-//! Health codes: an authority issues codes and orders their status, others decide about appeals, and each sees
-//! its own acts.
+//! Health codes: an authority issues codes and orders their status, any office files appeals, others
+//! decide them, and each authority sees its own acts.
+//!
+//! - `tasks`: codes that are issued and orders, with their folders and jobs. `task_list` shows them.
+//! - `forms`: the forms of an authority, which offer what its mandates allow.
+//! - `handouts`: the codes, links and sheets of a finished issue.
+//! - `appeals`: filing and deciding. `corrections`: what the authority does after a granted one.
 
 mod appeals;
+mod corrections;
+mod forms;
+mod handouts;
+mod task_list;
 mod tasks;
+mod texts;
 
 use std::sync::Arc;
 
+use axum::Router;
 use axum::extract::{Path, State};
 use axum::response::Response;
+use axum::routing::{get, post};
+use cairn_client::drafts;
 use cairn_client::session::Session;
+use cairn_client::submit::entry_id;
 use cairn_client::text::count;
 use cairn_ledger::hash::Hash;
-use cairn_office::audit::acts::{self, Asked};
-use cairn_proto::v1::{ActKind, Role};
+use cairn_office::audit::acts::{self, Acts, Asked};
+use cairn_office::code::{appeal, states};
+use cairn_proto::v1::{self, ActKind, EntryKind, Role};
 use maud::{Markup, html};
 
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
+use crate::exchange;
 use crate::store::keys::{self, Author};
 use crate::ui::form::Sent;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{Tab, time, untrusted};
-use tasks::Task;
+use crate::ui::widgets::{Tab, notice, time, untrusted};
+use tasks::{ApprovalStage, Task};
 
 /// Acts that the page shows; the newest ones.
 const MAX_ACTS: usize = 200;
 
+/// Something about health codes that waits for this office.
+#[derive(Debug)]
+pub struct Waiting {
+    /// What to do, in the user's language.
+    pub title: String,
+    /// The page where it is done.
+    pub address: String,
+}
+
+/// The addresses of this part.
+pub fn routes() -> Router<Arc<Desk>> {
+    Router::new()
+        .route("/codes", get(show))
+        .route("/codes/{step}", post(handle_step))
+        .route("/codes/appeal/{id}", get(appeals::show))
+        .route("/codes/file/{id}", get(handouts::codes))
+        .route("/codes/sheets/{id}", get(handouts::parts))
+        .route("/codes/sheets/{id}/{part}", get(handouts::sheets))
+}
+
 /// What the office can do with codes, and what it did.
-pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
+async fn show(State(desk): State<Arc<Desk>>) -> Response {
     let reply = async {
         let msg = desk.messages();
         let session = desk.session().await?;
+        exchange::refresh(&desk, &session).await;
         let own = keys::authors(&session, &desk.keys()).await?;
-        let authority = own.iter().find(|author| author.role == Role::Authority);
-        let decides = own.iter().find(|author| author.role != Role::Authority);
-        let appeals = match decides {
-            Some(author) => Some(appeals::open(&desk, msg, &session, author).await?),
-            None => None,
+        let filed = appeal::all(&session).await?;
+        let of_authority = match own.iter().find(|author| author.role == Role::Authority) {
+            Some(authority) => {
+                let query = Asked {
+                    authority: Hash::from_slice(&authority.id).unwrap_or_default(),
+                    from_ms: 0,
+                    to_ms: None,
+                };
+                let acts = acts::all(&session, &query).await?;
+                let mandates = forms::mandates(&session, authority, &acts).await?;
+                html! {
+                    (corrections::section(&desk, &session, authority, &mandates, &filed).await?)
+                    (task_list::section(&desk, &session, authority).await?)
+                    (forms::all(msg, authority, &mandates))
+                    (own_acts(msg, &acts))
+                }
+            }
+            None => html! {},
         };
         let body = html! {
             div.page {
                 h1 { (msg.codes()) }
                 @if own.is_empty() { p.hint { (msg.no_authority()) } }
-                @if let Some(authority) = authority {
-                    (tasks::list(&desk, msg, authority))
-                    (tasks::forms(msg, &session, authority))
-                    (own_acts(msg, &session, authority).await?)
-                }
-                @if let Some(appeals) = appeals { (appeals) }
+                (appeals::outcome(&desk))
+                (of_authority)
+                (appeals::section(&desk, &session, &own, &filed).await?)
             }
         };
         Ok(Reply::Page(msg.codes(), body))
@@ -55,19 +102,62 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
     desk.respond(Tab::Codes, reply).await
 }
 
-/// All acts of an authority, with the proof that none is missing.
-async fn own_acts(
+/// What waits for this office: orders to go on with, codes to correct, and appeals to decide.
+pub async fn waiting(
+    desk: &Desk,
+    session: &Session,
+    own: &[Author],
+) -> Result<Vec<Waiting>, DeskError> {
+    let msg = desk.messages();
+    let mut all = Vec::new();
+    let mut add = |title, address| all.push(Waiting { title, address });
+    for task in Task::all(&desk.folder) {
+        let title = match task.approval(&desk.folder, session).await? {
+            Some(ApprovalStage::Given) => msg.approved_go_on(task.title(msg)),
+            Some(ApprovalStage::Expired) => msg.order_expired_redraft(task.title(msg)),
+            Some(ApprovalStage::Awaited) | None => continue,
+        };
+        add(title, format!("/codes#order-{}", task.id));
+    }
+    if own.is_empty() {
+        return Ok(all);
+    }
+    let filed = appeal::all(session).await?;
+    for authority in own.iter().filter(|author| author.role == Role::Authority) {
+        for (appeal, _) in corrections::due(desk, session, authority, &filed).await? {
+            let title = msg.correct_after_appeal(appeal.state.leaf_index);
+            add(title, format!("/codes#correct-{}", appeal.id));
+        }
+    }
+    for (appeal, _) in appeals::to_decide(session, own, &filed).await? {
+        let title = msg.decide_appeal(appeal.state.leaf_index);
+        add(title, format!("/codes/appeal/{}", appeal.id));
+    }
+    Ok(all)
+}
+
+/// Warns below a recorded draft if it is an order that has not changed its codes yet.
+pub async fn after_approval(
     msg: Messages,
     session: &Session,
-    authority: &Author,
+    entry: &v1::SignedEntry,
 ) -> Result<Markup, DeskError> {
-    let query = Asked {
-        authority: Hash::from_slice(&authority.id).unwrap_or_default(),
-        from_ms: 0,
-        to_ms: None,
-    };
-    let all = acts::all(session, &query).await?;
-    Ok(html! {
+    if drafts::envelope(entry)?.kind() != EntryKind::StatusOrder {
+        return Ok(html! {});
+    }
+    let (order, _) = states::order(session, &entry_id(entry)).await?;
+    Ok(match order.and_then(|order| order.effect) {
+        Some(effect) => html! { p { (msg.order_is_in_effect(count(effect.changed.into()))) } },
+        None => notice(
+            "care",
+            &html! { p { strong { (msg.order_not_in_effect()) } } },
+        ),
+    })
+}
+
+/// All acts of an authority, with the proof that none is missing.
+fn own_acts(msg: Messages, all: &Acts) -> Markup {
+    html! {
         section {
             h2 { (msg.own_acts()) }
             p { (msg.own_acts_hint(count(all.height))) " " (time(all.as_of_ms)) }
@@ -84,7 +174,7 @@ async fn own_acts(
                 }
             }
         }
-    })
+    }
 }
 
 fn kind(msg: Messages, kind: ActKind) -> String {
@@ -99,7 +189,7 @@ fn kind(msg: Messages, kind: ActKind) -> String {
 }
 
 /// Takes a step, and leads back to the page.
-pub async fn handle_step(
+async fn handle_step(
     State(desk): State<Arc<Desk>>,
     Path(step): Path<String>,
     sent: Sent,
@@ -107,9 +197,16 @@ pub async fn handle_step(
     let reply = async {
         let form = desk.form(sent).await?;
         match step.as_str() {
+            "appeal" => appeals::file_by_pass(&desk, &form).await?,
+            "find" => return appeals::find_by_pass(&desk, &form).await,
             "decide" => appeals::decide(&desk, &form).await?,
+            "identify" => corrections::identify(&desk, &form).await?,
+            "correct" => corrections::start(&desk, &form).await?,
             "issue" => tasks::start(&desk, Task::issue(&desk.folder, &form)?, &form).await?,
-            "order" => tasks::start(&desk, Task::order(&desk.folder, &form)?, &form).await?,
+            "order" => {
+                forms::check_duration(&desk, &form).await?;
+                tasks::start(&desk, Task::order(&desk.folder, &form)?, &form).await?;
+            }
             "continue" => {
                 let task = Task::read(&desk.folder, form.text("task"))?;
                 tasks::start(&desk, task, &form).await?;
@@ -118,17 +215,6 @@ pub async fn handle_step(
             _ => return Err(DeskError::unknown_step()),
         }
         Ok(Reply::Redirect("/codes".to_owned()))
-    };
-    desk.respond(Tab::Codes, reply).await
-}
-
-/// The codes that a task has issued.
-pub async fn file(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Response {
-    let reply = async {
-        let task = Task::read(&desk.folder, &id)?;
-        let content = task.export_csv(&desk.folder)?;
-        let name = format!("codes-{}.csv", task.region);
-        Ok(Reply::File(name, "text/csv; charset=utf-8", content))
     };
     desk.respond(Tab::Codes, reply).await
 }

@@ -13,45 +13,43 @@ use cairn_client::{drafts, system};
 use cairn_keys::Purpose;
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::kinds::default_visibility;
+use cairn_office::code::appeal::Filed;
 use cairn_office::code::codes_file::{self, List};
 use cairn_office::code::issue::{Issue, People, issue_to};
 use cairn_office::code::order::{Approval, Order, Signers, order};
+use cairn_office::code::states;
 use cairn_office::language::Both;
 use cairn_office::table::{Reading, Table};
 use cairn_office::terms;
 use cairn_platform::own_file;
-use cairn_proto::schema::CODE_STATUS;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, OrderMode, Role};
-use csv::StringRecord;
-use maud::{Markup, html};
 use serde::{Deserialize, Serialize};
 
 use crate::desk::Desk;
 use crate::error::DeskError;
+use crate::exchange;
 use crate::job_runner::Job;
-use crate::pages::entry::fields::label;
 use crate::store::documents;
 use crate::store::draft_store::{self, StoredDraft};
 use crate::store::folder::{self, Folder, Upload, file_error};
-use crate::store::keys::{self, Author, Passphrases};
+use crate::store::keys::{self, Passphrases};
 use crate::ui::form::{Form, ListField};
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, Need, field, notice, passphrase, time, untrusted};
+use crate::ui::widgets;
 
 /// The file with the people, or the codes.
 const LIST: &str = "list";
-/// The longest validity of a code, in days.
-const MAX_DAYS: u32 = 36_500;
 
 /// Codes that are issued, or an order.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Task {
-    id: String,
+    /// The name of its folder.
+    pub id: String,
     /// The region of the codes.
     pub region: String,
     /// When it was begun.
-    at_ms: u64,
+    pub at_ms: u64,
     /// Whether a file has the people, or the codes.
     has_list: bool,
     /// What was decided about the hidden parts of that file, if it is a workbook.
@@ -61,9 +59,11 @@ pub struct Task {
     /// For an order.
     order: Option<NewStatus>,
     /// The draft that waits for an approval.
-    draft: String,
+    pub draft: String,
+    /// The id of the order in hex, once it is in effect.
+    order_id: String,
     /// What was achieved, in Chinese and in English. Empty: it is not finished.
-    done: (String, String),
+    pub done: (String, String),
 }
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -84,6 +84,60 @@ struct NewStatus {
     contact: String,
     operator: String,
     rule_version: String,
+    /// The id of the order that it corrects, in hex, or empty.
+    corrects: String,
+    /// The id of the granted appeal that it follows, in hex, or empty.
+    appeal: String,
+}
+
+impl NewStatus {
+    fn of(folder: &Folder, form: &Form) -> Result<NewStatus, DeskError> {
+        let text = |name: &str| form.text(name).to_owned();
+        let evidence = match form.files("document").first() {
+            Some(file) => documents::save(folder, file)?.hash,
+            None => hash::plain(&[]),
+        };
+        Ok(NewStatus {
+            status: form.number("status").unwrap_or_default(),
+            reason: text("reason"),
+            legal_basis: text("basis"),
+            lapses_days: form.number("lapses").filter(|days| *days > 0),
+            evidence: evidence.to_string(),
+            contact: text("contact"),
+            operator: text("operator"),
+            rule_version: text("version"),
+            ..NewStatus::default()
+        })
+    }
+}
+
+/// How far the approval of an order is. No code changes before the authority goes on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ApprovalStage {
+    /// The other office has not signed yet.
+    Awaited,
+    /// It has signed.
+    Given,
+    /// The draft expired before it was recorded.
+    Expired,
+}
+
+/// The column that was typed, if the list has it; otherwise the one that the list suggests.
+fn identity_column(people: &Upload, typed: &str) -> Result<String, DeskError> {
+    if typed.is_empty() {
+        return Ok(codes_file::identity_column(&people.as_decided())?);
+    }
+    let table = Table::read(&people.as_decided(), None);
+    let table = table.map_err(|error| error.failure(Path::new(&people.name)))?;
+    let table = table.headed(&[typed]);
+    if table.has(typed) {
+        return Ok(typed.to_owned());
+    }
+    let all = table.header().join(", ");
+    Err(DeskError::message(
+        format!("名单里没有“{typed}”这一列。请填写其中一列的名称：{all}"),
+        format!("The list has no column \"{typed}\". Enter one of these: {all}"),
+    ))
 }
 
 impl Task {
@@ -113,19 +167,10 @@ impl Task {
                 "Choose a list of people, or enter a number.",
             ));
         }
-        let column = form.text("column");
-        if let Some(people) = people {
-            let table = Table::read(&people.as_decided(), None);
-            let table = table.map_err(|error| error.failure(Path::new(&people.name)))?;
-            if !table.headed(&[column]).has(column) {
-                return Err(DeskError::message(
-                    format!("名单里没有“{column}”这一列。请填写证件号码所在列的名称。"),
-                    format!(
-                        "The list has no column \"{column}\". Enter the name of the column with the identity numbers."
-                    ),
-                ));
-            }
-        }
+        let column = match people {
+            Some(people) => identity_column(people, form.text("column"))?,
+            None => String::new(),
+        };
         let days = form.number("days").filter(|days| *days > 0);
         let days = days.ok_or_else(|| {
             DeskError::message("请填写有效天数。", "Enter how many days they are valid.")
@@ -134,7 +179,7 @@ impl Task {
             issue: Some(NewCodes {
                 count,
                 days,
-                column: column.to_owned(),
+                column,
             }),
             ..Task::new(folder, form, people)?
         })
@@ -143,24 +188,43 @@ impl Task {
     /// An order, as a form describes it.
     pub fn order(folder: &Folder, form: &Form) -> Result<Task, DeskError> {
         let codes = form.list(ListField::Codes).ok_or_else(DeskError::no_file)?;
-        let text = |name: &str| form.text(name).to_owned();
-        let evidence = match form.files("document").first() {
-            Some(file) => documents::save(folder, file)?.hash,
-            None => hash::plain(&[]),
-        };
+        // Here, where the form still has its content, and not only in the job.
+        List::read(&codes.as_decided())?;
         Ok(Task {
-            order: Some(NewStatus {
-                status: form.number("status").unwrap_or_default(),
-                reason: text("reason"),
-                legal_basis: text("basis"),
-                lapses_days: form.number("lapses").filter(|days| *days > 0),
-                evidence: evidence.to_string(),
-                contact: text("contact"),
-                operator: text("operator"),
-                rule_version: text("version"),
-            }),
+            order: Some(NewStatus::of(folder, form)?),
             ..Task::new(folder, form, Some(codes))?
         })
+    }
+
+    /// The order that corrects one code after its appeal was granted, as a form describes it.
+    pub fn correction(
+        folder: &Folder,
+        form: &Form,
+        appeal: &Filed,
+        code: &Hash,
+    ) -> Result<Task, DeskError> {
+        let order = NewStatus {
+            corrects: hex::encode(&appeal.order_id),
+            appeal: appeal.id.to_string(),
+            ..NewStatus::of(folder, form)?
+        };
+        let task = Task {
+            order: Some(order),
+            has_list: true,
+            ..Task::new(folder, form, None)?
+        };
+        let list = format!("code\n{code}\n");
+        folder::write(&task.dir(folder).join(LIST), list.as_bytes())?;
+        Ok(task)
+    }
+
+    /// All tasks, the newest first.
+    pub fn all(folder: &Folder) -> Vec<Task> {
+        let found = fs::read_dir(folder.codes()).into_iter().flatten().flatten();
+        let ids = found.filter_map(|entry| entry.file_name().into_string().ok());
+        let mut tasks: Vec<Task> = ids.filter_map(|id| Task::read(folder, &id).ok()).collect();
+        tasks.sort_by_key(|task| std::cmp::Reverse(task.at_ms));
+        tasks
     }
 
     /// The task with this id.
@@ -199,29 +263,80 @@ impl Task {
         self.dir(folder).join("codes.csv")
     }
 
-    /// The file with the codes for people: beside each line of the list, if there is one.
-    pub fn export_csv(&self, folder: &Folder) -> Result<Vec<u8>, Failure> {
-        let codes = self.codes(folder);
-        let plain = || own_file::read(&codes).map_err(|error| file_error(&codes, &error));
-        let column = self.issue.as_ref().map(|new| new.column.as_str());
-        let Some(column) = column.filter(|_| self.has_list) else {
-            return plain();
-        };
-        let joined = || -> Option<Vec<u8>> {
-            let (_, list) = read_table(&self.list(folder), column)?;
-            let (_, issued) = read_table(&codes, "code")?;
-            // They have the same order. One line more or less would give people others' codes.
-            (list.len() == issued.len()).then_some(())?;
-            let mut out = csv::Writer::from_writer(b"\xef\xbb\xbf".to_vec());
-            for (person, code) in list.iter().zip(&issued) {
-                out.write_record(person.iter().chain(code.iter())).ok()?;
-            }
-            out.into_inner().ok()
-        };
-        joined().map_or_else(plain, Ok)
+    /// The list of people and its column of identities, if the codes are bound to holders.
+    pub fn people(&self, folder: &Folder) -> Option<(PathBuf, &str)> {
+        let new = self.issue.as_ref().filter(|_| self.has_list)?;
+        Some((self.list(folder), &new.column))
     }
 
-    fn title(&self, msg: Messages) -> String {
+    /// Whether it issues codes. Otherwise it is an order.
+    pub fn is_issue(&self) -> bool {
+        self.issue.is_some()
+    }
+
+    /// Whether nothing is left to do.
+    pub fn is_done(&self) -> bool {
+        !self.done.1.is_empty()
+    }
+
+    /// The codes that it changes, if it is the order with this id.
+    pub fn codes_of_order(&self, folder: &Folder, id: &[u8]) -> Option<List> {
+        let id = hex::encode(id);
+        let is_it = self.order_id == id || self.draft == id;
+        is_it.then(|| List::read(&self.list(folder)).ok())?
+    }
+
+    /// Whether it corrects a code after this appeal.
+    pub fn follows(&self, appeal: &Hash) -> bool {
+        let order = self.order.as_ref();
+        order.is_some_and(|order| order.appeal == appeal.to_string())
+    }
+
+    /// How far the approval of its draft is. None if it has no draft, or is done.
+    pub async fn approval(
+        &self,
+        folder: &Folder,
+        session: &Session,
+    ) -> Result<Option<ApprovalStage>, Failure> {
+        let Some(id) = parse_hash(&self.draft).ok().filter(|_| !self.is_done()) else {
+            return Ok(None);
+        };
+        let (recorded, checkpoint) = states::order(session, &id).await?;
+        if recorded.is_some() {
+            return Ok(Some(ApprovalStage::Given));
+        }
+        let entry = match StoredDraft::read(folder, &id) {
+            Ok(item) => item.entry,
+            // Somebody removed it from the inbox.
+            Err(_) => match drafts::read(&self.own_draft(folder)) {
+                Ok(entry) => entry,
+                Err(_) => return Ok(None),
+            },
+        };
+        // By the ledger's time, as the order's step decides it.
+        if drafts::envelope(&entry)?.not_after_ms < checkpoint.header().timestamp_ms {
+            return Ok(Some(ApprovalStage::Expired));
+        }
+        let is_signed = entry.signatures.len() > 1;
+        let is_complete = is_signed && session.check(&entry).await.is_ok_and(|it| it.is_empty());
+        Ok(Some(match is_complete {
+            true => ApprovalStage::Given,
+            false => ApprovalStage::Awaited,
+        }))
+    }
+
+    /// The order's own copy of its draft.
+    fn own_draft(&self, folder: &Folder) -> PathBuf {
+        self.dir(folder).join("order.draft")
+    }
+
+    /// The key of its job.
+    pub fn job_key(&self) -> String {
+        format!("codes/{}", self.id)
+    }
+
+    /// What it does, in a few words.
+    pub fn title(&self, msg: Messages) -> String {
         match &self.order {
             Some(order) => {
                 let status = CodeStatus::try_from(order.status).unwrap_or_default();
@@ -237,147 +352,17 @@ impl Task {
     }
 }
 
-/// Whether a table has this column, and all of its lines, the names of the columns first.
-fn read_table(path: &Path, column: &str) -> Option<(bool, Vec<StringRecord>)> {
-    let table = Table::read(path, None).ok()?.headed(&[column]);
-    let mut all = vec![StringRecord::from(table.header().to_vec())];
-    let (mut rows, mut row) = (table.body().ok()?, StringRecord::new());
-    while rows.next_row(&mut row).ok()?.is_some() {
-        all.push(row.iter().take(table.width()).collect());
-    }
-    Some((table.has(column), all))
-}
-
-/// The tasks, the newest first.
-pub fn list(desk: &Desk, msg: Messages, authority: &Author) -> Markup {
-    let found = fs::read_dir(desk.folder.codes())
-        .into_iter()
-        .flatten()
-        .flatten();
-    let ids = found.filter_map(|entry| entry.file_name().into_string().ok());
-    let mut tasks: Vec<Task> = ids
-        .filter_map(|id| Task::read(&desk.folder, &id).ok())
-        .collect();
-    tasks.sort_by_key(|task| std::cmp::Reverse(task.at_ms));
-    html! {
-        @if !tasks.is_empty() {
-            section {
-                h2 { (msg.my_tasks()) }
-                @for task in &tasks {
-                    @let job = desk.jobs.get(&job_key(task));
-                    @let is_running = job.as_ref().is_some_and(|job| job.is_running());
-                    section.next {
-                        h3 { (task.title(msg)) }
-                        p { (untrusted(&task.region)) " · " (time(task.at_ms)) }
-                        @let done = msg.pick(&task.done.0, &task.done.1);
-                        @if done.is_empty() {
-                            (widgets::job(msg, &format!("task-{}", task.id), job.as_deref()))
-                            @if !is_running {
-                                @if task.draft.is_empty() { p { (msg.interrupted()) } }
-                                @else { p { (msg.order_awaits_approval()) " " a href={ "/draft/" (task.draft) } { (msg.open_draft()) } } }
-                                (widgets::form("/codes/continue", &html! {
-                                    input type="hidden" name="task" value=(task.id);
-                                    (passphrase(msg, &[&authority.key]))
-                                    button { (msg.resume_task()) }
-                                }))
-                                // The file with issued codes is the only copy of them.
-                                @if task.draft.is_empty() && (task.order.is_some() || !task.codes(&desk.folder).exists()) {
-                                    (widgets::form("/codes/remove", &html! {
-                                        input type="hidden" name="task" value=(task.id);
-                                        button.second { (msg.remove_task()) }
-                                    }))
-                                }
-                            }
-                        } @else {
-                            (notice("yes", &html! { p { strong { (done) } } }))
-                            @if task.issue.is_some() {
-                                p.actions { a.button.second href={ "/codes/file/" (task.id) } download { (msg.save_codes()) } }
-                            }
-                        }
-                    }
-                }
-            }
-        }
-    }
-}
-
-/// The forms for new codes and for an order.
-pub fn forms(msg: Messages, session: &Session, authority: &Author) -> Markup {
-    let mandates = session.chain.genesis.mandates.iter();
-    let mandates: Vec<&v1::Mandate> = mandates
-        .filter(|mandate| mandate.authority == authority.id)
-        .collect();
-    let region = mandates
-        .first()
-        .map_or("", |mandate| mandate.region.as_str());
-    let text = |name: &str, label: String, hint: String, value: &str| {
-        field(
-            &label,
-            &hint,
-            &html! { input name=(name) value=(value) required; },
-        )
-    };
-    html! {
-        details {
-            summary { (msg.issue_codes()) }
-            (widgets::form("/codes/issue", &html! {
-                (text("region", msg.region(), String::new(), region))
-                (widgets::list(msg, ListField::Holders, &msg.people_list(), &msg.people_list_hint(), Need::Optional))
-                (field(&msg.id_column(), "", &html! { input name="column" value=(codes_file::ID_CARD); }))
-                (field(&msg.how_many(), &msg.how_many_hint(), &html! { input name="count" type="number" min="1"; }))
-                (field(&msg.valid_days(), "", &html! { input name="days" type="number" min="1" max=(MAX_DAYS) required; }))
-                (passphrase(msg, &[&authority.key]))
-                button { (msg.issue_codes()) }
-            }))
-        }
-        details {
-            summary { (msg.order_status()) }
-            (widgets::form("/codes/order", &html! {
-                (text("region", msg.region(), String::new(), region))
-                (widgets::list(msg, ListField::Codes, &msg.codes_list(), &msg.codes_list_hint(), Need::Required))
-                (field(&msg.new_status(), "", &html! {
-                    select name="status" required {
-                        option value="" { (msg.choose()) }
-                        @for status in CODE_STATUS.values.iter().filter(|status| status.number > 0) {
-                            option value=(status.number) { (label(msg, &status.label)) }
-                        }
-                    }
-                }))
-                (field(&msg.order_reason(), &msg.order_reason_hint(), &html! {
-                    input name="reason" list="reasons" required;
-                    datalist id="reasons" {
-                        @for reason in mandates.iter().flat_map(|mandate| &mandate.reasons) { option value=(reason) {} }
-                    }
-                }))
-                (text("basis", msg.legal_basis(), String::new(), ""))
-                (field(&msg.lapses(), &msg.lapses_hint(), &html! { input name="lapses" type="number" min="1" max=(MAX_DAYS); }))
-                (widgets::file(msg, "document", &msg.evidence(), &msg.only_hash(), Need::Optional))
-                (text("contact", msg.appeal_contact(), String::new(), ""))
-                (text("operator", msg.operator(), msg.operator_hint(), ""))
-                (text("version", msg.rule_version(), String::new(), ""))
-                (passphrase(msg, &[&authority.key]))
-                button { (msg.draft_order()) }
-            }))
-        }
-    }
-}
-
-/// The key of a task's job.
-fn job_key(task: &Task) -> String {
-    format!("codes/{}", task.id)
-}
-
 /// Begins or continues a task.
 pub async fn start(desk: &Arc<Desk>, task: Task, form: &Form) -> Result<(), DeskError> {
     // A running job writes the task, too.
-    desk.jobs.ensure_idle(&job_key(&task))?;
+    desk.jobs.ensure_idle(&task.job_key())?;
     task.write(&desk.folder)?;
     let (ours, passphrases) = (desk.clone(), form.passphrases());
     let title = match task.order {
         Some(_) => Both::of("正在改变状态", "Changing the status"),
         None => Both::of("正在发放健康码", "Issuing the codes"),
     };
-    let job = desk.jobs.start(&job_key(&task), title, async move |job| {
+    let job = desk.jobs.start(&task.job_key(), title, async move |job| {
         run(&ours, task, &passphrases, &job).await
     })?;
     job.wait_briefly().await;
@@ -423,7 +408,13 @@ async fn run(
                 "There is no such task.",
             ));
         };
-        let draft = task.dir(&desk.folder).join("order.draft");
+        let draft = task.own_draft(&desk.folder);
+        if task.approval(&desk.folder, &session).await? == Some(ApprovalStage::Expired) {
+            // The step signs the order anew, and needs the place for its new draft.
+            let _ = fs::remove_file(&draft);
+            task.draft.clear();
+            task.write(&desk.folder)?;
+        }
         task.import_approval(&desk.folder, &draft)?;
         let signers = Signers {
             authority: signer,
@@ -436,10 +427,13 @@ async fn run(
                 let id = draft_store::save(&desk.folder, &session.chain.id, entry, &name)?;
                 task.draft = id.to_string();
                 task.write(&desk.folder)?;
+                exchange::send(desk, &session, &*signers.authority).await;
                 return Ok(Both::of("", ""));
             }
             ordered => {
-                let codes = count(ordered?.outcome.changed.into());
+                let ordered = ordered?;
+                task.order_id = ordered.id.to_string();
+                let codes = count(ordered.outcome.changed.into());
                 Both::of(
                     format!("赋码决定已生效，改变了 {codes} 个健康码。"),
                     format!("The order is in effect: {codes} codes changed."),
@@ -472,6 +466,7 @@ impl Task {
                 mode: OrderMode::AllOrNothing.into(),
                 operator: new.operator.clone(),
                 rule_version: new.rule_version.clone(),
+                corrects: hex::decode(&new.corrects).unwrap_or_default().into(),
                 ..Default::default()
             },
             lapses_days: new.lapses_days,

@@ -1,0 +1,185 @@
+//! What an authority has to do after an appeal was granted: a decision changes no code, so it orders
+//! the correction.
+//!
+//! The ledger does not tell the desk whose appeal it is. The desk finds the code among those of its own
+//! order; if the order was given elsewhere, somebody scans the holder's pass. Either way the code is
+//! kept in `codes/appeals/`, and the task lasts until the ledger proves that the order no longer
+//! restricts it.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use cairn_client::session::Session;
+use cairn_client::system;
+use cairn_ledger::code::NAMESPACE;
+use cairn_ledger::facts::{CodeFacts, EffectiveStatus};
+use cairn_ledger::hash::Hash;
+use cairn_office::code::appeal::Filed;
+use cairn_platform::own_file;
+use cairn_proto::v1::{self, CodeStatus};
+use maud::{Markup, html};
+
+use super::tasks::{self, Task};
+use super::{appeals, forms};
+use crate::desk::Desk;
+use crate::error::DeskError;
+use crate::store::folder::{self, Folder};
+use crate::store::keys::Author;
+use crate::ui::form::Form;
+use crate::ui::widgets::{self, notice};
+
+/// The granted appeals against this authority's orders for which no correction is drafted yet, each
+/// with its code if that is known.
+pub async fn due<'a>(
+    desk: &Desk,
+    session: &Session,
+    authority: &Author,
+    filed: &'a [Filed],
+) -> Result<Vec<(&'a Filed, Option<Hash>)>, DeskError> {
+    let tasks = Task::all(&desk.folder);
+    let mut found = Vec::new();
+    for appeal in filed {
+        let is_drafted = tasks.iter().any(|task| task.follows(&appeal.id));
+        if appeal.order.authority != authority.id || !needs_order(appeal) || is_drafted {
+            continue;
+        }
+        let code = code_of(&desk.folder, &tasks, appeal)?;
+        let is_due = match &code {
+            Some(code) => is_restricted(session, appeal, code).await?,
+            None => !has_lapsed(appeal),
+        };
+        if is_due {
+            found.push((appeal, code));
+        }
+    }
+    Ok(found)
+}
+
+/// The corrections that are due, each with its form.
+pub async fn section(
+    desk: &Desk,
+    session: &Session,
+    authority: &Author,
+    mandates: &[v1::Mandate],
+    filed: &[Filed],
+) -> Result<Markup, DeskError> {
+    let msg = desk.messages();
+    let form = |appeal: &Filed, code: Option<Hash>| {
+        let contested = appeal.order.order.clone().unwrap_or_default();
+        let Some(mandate) = mandates.iter().find(|it| it.region == contested.region) else {
+            return notice("care", &html! { p { (msg.no_mandate()) } });
+        };
+        let preset = v1::StatusOrder {
+            status: CodeStatus::Green.into(),
+            legal_basis: msg.basis_of_correction(appeal.state.leaf_index),
+            ..contested
+        };
+        let id = html! { input type="hidden" name="appeal" value=(appeal.id); };
+        match code {
+            Some(_) => widgets::form(
+                "/codes/correct",
+                &html! {
+                    (id) (forms::order_fields(msg, authority, mandate, &preset))
+                },
+            ),
+            None => widgets::form(
+                "/codes/identify",
+                &html! {
+                    p { (msg.correction_needs_pass()) }
+                    (id) (appeals::pass_field(msg)) button { (msg.resume_task()) }
+                },
+            ),
+        }
+    };
+    Ok(html! {
+        @for (appeal, code) in due(desk, session, authority, filed).await? {
+            section.next id={ "correct-" (appeal.id) } {
+                h2 { (msg.correct_after_appeal(appeal.state.leaf_index)) }
+                (appeals::described(desk, session, appeal).await?)
+                (form(appeal, code))
+            }
+        }
+    })
+}
+
+/// Keeps the code of a scanned pass, if it is the appeal's.
+pub async fn identify(desk: &Desk, form: &Form) -> Result<(), DeskError> {
+    let (code, session) = (appeals::scanned_code(form)?, desk.session().await?);
+    let appeal = appeals::find(&session, form.text("appeal")).await?;
+    if !appeal.is_for(&code) {
+        return Err(DeskError::message(
+            "这不是提出这项申诉的人的通行码。",
+            "This is not the pass of the holder who appealed.",
+        ));
+    }
+    keep(&desk.folder, &appeal, &code)
+}
+
+/// Drafts the order that corrects the code of a granted appeal.
+pub async fn start(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
+    let session = desk.session().await?;
+    let appeal = appeals::find(&session, form.text("appeal")).await?;
+    forms::check_duration(desk, form).await?;
+    let all = Task::all(&desk.folder);
+    let is_drafted = all.iter().any(|task| task.follows(&appeal.id));
+    let code = code_of(&desk.folder, &all, &appeal)?;
+    // The page may be old: a correction must not overwrite a later order.
+    match code.filter(|_| needs_order(&appeal) && !is_drafted) {
+        Some(code) if is_restricted(&session, &appeal, &code).await? => {
+            let task = Task::correction(&desk.folder, form, &appeal, &code)?;
+            tasks::start(desk, task, form).await
+        }
+        _ => Err(DeskError::message(
+            "这项申诉现在不需要起草更正。请刷新本页。",
+            "This appeal needs no further correction. Reload the page.",
+        )),
+    }
+}
+
+/// Whether the appeal was granted without naming an order that corrects the code.
+fn needs_order(appeal: &Filed) -> bool {
+    let decision = appeal.state.decision.as_ref();
+    decision.is_some_and(|it| it.granted && it.correcting_order_id.is_empty())
+}
+
+/// Whether the contested order has turned all of its codes green by itself.
+fn has_lapsed(appeal: &Filed) -> bool {
+    let order = appeal.order.order.clone().unwrap_or_default();
+    order.on_lapse() == CodeStatus::Green && (1..=system::now_ms()).contains(&order.lapses_at_ms)
+}
+
+/// Whether the code is yellow or red, and the contested order is still the last one that changed it.
+async fn is_restricted(session: &Session, appeal: &Filed, code: &Hash) -> Result<bool, DeskError> {
+    let state: Option<v1::CodeState> = session.map_message(NAMESPACE, code.as_bytes()).await?;
+    let state = state.filter(|state| state.order_id == appeal.order_id);
+    Ok(state.is_some_and(|state| {
+        // A clock that is behind must not make the state seem not valid yet.
+        let at_ms = system::now_ms().max(state.valid_from_ms);
+        let status = CodeFacts::at(&state, at_ms).status;
+        matches!(status, EffectiveStatus::Valid(status) if status != CodeStatus::Green)
+    }))
+}
+
+fn code_of(folder: &Folder, tasks: &[Task], appeal: &Filed) -> Result<Option<Hash>, DeskError> {
+    let kept = own_file::read(path(folder, appeal)).unwrap_or_default();
+    if let Some(code) = Hash::from_slice(&kept).filter(|code| appeal.is_for(code)) {
+        return Ok(Some(code));
+    }
+    let lists = tasks.iter();
+    let lists = lists.filter_map(|task| task.codes_of_order(folder, &appeal.order_id));
+    let mut codes = lists.flat_map(|list| list.codes).map(|it| Hash(it.code));
+    let code = codes.find(|code| appeal.is_for(code));
+    if let Some(code) = &code {
+        keep(folder, appeal, code)?;
+    }
+    Ok(code)
+}
+
+fn keep(folder: &Folder, appeal: &Filed, code: &Hash) -> Result<(), DeskError> {
+    folder::create(&folder.codes().join("appeals"))?;
+    Ok(folder::write(&path(folder, appeal), code.as_bytes())?)
+}
+
+fn path(folder: &Folder, appeal: &Filed) -> PathBuf {
+    folder.codes().join("appeals").join(appeal.id.to_string())
+}

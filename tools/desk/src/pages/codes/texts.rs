@@ -1,0 +1,45 @@
+//! The texts of this part, in Chinese and in English.
+
+use crate::ui::messages::messages;
+
+messages! {
+    no_mandate() "本单位现在没有这项授权，不能发码，也不能改变状态。请联系授权单位。" "Your office has no mandate in force for this, so it can neither issue nor change codes. Ask the granters.";
+    id_column_is_found() "一般不用填写：会按列名自动查找。" "Usually left empty: the column is found by its name.";
+    lapses_within(days) "黄码和红码必须在 1 到 {days} 天后失效，之后变为绿色。" "Yellow and red must lapse after 1 to {days} days. The codes are green again then.";
+    appeal_contact_hint() "单位和电话。持码人的手机上会显示。" "An office and its telephone number. Holders see it on their phones.";
+
+    // Links and sheets.
+    print_code_sheets() "打印领取单" "Print the holders' sheets";
+    code_links_hint() "保存的文件中，link 一列是每个人的链接。链接和领取单只能交给本人。" "The column \"link\" of the saved file has each holder's link. Give a link or a sheet only to its holder.";
+    code_links_need_page() "在设置中填写查询网址后，可以生成每个人的链接和领取单。" "Enter the address of the public page in the settings to get a link and a sheet for each holder.";
+    code_sheets_hint() "每人一页，顺序与名单相同。打开后按 Ctrl+P 打印。" "One page for each holder, in the order of the list. Open them, and press Ctrl+P.";
+    code_sheets_from_to(first, last) "第 {first} 至 {last} 张" "Sheets {first} to {last}";
+
+    // Approvals.
+    order_is_approved() "已批准，但健康码还没有改变。请点“继续”。" "It is approved, but no code has changed yet. Choose \"Go on\".";
+    order_draft_expired() "草稿已过期，健康码没有改变。点“继续”重新起草，再请对方批准。" "The draft has expired, and no code has changed. \"Go on\" drafts it again for a new approval.";
+    approved_go_on(order) "已批准，请点继续：{order}" "Approved, go on with it: {order}";
+    order_expired_redraft(order) "草稿已过期，请重新起草：{order}" "Expired, draft it again: {order}";
+    order_not_in_effect() "健康码还没有改变：发码部门点“继续”之后，赋码决定才生效。" "No code has changed yet. The order takes effect when the issuing authority goes on with it.";
+    order_is_in_effect(codes) "赋码决定已生效，改变了 {codes} 个健康码。" "The order is in effect: {codes} codes changed.";
+
+    // Appeals.
+    file_appeal() "代持码人申诉" "File an appeal for a holder";
+    holder_pass() "持码人的通行码" "The holder's pass";
+    holder_pass_hint() "用扫描枪扫手机上的通行码或领取单。也可以粘贴健康码。" "Scan the pass on the phone, or the holder's sheet. You can also paste the code.";
+    holder_statement() "申诉书" "The holder's statement";
+    record_appeal() "提交申诉" "File the appeal";
+    appeal_is_filed(number) "申诉已记入账本，申诉编号 {number}。持码人的手机上可以看到进展。" "The appeal is recorded with the number {number}. The holder's phone shows how it goes on.";
+    find_appeal() "按通行码查找申诉" "Find a holder's appeal";
+    find_it() "查找" "Find it";
+    appeal_number() "申诉编号" "Number of the appeal";
+    filed_by() "受理单位" "Filed by";
+    ordered_by() "赋码决定" "Ordered by";
+    appeal_is_open() "尚未处理" "not decided yet";
+    appeal_is_granted() "申诉成立" "granted";
+    appeal_is_rejected() "已驳回" "rejected";
+    decide_appeal(number) "处理申诉 {number}" "Decide appeal {number}";
+    correct_after_appeal(number) "更正健康码：申诉 {number} 成立" "Correct a code: appeal {number} was granted";
+    basis_of_correction(number) "申诉 {number} 成立" "Appeal {number} was granted";
+    correction_needs_pass() "这项赋码决定不是在这台电脑上办理的，所以不知道是哪个健康码。请扫描持码人的通行码。" "This order was not given at this desk, so the code is not known here. Scan the holder's pass.";
+}

@@ -1,0 +1,144 @@
+// "My health code": takes a code from its link or sheet, keeps it on the device, and shows its pass.
+//
+// The code comes after the # of a link and is removed from the address at once. It leaves the device only in the
+// bodies of requests.
+
+import { HeldCode } from "../../generated/cairn.js";
+import { Unknown } from "../answer.js";
+import { camera } from "../camera.js";
+import { type Child, fill, h } from "../dom.js";
+import { keep } from "../kept.js";
+import type { Place } from "../main.js";
+import { details, notice, page, refused, unknown } from "../parts.js";
+import { codeIn } from "../pictures.js";
+import type { Session } from "../session.js";
+import { shape } from "../shapes.js";
+import { t } from "../words.js";
+import { Card } from "./card.js";
+import { Renewal } from "./renewal.js";
+import * as wallet from "./wallet.js";
+
+/** The age and a status that lapses change without an answer. */
+const TICK_MS = 5_000;
+
+/** What survives a change of language. */
+type Choice = { link: string };
+
+export async function holder(place: Place): Promise<Child> {
+  const title = t("我的健康码", "My health code");
+  const session = await place.session;
+  // The link stays in the address until it is stored, so that a reload does not lose it.
+  if (session instanceof Unknown) return page(title, unknown(session, place.again));
+  const choice = keep<Choice>(place, "choice", () => ({ link: "" }));
+  const [problem, shown] = [h("div", { class: "spot" }), h("div", { class: "page" })];
+  let showing = new AbortController();
+  place.signal.addEventListener("abort", () => showing.abort());
+  const show = (link: string) => {
+    choice.link = link;
+    showing.abort();
+    showing = new AbortController();
+    if (!place.signal.aborted) fill(shown, ...codes(session, link, showing.signal, show, take));
+  };
+  const take = (text: string) => {
+    // Programs for messages often take the full stop after a link for a part of it.
+    const held = HeldCode.open(session.ledger, text.replace(/[^0-9a-f]+$/i, ""), new Uint8Array());
+    fill(problem, !held?.isOfLedger && refusal(held));
+    if (held?.isOfLedger) wallet.add(held.link);
+    show(held?.isOfLedger ? held.link : choice.link);
+    scrollTo(0, 0);
+  };
+  if (place.name) {
+    history.replaceState(history.state, "", "#/code");
+    take(place.name);
+  } else {
+    show(choice.link);
+  }
+  return page(title, problem, shown);
+}
+
+/** Whether this device holds a code. */
+export function holdsCode(): boolean {
+  return wallet.all().length > 0;
+}
+
+function refusal(held: HeldCode | undefined): HTMLElement {
+  return refused(
+    held
+      ? t("这个健康码属于另一个账本。请打开领取单上的网址。", "This health code is of another ledger. Open the address on its sheet.")
+      : t(
+          "这不是健康码的链接或领取单，或者链接不完整。请再试一次。",
+          "This is not the link or the sheet of a health code, or the link is incomplete. Try again.",
+        ),
+  );
+}
+
+/** The pass of the chosen code, or of the first one, and what can be done with the codes. */
+function codes(session: Session, link: string, signal: AbortSignal, show: (link: string) => void, take: (text: string) => void): Child[] {
+  const all = wallet.all().flatMap((stored) => {
+    const held = HeldCode.open(session.ledger, stored.link, wallet.proofsOf(stored));
+    return held?.isOfLedger ? [{ stored, held }] : [];
+  });
+  const chosen = all.find(({ held }) => held.link === link) ?? all[0];
+  if (!chosen) {
+    const lead = t("请扫描发码部门给您的领取单，或打开它发来的链接。只需一次。", "Scan the sheet that you were given, or open its link. You do this once.");
+    return [h("p", { class: "lead" }, lead), ...adding(signal, take)];
+  }
+  const { stored, held } = chosen;
+  const card: Card = new Card(session, () => renewal);
+  const renewal = new Renewal(session, held, stored, signal, () => card.show());
+  const ticks = setInterval(() => card.show(), TICK_MS);
+  signal.addEventListener("abort", () => clearInterval(ticks));
+  card.show();
+  void renewal.run();
+  const choose = ({ held: one }: (typeof all)[number]) =>
+    h("button", { class: "second small", "aria-pressed": String(one === held), on: { click: () => show(one.link) } }, one.label);
+  const forget = () => {
+    wallet.remove(held.link);
+    show("");
+  };
+  return [
+    all.length > 1 && h("div", { class: "family", role: "group", "aria-label": t("本机的健康码", "Codes on this phone") }, ...all.map(choose)),
+    card.element,
+    wallet.isUnsaved() &&
+      notice("care", h("p", null, t("这个浏览器不能保存健康码。下次请重新扫描领取单。", "This browser cannot keep the code. Scan the sheet again next time."))),
+    details(t("添加家人的健康码", "Add a family member's code"), ...adding(signal, take)),
+    details(
+      t("从本机删除", "Remove it from this phone"),
+      h("p", null, t("健康码仍然有效。用领取单或链接可以再次添加。", "The code stays valid. Its sheet or link adds it again.")),
+      h("button", { class: "second", on: { click: forget } }, t(`删除 ${held.label}`, `Remove ${held.label}`)),
+    ),
+  ];
+}
+
+/** The ways to add a code: the camera, a picture of the sheet, or the pasted link. */
+function adding(signal: AbortSignal, take: (text: string) => void): Child[] {
+  const viewer = h("div", null);
+  const scan = h("button", { on: { click: () => fill(viewer, camera(signal, take)) } }, shape("gate"), t("扫描领取单", "Scan the sheet"));
+  viewer.append(h("div", { class: "actions" }, scan));
+  const chosen = async () => {
+    const picture = file.files?.[0];
+    if (picture) take((await codeIn(picture).catch(() => undefined)) ?? "");
+  };
+  const file = h("input", { type: "file", id: "picture", accept: "image/*", on: { change: () => void chosen() } });
+  const link = h("input", { id: "link", autocomplete: "off", autocapitalize: "none", spellcheck: "false", required: true });
+  const pasted = (event: Event) => {
+    event.preventDefault();
+    take(link.value);
+  };
+  return [
+    viewer,
+    h("div", { class: "actions" }, h("label", { class: "button second", for: "picture" }, t("选择领取单的照片", "Choose a picture of it")), file),
+    h(
+      "form",
+      { class: "field", on: { submit: pasted } },
+      h("label", { for: "link" }, t("或粘贴链接", "Or paste the link")),
+      link,
+      h("button", { class: "second" }, t("添加", "Add it")),
+    ),
+    h(
+      "p",
+      { class: "hint" },
+      t("健康码保存在这部手机上，只在查询状态时发给账本的服务器。", "The code is kept on this phone, and sent to the ledger's servers only to ask for its status."),
+    ),
+  ];
+}

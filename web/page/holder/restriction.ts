@@ -1,0 +1,101 @@
+// Why a code is yellow or red, how its holder is released, and whom to ask.
+
+import type { CodeRelease, CodeView, Order } from "../../generated/cairn.js";
+import { type Child, h } from "../dom.js";
+import { busy, notice, terms } from "../parts.js";
+import { role, status } from "../terms.js";
+import { moment, named, t } from "../words.js";
+
+/** A telephone number within a text: at least five digits, as in the hotline 12345. */
+const TELEPHONE = /(\+?\d(?:[ -]?\d){4,})/;
+
+/** `isLoading`: what is missing may still come. */
+export function restriction(view: CodeView, isLoading: boolean): Child {
+  const { order } = view;
+  const missing = () =>
+    isLoading ? busy() : notice("unknown", h("p", null, t("这部分还不知道。请联网后更新。", "This is not known yet. Renew with a connection.")));
+  return h(
+    "div",
+    { class: "page restriction" },
+    h("section", null, h("h2", null, t("为什么？", "Why?")), order ? reasons(view, order) : missing()),
+    h("section", null, h("h2", null, t("怎样解除？", "How am I released?")), release(view), !view.knowsRule && missing()),
+    order && h("section", null, h("h2", null, t("有疑问或异议？", "Questions or objections?")), contact(order), appeal(view)),
+  );
+}
+
+function reasons({ authority, status: present }: CodeView, order: Order): HTMLElement {
+  const rows: [string, Child][] = [
+    [t("决定部门", "Ordered by"), h("a", { href: `#/orders/${order.authority}` }, authority || order.authority)],
+    [t("理由", "Reason"), order.reason],
+    [t("法律依据", "Legal basis"), order.basis],
+  ];
+  if (order.effectMs !== undefined) rows.push([t("生效时间", "In effect since"), moment(order.effectMs)]);
+  // A lapse or check-ins have eased it since.
+  if (order.status !== present) rows.push([t("最初的状态", "Status at first"), named(status, order.status)]);
+  return terms(rows);
+}
+
+function release(view: CodeView): HTMLElement {
+  const { release, untilMs, nextStatus, knowsRule } = view;
+  const [when, next] = [moment(untilMs ?? 0), named(status, nextStatus)];
+  const lapses = nextStatus !== "expired";
+  const ways = [
+    release && checkIns(release),
+    lapses && t(`到 ${when}，自动转为${next}。`, `On ${when}, the code turns ${next.toLowerCase()} by itself.`),
+    knowsRule && !release && !lapses && t("只有发码部门作出新的赋码决定，才能解除。", "Only a new order of the authority releases it."),
+  ];
+  return h("ul", { class: "ways" }, ...ways.map((way) => way && h("li", null, way)));
+}
+
+function checkIns({ required, remaining, consecutive, countedToday, to }: CodeRelease): HTMLElement {
+  const next = named(status, to);
+  const days = required === 1 ? "once" : `on ${required} ${consecutive ? "consecutive" : "different"} days`;
+  return h(
+    "span",
+    null,
+    t(
+      `在签到点${consecutive ? "连续" : "累计"}签到 ${required} 天，自动转为${next}。`,
+      `Check in at a station ${days}, and the code turns ${next.toLowerCase()}. `,
+    ),
+    h("strong", { "data-remaining": remaining }, t(`还差 ${remaining} 天。`, `${remaining} to go. `)),
+    countedToday && t("今天已经签到。", "Today's check-in has been counted."),
+  );
+}
+
+/** The contact in the order, whose telephone numbers can be tapped. */
+function contact(order: Order): HTMLElement {
+  const parts = order.contact.split(TELEPHONE);
+  const linked = parts.map((part, at) => (at % 2 ? h("a", { href: `tel:${part.replace(/[ -]/g, "")}` }, part) : part));
+  return h("p", { class: "call" }, t("请联系：", "Contact: "), h("strong", null, ...linked));
+}
+
+function appeal({ appeal, appealNumber: number, appealsRole }: CodeView): Child {
+  const who = named(role, appealsRole);
+  const told = (kind: "wait" | "care", words: string) => notice(kind, h("p", { "data-appeal": appeal }, words));
+  switch (appeal) {
+    case "open":
+      return told("wait", t(`您的申诉（编号 ${number}）已受理，尚未处理。`, `Your appeal, number ${number}, is recorded and not decided yet.`));
+    case "granted":
+      return told(
+        "wait",
+        t(
+          `您的申诉（编号 ${number}）成立。发码部门更正之后，状态才会改变。`,
+          `Your appeal, number ${number}, was granted. The status changes when the authority has corrected it.`,
+        ),
+      );
+    case "rejected":
+      return told("care", t(`您的申诉（编号 ${number}）已被驳回。`, `Your appeal, number ${number}, was rejected.`));
+    default:
+      return (
+        appealsRole !== "" &&
+        h(
+          "p",
+          null,
+          t(
+            `如要申诉，请带申诉书到窗口，出示上面的通行码。申诉由${who}处理。`,
+            `To appeal, take a written statement to the office, and show the pass above. The ${who.toLowerCase()} decides.`,
+          ),
+        )
+      );
+  }
+}

@@ -1,0 +1,352 @@
+//! A health code on its holder's phone: the proofs about it, its pass, and what they mean now.
+//!
+//! Everything comes from the map, so a read replica can answer. The proofs can be stored, and are
+//! verified again when they are loaded. A proof never replaces a newer one: a node that is behind
+//! cannot bring back an earlier status.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use cairn_ledger::chain::Chain;
+use cairn_ledger::code::{
+    APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE, REGION_RULE_NAMESPACE,
+};
+use cairn_ledger::facts::{CodeFacts, EffectiveStatus, ReleaseFacts};
+use cairn_ledger::pass::Pass;
+use cairn_ledger::pass::gate::GatePolicy;
+use cairn_ledger::pass::link::HolderLink;
+use cairn_ledger::verify::{self, VerifiedValue};
+use cairn_ledger::{canonical, signers};
+use cairn_proto::schema::Described;
+use cairn_proto::v1::{self, CodeStatus};
+use prost::Message;
+use wasm_bindgen::prelude::*;
+
+use crate::certificate::Certificate;
+use crate::error::Rejected;
+use crate::ledger::Ledger;
+use crate::orders::Order;
+use crate::text::escape;
+
+/// A namespace and a key of the map.
+type Key = (&'static str, Bytes);
+
+/// A code that this device holds.
+#[wasm_bindgen]
+#[derive(Debug)]
+pub struct HeldCode {
+    chain: Arc<Chain>,
+    link: HolderLink,
+    /// At most one for each key.
+    proofs: Vec<CodeProof>,
+}
+
+/// A verified answer to one of the requests of a [`HeldCode`].
+#[wasm_bindgen]
+#[derive(Debug, Clone)]
+pub struct CodeProof {
+    /// With all membership changes, so that it can be verified without a node.
+    receipt: v1::MapReceipt,
+    value: VerifiedValue,
+}
+
+/// What a code shows at one time.
+#[wasm_bindgen(getter_with_clone)]
+#[derive(Debug, Clone)]
+pub struct CodeView {
+    /// "green", "yellow", "red", "expired" or "not-valid-yet".
+    #[wasm_bindgen(readonly)]
+    pub status: String,
+    /// The region that issued the code.
+    #[wasm_bindgen(readonly)]
+    pub region: String,
+    /// When the status changes by itself; none for an expired code.
+    #[wasm_bindgen(readonly, js_name = untilMs)]
+    pub until_ms: Option<f64>,
+    /// The status from then on.
+    #[wasm_bindgen(readonly, js_name = nextStatus)]
+    pub next_status: String,
+    /// The order that restricts the code, if it is yellow or red and the order is known.
+    #[wasm_bindgen(readonly)]
+    pub order: Option<Order>,
+    /// The name of that order's authority; empty if it is not known.
+    #[wasm_bindgen(readonly)]
+    pub authority: String,
+    /// Whether the region's rule is known, or that there is none.
+    #[wasm_bindgen(readonly, js_name = knowsRule)]
+    pub knows_rule: bool,
+    /// The check-ins that release the code, if any do.
+    #[wasm_bindgen(readonly)]
+    pub release: Option<CodeRelease>,
+    /// The role that decides appeals, such as "health"; empty if the ledger takes none.
+    #[wasm_bindgen(readonly, js_name = appealsRole)]
+    pub appeals_role: String,
+    /// The newest appeal against the order: "none", "open", "granted" or "rejected"; empty if that
+    /// is not known.
+    #[wasm_bindgen(readonly)]
+    pub appeal: String,
+    /// The leaf of that appeal, by which offices refer to it.
+    #[wasm_bindgen(readonly, js_name = appealNumber)]
+    pub appeal_number: f64,
+}
+
+/// `cairn_ledger::facts::ReleaseFacts`, for the page.
+#[wasm_bindgen(getter_with_clone)]
+#[derive(Debug, Clone)]
+pub struct CodeRelease {
+    /// Number of days with a check-in that the rule asks for.
+    #[wasm_bindgen(readonly)]
+    pub required: u32,
+    /// Number of those that are still needed.
+    #[wasm_bindgen(readonly)]
+    pub remaining: u32,
+    /// Whether a missed day starts the count again.
+    #[wasm_bindgen(readonly)]
+    pub consecutive: bool,
+    /// Whether today's check-in has been counted.
+    #[wasm_bindgen(readonly, js_name = countedToday)]
+    pub counted_today: bool,
+    /// The status after the release.
+    #[wasm_bindgen(readonly)]
+    pub to: String,
+}
+
+/// How old a pass may be at a gate with the default policy.
+#[wasm_bindgen(js_name = usualPassAgeMs)]
+pub fn usual_pass_age_ms() -> f64 {
+    GatePolicy::default().max_age_ms as f64
+}
+
+#[wasm_bindgen]
+impl CodeProof {
+    /// As of when.
+    #[wasm_bindgen(getter)]
+    pub fn certificate(&self) -> Certificate {
+        Certificate::of(&self.value.checkpoint)
+    }
+}
+
+#[wasm_bindgen]
+impl HeldCode {
+    /// The code in a link, with the proofs that [`HeldCode::save`] returned for it. Those that no
+    /// longer verify are left out. None if the text is no such link.
+    pub fn open(ledger: &Ledger, link: &str, mut saved: &[u8]) -> Option<HeldCode> {
+        let mut held = HeldCode {
+            chain: ledger.chain.clone(),
+            link: HolderLink::parse(link)?,
+            proofs: Vec::new(),
+        };
+        while let Ok(receipt) = v1::MapReceipt::decode_length_delimited(&mut saved) {
+            if let Ok(value) = verify::map_receipt(&held.chain, &receipt) {
+                held.proofs.push(CodeProof { receipt, value });
+            }
+        }
+        Some(held)
+    }
+
+    /// The proofs, to be stored.
+    pub fn save(&self) -> Vec<u8> {
+        let proofs = self.proofs.iter();
+        let saved = proofs.map(|proof| proof.receipt.encode_length_delimited_to_vec());
+        saved.flatten().collect()
+    }
+
+    /// The last part of the link, from which [`HeldCode::open`] reads the code again.
+    #[wasm_bindgen(getter)]
+    pub fn link(&self) -> String {
+        self.link.content()
+    }
+
+    /// The digits that are also printed on the holder's sheet.
+    #[wasm_bindgen(getter)]
+    pub fn label(&self) -> String {
+        self.link.label()
+    }
+
+    /// Whether the link was made for the page's ledger.
+    #[wasm_bindgen(getter, js_name = isOfLedger)]
+    pub fn is_of_ledger(&self) -> bool {
+        self.link.is_of(&self.chain.id)
+    }
+
+    /// Whether a pass can carry the salt with which a gate checks the holder's ID card.
+    #[wasm_bindgen(getter, js_name = hasSalt)]
+    pub fn has_salt(&self) -> bool {
+        self.link.salt.is_some()
+    }
+
+    /// The certificate of the code's state, or of its absence; none before the first answer.
+    #[wasm_bindgen(getter)]
+    pub fn certificate(&self) -> Option<Certificate> {
+        self.proof(&self.code()).map(CodeProof::certificate)
+    }
+
+    /// The request of this step of a renewal, counted from 0; none after the last step. Each
+    /// depends on the answers before it. A green code needs only the first.
+    pub fn request(&self, step: usize, now_ms: f64) -> Option<Vec<u8>> {
+        let (namespace, key) = self.keys(now_ms).into_iter().nth(step)?;
+        let namespace = namespace.to_owned();
+        Some(v1::GetMapProofRequest { namespace, key }.encode_to_vec())
+    }
+
+    /// Verifies a node's answer to a [`HeldCode::request`].
+    pub fn verify(ledger: &Ledger, request: &[u8], response: &[u8]) -> Result<CodeProof, JsError> {
+        let request = v1::GetMapProofRequest::decode(request).map_err(Rejected::new)?;
+        let response = v1::GetMapProofResponse::decode(response).map_err(Rejected::new)?;
+        let mut receipt = response.receipt.unwrap_or_default();
+        let checkpoint = receipt.checkpoint.as_ref();
+        ledger
+            .pinned
+            .complete(&mut receipt.epoch_changes, checkpoint);
+        let value = ledger.value_of(receipt.clone(), &request.namespace, &request.key)?;
+        // A state that this version cannot read must not pass for a code that was never issued.
+        if value.namespace == NAMESPACE {
+            CodeFacts::of(&value, 0)?;
+        }
+        Ok(CodeProof { receipt, value })
+    }
+
+    /// Takes a proof, unless a newer one about the same key is known. Drops those that the code no
+    /// longer needs.
+    pub fn add(&mut self, proof: &CodeProof, now_ms: f64) {
+        let as_of = |proof: &CodeProof| proof.value.checkpoint.latest_as_of_ms();
+        let (namespace, key) = (&proof.value.namespace, &proof.value.key);
+        let mut proofs = self.proofs.iter_mut();
+        match proofs.find(|known| known.is_about(namespace, key)) {
+            Some(known) if as_of(known) > as_of(proof) => {}
+            Some(known) => *known = proof.clone(),
+            None => self.proofs.push(proof.clone()),
+        }
+        let needed = self.keys(now_ms);
+        let is_needed = |it: &CodeProof| needed.iter().any(|(name, key)| it.is_about(name, key));
+        self.proofs.retain(is_needed);
+    }
+
+    /// The text of the pass. With the salt, whoever scans it can also try ID numbers against it.
+    pub fn pass(&self, with_salt: bool) -> Result<String, JsError> {
+        let proof = self.proof(&self.code());
+        let proof = proof.ok_or_else(|| Rejected::new("the code is not proven yet"))?;
+        let mut pass = Pass::of_receipt(&self.chain, &proof.receipt)?;
+        pass.salt = self.link.salt.filter(|_| with_salt);
+        Ok(pass.to_text())
+    }
+
+    /// What the code shows at this time; none if it was never issued, or nothing is known yet.
+    pub fn view(&self, now_ms: f64) -> Option<CodeView> {
+        let facts = self.facts(now_ms)?;
+        let state = &facts.state;
+        let order: Option<v1::OrderState> = self.message(&order_key(state));
+        let rule: Option<v1::RegionRuleState> = self.message(&rule_key(state));
+        let rule = rule.and_then(|state| state.rule).unwrap_or_default();
+        let next = facts.until_ms.map(|at_ms| CodeFacts::at(state, at_ms));
+        let role = rule
+            .appeals_role()
+            .as_str_name()
+            .trim_start_matches("ROLE_");
+        let role = Some(role).filter(|_| rule.appeals_role != 0);
+        let (appeal, appeal_number) = self.appeal(state).unwrap_or_default();
+        Some(CodeView {
+            status: facts.status.key().to_owned(),
+            region: escape(&state.region),
+            until_ms: facts.until_ms.map(|ms| ms as f64),
+            next_status: next.map_or("", |next| next.status.key()).to_owned(),
+            authority: order
+                .as_ref()
+                .and_then(|it| self.name(it))
+                .unwrap_or_default(),
+            order: order.map(Order::of),
+            knows_rule: self.proof(&rule_key(state)).is_some(),
+            release: ReleaseFacts::of(&facts, &rule).map(|release| CodeRelease {
+                required: release.required,
+                remaining: release.remaining,
+                consecutive: release.consecutive,
+                counted_today: release.counted_today,
+                to: EffectiveStatus::Valid(release.to).key().to_owned(),
+            }),
+            appeals_role: role.unwrap_or_default().to_lowercase().replace('_', "-"),
+            appeal: appeal.to_owned(),
+            appeal_number: appeal_number as f64,
+        })
+    }
+}
+
+impl HeldCode {
+    fn code(&self) -> Key {
+        (NAMESPACE, self.link.code.to_bytes())
+    }
+
+    /// The keys that explain the code's status, as far as the known proofs name them.
+    fn keys(&self, now_ms: f64) -> Vec<Key> {
+        let mut keys = vec![self.code()];
+        let is_restricted = |facts: &CodeFacts| matches!(facts.status, EffectiveStatus::Valid(status) if status != CodeStatus::Green);
+        let Some(CodeFacts { state, .. }) = self.facts(now_ms).filter(is_restricted) else {
+            return keys;
+        };
+        keys.extend([order_key(&state), rule_key(&state), self.appeal_key(&state)]);
+        let order: Option<v1::OrderState> = self.message(&order_key(&state));
+        let authority = order.map(|order| order.authority);
+        let later = authority.filter(|id| self.first_author(id).is_none());
+        keys.extend(later.map(|id| (signers::NAMESPACE, id)));
+        let appeal = self.proof(&self.appeal_key(&state));
+        let appeal = appeal.and_then(|proof| proof.value.value.clone());
+        keys.extend(appeal.map(|id| (APPEAL_NAMESPACE, id)));
+        keys
+    }
+
+    fn appeal_key(&self, state: &v1::CodeState) -> Key {
+        let key = [&state.order_id[..], self.link.code.as_bytes()].concat();
+        (APPEAL_OF_NAMESPACE, key.into())
+    }
+
+    /// How the newest appeal stands, and its leaf. None if that is not known.
+    fn appeal(&self, state: &v1::CodeState) -> Option<(&'static str, u64)> {
+        let Some(id) = self.proof(&self.appeal_key(state))?.value.value.clone() else {
+            return Some(("none", 0));
+        };
+        let appeal: v1::AppealState = self.message(&(APPEAL_NAMESPACE, id))?;
+        let stage = match appeal.decision {
+            None => "open",
+            Some(decision) if decision.granted => "granted",
+            Some(_) => "rejected",
+        };
+        Some((stage, appeal.leaf_index))
+    }
+
+    fn name(&self, order: &v1::OrderState) -> Option<String> {
+        let later = || self.message(&(signers::NAMESPACE, order.authority.clone()));
+        let author = self.first_author(&order.authority).or_else(later)?;
+        Some(escape(&author.name))
+    }
+
+    fn first_author(&self, id: &Bytes) -> Option<v1::Author> {
+        let mut authors = self.chain.genesis.authors.iter();
+        authors.find(|author| author.public_key == *id).cloned()
+    }
+
+    fn facts(&self, now_ms: f64) -> Option<CodeFacts> {
+        CodeFacts::of(&self.proof(&self.code())?.value, now_ms as u64).ok()?
+    }
+
+    fn proof(&self, (namespace, key): &Key) -> Option<&CodeProof> {
+        let mut proofs = self.proofs.iter();
+        proofs.find(|proof| proof.is_about(namespace, key))
+    }
+
+    fn message<M: Message + Default + Described>(&self, key: &Key) -> Option<M> {
+        canonical::decode(self.proof(key)?.value.value.as_ref()?).ok()
+    }
+}
+
+impl CodeProof {
+    fn is_about(&self, namespace: &str, key: &[u8]) -> bool {
+        self.value.namespace == namespace && self.value.key == key
+    }
+}
+
+fn order_key(state: &v1::CodeState) -> Key {
+    (ORDER_NAMESPACE, state.order_id.clone())
+}
+
+fn rule_key(state: &v1::CodeState) -> Key {
+    (REGION_RULE_NAMESPACE, state.region.clone().into())
+}

@@ -1,0 +1,363 @@
+// A holder's phone against real nodes: the sheet from the authority's desk, the pass, a yellow code, no network, a gate,
+// and an appeal that ends in a correction.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import decodeQR from "qr/decode.js";
+import { after, before, test } from "./time-limit.mjs";
+import { PHONE, barriers, closeAll, launch, open, scanned, shot } from "./browser.mjs";
+import { Office } from "./desk.mjs";
+import { Testnet } from "./testnet.mjs";
+
+const [REGION, REASON, BASIS] = ["湖滨区", "密切接触者", "《传染病防治法》第三十九条"];
+const PEOPLE = "姓名,证件号码\n甲,E10000001\n乙,E10000002\n丙,E10000003\n丁,E10000004\n";
+const PROOFS = "**/cairn.v1.LedgerService/GetMapProof";
+const HOUR = 3_600_000;
+
+const WORDS = {
+  "zh-CN": {
+    mine: "我的健康码",
+    green: /绿码.*有效至/,
+    yellow: /黄码.*起转为绿码/,
+    release: /连续签到 2 天，自动转为绿码。还差 2 天。.*自动转为绿码/,
+    offline: /没有连接。这是 .*前的通行码，之后的变化还不知道/,
+    old: /这是 2 小时前的通行码，查验点一般不再接受/,
+    admitted: /请通行.*绿码/,
+    stopped: /不能通行.*黄码/,
+  },
+  "en-GB": {
+    mine: "My health code",
+    green: /Green.*Valid until/,
+    yellow: /Yellow.*Green from/,
+    release: /on 2 consecutive days, and the code turns green\. 2 to go\..*turns green by itself/,
+    offline: /No connection\. This pass is .* old; later changes are not known/,
+    old: /This pass is 2 h old, too old for most gates/,
+    admitted: /Let through.*Green/,
+    stopped: /Stop.*Yellow/,
+  },
+};
+
+let net, browser, authority, holders;
+const key = (name) => join(net.folder, "keys", `${name}.key`);
+
+before(async () => {
+  net = new Testnet(mkdtempSync(join(tmpdir(), "cairn-holder-")), "local");
+  const env = { ...process.env, CAIRN_TESTNET_DATA: net.data, CAIRN_WEB: resolve("dist") };
+  execFileSync(resolve("../target/release/cairn-testnet"), ["up", "--chinese"], { env });
+  const station = (await net.cairn("key", "show", key("station"))).public_key;
+  // The region's day begins twelve hours from now, so that no test sees it change.
+  const offset = (720 + 1440 - (Math.floor(Date.now() / 60_000) % 1440)) % 1440;
+  const rule = `entry = "region-rule"\nregion = "${REGION}"\ncheck_ins = 2\nconsecutive = true\nday_offset_minutes = ${offset}
+    release_from = ["yellow"]\nrelease_to = "green"\nstations = ["${station}"]\ncheck_in_delay_ms = "1 hour"\nappeals_role = "health"`;
+  const draft = join(net.data, "rule.draft");
+  await net.lines("entry", "draft", net.write("rule.toml", rule), "--key", key("author-1"), "--out", draft, "--yes");
+  await net.lines("entry", "sign", draft, "--key", key("author-2"), "--yes");
+  await net.lines("entry", "submit", draft);
+
+  browser = await launch();
+  authority = await Office.open(net, browser, "authority", ["authority"]);
+  await authority.go("/settings");
+  await authority.page.locator("[name=page]").evaluate((input, page) => {
+    input.value = page;
+    input.form.requestSubmit();
+  }, net.nodes()[0]);
+  await authority.settled();
+  await authority.go("/codes");
+  await authority.page.getByText("发放健康码", { exact: true }).first().click();
+  await authority.page.setInputFiles("[name=people]", net.write("名单.csv", PEOPLE));
+  await authority.page.fill("[name=days]", "30");
+  await authority.press("发放健康码");
+  await authority.page.getByText("已发放 4 个健康码").waitFor();
+  const [, ...rows] = readFileSync(await authority.save("保存健康码"), "utf8").trim().split("\n");
+  holders = rows.map((row) => row.trim().split(",")).map(([name, card, code, salt, , , link]) => ({ name, card, code, salt, link }));
+});
+
+after(async () => {
+  await authority?.close();
+  await closeAll();
+  await net?.stop();
+});
+
+const phone = (locale) => browser.newContext({ ...PHONE, deviceScaleFactor: 2, locale, timezoneId: "Asia/Shanghai" });
+const text = (page, part) => page.locator(part).first().textContent();
+const shows = (page, status, live = true) => page.waitForSelector(`.held[data-status="${status}"][data-live="${live}"]`);
+
+/** Presses the button until the page has this part: the node that answers may be a moment behind. */
+async function renewUntil(page, part) {
+  for (;;) {
+    await page.locator("button[aria-busy=false]").click();
+    await page.waitForSelector("button[aria-busy=false]");
+    if (await page.locator(part).count()) return;
+    await page.waitForTimeout(200);
+  }
+}
+
+/** What a camera reads from the screen as it is, without scrolling. */
+async function photographed(page) {
+  await page.evaluate(() => scrollTo(0, 0));
+  const { y, height } = await page.locator(".pass-code").boundingBox();
+  assert.ok(y + height <= PHONE.viewport.height, `the QR code ends at ${y + height}`);
+  const png = (await page.locator(".pass-code").screenshot()).toString("base64");
+  const [width, grey] = await page.evaluate(async (png) => {
+    const picture = await createImageBitmap(new Blob([Uint8Array.from(atob(png), (c) => c.charCodeAt(0))]));
+    const drawn = new OffscreenCanvas(picture.width, picture.width).getContext("2d");
+    drawn.drawImage(picture, 0, 0);
+    const { data } = drawn.getImageData(0, 0, picture.width, picture.width);
+    return [picture.width, Array.from({ length: data.length / 4 }, (_, at) => (data[at * 4] > 127 ? "1" : "0")).join("")];
+  }, png);
+  const data = Uint8ClampedArray.from({ length: grey.length * 4 }, (_, at) => (at % 4 === 3 || grey[at >> 2] === "1" ? 255 : 0));
+  return decodeQR({ width, height: width, data });
+}
+
+async function order(code, status) {
+  const list = net.write("order.csv", `code\n${code}\n`);
+  const keys = ["--key", key("authority"), "--approver-key", key("health")];
+  const why = ["--region", REGION, "--reason", REASON, "--basis", BASIS, "--contact", "社区窗口 0512-12345", "--operator", "7", "--rule-version", "1"];
+  await net.cairn("code", "order", ...keys, ...why, "--status", status, "--lapses-days", "7", "--on-lapse", "green", "--from", list);
+}
+
+async function isUsable(page, name) {
+  assert.deepEqual(await barriers(page), [], name);
+  assert.ok((await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)) <= 0, `${name} is too wide`);
+  await page.evaluate(() => scrollTo(0, 0));
+  await shot(page, name);
+  await shot(page, `${name}-whole`, true);
+}
+
+test("each sheet of the desk has its holder's name, and its QR code is that holder's link", async () => {
+  await authority.go("/codes");
+  await authority.page.getByRole("link", { name: "打印领取单" }).click();
+  const address = await authority.page.getByRole("link", { name: "第 1 至 4 张" }).getAttribute("href");
+  const answer = await authority.page.goto(authority.address + address);
+  await shot(authority.page, "holder-sheet", true);
+  const sheets = (await answer.text()).split("<h1>").slice(1);
+  assert.deepEqual(sheets.map(scanned), holders.map(({ link }) => link));
+  holders.forEach(({ name }, at) => assert.ok(sheets[at].includes(`<td>${name}</td>`), name));
+});
+
+for (const [at, [locale, words]] of Object.entries(WORDS).entries()) {
+  test(`${locale}: a holder shows a pass, turns yellow and goes offline, and a gate checks each pass`, async () => {
+    const { link, code, salt } = holders[at];
+    const gate = await open(await phone(locale), `${net.nodes()[1]}/#/gate`);
+    await gate.waitForSelector("#pass");
+    await gate.context().setOffline(true);
+    const check = async (pass) => {
+      await gate.fill("#pass", pass);
+      await gate.keyboard.press("Enter");
+      return text(gate, ".pass");
+    };
+
+    const context = await phone(locale);
+    const requests = [];
+    context.on("request", (request) => requests.push(request));
+    const page = await open(context, link);
+    await shows(page, "green");
+    assert.equal(new URL(page.url()).hash, "#/code");
+    assert.match(await text(page, ".colour"), words.green);
+    assert.match(await check(await photographed(page)), words.admitted);
+    await isUsable(page, `holder-green-${locale}`);
+
+    await order(code, "yellow");
+    await renewUntil(page, '.held[data-status="yellow"]');
+    assert.match(await text(page, ".colour"), words.yellow);
+    const explained = async () => {
+      assert.match(await text(page, ".restriction .terms"), new RegExp(`湖滨区疫情防控办.*${REASON}.*${BASIS}`));
+      assert.match(await text(page, ".ways"), words.release);
+      assert.equal(await page.locator(".call a").getAttribute("href"), "tel:051212345");
+    };
+    await explained();
+    await isUsable(page, `holder-yellow-${locale}`);
+
+    // The phone is started again without a network, at the page's plain address.
+    await page.evaluate(() => navigator.serviceWorker.ready);
+    await context.setOffline(true);
+    await page.goto(`${net.nodes()[0]}/`);
+    await page.getByRole("link", { name: words.mine }).click();
+    await page.waitForSelector('.stale[data-why="offline"]');
+    await shows(page, "yellow", false);
+    assert.match(await text(page, ".stale"), words.offline);
+    await explained();
+    assert.match(await check(await photographed(page)), words.stopped);
+    assert.equal(await gate.locator(".pass").evaluate((panel) => getComputedStyle(panel).backgroundColor), "rgb(255, 212, 0)");
+    await isUsable(page, `holder-offline-${locale}`);
+    await isUsable(gate, `holder-gate-${locale}`);
+
+    // It renews by itself when the network is back.
+    await net.cairn("code", "check-in", "--key", key("station"), "--region", REGION, code);
+    await context.setOffline(false);
+    await shows(page, "yellow");
+    await renewUntil(page, '[data-remaining="1"]');
+
+    await context.setOffline(true);
+    await page.clock.setFixedTime(Date.now() + 2.5 * HOUR);
+    await page.waitForSelector('.held[data-too-old="true"]');
+    assert.match(await text(page, ".stale"), words.old);
+
+    // Only bodies have the code, nothing has the salt, and all calls are those that a read replica answers.
+    const secret = Buffer.from(code, "hex");
+    assert.ok(requests.some((request) => request.postDataBuffer()?.includes(secret)));
+    for (const request of requests) {
+      const head = request.url().split("#")[0] + JSON.stringify(request.headers());
+      assert.ok(!head.includes(code) && !head.includes(salt), head);
+      assert.ok(!request.postDataBuffer()?.includes(Buffer.from(salt, "hex")));
+    }
+    const calls = requests.map((request) => request.url().split("/cairn.v1.")[1]).filter(Boolean);
+    // The start page also lists the lotteries.
+    const own = [...new Set(calls)].filter((call) => !/Checkpoint|Lotteries/.test(call));
+    assert.deepEqual(own.sort(), ["GetEpochChanges", "GetGenesis", "GetMapProof"].map((name) => `LedgerService/${name}`));
+    assert.deepEqual([...page.errors, ...gate.errors], []);
+    await Promise.all([context.close(), gate.context().close()]);
+  });
+}
+
+test("an old or a false answer never brings back a green pass, and neither does a changed storage", async () => {
+  const { link, code } = holders[2];
+  const context = await phone("en-GB");
+  let green;
+  await context.route(PROOFS, async (route) => {
+    const response = await route.fetch();
+    green ??= { body: await response.body(), headers: response.headers() };
+    await route.fulfill({ response });
+  });
+  const page = await open(context, link);
+  await shows(page, "green");
+  await order(code, "red");
+  await renewUntil(page, '.held[data-status="red"]');
+  await isUsable(page, "holder-red");
+
+  const forged = Buffer.from(green.body);
+  forged[forged.indexOf(Buffer.from(REGION))] ^= 1;
+  for (const body of [green.body, forged]) {
+    await context.route(PROOFS, (route) => route.fulfill({ ...green, body }));
+    await page.reload();
+    await page.waitForSelector(".held:not([hidden]) ~ button[aria-busy=false]");
+    assert.equal(await page.locator(".held").getAttribute("data-status"), "red");
+  }
+  await page.waitForSelector('.stale[data-why="unproven"]');
+
+  await page.evaluate(() => {
+    const [stored] = JSON.parse(localStorage.getItem("cairn.codes"));
+    const proofs = atob(stored.proofs);
+    // The first field of the code's state is its status, and the second its sequence.
+    const changed = proofs.replace("\x08\x03\x10\x02", "\x08\x01\x10\x02");
+    if (changed === proofs) throw new Error("the stored proofs have no red state");
+    localStorage.setItem("cairn.codes", JSON.stringify([{ ...stored, proofs: btoa(changed) }]));
+  });
+  await page.reload();
+  await page.waitForSelector(".notice.unknown");
+  assert.equal(await page.locator(".held").isVisible(), false);
+  await context.close();
+});
+
+test("a phone keeps a family's codes, loses none to a bad link, and renews them unasked", async () => {
+  const [own, child] = [holders[3], holders[0]];
+  const context = await phone("en-GB");
+  await context.clock.install();
+  const page = await open(context, `${net.nodes()[0]}/#/code`);
+  await page.waitForSelector("#link");
+  await isUsable(page, "holder-empty");
+  await page.fill("#link", `${own.link}.`);
+  await page.keyboard.press("Enter");
+  await shows(page, "green");
+  for (const [link, why] of [
+    [own.link.slice(0, -9), /incomplete/],
+    [own.link.replace(/code\/./, (start) => `code/${start.endsWith("0") ? "1" : "0"}`), /another ledger/],
+  ]) {
+    await page.goto(link);
+    await page.locator(".notice.no").getByText(why).waitFor();
+    await shows(page, "green");
+    assert.equal(await page.locator(".family").count(), 0);
+  }
+
+  // Only on request does a pass let a gate check the ID card.
+  const trust = join(net.data, "gate.trust");
+  await net.lines("trust", "export", "--out", trust);
+  await page.reload();
+  await shows(page, "green");
+  const withCard = async () => net.lines("pass", "verify", await photographed(page), "--trust", trust, "--id-card", own.card);
+  await assert.rejects(withCard, { code: 4 });
+  await page.check("#with-salt");
+  await withCard();
+
+  await page.goto(own.link.replace(own.code, "ab".repeat(32)));
+  await page.getByText("The ledger has no such health code").waitFor();
+  await page.getByText("Remove it from this phone").click();
+  await page.getByRole("button", { name: "Remove ABABAB" }).click();
+  await page.goto(child.link);
+  await shows(page, "yellow");
+  await photographed(page);
+  await shot(page, "holder-family");
+  await page.getByRole("button", { name: own.code.slice(0, 6).toUpperCase(), exact: true }).click();
+  await shows(page, "green");
+
+  await order(own.code, "yellow");
+  while (!(await page.locator('.held[data-status="yellow"]').count())) {
+    await page.clock.fastForward(40_000);
+    await page.waitForTimeout(300);
+  }
+  assert.deepEqual(page.errors, []);
+  await context.close();
+});
+
+test("an office files an appeal by scanning the pass, and the phone follows it up to the correction", async () => {
+  const page = await open(await phone("zh-CN"), holders[0].link);
+  await shows(page, "yellow");
+  const pass = await photographed(page);
+  await authority.go("/codes");
+  await authority.page.getByText("代持码人申诉").click();
+  const appeal = authority.page.locator("form[action='/codes/appeal']");
+  await appeal.locator("[name=pass]").fill(pass);
+  await appeal.locator("[name=document]").setInputFiles(net.write("申诉书.txt", "检测结果为阴性"));
+  assert.deepEqual(await barriers(authority.page), []);
+  await authority.press("提交申诉");
+  const [, number] = (await authority.page.getByText("申诉已记入账本").textContent()).match(/申诉编号 (\d+)/);
+  await renewUntil(page, '[data-appeal="open"]');
+  assert.match(await text(page, "[data-appeal]"), new RegExp(`编号 ${number}）`));
+
+  const health = await Office.open(net, browser, "health", ["health"]);
+  try {
+    await health.page.getByRole("link", { name: `处理申诉 ${number}` }).click();
+    assert.match(await text(health.page, ".terms"), /受理单位湖滨区疫情防控办 · \d{4}年/);
+    await health.page.selectOption("[name=granted]", "yes");
+    await health.page.setInputFiles("[name=document]", net.write("理由.txt", "阴性"));
+    await shot(health.page, "holder-desk-appeal", true);
+    await health.press("记入账本");
+    await health.page.getByText("处理结果已记入账本。").waitFor();
+    await renewUntil(page, '[data-appeal="granted"]');
+    await isUsable(page, "holder-granted");
+
+    // The command gave the order, so the desk needs the pass once more.
+    await authority.go("/");
+    await authority.page.getByRole("link", { name: `更正健康码：申诉 ${number} 成立` }).click();
+    const correction = authority.page.locator("section[id^=correct-]");
+    await correction.locator("[name=pass]").fill(pass);
+    await authority.press("继续", correction);
+    await correction.locator("[name=operator]").fill("7");
+    assert.deepEqual(await barriers(authority.page), []);
+    await shot(authority.page, "holder-desk-correction", true);
+    await authority.press("起草赋码决定", correction);
+    await authority.page.waitForSelector('[data-fact="approval"][data-value="awaited"]');
+
+    await health.go("/");
+    await health.press("签名并提交");
+    await authority.page.waitForSelector('[data-fact="approval"][data-value="given"]');
+    await shot(authority.page, "holder-desk-approved", true);
+    await authority.press("继续");
+    await authority.page.getByText("改变了 1 个健康码").waitFor();
+    await renewUntil(page, '.held[data-status="green"]');
+  } finally {
+    await health.close();
+  }
+});
+
+test("the list of orders starts with all authorities, and names status, legal basis and approver", async () => {
+  const context = await browser.newContext({ viewport: { width: 1366, height: 768 }, locale: "zh-CN" });
+  const page = await open(context, `${net.nodes()[0]}/#/orders`);
+  const row = page.locator("tbody tr").filter({ hasText: "红码" }).filter({ hasText: "疾病预防控制中心" }).first();
+  assert.match(await row.textContent(), new RegExp(`湖滨区疫情防控办.*${REASON}红码${BASIS}疾病预防控制中心`));
+  assert.equal(await page.inputValue("#who"), "");
+  await isUsable(page, "holder-orders");
+  await context.close();
+});
