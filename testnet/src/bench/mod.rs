@@ -8,6 +8,7 @@ mod attacks;
 mod auditors;
 mod cpu;
 pub mod etcd;
+mod follow;
 pub mod load;
 mod replica;
 mod table;
@@ -44,6 +45,7 @@ Examples:
   testnet/bench --strangers             each attack by strangers, with honest clients beside it
   testnet/bench --auditors              proofs and receipts, as many as there can be
   testnet/bench --replica --nodes 3     a read replica: its first copy, answers and age
+  testnet/bench --follow 1000000,2000000   an auditor's monitor at these numbers of entries
 
 Offered, accepted, rejected and in time are calls a second; in time means answered before the run ended.
 Answered is a share of all calls. p50 and p99 are the times within which 50 % and 99 % of all calls were
@@ -85,6 +87,9 @@ pub struct Options {
     /// Measure a read replica instead
     #[arg(long, conflicts_with_all = ["strangers", "tls", "auditors"])]
     replica: bool,
+    /// Measure an auditor's monitor instead, when the ledger has each of these numbers of entries
+    #[arg(long, value_name = "LIST", value_delimiter = ',', conflicts_with_all = ["strangers", "tls", "auditors", "replica"])]
+    follow: Vec<u64>,
     /// How many health codes the replica copies
     #[arg(long, default_value_t = 1_000_000, value_name = "N", requires = "replica", value_parser = clap::value_parser!(u32).range(1..=20_000_000))]
     codes: u32,
@@ -134,6 +139,9 @@ async fn measure(mut scene: Scene, cluster: &mut Cluster, options: &Options) -> 
         let time = Duration::from_secs(options.seconds);
         let (codes, writes) = (options.codes as usize, options.writes.into());
         return replica::run(scene, cluster, codes, writes, time).await;
+    }
+    if !options.follow.is_empty() {
+        return follow::run(scene, cluster, &options.follow).await;
     }
     let mut load = Load::prepare(&mut scene, cluster).await?;
     if options.tls {

@@ -178,7 +178,7 @@ async fn restarts(
 }
 
 /// Submits so many small entries; every one was promised when this returns.
-async fn fill(client: &Client, rng: &Rng, nodes: &[u64], entries: u64) -> anyhow::Result<()> {
+pub async fn fill(client: &Client, rng: &Rng, nodes: &[u64], entries: u64) -> anyhow::Result<()> {
     let began = Instant::now();
     let recorded = Arc::new(AtomicU64::new(0));
     let mut tasks = JoinSet::new();

@@ -33,6 +33,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, anyhow, bail};
 use clap::{ArgGroup, Args};
 
+pub(crate) use self::grow::fill;
 use crate::harness::cluster::{self, Cluster};
 use crate::harness::genesis::{Overrides, create_cluster};
 use crate::harness::institutions;

@@ -5,6 +5,7 @@
 //! scenario with an error and a log.
 
 mod absent;
+mod auditing;
 mod cities;
 pub mod demo;
 mod district;
@@ -27,6 +28,7 @@ use std::time::Instant;
 use anyhow::{Context as _, anyhow, bail};
 use clap::{Args, ValueEnum};
 
+use crate::harness::auditors;
 use crate::harness::cairn::Cairn;
 use crate::harness::cluster::{self, Cluster};
 use crate::harness::genesis::{Overrides, create_cluster};
@@ -58,6 +60,8 @@ enum Scenario {
     District,
     /// 1,317 codes turned red: without mandate, without the health office, and on a pretext
     Henan,
+    /// A ledger with listeners for auditors, to practise on with --keep and docs/auditing.md
+    Auditing,
     /// A gate without a network: all nodes are stopped, and passes are verified
     Gate,
     /// A field team's journal: no network, a power loss, and entries recorded exactly once
@@ -119,6 +123,9 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     };
     let ports = PortBlock::reserve(options.nodes)?;
     let mut cluster = create_cluster(&layout, &programs, ports, overrides).await?;
+    if options.scenario == Scenario::Auditing {
+        auditors::enable(&layout, &cluster.plan)?;
+    }
     let mut other = match options.scenario {
         Scenario::Cities => Some(cities::second(&layout, &programs).await?),
         _ => None,
@@ -141,6 +148,9 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         "\nAll of it held, in {:.1} s.",
         began.elapsed().as_secs_f64()
     );
+    if options.keep && options.scenario == Scenario::Auditing {
+        return auditing::print_usage(&layout);
+    }
     if options.keep {
         manage::print_usage(cluster.layout(), &programs, &cluster.plan, None);
         return Ok(());
@@ -173,6 +183,7 @@ impl Scenario {
             Scenario::Unattended => "Everybody contributes, and nobody waits for the draw.",
             Scenario::District => "A district of 100,000, yellow, and released by check-ins.",
             Scenario::Henan => "1,317 codes turned red.",
+            Scenario::Auditing => "A ledger for an auditor to practise on.",
             Scenario::Gate => "A gate with no network.",
             Scenario::Field => "A field team's day.",
             Scenario::Cities => "Two cities that recognise each other.",
@@ -211,6 +222,7 @@ async fn run_steps(
         (Scenario::Unattended, _) => unattended::run(&mut scene).await,
         (Scenario::District, _) => district::run(&mut scene, options.codes).await,
         (Scenario::Henan, _) => henan::run(&mut scene).await,
+        (Scenario::Auditing, _) => auditing::run(&mut scene, programs).await,
         (Scenario::Gate, _) => gate::run(&mut scene, cluster).await,
         (Scenario::Field, _) => field::run(&mut scene).await,
         (Scenario::Cities, Some(east)) => cities::run(&mut scene, east, programs).await,

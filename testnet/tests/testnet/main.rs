@@ -1,6 +1,7 @@
 //! Tests of the whole product: with real nodes, and of the repository itself.
 #![allow(clippy::unwrap_used)]
 
+mod auditing;
 mod bench;
 mod chaos;
 mod demo;

@@ -9,8 +9,8 @@ use std::path::PathBuf;
 use clap::{CommandFactory as _, Parser, Subcommand};
 
 use crate::commands::{
-    audit, checkpoint, code, desk, entry, evidence, genesis, intake, key, lottery, member, pass,
-    proof, rules, tlog, trust,
+    audit, author, checkpoint, code, desk, entry, evidence, genesis, inbox, intake, key, lottery,
+    member, pass, proof, rules, tlog, trust,
 };
 use crate::exit::Failure;
 use crate::global::Global;
@@ -101,6 +101,12 @@ drafts. Genesis and nodes are needed once; the page asks for them, too.")]
         after_help = "Example:\n  cairn entry get 0 --genesis genesis.bin"
     )]
     Entry(entry::Command),
+    /// Send drafts through the nodes, and sign or refuse those that others have sent
+    #[command(
+        subcommand,
+        after_help = "Example:\n  cairn inbox list --key notary.key --genesis genesis.bin"
+    )]
+    Inbox(inbox::Command),
     /// Open, run and check lotteries
     #[command(
         subcommand,
@@ -167,11 +173,14 @@ drafts. Genesis and nodes are needed once; the page asks for them, too.")]
         after_help = "Example:\n  cairn rules show --genesis genesis.bin"
     )]
     Rules(rules::Command),
-    /// Replay the chain, list an authority's acts or a health code's history, and find unusual days
+    /// List the authors, who may sign entries
     #[command(
         subcommand,
-        after_help = "Example:\n  cairn audit replay --genesis genesis.bin"
+        after_help = "Example:\n  cairn author list --genesis genesis.bin"
     )]
+    Author(author::Command),
+    /// Follow or replay the ledger, write reports, and list an authority's acts or a health code's history
+    #[command(subcommand, after_help = audit::AFTER_HELP)]
     Audit(audit::Command),
     /// Print a script with which a shell completes commands and flags
     #[command(after_help = "Example:\n  source <(cairn completion bash)")]
@@ -195,6 +204,7 @@ impl Subject {
             Subject::Key(command) => key::run(global, command).await,
             Subject::Genesis(command) => genesis::run(global, command).await,
             Subject::Entry(command) => entry::run(global, command).await,
+            Subject::Inbox(command) => inbox::run(global, command).await,
             Subject::Lottery(command) => lottery::run(global, *command).await,
             Subject::Code(command) => code::run(global, command).await,
             Subject::Intake(command) => intake::run(global, command).await,
@@ -206,6 +216,7 @@ impl Subject {
             Subject::Tlog(command) => tlog::run(global, command).await,
             Subject::Member(command) => member::run(global, command).await,
             Subject::Rules(command) => rules::run(global, command).await,
+            Subject::Author(command) => author::run(global, command).await,
             Subject::Audit(command) => audit::run(global, command).await,
             Subject::Completion { shell } => {
                 let mut script = Vec::new();

@@ -14,6 +14,7 @@
 //! - Input: `global` has the flags of every command, and `profile` reads defaults for flags from a file.
 //!   `drafts` and `list` are flags that several commands share. `passphrase` asks for passphrases.
 //!   `overwrite` refuses an `--out` that names an input.
+//!   `period` has the flags for a period, and `held` reads a checkpoint from an earlier visit.
 //! - Output: only `output` writes to the terminal, and it shows text from others safely. `progress` draws
 //!   bars, `certificate` formats certificates, `fields` bodies and values, `review` changes of
 //!   members, and `age` warns of old answers.
@@ -29,10 +30,12 @@ mod drafts;
 mod exit;
 mod fields;
 mod global;
+mod held;
 mod list;
 mod output;
 mod overwrite;
 mod passphrase;
+mod period;
 mod profile;
 mod progress;
 mod review;

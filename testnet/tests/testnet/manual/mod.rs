@@ -1,5 +1,5 @@
 //! The manual against the programs: its commands run as printed, and generated pages are current.
 
 mod commands;
-mod shell;
+pub mod shell;
 mod tutorial;

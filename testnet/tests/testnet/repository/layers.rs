@@ -25,7 +25,7 @@ type MayUse = (
 );
 
 /// All crates, without `cairn-` in front.
-const MAY_USE: [MayUse; 22] = [
+const MAY_USE: [MayUse; 23] = [
     ("proto", &[], &[]),
     ("proto-generator", &[], &[]),
     ("ledger", &["proto"], &[]),
@@ -62,8 +62,15 @@ const MAY_USE: [MayUse; 22] = [
         &[],
     ),
     (
+        "monitor",
+        &["client", "json", "ledger", "office", "platform", "proto"],
+        &[],
+    ),
+    (
         "tools",
-        &["client", "desk", "keys", "ledger", "office", "proto"],
+        &[
+            "client", "desk", "keys", "ledger", "monitor", "office", "proto",
+        ],
         &[],
     ),
     (

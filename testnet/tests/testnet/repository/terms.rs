@@ -29,6 +29,7 @@ const BEHIND_THE_DESK: &[&str] = &[
     "tools/office/src/code/issue.rs",
     "tools/office/src/evidence.rs",
     "tools/office/src/files/problems.rs",
+    "tools/office/src/lottery/announce",
     "tools/office/src/lottery/files/applicants.rs",
     "tools/office/src/lottery/files/choices_file",
     "tools/office/src/lottery/queries/audit_roster.rs",

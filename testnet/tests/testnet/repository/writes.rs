@@ -37,10 +37,14 @@ const MAY_OPEN: &[&str] = &[
     "node/src/disk/data_folder.rs",
     "node/src/commands/backup/restore.rs",
     "node/src/commands/backup/uncertified.rs",
+    "node/src/inbox/store.rs",
     "node/src/transparency/publisher.rs",
     "storage/src/rocks/",
     // Under the lock of the mirror's checkpoint.
     "tools/office/src/transparency/tlog/mirror.rs",
+    // The lock of a monitor's copy, and a new copy under it. Events, which the system appends.
+    "tools/monitor/src/copy/open.rs",
+    "tools/monitor/src/deliver.rs",
     // The lock of the desk's folder, and uploads, which are new files in it.
     "tools/desk/src/lib.rs",
     "tools/desk/src/store/folder.rs",
@@ -62,6 +66,7 @@ const MAY_REPLACE: &[&str] = &[
     // `drafts::write` itself.
     "clients/rust/src/drafts.rs",
     // Results, which do not depend on what the file contained.
+    "tools/cli/src/commands/audit/report.rs",
     "tools/cli/src/commands/checkpoint.rs",
     "tools/cli/src/commands/entry/show.rs",
     "tools/cli/src/commands/lottery/present.rs",

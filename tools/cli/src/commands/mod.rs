@@ -3,6 +3,7 @@
 //! Code that several of them share is in modules of the crate, such as `certificate` and `output`.
 
 pub mod audit;
+pub mod author;
 pub mod checkpoint;
 pub mod code;
 pub mod desk;
@@ -10,6 +11,7 @@ pub mod entry;
 mod equivocations;
 pub mod evidence;
 pub mod genesis;
+pub mod inbox;
 pub mod intake;
 pub mod key;
 pub mod lottery;

@@ -5,6 +5,7 @@
 
 #![allow(clippy::unwrap_used)]
 
+mod announce;
 mod applicants;
 mod audits;
 mod codes;
@@ -20,8 +21,10 @@ mod fake;
 mod genesis;
 mod housing;
 mod idempotence;
+mod inbox;
 mod keys;
 mod lotteries;
+mod monitor;
 mod office;
 mod online;
 mod outputs;
@@ -31,6 +34,7 @@ mod proofs;
 mod public_list;
 mod saved;
 mod scene;
+mod search;
 mod softhsm;
 mod trust;
 mod usage;
