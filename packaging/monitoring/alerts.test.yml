@@ -434,3 +434,53 @@ tests:
           - labels: '{alertname="CairnMemberNotConnected", severity="warning", instance="one"}'
             value: 1
 
+
+  # Replicas.
+
+  - name: a replica is not ready
+    interval: 1m
+    input_series:
+      - series: up{job="cairn", ledger="housing", instance="one"}
+        values: 1x40
+      - series: cairn_replica_ready{job="cairn-replica", instance="edge"}
+        values: 0x2 1x6 0x20
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 19m
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 21m
+        exp_samples:
+          - labels: '{alertname="CairnReplicaNotReady", severity="warning"}'
+            value: 1
+
+  - name: a replica is down
+    interval: 1m
+    input_series:
+      - series: up{job="cairn", ledger="housing", instance="one"}
+        values: 1x40
+      - series: up{job="cairn-replica", instance="edge"}
+        values: 1x9 0x20
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 19m
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 21m
+        exp_samples:
+          - labels: '{alertname="CairnReplicaNotReady", severity="warning"}'
+            value: 1
+
+  - name: a source of a replica sends false data
+    interval: 1m
+    input_series:
+      - series: up{job="cairn", ledger="housing", instance="one"}
+        values: 1x40
+      - series: cairn_replica_invalid_steps{job="cairn-replica", instance="edge"}
+        values: 0x9 1x20
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - labels: '{alertname="CairnReplicaInvalidSteps", severity="warning"}'
+            value: 1

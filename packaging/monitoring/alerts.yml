@@ -382,3 +382,28 @@ groups:
             An upgrade was begun and not ended. Nodes of different versions may one day decide differently, and
             then certify nothing together. The dashboard shows who runs which; have the others upgrade.
           runbook: docs/operations.md#upgrades
+
+  # Read replicas are scraped as job="cairn-replica", and have none of a member's metrics.
+  - name: cairn-replica
+    rules:
+      - alert: CairnReplicaNotReady
+        expr: cairn_replica_ready == 0 or up{job="cairn-replica"} == 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Replica {{ $labels.instance }} is not ready.
+          description: >-
+            Clients go to other nodes, which get its load. This names the trouble of each of its sources: cairn-node
+            status
+          runbook: docs/replicas.md#operate-a-replica
+
+      - alert: CairnReplicaInvalidSteps
+        expr: cairn_replica_invalid_steps > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: A source of replica {{ $labels.instance }} sent data that failed verification.
+          description: >-
+            Nothing wrong was served. The replica's log names the source: tell its operator.
+          runbook: docs/replicas.md#operate-a-replica

@@ -30,3 +30,9 @@ scrape_configs:
         labels: { instance: civil-affairs, ledger: housing }
       - targets: ["institute.example:7701"]
         labels: { instance: institute, ledger: housing }
+
+  # Read replicas, if there are any.
+  # - job_name: cairn-replica
+  #   static_configs:
+  #     - targets: ["replica.example:7701"]
+  #       labels: { instance: replica, ledger: housing }

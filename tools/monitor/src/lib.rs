@@ -1,1 +1,48 @@
-//! An auditor's verified copy of a ledger.
+//! An auditor's monitor: a verified copy of a ledger in SQLite, the comparison of all nodes, and
+//! events.
+//!
+//! [`Monitor`] is `cairn audit follow`. The copy contains only blocks that a certificate covers.
+//! Blocks, the state of the replay and the events of these blocks are written in one transaction,
+//! and an event is marked as delivered only afterwards, so a crash loses none.
+//!
+//! This crate knows no command line and no exit codes. The rules are in `cairn_ledger`, and their
+//! replay is in `cairn_office`.
+//!
+//! # Modules
+//!
+//! | layer | module | content |
+//! |---|---|---|
+//! | service | `monitor` | starts the tasks below, for ever or once |
+//! | tasks | `sync` | extends the copy from the best node |
+//! | | `compare` | forks and lost history |
+//! | | `draws` | draws lotteries again if the copy is not replayed |
+//! | | `health` | silence, nodes that are away, a copy that stands still |
+//! | | `deliver` | events to files, hooks and webhooks |
+//! | | `context` | what the tasks share |
+//! | parts | `peer` | one node and its newest certificate |
+//! | | `copy` | the SQLite file: tables, the replay's state, checks for damage |
+//! | | `feed` | one node's blocks, verified up to a certificate |
+//! | | `metrics` | Prometheus metrics |
+//! | base | `config`, `event` | the TOML file; the types of events |
+
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
+mod compare;
+mod config;
+mod context;
+mod copy;
+mod deliver;
+mod draws;
+mod event;
+mod feed;
+mod health;
+mod metrics;
+mod monitor;
+mod peer;
+mod sync;
+
+pub use config::Config;
+pub use context::Console;
+pub use copy::TemporaryState;
+pub use event::{Event, EventType, Severity};
+pub use monitor::{Monitor, Options, Summary};

@@ -1,28 +1,43 @@
-//! Replays the chain from the genesis, in memory, and compares every block.
+//! Replays the chain from the genesis, and compares every block.
 //!
 //! Nodes are not trusted. All signatures are verified and all blocks are applied here. Headers,
 //! which contain all roots, outcomes and certificates must match those of the node. A certificate
 //! for another header than the computed one ends the audit. The rules are the ones that nodes run
 //! (`cairn_ledger::apply`).
+//!
+//! The caller chooses where the state is kept ([`Store`]). [`Replayer`] is the step for one block,
+//! for programs that fetch blocks themselves.
 
 use std::collections::BTreeSet;
+use std::mem;
+use std::sync::Arc;
 
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, uncertified};
 use cairn_client::streams::Blocks;
 use cairn_client::system;
-use cairn_ledger::apply::{self, Applied, Caches, Place};
+use cairn_ledger::apply::{self, Applied, ApplyError, Caches, Place, Proposal};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::RosterTagCache;
 use cairn_ledger::map::MapCache;
-use cairn_ledger::state::MemoryState;
+use cairn_ledger::state::{MemoryState, StateError, StateRead, Writes};
 use cairn_ledger::{canonical, checkpoint, header, members};
 use cairn_proto::v1;
+use prost::Message as _;
+use tokio::task::{JoinError, spawn_blocking};
 
 use super::Bodies;
+
+/// Bytes of the cache of map pages. Its upper levels fit, which every block reads.
+const MAP_CACHE_BYTES: usize = 24 << 20;
+/// Bytes of the blocks that are fetched and verified while the previous ones are applied.
+const BATCH_BYTES: usize = 2 << 20;
+/// Certified heights that are remembered, so that each counts once. A block carries the certificate
+/// of a recent one.
+const REMEMBERED_HEIGHTS: usize = 1 << 14;
 
 /// A replay in which everything matched.
 #[derive(Debug)]
@@ -37,7 +52,21 @@ pub struct Replayed {
     pub certificates: u64,
 }
 
-/// Replays the chain up to the newest certified block, or up to `until`. The progress counts blocks.
+/// Keeps the state of a replay.
+pub trait Store: StateRead {
+    /// Adds the writes of a block.
+    fn store(&mut self, writes: Writes) -> Result<(), StateError>;
+}
+
+impl Store for MemoryState {
+    fn store(&mut self, writes: Writes) -> Result<(), StateError> {
+        self.commit(writes);
+        Ok(())
+    }
+}
+
+/// Replays the chain in memory, up to the newest certified block, or up to `until`. The progress
+/// counts blocks.
 pub async fn replay(
     session: &Session,
     until: Option<u64>,
@@ -62,19 +91,137 @@ pub async fn replay_under(
     bodies: &Bodies,
     progress: &dyn Progress,
 ) -> Result<Replayed, Failure> {
+    let state = MemoryState::default();
+    replay_into(state, session, newest, until, bodies, progress).await
+}
+
+/// Like [`replay_under`], with the state in `state`, which must be empty.
+pub async fn replay_into<S: Store + Send + 'static>(
+    state: S,
+    session: &Session,
+    newest: CertifiedCheckpoint,
+    until: Option<u64>,
+    bodies: &Bodies,
+    progress: &dyn Progress,
+) -> Result<Replayed, Failure> {
     let last = last_height(&newest, until)?;
-    let mut replay = Replay::new(&session.chain, newest);
+    let mut replay = Replay::new(session.chain.clone(), state, newest);
     let mut blocks = Blocks::new(session, 0, last);
-    while let Some(message) = blocks.next().await? {
-        replay.take(session, bodies, message).await?;
+    let (mut batch, mut failure) = read_batch(session, &mut blocks, bodies, 0).await?;
+    while !batch.is_empty() {
+        let (taken, next) = (mem::take(&mut batch), replay.next);
+        let after = next + taken.len() as u64;
+        let applying = spawn_blocking(move || replay.blocks(taken).map(|()| replay));
+        if failure.is_none() {
+            (batch, failure) = read_batch(session, &mut blocks, bodies, after).await?;
+        }
+        replay = applying.await.map_err(lost_thread)??;
         progress.at(replay.next, last + 1);
     }
-    Ok(Replayed {
+    let replayed = Replayed {
         blocks: replay.next,
         entries: replay.entries,
         tree_size: replay.tree_size,
-        certificates: replay.certified.len() as u64,
-    })
+        certificates: replay.certificates,
+    };
+    failure.map_or(Ok(replayed), Err)
+}
+
+/// Blocks with their proposals, whose signatures are verified.
+type Batch = Vec<(v1::StreamBlocksResponse, Proposal)>;
+
+/// The next blocks, from the one at height `first`. If one cannot be read, those before it come
+/// with the failure, because a difference in them is the earlier finding.
+async fn read_batch(
+    session: &Session,
+    blocks: &mut Blocks<'_>,
+    bodies: &Bodies,
+    first: u64,
+) -> Result<(Batch, Option<Failure>), Failure> {
+    let (mut messages, mut bytes) = (Vec::new(), 0);
+    let read = async {
+        while bytes < BATCH_BYTES
+            && let Some(mut message) = blocks.next().await?
+        {
+            let at = format!("block {}", first + messages.len() as u64);
+            let completed = bodies.complete(session, message.block.get_or_insert_default());
+            completed.await.map_err(|failure| failure.during(&at))?;
+            bytes += message.encoded_len();
+            messages.push(message);
+        }
+        Ok(())
+    };
+    let failure = read.await.err();
+    let chain = session.chain.clone();
+    let verify = move |message: v1::StreamBlocksResponse| {
+        let block = message.block.as_ref();
+        let proposal = verified_proposal(&chain, block.unwrap_or(&v1::Block::default()));
+        (message, proposal)
+    };
+    let batch = spawn_blocking(move || messages.into_iter().map(verify).collect());
+    Ok((batch.await.map_err(lost_thread)?, failure))
+}
+
+fn lost_thread(error: JoinError) -> Failure {
+    Failure::Failed(format!("a thread of the replay failed: {error}"))
+}
+
+/// The block's proposal, with all signatures verified. This needs no state, so another thread can do
+/// it ahead of [`Replayer::block`].
+pub fn verified_proposal(chain: &Chain, block: &v1::Block) -> Proposal {
+    let proposal = block.proposal.clone().unwrap_or_default();
+    Proposal::of(chain, proposal, &|_| false)
+}
+
+/// Applies blocks by the ledger's rules. Its caches are bounded, and valid for every state.
+#[derive(Debug)]
+pub struct Replayer {
+    chain: Arc<Chain>,
+    map: MapCache,
+    /// Open rosters, cached between blocks: otherwise each chunk would read the whole roster again.
+    rosters: RosterTagCache,
+}
+
+impl Replayer {
+    /// A replayer for this chain.
+    pub fn new(chain: Arc<Chain>) -> Replayer {
+        Replayer {
+            chain,
+            map: MapCache::new(MAP_CACHE_BYTES),
+            rosters: RosterTagCache::new(&system::random()),
+        }
+    }
+
+    /// Applies the block after the last one in `state`, and returns its header.
+    ///
+    /// Fails with [`Failure::InvalidProof`] if the rules compute another block, which is then not
+    /// stored. Any other failure is one of the state.
+    pub fn block(
+        &self,
+        state: &mut impl Store,
+        block: &v1::Block,
+        proposal: &Proposal,
+    ) -> Result<v1::Header, Failure> {
+        let unreadable = |error: StateError| Failure::Failed(error.to_string());
+        let caches = Caches {
+            map: &self.map,
+            rosters: &self.rosters,
+        };
+        let applied = match apply::tip(state).map_err(unreadable)? {
+            None => apply::genesis_block(&self.chain),
+            Some(_) => {
+                let place = Place::of(&decode_header(block)?);
+                apply::apply(&self.chain, state, caches, proposal, place)
+            }
+        };
+        let applied = applied.map_err(|error| match error {
+            ApplyError::State(error) => unreadable(error),
+            error => Failure::InvalidProof(error.to_string()),
+        })?;
+        compare(&applied, block)?;
+        state.store(applied.writes).map_err(unreadable)?;
+        Ok(applied.header)
+    }
 }
 
 fn last_height(target: &CertifiedCheckpoint, until: Option<u64>) -> Result<u64, Failure> {
@@ -89,101 +236,74 @@ fn last_height(target: &CertifiedCheckpoint, until: Option<u64>) -> Result<u64, 
 }
 
 /// The state of the replay.
-struct Replay<'a> {
-    chain: &'a Chain,
+struct Replay<S> {
+    replayer: Replayer,
     /// The newest checkpoint when the replay began: the computed chain must contain it.
     target: CertifiedCheckpoint,
-    state: MemoryState,
-    /// Open rosters, cached between blocks: otherwise each chunk would read the whole roster again.
-    rosters: RosterTagCache,
+    state: S,
     /// Height of the next block.
     next: u64,
     entries: u64,
     tree_size: u64,
-    /// Heights whose certificates were verified.
+    certificates: u64,
+    /// The newest heights whose certificates were verified.
     certified: BTreeSet<u64>,
 }
 
-impl<'a> Replay<'a> {
-    fn new(chain: &'a Chain, target: CertifiedCheckpoint) -> Self {
+impl<S: Store> Replay<S> {
+    fn new(chain: Arc<Chain>, state: S, target: CertifiedCheckpoint) -> Self {
         Replay {
-            chain,
+            replayer: Replayer::new(chain),
             target,
-            state: MemoryState::default(),
-            rosters: RosterTagCache::new(&system::random()),
+            state,
             next: 0,
             entries: 0,
             tree_size: 0,
+            certificates: 0,
             certified: BTreeSet::new(),
         }
     }
 
-    /// Replays the next block.
-    async fn take(
-        &mut self,
-        session: &Session,
-        bodies: &Bodies,
-        message: v1::StreamBlocksResponse,
-    ) -> Result<(), Failure> {
-        let at = format!("block {}", self.next);
-        let taken = async {
-            let mut block = message.block.unwrap_or_default();
-            bodies.complete(session, &mut block).await?;
-            self.block(&block, message.checkpoint.as_ref())
-        };
-        taken.await.map_err(|failure: Failure| failure.during(&at))
+    fn blocks(&mut self, batch: Batch) -> Result<(), Failure> {
+        for (message, proposal) in batch {
+            let block = message.block.unwrap_or_default();
+            let replayed = self.block(&block, &proposal, message.checkpoint.as_ref());
+            replayed.map_err(|failure| failure.during(&format!("block {}", self.next)))?;
+            self.next += 1;
+        }
+        Ok(())
     }
 
     fn block(
         &mut self,
         block: &v1::Block,
+        proposal: &Proposal,
         checkpoint: Option<&v1::Checkpoint>,
     ) -> Result<(), Failure> {
-        let height = self.next;
-        let applied = self.apply(block)?;
-        compare(&applied, block)?;
-        let proposal = block.proposal.as_ref();
-        self.entries += proposal.map_or(0, |proposal| proposal.entries.len() as u64);
-        self.tree_size = applied.header.tree_size;
-        self.state.commit(applied.writes);
-        let carried = proposal.and_then(|proposal| proposal.certificate.as_ref());
-        for certificate in [carried, checkpoint].into_iter().flatten() {
+        let header = self.replayer.block(&mut self.state, block, proposal)?;
+        self.entries += block
+            .proposal
+            .as_ref()
+            .map_or(0, |it| it.entries.len() as u64);
+        self.tree_size = header.tree_size;
+        for certificate in [proposal.certificate(), checkpoint].into_iter().flatten() {
             self.certificate(certificate)?;
         }
-        self.reaches_target(height, &applied.header_hash)?;
-        self.next += 1;
-        Ok(())
-    }
-
-    fn apply(&self, block: &v1::Block) -> Result<Applied, Failure> {
-        let applied = if self.next == 0 {
-            apply::genesis_block(self.chain)
-        } else {
-            let header = decode_header(block)?;
-            let proposal = block.proposal.clone().unwrap_or_default();
-            // Empty caches: every value of the map is read again.
-            let caches = Caches {
-                map: &MapCache::new(0),
-                rosters: &self.rosters,
-            };
-            let (chain, state) = (self.chain, &self.state);
-            let proposal = apply::Proposal::of(chain, proposal, &|_| false);
-            apply::apply(chain, state, caches, &proposal, Place::of(&header))
-        };
-        applied.map_err(|error| Failure::InvalidProof(error.to_string()))
+        self.reaches_target(self.next, &checkpoint::header_hash(&block.header))
     }
 
     /// Verifies a certificate, which must be for the header that was computed here.
     fn certificate(&mut self, certificate: &v1::Checkpoint) -> Result<(), Failure> {
         // The members are those computed by this replay.
-        let header = header::read(&self.chain.id, &certificate.header);
+        let chain_id = &self.replayer.chain.id;
+        let header = header::read(chain_id, &certificate.header);
         let epoch = header
             .map_err(|error| Failure::InvalidProof(error.to_string()))?
             .epoch;
         let members = members::recorded(&self.state, epoch);
         let members = members.map_err(|error| Failure::Failed(error.to_string()))?;
         let members = members.unwrap_or_default();
-        let certified = checkpoint::certify(&self.chain.id, &members, certificate);
+        let certified = checkpoint::certify(chain_id, &members, certificate);
         let certified = certified.map_err(uncertified)?;
         let height = certified.header().height;
         let ours = apply::header_at(&self.state, height);
@@ -192,7 +312,10 @@ impl<'a> Replay<'a> {
         if ours != Some(certified.header_hash()) {
             return Err(certificate_mismatch(&certified, ours));
         }
-        self.certified.insert(height);
+        self.certificates += u64::from(self.certified.insert(height));
+        if self.certified.len() > REMEMBERED_HEIGHTS {
+            self.certified.pop_first();
+        }
         Ok(())
     }
 

@@ -1,9 +1,10 @@
-//! `cairn audit replay`: replays the chain from the genesis, in memory, and compares every block.
+//! `cairn audit replay`: replays the chain from the genesis, and compares every block.
 
 use std::path::PathBuf;
 use std::time::Instant;
 
 use cairn_client::session;
+use cairn_monitor::TemporaryState;
 use cairn_office::audit::Bodies;
 use cairn_office::audit::replay::{self, Replayed};
 use serde::Serialize;
@@ -25,7 +26,8 @@ pub async fn run(
     let newest = session.checkpoint().await?;
     let latest_as_of_ms = newest.latest_as_of_ms();
     let bodies = Bodies::new(bodies);
-    let replayed = replay::replay_under(&session, newest, until, &bodies, &bar).await?;
+    let state = TemporaryState::new()?;
+    let replayed = replay::replay_into(state, &session, newest, until, &bodies, &bar).await?;
     bar.finish();
     let Replayed {
         blocks,

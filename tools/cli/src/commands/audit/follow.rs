@@ -1,0 +1,153 @@
+//! `cairn audit follow`: keeps a verified copy of the ledger, and prints events.
+//!
+//! Only events go to stdout, so that it is JSON lines with `-o json`.
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+use cairn_client::progress::Progress;
+use cairn_monitor::{Config, Console, Event, Monitor, Options, Summary};
+use clap::Args;
+
+use crate::exit::Failure;
+use crate::global::Global;
+use crate::output::{self, count, entries, line, timestamp};
+use crate::progress::{self, Bar};
+
+/// `cairn audit follow`
+#[derive(Debug, Args)]
+#[command(
+    about = "Keep a verified copy of the ledger in SQLite, compare all nodes, and report events",
+    after_help = "Name the nodes of all members with --node. On an auditors' listener, every block is \
+                  replayed by the ledger's rules. On the public listener, that ends at the first \
+                  restricted body; log, certificates and signatures are still verified, and \
+                  lotteries are drawn again. Without --once, it runs until it is stopped. Tables \
+                  and events are described in docs/monitor.md.\n\nExamples:\n  cairn audit follow \
+                  --copy ledger.sqlite --once\n  cairn audit follow --copy ledger.sqlite --once \
+                  --check -o json"
+)]
+pub struct Follow {
+    /// SQLite file with the copy; it is created, or continued
+    #[arg(long, value_name = "FILE")]
+    copy: PathBuf,
+    /// TOML file that selects events, and sends them to files, hooks and webhooks
+    #[arg(long, value_name = "FILE")]
+    config: Option<PathBuf>,
+    /// Stop when the copy is up to date; exit code 12 if history was changed, 10 if rules were broken or a node lied
+    #[arg(long)]
+    once: bool,
+    /// Serve Prometheus metrics at this address, such as 127.0.0.1:7790
+    #[arg(long, value_name = "IP:PORT", conflicts_with = "once")]
+    metrics: Option<SocketAddr>,
+    /// Folder with bodies that nodes no longer have: one file per body, named by the entry's id
+    #[arg(long, value_name = "FOLDER")]
+    bodies: Option<PathBuf>,
+    /// Begin a copy that is never replayed: verify log, certificates, signatures and draws only
+    #[arg(long, conflicts_with = "bodies")]
+    no_replay: bool,
+    /// First verify all of the stored copy again; a small one always is
+    #[arg(long)]
+    check: bool,
+}
+
+impl Follow {
+    /// Runs the command.
+    pub async fn run(self, global: &Global) -> Result<(), Failure> {
+        let settings = global.settings()?;
+        let mut options = Options::new(self.copy, Config::read(self.config.as_deref())?);
+        options.bodies = self.bodies;
+        options.replays = !self.no_replay;
+        options.checks_all = self.check;
+        let bar = progress::bar(global, 0, "copying entries");
+        let terminal = Terminal { global, bar };
+        let monitor = Monitor::open(&settings, options, &terminal).await?;
+        if self.once {
+            let finding = monitor.once().await?;
+            terminal.bar.finish();
+            if !global.quiet {
+                output::note_table(&table(&monitor.summary(), global));
+            }
+            return finding;
+        }
+        let summary = monitor.summary();
+        if summary.replay_stopped.is_some() {
+            terminal.note(&format!("note: {}", checked(&summary)));
+        }
+        // Closing the copy moves its write-ahead log into the file.
+        tokio::select! {
+            result = monitor.follow(self.metrics) => result,
+            () = stop_signal() => Ok(()),
+        }
+    }
+}
+
+/// Returns at Ctrl-C or SIGTERM.
+async fn stop_signal() {
+    #[cfg(unix)]
+    {
+        use tokio::signal::unix::{SignalKind, signal};
+        if let Ok(mut terminate) = signal(SignalKind::terminate()) {
+            return tokio::select! {
+                _ = terminate.recv() => {}
+                Ok(()) = tokio::signal::ctrl_c() => {}
+            };
+        }
+    }
+    if tokio::signal::ctrl_c().await.is_err() {
+        std::future::pending().await
+    }
+}
+
+struct Terminal<'a> {
+    global: &'a Global,
+    bar: Bar,
+}
+
+impl Progress for Terminal<'_> {
+    fn at(&self, done: u64, total: u64) {
+        self.bar.at(done, total);
+        if done == total {
+            self.bar.finish();
+        }
+    }
+
+    fn note(&self, text: &str) {
+        output::note(text);
+    }
+}
+
+impl Console for Terminal<'_> {
+    fn event(&self, event: &Event) {
+        output::event(self.global, event, |event| {
+            let (severity, name) = (event.severity.name(), event.event_type.name());
+            format!("{}  {severity}  {name}  {}", event.time, event.message)
+        });
+    }
+}
+
+fn checked(summary: &Summary) -> String {
+    match &summary.replay_stopped {
+        None => "every block is replayed by the ledger's rules".to_owned(),
+        Some(why) => format!(
+            "blocks are replayed up to {} only: {why}.\nFor later ones, log, certificates and \
+             signatures are verified, and lotteries are drawn again.\nIt is not checked that other \
+             entries obey the rules; a new copy from an auditors' listener checks that",
+            count(summary.replayed_height)
+        ),
+    }
+}
+
+fn table(summary: &Summary, global: &Global) -> Vec<(String, String)> {
+    let (height, size) = (count(summary.height), entries(summary.tree_size));
+    let (agreeing, all) = (summary.agreeing_nodes.len(), global.nodes.len());
+    let as_of = match summary.latest_as_of_ms {
+        0 => "unknown".to_owned(),
+        as_of_ms => timestamp(as_of_ms),
+    };
+    vec![
+        line("copy", format!("up to block {height}, {size}")),
+        line("checked", checked(summary)),
+        line("nodes with this history", format!("{agreeing} of {all}")),
+        line("ledger as of", as_of),
+    ]
+}

@@ -1,0 +1,338 @@
+//! The events that entries cause, and their way to files, hooks and webhooks.
+
+use std::collections::BTreeSet;
+use std::io::{BufRead as _, BufReader, Read as _, Write as _};
+use std::net::{TcpListener, TcpStream};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use cairn_ledger::hash;
+use cairn_proto::v1::Visibility::Restricted;
+use cairn_proto::v1::{self, ChoiceResult, CodeStatus, EntryKind, Role};
+use serde_json::Value;
+
+use super::auditor::{Auditor, Run, changeable, wait_until};
+use super::stories::{city, document, join, order, order_outside_mandate};
+use crate::fake::Node;
+use crate::fake::genesis::{AUTHORITY, HEALTH, OFFICES, REGION, SHOP, mandate, public};
+use crate::scene::codes::{DAY, GRANTERS};
+use crate::scene::lottery::Lottery;
+
+fn messages<'a>(run: &'a Run, name: &str) -> Vec<&'a str> {
+    run.all(name)
+        .iter()
+        .map(|it| it["message"].as_str().unwrap())
+        .collect()
+}
+
+#[test]
+fn changes_of_members_rules_authors_and_mandates_are_reported() {
+    let mut ledger = city();
+    join(&mut ledger);
+    let edition = v1::RulesChange {
+        rules_version: 2,
+        from_height: 1_000,
+    };
+    ledger.submit(EntryKind::RulesChange, &OFFICES, &[], &edition);
+    let author = v1::Author {
+        public_key: public(70),
+        name: "Pharmacy".to_owned(),
+        role: Role::PointOfSale.into(),
+        ..Default::default()
+    };
+    ledger.submit(EntryKind::AuthorRegister, &OFFICES, &public(70), &author);
+    let rekey = v1::AuthorRekey {
+        author: public(70),
+        public_key: public(71),
+    };
+    ledger.submit(EntryKind::AuthorRekey, &OFFICES, &public(70), &rekey);
+    let evidence = v1::Evidence {
+        hash: hash::plain(b"by the new key").to_bytes(),
+        ..Default::default()
+    };
+    ledger.submit(EntryKind::Evidence, &[71], &evidence.hash, &evidence);
+    let (author, authority) = (public(SHOP), public(AUTHORITY));
+    ledger.submit(
+        EntryKind::AuthorRevoke,
+        &OFFICES,
+        &public(SHOP),
+        &v1::AuthorRevoke { author },
+    );
+    ledger.submit(
+        EntryKind::MandateGrant,
+        &GRANTERS,
+        &authority,
+        &mandate("wuxi", Role::Health),
+    );
+    let region = REGION.to_owned();
+    let revoke = v1::MandateRevoke { authority, region };
+    ledger.submit(
+        EntryKind::MandateRevoke,
+        &GRANTERS,
+        &public(AUTHORITY),
+        &revoke,
+    );
+
+    let auditor = Auditor::of(&ledger);
+    auditor.configure(&format!("watch_keys = ['{}']", hex::encode(public(70))));
+    let run = auditor.once(&[&Node::start(&ledger).url], &[], 0);
+    let said: Vec<_> = run
+        .events
+        .iter()
+        .map(|it| format!("{} {}", it["type"], it["message"]))
+        .collect();
+    assert_eq!(
+        said.join("\n").replace('"', ""),
+        "members-changed the members were changed: Institution 5 joins; 4 of 5 certify\n\
+         rules-changed the members changed the rules: edition 2 from block 1000\n\
+         author-changed the author Pharmacy was registered\n\
+         author-changed the author Pharmacy got another key\n\
+         watched-key the watched key of Pharmacy signed an entry of the kind evidence\n\
+         author-changed the key of the author Shop was revoked\n\
+         mandate-changed Authority got a mandate for wuxi\n\
+         mandate-changed Authority lost its mandate for suzhou"
+    );
+    assert_eq!(
+        auditor.query("SELECT name FROM authors WHERE public_key IS NULL"),
+        ["Shop"]
+    );
+    assert_eq!(
+        auditor.query("SELECT count(*) FROM entries WHERE author_name = 'Pharmacy'"),
+        ["1"]
+    );
+}
+
+#[test]
+fn orders_are_selected_by_size_status_and_time_and_unusual_days_are_found() {
+    let mut ledger = city();
+    order(&mut ledger, CodeStatus::Red, [1]);
+    ledger.advance_to(ledger.now + 2 * DAY);
+    order(&mut ledger, CodeStatus::Red, [2]);
+    order(&mut ledger, CodeStatus::Yellow, 3..=11);
+    order(&mut ledger, CodeStatus::Yellow, 12..=21);
+    order_outside_mandate(&mut ledger);
+    document(&mut ledger, "A secret title", Restricted);
+    let (node, auditor) = (Node::for_auditors(&ledger), Auditor::of(&ledger));
+    let [health, notary] = [HEALTH, OFFICES[0]].map(|n| hex::encode(public(n)));
+    auditor.configure(&format!(
+        "since = 2023-11-16\nwatch_keys = ['{health}', '{notary}']\n\
+         orders.min_codes = 10\nunusual_days.least = 21"
+    ));
+    let run = auditor.once(&[&node.url], &[], 0);
+    let sizes: Vec<_> = run
+        .all("order")
+        .iter()
+        .map(|it| &it["details"]["codes"])
+        .collect();
+    assert_eq!(sizes, [1, 10]);
+    assert_eq!(
+        messages(&run, "order-rejected"),
+        ["an order of Authority was rejected: OUTSIDE_MANDATE"]
+    );
+    assert_eq!(run.all("watched-key").len(), 5);
+    assert!(run.all("unusual-day").is_empty(), "20 codes are too few");
+    let all = serde_json::to_string(&run.events).unwrap();
+    assert!(!all.contains("secret") && !all.contains("protest"), "{all}");
+
+    for (code, reports) in [(22, 1), (23, 0)] {
+        order(&mut ledger, CodeStatus::Green, [code]);
+        let run = auditor.once(&[&Node::for_auditors(&ledger).url], &[], 0);
+        let changed: Vec<_> = run
+            .all("unusual-day")
+            .iter()
+            .map(|it| &it["details"]["changed"])
+            .collect();
+        assert_eq!(changed, vec![21; reports]);
+    }
+}
+
+#[test]
+fn voids_and_replaced_flats_are_reported() {
+    let whole = Lottery::whole(city()).ledger;
+    let run = Auditor::of(&whole).once(&[&Node::start(&whole).url], &[], 0);
+    assert!(messages(&run, "lottery-voided")[0].starts_with("attempt 1 of the lottery"));
+
+    let mut housing = Lottery::housing();
+    let first = housing.ranks(crate::scene::lottery::housing::ORDER)[0];
+    for unit in ["3-1201", "3-1202"] {
+        housing.choose(&[(first, ChoiceResult::Chosen, unit)]);
+    }
+    let run = Auditor::of(&housing.ledger).once(&[&Node::start(&housing.ledger).url], &[], 0);
+    let details = &run.one("unit-replaced")["details"];
+    assert_eq!([&details["from"], &details["to"]], ["3-1201", "3-1202"]);
+    assert_eq!(details["serial"], first);
+}
+
+/// A web server that takes the requests for which `accepts` says so, by their number.
+struct Webhook {
+    url: String,
+    /// The head and the body of each request that it took.
+    taken: Arc<Mutex<Vec<(String, String)>>>,
+}
+
+impl Webhook {
+    fn start(accepts: fn(usize) -> bool) -> Webhook {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let url = format!("http://{}/events", listener.local_addr().unwrap());
+        let taken = Arc::new(Mutex::new(Vec::new()));
+        let shared = taken.clone();
+        std::thread::spawn(move || {
+            for (number, mut stream) in listener.incoming().flatten().enumerate() {
+                let request = Webhook::request(&stream).filter(|_| accepts(number));
+                let status = if request.is_some() { 204 } else { 503 };
+                shared.lock().unwrap().extend(request);
+                let _ = write!(
+                    stream,
+                    "HTTP/1.1 {status} X\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
+                );
+            }
+        });
+        Webhook { url, taken }
+    }
+
+    fn request(stream: &TcpStream) -> Option<(String, String)> {
+        let (mut reader, mut head) = (BufReader::new(stream), String::new());
+        while reader.read_line(&mut head).ok()? > 2 {}
+        let length = head
+            .lines()
+            .find_map(|line| line.strip_prefix("content-length: "))?;
+        let mut body = vec![0; length.parse().ok()?];
+        reader.read_exact(&mut body).ok()?;
+        Some((head, String::from_utf8(body).ok()?))
+    }
+
+    fn bodies(&self) -> String {
+        self.taken
+            .lock()
+            .unwrap()
+            .iter()
+            .map(|(_, body)| &body[..])
+            .collect()
+    }
+}
+
+/// The ids of the events in JSON lines, each at its first appearance. A kill may have cut a line short.
+fn ids(lines: &str) -> Vec<String> {
+    let events = lines
+        .lines()
+        .filter_map(|line| serde_json::from_str::<Value>(line).ok());
+    let mut seen = BTreeSet::new();
+    let ids = events.map(|event| event["id"].as_str().unwrap().to_owned());
+    ids.filter(|id| seen.insert(id.clone())).collect()
+}
+
+#[test]
+fn an_output_that_fails_gets_its_events_later_and_holds_back_no_other() {
+    let mut ledger = city();
+    order(&mut ledger, CodeStatus::Red, [1]);
+    join(&mut ledger);
+    let (node, auditor) = (Node::for_auditors(&ledger), Auditor::of(&ledger));
+    let webhook = Webhook::start(|number| number >= 2);
+    std::fs::write(auditor.path("token"), "open sesame\n").unwrap();
+    auditor.configure(&format!(
+        "[[file]]\npath = 'notices'\nevents = ['notice']\n[[webhook]]\nurl = '{}'\ntoken_file = 'token'",
+        webhook.url
+    ));
+    let run = auditor.once(&[&node.url], &[], 1);
+    assert!(run.stderr.contains("it answered 503"), "{}", run.stderr);
+    let all = auditor.query("SELECT id FROM events ORDER BY number");
+    assert_eq!(
+        (all.len(), ids(&auditor.read("notices"))),
+        (2, all[1..].to_vec())
+    );
+
+    let _running = auditor.start(&[&node.url], &["--metrics", "127.0.0.1:0"]);
+    wait_until(|| ids(&webhook.bodies()) == all);
+    assert!(
+        webhook.taken.lock().unwrap()[0]
+            .0
+            .contains("Bearer open sesame\r\n")
+    );
+    let stderr = auditor.read("stderr");
+    let address = stderr
+        .split("metrics are at http://")
+        .nth(1)
+        .unwrap()
+        .split('/')
+        .next()
+        .unwrap();
+    wait_until(|| {
+        let (mut stream, mut page) = (TcpStream::connect(address).unwrap(), String::new());
+        stream.write_all(b"GET /metrics HTTP/1.0\r\n\r\n").unwrap();
+        stream.read_to_string(&mut page).unwrap();
+        assert!(page.contains("cairn_monitor_height 5\n"), "{page}");
+        assert!(
+            page.contains("{type=\"order\",severity=\"warning\"} 1\n"),
+            "{page}"
+        );
+        let mut waiting = page
+            .lines()
+            .filter(|line| line.starts_with("cairn_monitor_undelivered"));
+        waiting.all(|line| line.ends_with(" 0"))
+            && page.contains(&format!("up{{node=\"{}\"}} 1", node.url))
+    });
+}
+
+#[cfg(unix)]
+#[test]
+fn no_event_is_lost_however_often_the_monitor_is_killed() {
+    let mut ledger = city();
+    let node = Node::for_auditors(&ledger);
+    let (show, auditor, webhook) = (
+        changeable(&node),
+        Auditor::of(&ledger),
+        Webhook::start(|_| true),
+    );
+    // On request, the hook kills the monitor before or after it has taken its event.
+    let hook = "if [ -e before ]; then /bin/rm before; kill -9 $PPID; exit 1; fi; \
+                read -r line && printf '%s\\n' \"$line\" >> hooked; \
+                if [ -e after ]; then /bin/rm after; kill -9 $PPID; fi";
+    auditor.configure(&format!(
+        "[[file]]\npath = 'lines'\n[[hook]]\ncommand = ['/bin/sh', '-c', '''{hook}''']\n[[webhook]]\nurl = '{}'",
+        webhook.url
+    ));
+    let (mut expected, mut codes) = (Vec::new(), 1..);
+    for round in 0..30u8 {
+        for code in codes.by_ref().take(3) {
+            expected.push(format!(
+                "order:{}",
+                order(&mut ledger, CodeStatus::Red, [code])
+            ));
+        }
+        show(Some(&ledger));
+        let streams = || node.requests::<v1::StreamBlocksRequest>().len();
+        let (before, random) = (streams(), hash::plain(&[round]).0[0]);
+        let by_hook = [(8, "before"), (9, "after")]
+            .into_iter()
+            .find(|it| it.0 == round % 10);
+        if let Some((_, when)) = by_hook {
+            std::fs::write(auditor.path(when), "").unwrap();
+        }
+        let mut running = auditor.start(&[&node.url], &[]);
+        if by_hook.is_some() {
+            wait_until(|| running.child.try_wait().unwrap().is_some());
+            continue;
+        }
+        // The first rounds kill it while it starts, the others while it copies and delivers.
+        wait_until(|| round < 4 || streams() > before);
+        std::thread::sleep(Duration::from_micros(200 * u64::from(random)));
+        assert_eq!(
+            running.child.try_wait().unwrap(),
+            None,
+            "{}",
+            auditor.read("stderr")
+        );
+    }
+    auditor.once(&[&node.url], &["--check"], 0);
+    assert_eq!(
+        auditor.query("SELECT id FROM events ORDER BY number"),
+        expected
+    );
+    for lines in [
+        auditor.read("lines"),
+        auditor.read("hooked"),
+        webhook.bodies(),
+    ] {
+        assert_eq!(ids(&lines), expected);
+    }
+}

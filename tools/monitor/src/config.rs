@@ -1,0 +1,296 @@
+//! The TOML file that selects events and says where they go.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use cairn_client::failure::Failure;
+use cairn_client::session::parse_hash;
+use cairn_client::{file, text};
+use cairn_json::duration;
+use cairn_ledger::hash::{self, Hash};
+use cairn_office::audit::spikes::Unusual;
+use cairn_proto::v1::CodeStatus;
+use serde::Deserialize;
+
+use crate::event::{EventType, status_word};
+
+/// Members renew the newest certificate every 3 s. A change of leader and a restart of a node fit in.
+const SILENCE: Duration = Duration::from_secs(60);
+
+/// Which events are reported, and where.
+#[derive(Debug, Clone)]
+pub struct Config {
+    /// Acts in blocks before this time cause no events.
+    pub(crate) since_ms: u64,
+    /// For how long certificates, a node or the copy may stand still.
+    pub(crate) silence: Duration,
+    /// Keys, or ids of authors.
+    pub(crate) watch_keys: Vec<Hash>,
+    pub(crate) order_codes: u32,
+    pub(crate) order_statuses: Vec<CodeStatus>,
+    pub(crate) unusual: Unusual,
+    /// The console comes first.
+    pub(crate) outputs: Vec<Output>,
+}
+
+/// A receiver of events.
+#[derive(Debug, Clone)]
+pub(crate) struct Output {
+    /// Identifies it in the copy and in metrics. It shows no secret of a URL or a command.
+    pub name: String,
+    pub target: Target,
+    pub types: Vec<EventType>,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) enum Target {
+    Console,
+    File(PathBuf),
+    Hook(Vec<String>),
+    Webhook {
+        url: String,
+        token_file: Option<PathBuf>,
+    },
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct ConfigFile {
+    events: Option<Vec<String>>,
+    since: Option<toml::Value>,
+    silence: Option<String>,
+    watch_keys: Vec<String>,
+    orders: Orders,
+    unusual_days: UnusualDays,
+    file: Vec<FileOutput>,
+    hook: Vec<HookOutput>,
+    webhook: Vec<WebhookOutput>,
+}
+
+#[derive(Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Orders {
+    min_codes: u32,
+    statuses: Vec<String>,
+}
+
+impl Default for Orders {
+    fn default() -> Orders {
+        Orders {
+            min_codes: 1_000,
+            statuses: vec![status_word(CodeStatus::Red)],
+        }
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct UnusualDays {
+    times: u32,
+    least: u64,
+}
+
+impl Default for UnusualDays {
+    fn default() -> UnusualDays {
+        UnusualDays {
+            times: 5,
+            least: 100,
+        }
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct FileOutput {
+    path: PathBuf,
+    events: Option<Vec<String>>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct HookOutput {
+    command: Vec<String>,
+    events: Option<Vec<String>>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct WebhookOutput {
+    url: String,
+    token_file: Option<PathBuf>,
+    events: Option<Vec<String>>,
+}
+
+impl Config {
+    /// Reads a TOML file. Without one, all events go to the console.
+    pub fn read(path: Option<&Path>) -> Result<Config, Failure> {
+        let text = path.map(file::read_toml).transpose()?.unwrap_or_default();
+        let path = path.unwrap_or(Path::new(""));
+        let config = Config::parse(&text, path.parent().unwrap_or(path));
+        config.map_err(|what| Failure::Usage(format!("{}: {what}", path.display())))
+    }
+
+    /// Relative paths begin in `folder`.
+    fn parse(text: &str, folder: &Path) -> Result<Config, String> {
+        let given: ConfigFile = toml::from_str(text).map_err(|error| error.to_string())?;
+        let silence = given.silence.as_deref().map(|text| {
+            let ms = duration::parse(text).filter(|ms| *ms > 0);
+            ms.ok_or_else(|| format!("silence: {text:?} is not a duration such as \"2 minutes\""))
+        });
+        let since = given.since.as_ref().map(|value| {
+            // TOML has dates of its own, without quotes.
+            let text = value.as_datetime().map(ToString::to_string);
+            let text = text.as_deref().or(value.as_str()).unwrap_or_default();
+            duration::parse_moment(text).map_err(|what| format!("since: {what}"))
+        });
+        let key = |text: &String| parse_hash(text).map_err(|what| format!("watch_keys: {what}"));
+        let statuses = given.orders.statuses.iter().map(|word| status(word));
+        Ok(Config {
+            since_ms: since.transpose()?.map_or(0, duration::Moment::in_utc),
+            silence: silence.transpose()?.map_or(SILENCE, Duration::from_millis),
+            watch_keys: given.watch_keys.iter().map(key).collect::<Result<_, _>>()?,
+            order_codes: given.orders.min_codes,
+            order_statuses: statuses.collect::<Result<_, _>>()?,
+            unusual: Unusual {
+                times: given.unusual_days.times.into(),
+                least: given.unusual_days.least,
+            },
+            outputs: outputs(given, folder)?,
+        })
+    }
+}
+
+fn outputs(given: ConfigFile, folder: &Path) -> Result<Vec<Output>, String> {
+    let default = given.events;
+    let types = |own: &Option<Vec<String>>| selected(own.as_ref().or(default.as_ref()));
+    // The name does not depend on the order of the outputs, because the copy counts deliveries by it.
+    let name = |kind: &str, shown: &str, whole: &str| {
+        let digest = hash::plain(whole.as_bytes());
+        format!("{kind} {shown} {}", hex::encode(&digest.0[..4]))
+    };
+    let mut all = vec![Output {
+        name: "stdout".to_owned(),
+        target: Target::Console,
+        types: types(&None)?,
+    }];
+    for file in given.file {
+        all.push(Output {
+            name: format!("file {}", file.path.display()),
+            target: Target::File(folder.join(&file.path)),
+            types: types(&file.events)?,
+        });
+    }
+    for mut hook in given.hook {
+        let whole = hook.command.join("\0");
+        let program = hook.command.first_mut();
+        let program = program.ok_or("hook: command needs a program, such as [\"./notify\"]")?;
+        let name = name("hook", program, &whole);
+        if program.contains(std::path::is_separator) {
+            *program = folder.join(&program).display().to_string();
+        }
+        all.push(Output {
+            name,
+            types: types(&hook.events)?,
+            target: Target::Hook(hook.command),
+        });
+    }
+    for webhook in given.webhook {
+        let uri = webhook.url.parse::<ureq::http::Uri>().ok();
+        let uri = uri.filter(|uri| matches!(uri.scheme_str(), Some("http" | "https")));
+        let host = uri.as_ref().and_then(ureq::http::Uri::host);
+        let host = host.ok_or("webhook: url must be a URL that begins with https:// or http://")?;
+        all.push(Output {
+            name: name("webhook", host, &webhook.url),
+            types: types(&webhook.events)?,
+            target: Target::Webhook {
+                url: webhook.url,
+                token_file: webhook.token_file.map(|path| folder.join(path)),
+            },
+        });
+    }
+    for (at, output) in all.iter().enumerate() {
+        if all[..at].iter().any(|other| other.name == output.name) {
+            let name = &output.name;
+            return Err(format!("{name} is named twice; give it one list of events"));
+        }
+    }
+    Ok(all)
+}
+
+/// The types that these names of types and of severities select. All without a list.
+fn selected(names: Option<&Vec<String>>) -> Result<Vec<EventType>, String> {
+    let all = || EventType::ALL.iter().copied();
+    let Some(names) = names else {
+        return Ok(all().collect());
+    };
+    let names_of = |it: EventType| [it.name(), it.severity().name()];
+    let is_known = |name: &&String| all().flat_map(names_of).any(|known| known == *name);
+    if let Some(name) = names.iter().find(|name| !is_known(name)) {
+        let hint = match text::nearest(all().flat_map(names_of), name) {
+            Some(similar) => format!("did you mean {similar:?}?"),
+            None => {
+                let types: Vec<_> = all().map(EventType::name).collect();
+                format!("use critical, warning, notice, {}", types.join(", "))
+            }
+        };
+        return Err(format!("events: {name:?} is not an event; {hint}"));
+    }
+    let is_named = |it: &EventType| names.iter().any(|name| names_of(*it).contains(&&name[..]));
+    Ok(all().filter(is_named).collect())
+}
+
+fn status(word: &str) -> Result<CodeStatus, String> {
+    let mut all = [CodeStatus::Green, CodeStatus::Yellow, CodeStatus::Red].into_iter();
+    let found = all.find(|status| status_word(*status) == word);
+    found.ok_or_else(|| format!("orders.statuses: {word:?} is not green, yellow or red"))
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+
+    fn parse(text: &str) -> Result<Config, String> {
+        Config::parse(text, Path::new("/etc"))
+    }
+
+    #[test]
+    fn the_examples_of_the_manual_and_the_package_are_valid() {
+        let manual = include_str!("../../../docs/monitor.md");
+        let example = manual.split("```toml\n").nth(1).unwrap();
+        let config = parse(example.split("```").next().unwrap()).unwrap();
+        assert_eq!(config.outputs.len(), 4);
+        assert!(config.since_ms > 0);
+        parse(include_str!("../../../packaging/monitor.toml")).unwrap();
+    }
+
+    #[test]
+    fn an_output_has_its_own_selection_or_the_common_one() {
+        let text = "events = ['order']\n[[file]]\npath = 'a'\n\
+                    [[webhook]]\nurl = 'https://a.example/?token=secret'\nevents = ['critical']";
+        let outputs = parse(text).unwrap().outputs;
+        assert_eq!(outputs[1].types, [EventType::Order]);
+        assert!(matches!(&outputs[1].target, Target::File(path) if path == Path::new("/etc/a")));
+        assert!(outputs[2].types.contains(&EventType::Fork));
+        assert!(!outputs[2].types.contains(&EventType::Order));
+        assert!(!outputs[2].name.contains("secret"));
+    }
+
+    #[test]
+    fn a_mistake_is_named_instead_of_selecting_nothing() {
+        for (text, said) in [
+            ("events = ['forks']", "did you mean \"fork\""),
+            ("watch_key = []", "unknown field `watch_key`"),
+            ("watch_keys = ['abc']", "watch_keys: "),
+            ("silence = '60'", "not a duration"),
+            ("since = 'Monday'", "since: "),
+            ("[orders]\nstatuses = ['blue']", "not green, yellow or red"),
+            ("[[hook]]\ncommand = []", "needs a program"),
+            ("[[webhook]]\nurl = 'a.example'", "begins with https://"),
+            ("[[file]]\npath = 'a'\n[[file]]\npath = 'a'", "twice"),
+        ] {
+            let error = parse(text).unwrap_err();
+            assert!(error.contains(said), "{text}: {error}");
+        }
+    }
+}

@@ -1,0 +1,153 @@
+//! What the monitor's tasks share. They are futures of one task, so they need no locks.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Instant;
+
+use cairn_client::failure::Failure;
+use cairn_client::progress::Progress;
+use cairn_client::system::now_ms;
+use cairn_office::audit::Bodies;
+use serde_json::{Value, json};
+use tokio::sync::Notify;
+
+use crate::config::Config;
+use crate::copy::read::Tip;
+use crate::copy::{LedgerCopy, outbox};
+use crate::event::{Event, EventType};
+use crate::feed::Tolerated;
+use crate::peer::Peer;
+
+/// Shows what the monitor does. The progress counts entries.
+pub trait Console: Progress {
+    /// Shows an event. It counts as delivered when this returns.
+    fn event(&self, event: &Event);
+}
+
+pub(crate) struct Context<'a> {
+    pub copy: LedgerCopy,
+    pub config: Arc<Config>,
+    pub console: &'a dyn Console,
+    pub peers: Vec<Peer>,
+    pub bodies: Bodies,
+    /// What the caller's settings tolerate.
+    pub tolerated: Tolerated,
+    pub tip: RefCell<Tip>,
+    /// When the copy last grew, or else when the monitor started.
+    pub grew_at: Cell<Instant>,
+    /// Until when the copy is known to have had everything.
+    pub verified_ms: Cell<u64>,
+    /// Whether the copy has reached a node's newest block since the start.
+    pub has_caught_up: Cell<bool>,
+    /// Why the copy last failed to grow.
+    pub trouble: RefCell<Option<Failure>>,
+    /// The first false answer since the start.
+    pub invalid: RefCell<Option<String>>,
+    /// The names of the conditions that were reported and have not ended.
+    pub conditions: RefCell<BTreeSet<String>>,
+    /// A node has shown a certificate.
+    pub polled: Notify,
+    /// The copy may have new events.
+    pub recorded: Notify,
+}
+
+impl Context<'_> {
+    pub fn height(&self) -> u64 {
+        self.tip.borrow().height()
+    }
+
+    pub fn event(
+        &self,
+        event_type: EventType,
+        about: &str,
+        message: String,
+        details: Value,
+    ) -> Event {
+        Event::new(&self.copy.chain.id, event_type, about, message, details)
+    }
+
+    /// Reports an event, unless one with its id was reported before.
+    pub async fn report(&self, event: Event) -> Result<(), Failure> {
+        self.copy.with(move |db| outbox::add(db, &event)).await?;
+        self.recorded.notify_waiters();
+        Ok(())
+    }
+
+    pub fn is_raised(&self, event_type: EventType, about: &str) -> bool {
+        self.conditions
+            .borrow()
+            .contains(&condition(event_type, about))
+    }
+
+    /// Reports a condition once, until it is resolved. It can then begin again, with another id.
+    pub async fn raise(
+        &self,
+        (event_type, about): (EventType, &str),
+        height: Option<u64>,
+        message: String,
+        details: Value,
+    ) -> Result<(), Failure> {
+        let name = condition(event_type, about);
+        if self.conditions.borrow_mut().insert(name.clone()) {
+            let mut event = self.event(
+                event_type,
+                &format!("{about}:{}", now_ms()),
+                message,
+                details,
+            );
+            event.height = height;
+            self.copy
+                .with(move |db| outbox::raise(db, &name, &event))
+                .await?;
+            self.recorded.notify_waiters();
+        }
+        Ok(())
+    }
+
+    /// Reports the end of a condition, if it was raised.
+    pub async fn resolve(
+        &self,
+        (event_type, about): (EventType, &str),
+        message: impl Into<String>,
+    ) -> Result<(), Failure> {
+        let name = condition(event_type, about);
+        if self.conditions.borrow_mut().remove(&name) {
+            let (chain_id, message) = (self.copy.chain.id, message.into());
+            let resolved = self
+                .copy
+                .with(move |db| outbox::resolve(db, &chain_id, &name, message));
+            resolved.await?;
+            self.recorded.notify_waiters();
+        }
+        Ok(())
+    }
+
+    /// Reports that a node sent `what`, such as blocks, that do not verify.
+    pub async fn invalid_answer(&self, peer: &Peer, what: &str, why: &str) -> Result<(), Failure> {
+        let node = &peer.address;
+        let message = format!("{node} sent {what} that do not verify: {why}");
+        self.invalid
+            .borrow_mut()
+            .get_or_insert_with(|| message.clone());
+        let (about, details) = (
+            format!("{node}:{what}"),
+            json!({ "node": node, "error": why }),
+        );
+        self.raise((EventType::InvalidAnswer, &about), None, message, details)
+            .await
+    }
+
+    /// Ends what [`Context::invalid_answer`] reported.
+    pub async fn valid_answer(&self, peer: &Peer, what: &str) -> Result<(), Failure> {
+        let node = &peer.address;
+        let about = format!("{node}:{what}");
+        let message = format!("{node} sends valid {what} again");
+        self.resolve((EventType::InvalidAnswer, &about), message)
+            .await
+    }
+}
+
+fn condition(event_type: EventType, about: &str) -> String {
+    format!("{}:{about}", event_type.name())
+}

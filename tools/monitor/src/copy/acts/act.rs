@@ -1,0 +1,119 @@
+//! One entry with its block and its signers, and how its events are written.
+
+use cairn_client::text::timestamp;
+use cairn_json::words;
+use cairn_ledger::blocks::BlockEntry;
+use cairn_ledger::chain::Chain;
+use cairn_proto::v1;
+use prost::Message;
+use rusqlite::Connection;
+use serde_json::{Value, json};
+
+use crate::config::Config;
+use crate::copy::error::Result;
+use crate::copy::rows::{self, Signers};
+use crate::copy::{outbox, read};
+use crate::event::{Event, EventType};
+use crate::feed::body_json;
+
+pub(super) struct Reporter<'a> {
+    pub db: &'a Connection,
+    pub chain: &'a Chain,
+    pub config: &'a Config,
+}
+
+impl Reporter<'_> {
+    /// Reports what a block recorded.
+    pub fn report(
+        &self,
+        header: &v1::Header,
+        (event_type, about): (EventType, &str),
+        message: String,
+        details: Value,
+    ) -> Result<()> {
+        if header.timestamp_ms < self.config.since_ms {
+            return Ok(());
+        }
+        let mut event = Event::new(&self.chain.id, event_type, about, message, details);
+        event.time = timestamp(header.timestamp_ms);
+        outbox::add(self.db, &event.at(header.height))
+    }
+}
+
+pub(super) struct Act<'a> {
+    pub reporter: &'a Reporter<'a>,
+    pub header: &'a v1::Header,
+    pub entry: &'a BlockEntry,
+    pub signers: &'a Signers,
+}
+
+impl Act<'_> {
+    pub fn db(&self) -> &Connection {
+        self.reporter.db
+    }
+
+    /// The body, unless it is withheld.
+    pub fn body<M: Message + Default>(&self) -> Option<M> {
+        let body = &self.entry.signed.body;
+        M::decode(body.clone()).ok().filter(|_| !body.is_empty())
+    }
+
+    /// The body, unless it is restricted: events go to programs that are not auditors.
+    pub fn public_body<M: Message + Default>(&self) -> Option<M> {
+        self.body().filter(|_| self.is_public())
+    }
+
+    pub fn is_public(&self) -> bool {
+        match self.entry.envelope.visibility() {
+            v1::Visibility::Public => self.entry.outcome.rejected == 0,
+            _ => false,
+        }
+    }
+
+    pub fn subject(&self) -> String {
+        hex::encode(&self.entry.envelope.subject)
+    }
+
+    pub fn time(&self) -> String {
+        timestamp(self.header.timestamp_ms)
+    }
+
+    pub fn name_of(&self, id: &str) -> Result<String> {
+        read::name_of(self.db(), id)
+    }
+
+    /// Reports the entry, with its body if that is public.
+    pub fn report_with_body(&self, event_type: EventType, message: String) -> Result<()> {
+        let body = body_json(self.entry.envelope.kind(), &self.entry.signed.body);
+        let body = body.filter(|_| self.is_public());
+        let body = body.and_then(|body| serde_json::from_str::<Value>(&body).ok());
+        self.report(event_type, message, json!({ "body": body }))
+    }
+
+    /// Reports the entry. `details` is an object, to which the entry's own keys are added.
+    pub fn report(&self, event_type: EventType, message: String, details: Value) -> Result<()> {
+        self.report_part(event_type, "", message, details)
+    }
+
+    /// Like [`Act::report`], for one of several events of one type, which `part` tells apart.
+    pub fn report_part(
+        &self,
+        event_type: EventType,
+        part: &str,
+        message: String,
+        mut details: Value,
+    ) -> Result<()> {
+        let (entry, Signers { author, approvers }) = (self.entry, self.signers);
+        let is_accepted = entry.outcome.rejected == 0;
+        details["entry"] = entry.id.to_string().into();
+        details["leaf"] = is_accepted.then_some(entry.outcome.leaf_index).into();
+        details["kind"] = words::kind_word(entry.envelope.kind()).into();
+        details["subject"] = rows::hex_or_null(&entry.envelope.subject).into();
+        details["author"] = json!(author);
+        details["author_name"] = self.name_of(author)?.into();
+        details["approvers"] = json!(approvers);
+        let about = format!("{}{part}", entry.id);
+        self.reporter
+            .report(self.header, (event_type, &about), message, details)
+    }
+}

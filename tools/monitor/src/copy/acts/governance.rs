@@ -1,0 +1,200 @@
+//! Changes of members, rules, authors and mandates, and the erasure of bodies.
+
+use cairn_client::text::many;
+use cairn_ledger::epochs::Epochs;
+use cairn_proto::v1::{self, EntryKind};
+use rusqlite::params;
+use serde_json::json;
+
+use super::act::{Act, Reporter};
+use crate::copy::error::Result;
+use crate::copy::rows;
+use crate::event::EventType;
+
+/// Reports the restart with which this block begins its epoch, if it is one.
+pub(super) fn restart(reporter: &Reporter<'_>, header: &v1::Header, epochs: &Epochs) -> Result<()> {
+    let epoch = header.epoch;
+    let Some(from) = epochs.restarted_from(epoch - 1) else {
+        return Ok(());
+    };
+    let members = epochs.set(epoch).map(institutions).unwrap_or_default();
+    let message = format!(
+        "the ledger was restarted from block {from} with new members: {}. Blocks that the former \
+         members certified after it are no longer part of it",
+        members.join(", ")
+    );
+    let details = json!({ "epoch": epoch, "from_height": from, "members": members });
+    reporter.report(
+        header,
+        (EventType::Restart, &epoch.to_string()),
+        message,
+        details,
+    )
+}
+
+fn institutions(set: &v1::MemberSet) -> Vec<&str> {
+    set.members.iter().map(|it| &it.institution[..]).collect()
+}
+
+pub(super) fn entry(act: &Act<'_>) -> Result<()> {
+    use EventType::{AuthorChanged, MandateChanged, MembersChanged, RulesChanged};
+    let subject = || act.name_of(&act.subject());
+    let (event_type, message) = match act.entry.envelope.kind() {
+        EntryKind::MembershipChange => {
+            let next = act.public_body::<v1::MembershipChange>();
+            let change = difference(act, next.and_then(|it| it.next_members))?;
+            (MembersChanged, format!("the members were changed{change}"))
+        }
+        EntryKind::MembershipPreparation => {
+            let body = act
+                .public_body::<v1::MembershipPreparation>()
+                .unwrap_or_default();
+            let what = if body.withdraw {
+                "withdrawn"
+            } else {
+                "prepared"
+            };
+            let change = difference(act, body.next_members)?;
+            (
+                MembersChanged,
+                format!("a change of members was {what}{change}"),
+            )
+        }
+        EntryKind::RulesChange => {
+            let change = act.public_body().map(|it: v1::RulesChange| {
+                format!(
+                    ": edition {} from block {}",
+                    it.rules_version, it.from_height
+                )
+            });
+            let change = change.unwrap_or_default();
+            (
+                RulesChanged,
+                format!("the members changed the rules{change}"),
+            )
+        }
+        EntryKind::RegionRule => {
+            let region = region(act.public_body().map(|it: v1::RegionRule| it.region));
+            (RulesChanged, format!("the rule of {region} was set"))
+        }
+        EntryKind::AuthorRegister => {
+            let author = act.body::<v1::Author>();
+            let described = author.as_ref().map(|it| (&it.name[..], it.role()));
+            let key = &act.entry.envelope.subject;
+            rows::add_author(act.db(), act.header.height, key, described)?;
+            (
+                AuthorChanged,
+                format!("the author {} was registered", subject()?),
+            )
+        }
+        EntryKind::AuthorRekey => {
+            let key = act
+                .body()
+                .map(|it: v1::AuthorRekey| hex::encode(it.public_key));
+            set_key(act, key)?;
+            (
+                AuthorChanged,
+                format!("the author {} got another key", subject()?),
+            )
+        }
+        EntryKind::AuthorRevoke => {
+            set_key(act, None)?;
+            (
+                AuthorChanged,
+                format!("the key of the author {} was revoked", subject()?),
+            )
+        }
+        EntryKind::MandateGrant => {
+            let region = region(act.public_body().map(|it: v1::Mandate| it.region));
+            (
+                MandateChanged,
+                format!("{} got a mandate for {region}", subject()?),
+            )
+        }
+        EntryKind::MandateRevoke => {
+            let region = region(act.public_body().map(|it: v1::MandateRevoke| it.region));
+            (
+                MandateChanged,
+                format!("{} lost its mandate for {region}", subject()?),
+            )
+        }
+        _ => return Ok(()),
+    };
+    act.report_with_body(event_type, message)
+}
+
+fn region(name: Option<String>) -> String {
+    name.unwrap_or_else(|| "a region".to_owned())
+}
+
+/// Says which nodes join and leave, as the end of a sentence.
+fn difference(act: &Act<'_>, next: Option<v1::MemberSet>) -> Result<String> {
+    let Some(next) = next else {
+        return Ok(String::new());
+    };
+    let mut list = act
+        .db()
+        .prepare("SELECT cosign_key, institution FROM members WHERE epoch = ?")?;
+    let current = list.query_map([act.header.epoch], |row| Ok((row.get(0)?, row.get(1)?)))?;
+    let current: Vec<(String, String)> = current.collect::<rusqlite::Result<_>>()?;
+    let named = |it: &v1::Member| (hex::encode(&it.cosign_key), it.institution.clone());
+    let following: Vec<_> = next.members.iter().map(named).collect();
+    let mut parts = Vec::new();
+    for node in following.iter().filter(|node| !current.contains(node)) {
+        let stays = current
+            .iter()
+            .any(|it| it.1 == node.1 && !following.contains(it));
+        let what = if stays {
+            "has another cosigning key"
+        } else {
+            "joins"
+        };
+        parts.push(format!("{} {what}", node.1));
+    }
+    for node in current.iter().filter(|node| !following.contains(node)) {
+        if !following
+            .iter()
+            .any(|it| it.1 == node.1 && !current.contains(it))
+        {
+            parts.push(format!("{} leaves", node.1));
+        }
+    }
+    let threshold = next.policy.unwrap_or_default().threshold;
+    parts.push(format!("{threshold} of {} certify", following.len()));
+    Ok(format!(": {}", parts.join("; ")))
+}
+
+fn set_key(act: &Act<'_>, key: Option<String>) -> Result<()> {
+    let (db, id) = (act.db(), act.subject());
+    db.execute(
+        "UPDATE authors SET public_key = ? WHERE id = ?",
+        params![key, id],
+    )?;
+    if let Some(key) = key {
+        db.execute("REPLACE INTO author_keys VALUES (?, ?)", [key, id])?;
+    }
+    Ok(())
+}
+
+/// Removes the bodies from their rows. The rules remove them from the state of the replay.
+pub(super) fn erasure(act: &Act<'_>) -> Result<()> {
+    let erasure = act.body::<v1::BodyErasure>().unwrap_or_default();
+    let mut erase = act.db().prepare_cached(
+        "UPDATE records SET body = NULL, body_bytes = NULL, body_status = 'erased'
+        WHERE id = ? AND visibility = 'restricted'",
+    )?;
+    for id in erasure.entry_ids.chunks(32) {
+        erase.execute([hex::encode(id)])?;
+    }
+    let message = match act.is_public() {
+        true => {
+            let entries = many(erasure.entry_ids.len() as u64 / 32, "entry");
+            format!(
+                "the bodies of {entries} were erased; legal basis: {}",
+                erasure.legal_basis
+            )
+        }
+        false => "bodies of entries were erased".to_owned(),
+    };
+    act.report_with_body(EventType::BodiesErased, message)
+}

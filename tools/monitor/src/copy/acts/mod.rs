@@ -1,0 +1,133 @@
+//! What follows from entries: the tables of authors, lotteries and orders, erasure, and events.
+//!
+//! The result is the same with and without a replay, as far as bodies are shown. An entry whose body
+//! is withheld still causes its event, with fewer details.
+//!
+//! - `governance`: members, rules, authors, mandates and erasure.
+//! - `lotteries`: their status, voids and replaced units.
+//! - `orders`: orders, their effects, and unusual days.
+//! - `act`: one entry, and how its events are written.
+
+mod act;
+mod governance;
+mod lotteries;
+mod orders;
+
+use std::collections::BTreeMap;
+
+use cairn_json::words;
+use cairn_ledger::blocks::BlockEntry;
+use cairn_ledger::chain::Chain;
+use cairn_ledger::epochs::Epochs;
+use cairn_proto::v1::{self, EntryKind};
+use rusqlite::Connection;
+use serde_json::json;
+
+use self::act::{Act, Reporter};
+pub(super) use self::orders::OrderStates;
+use super::error::Result;
+use super::rows::{self, Signers};
+use crate::config::Config;
+use crate::event::EventType;
+
+/// Takes the entries of one transaction.
+pub(super) struct Acts<'a> {
+    reporter: Reporter<'a>,
+    /// The days on which orders took effect, each with the header of its last such block.
+    busy_days: BTreeMap<orders::Day, v1::Header>,
+    has_erased: bool,
+}
+
+impl<'a> Acts<'a> {
+    pub fn new(db: &'a Connection, chain: &'a Chain, config: &'a Config) -> Acts<'a> {
+        Acts {
+            reporter: Reporter { db, chain, config },
+            busy_days: BTreeMap::new(),
+            has_erased: false,
+        }
+    }
+
+    /// Takes the first block of an epoch.
+    pub fn epoch(&self, header: &v1::Header, epochs: &Epochs) -> Result<()> {
+        governance::restart(&self.reporter, header, epochs)
+    }
+
+    /// Takes an entry whose row was written.
+    pub fn entry(
+        &mut self,
+        header: &v1::Header,
+        entry: &BlockEntry,
+        signers: &Signers,
+        states: &OrderStates<'_>,
+    ) -> Result<()> {
+        let act = Act {
+            reporter: &self.reporter,
+            header,
+            entry,
+            signers,
+        };
+        watched_keys(&act)?;
+        match (entry.envelope.kind(), rows::reason(entry)) {
+            (EntryKind::StatusOrder, Some(reason)) => orders::rejected(&act, reason),
+            (_, Some(_)) => Ok(()),
+            (EntryKind::StatusOrder, None) => orders::order(&act),
+            (EntryKind::StatusChunk, None) => {
+                let day = orders::chunk(&act, states)?;
+                self.busy_days.extend(day.map(|day| (day, header.clone())));
+                Ok(())
+            }
+            (EntryKind::BodyErasure, None) => {
+                self.has_erased = true;
+                governance::erasure(&act)
+            }
+            _ => {
+                governance::entry(&act)?;
+                lotteries::entry(&act, matches!(states, OrderStates::Replayed(_)))
+            }
+        }
+    }
+
+    /// Reports what depends on all entries together. Returns whether bodies were erased.
+    pub fn finish(self) -> Result<bool> {
+        for (day, header) in &self.busy_days {
+            orders::unusual_day(&self.reporter, day, header)?;
+        }
+        Ok(self.has_erased)
+    }
+}
+
+/// Reports an entry that a watched key signed or approved, also if it was rejected.
+fn watched_keys(act: &Act<'_>) -> Result<()> {
+    let watched = &act.reporter.config.watch_keys;
+    if watched.is_empty() {
+        return Ok(());
+    }
+    for signature in &act.entry.signed.signatures {
+        let key = hex::encode(&signature.public_key);
+        let id = rows::author_of(act.db(), &signature.public_key)?;
+        if !watched
+            .iter()
+            .any(|it| [&key, &id].contains(&&it.to_string()))
+        {
+            continue;
+        }
+        let (name, kind) = (
+            act.name_of(&id)?,
+            words::kind_word(act.entry.envelope.kind()),
+        );
+        let purpose = words::bare(signature.purpose().as_str_name(), "SIGNATURE_PURPOSE_");
+        let did = match signature.purpose() {
+            v1::SignaturePurpose::Approval => "approved",
+            _ => "signed",
+        };
+        let reason = rows::reason(act.entry);
+        let outcome = reason.map(|it| format!(", which was rejected: {it}"));
+        let outcome = outcome.unwrap_or_default();
+        let message =
+            format!("the watched key of {name} {did} an entry of the kind {kind}{outcome}");
+        let details = json!({ "key": key, "purpose": purpose, "rejected": reason });
+        let part = format!(":{key}:{purpose}");
+        act.report_part(EventType::WatchedKey, &part, message, details)?;
+    }
+    Ok(())
+}

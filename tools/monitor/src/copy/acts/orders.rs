@@ -1,0 +1,174 @@
+//! The table of orders, their events, and days with unusually many changes.
+
+use std::collections::BTreeMap;
+
+use cairn_client::text::{date, many};
+use cairn_ledger::code::{DAY_MS, ORDER_NAMESPACE};
+use cairn_ledger::hash::Hash;
+use cairn_ledger::map;
+use cairn_ledger::state::StateRead;
+use cairn_office::audit::acts::Acts;
+use cairn_office::audit::spikes::spikes;
+use cairn_office::code::days::Days;
+use cairn_proto::v1;
+use rusqlite::params;
+use serde_json::json;
+
+use super::act::{Act, Reporter};
+use crate::copy::error::Result;
+use crate::copy::read;
+use crate::event::{EventType, status_word};
+use crate::feed::order_of;
+
+/// A day is compared with so many days, itself included.
+const COMPARED_DAYS: u64 = 30;
+const QUARTER_MS: u64 = 900_000;
+
+/// Where the states of orders are.
+pub(in crate::copy) enum OrderStates<'a> {
+    /// The state after the entry's block.
+    Replayed(&'a dyn StateRead),
+    /// As a node proved them, after the entry's block or later.
+    Proven(&'a BTreeMap<Hash, v1::OrderState>),
+}
+
+/// An authority's id, a reason, and a day of this machine.
+pub(super) type Day = (String, String, u64);
+
+pub(super) fn rejected(act: &Act<'_>, reason: &str) -> Result<()> {
+    let name = act.name_of(&act.signers.author)?;
+    let message = format!("an order of {name} was rejected: {reason}");
+    act.report(
+        EventType::OrderRejected,
+        message,
+        json!({ "rejected": reason }),
+    )
+}
+
+pub(super) fn order(act: &Act<'_>) -> Result<()> {
+    // The map shows an accepted order to everybody, although its entry is restricted.
+    let order = act.body::<v1::StatusOrder>();
+    let order = order.as_ref();
+    let status = order.map(|order| status_word(order.status()));
+    let mut insert = act.db().prepare_cached(
+        "INSERT INTO orders VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, NULL, NULL, NULL)
+        ON CONFLICT DO NOTHING",
+    )?;
+    insert.execute(params![
+        act.entry.id.to_string(),
+        act.entry.outcome.leaf_index,
+        act.time(),
+        act.signers.author,
+        order.map(|order| &order.region),
+        order.map(|order| &order.reason),
+        status,
+        order.map(|order| order.count),
+        order.map(|order| &order.legal_basis),
+        order.map(|order| &order.operator),
+    ])?;
+    let name = act.name_of(&act.signers.author)?;
+    let Some((order, status)) = order.zip(status) else {
+        let message = format!("{name} gave an order that the map does not show as it was signed");
+        return act.report(EventType::Order, message, json!({}));
+    };
+    let config = act.reporter.config;
+    if order.count < config.order_codes && !config.order_statuses.contains(&order.status()) {
+        return Ok(());
+    }
+    let v1::StatusOrder {
+        region,
+        reason,
+        legal_basis,
+        count,
+        ..
+    } = order;
+    let codes = many((*count).into(), "code");
+    let message = format!(
+        "{name} ordered {codes} in {region} to be {status}; reason: {reason}; legal basis: {legal_basis}"
+    );
+    let details = json!({
+        "status": status, "codes": count, "region": region, "reason": reason, "legal_basis": legal_basis,
+    });
+    act.report(EventType::Order, message, details)
+}
+
+/// Records the effect of the order if this chunk completes it, and returns its day.
+pub(super) fn chunk(act: &Act<'_>, states: &OrderStates<'_>) -> Result<Option<Day>> {
+    let state = match (order_of(act.entry), states) {
+        (None, _) => None,
+        (Some(id), OrderStates::Replayed(state)) => map::message(*state, ORDER_NAMESPACE, &id.0)?,
+        (Some(id), OrderStates::Proven(states)) => states.get(&id).cloned(),
+    };
+    let is_last =
+        |it: &v1::OrderState| it.chunk_leaves.last() == Some(&act.entry.outcome.leaf_index);
+    let Some((order, effect)) = state.filter(is_last).and_then(|it| it.order.zip(it.effect)) else {
+        return Ok(None);
+    };
+    let (db, authority, time_ms) = (act.db(), &act.signers.author, act.header.timestamp_ms);
+    let mut update = db.prepare_cached(
+        "UPDATE orders SET took_effect_at = ?, changed = ?, not_changed = ? WHERE id = ?",
+    )?;
+    update.execute(params![
+        act.time(),
+        effect.changed,
+        effect.rejected,
+        act.subject()
+    ])?;
+    let mut count = db.prepare_cached(
+        "INSERT INTO changed_codes VALUES (?, ?, ?, ?)
+        ON CONFLICT DO UPDATE SET changed = changed + excluded.changed",
+    )?;
+    count.execute(params![
+        authority,
+        order.reason,
+        time_ms / QUARTER_MS,
+        effect.changed
+    ])?;
+    Ok(Some((
+        authority.clone(),
+        order.reason,
+        Days::Machine.day_of(time_ms),
+    )))
+}
+
+/// Reports a day once, as soon as it is unusual by the measure of `cairn audit spikes`.
+pub(super) fn unusual_day(reporter: &Reporter<'_>, day: &Day, header: &v1::Header) -> Result<()> {
+    let ((authority, reason, day), days) = (day, Days::Machine);
+    let from_ms = days.begin_ms((day + 1).saturating_sub(COMPARED_DAYS));
+    let to_ms = days.begin_ms(day + 1);
+    let mut list = reporter.db.prepare_cached(
+        "SELECT quarter, min(changed, 0xffffffff) FROM changed_codes
+        WHERE authority = ? AND reason = ? AND quarter >= ? AND quarter < ?",
+    )?;
+    let period = params![authority, reason, from_ms / QUARTER_MS, to_ms / QUARTER_MS];
+    let acts = list.query_map(period, |row| {
+        Ok(v1::AuthorityAct {
+            kind: v1::ActKind::TookEffect.into(),
+            timestamp_ms: row.get::<_, u64>(0)? * QUARTER_MS,
+            codes: row.get(1)?,
+            ..Default::default()
+        })
+    })?;
+    let acts = Acts {
+        acts: acts.collect::<rusqlite::Result<_>>()?,
+        to_ms,
+        height: header.height,
+        as_of_ms: header.timestamp_ms,
+    };
+    let found = spikes(&acts, from_ms, &days, reporter.config.unusual).found;
+    let Some(spike) = found.iter().find(|spike| spike.day == *day) else {
+        return Ok(());
+    };
+    let (name, date) = (read::name_of(reporter.db, authority)?, date(day * DAY_MS));
+    let (changed, median) = (spike.counter.changed, spike.median);
+    let message = format!(
+        "{name} has changed {} on {date} for the reason {reason}; the median of the last \
+         {COMPARED_DAYS} days is {median}",
+        many(changed, "code")
+    );
+    let details = json!({
+        "authority": authority, "day": date, "reason": reason, "changed": changed, "median": median,
+    });
+    let about = format!("{authority}:{date}:{}", hex::encode(reason));
+    reporter.report(header, (EventType::UnusualDay, &about), message, details)
+}

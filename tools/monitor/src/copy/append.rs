@@ -1,0 +1,181 @@
+//! Adds blocks to the copy. Their rows, the state after them and their events are one transaction.
+
+use cairn_client::failure::Failure;
+use cairn_ledger::apply;
+use cairn_ledger::blocks::Cursor;
+use cairn_ledger::chain::Chain;
+use cairn_ledger::epochs::Epochs;
+use cairn_office::audit::replay::{Replayer, Store as _};
+use rusqlite::{Connection, params};
+use serde_json::json;
+
+use super::acts::{Acts, OrderStates};
+use super::error::{CopyError, Result};
+use super::state::DiskState;
+use super::{outbox, read, rows};
+use crate::config::Config;
+use crate::event::{Event, EventType};
+use crate::feed::{self, Batch, Fault, Replay, Verified};
+
+/// Fills a new copy with the genesis block, which follows from the chain id alone.
+pub(super) fn genesis(db: &Connection, chain: &Chain) -> Result<()> {
+    let applied =
+        apply::genesis_block(chain).map_err(|it| CopyError::damaged("the genesis", it))?;
+    let cursor = Cursor::after(&chain.id, &applied.header_bytes, &[]);
+    let cursor = cursor.map_err(|error| CopyError::damaged("the genesis", error))?;
+    db.execute("INSERT INTO genesis VALUES (?)", [&chain.bytes[..]])?;
+    let copy = "INSERT INTO copy VALUES (?, 0, 0, NULL, NULL, 0, FALSE, x'')";
+    db.execute(copy, [chain.id.to_string()])?;
+    rows::add_block(db, (&cursor, &applied.header_bytes), None, None)?;
+    for author in &chain.genesis.authors {
+        let described = (&author.name[..], author.role());
+        rows::add_author(db, 0, &author.public_key, Some(described))?;
+    }
+    rows::add_epoch(db, &applied.header, &Epochs::of_genesis(chain))?;
+    let mut state = DiskState::new(db);
+    state.store(applied.writes)?;
+    Ok(state.flush()?)
+}
+
+/// Adds the batch, up to the last certified block before one that the rules do not compute.
+pub(super) fn append(
+    db: &Connection,
+    (chain, replayer): (&Chain, &Replayer),
+    config: &Config,
+    mut batch: Batch,
+) -> Result<Option<Fault>> {
+    while !batch.blocks.is_empty() {
+        let transaction = db.unchecked_transaction()?;
+        let mut acts = Acts::new(db, chain, config);
+        if let Some((at, why)) = write(db, (chain, replayer), &mut acts, &batch)? {
+            transaction.rollback()?;
+            batch.fault = Some(feed::dispute(&mut batch.blocks, at, why));
+            continue;
+        }
+        let has_erased = acts.finish()?;
+        transaction.commit()?;
+        if has_erased {
+            // The log still has the pages with the bodies. If a reader keeps it, it is overwritten later.
+            db.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)")?;
+        }
+        break;
+    }
+    Ok(batch.fault)
+}
+
+/// Writes the batch. Returns the position of the first block that the rules do not compute, and why.
+fn write(
+    db: &Connection,
+    (chain, replayer): (&Chain, &Replayer),
+    acts: &mut Acts<'_>,
+    batch: &Batch,
+) -> Result<Option<(usize, String)>> {
+    let mut state = DiskState::new(db);
+    let last_epoch = "SELECT max(epoch) FROM epochs";
+    let mut epoch: u64 = db.query_row(last_epoch, [], |row| row.get(0))?;
+    let times = certified_by(&batch.blocks);
+    for (at, (block, certified_by_ms)) in batch.blocks.iter().zip(times).enumerate() {
+        let header = block.cursor.header();
+        if header.epoch != epoch {
+            if header.epoch != epoch + 1 || batch.epochs.set(header.epoch).is_none() {
+                return Ok(Some((at, "its epoch has no certified members".to_owned())));
+            }
+            rows::add_epoch(db, header, &batch.epochs)?;
+            acts.epoch(header, &batch.epochs)?;
+            epoch = header.epoch;
+        }
+        let orders = match &block.replay {
+            Replay::Yes(proposal) => match replayer.block(&mut state, &block.block, proposal) {
+                Ok(_) => OrderStates::Replayed(&state),
+                Err(Failure::InvalidProof(why)) => return Ok(Some((at, why))),
+                Err(failure) => return Err(CopyError::Replay(failure)),
+            },
+            Replay::Stops(why) => {
+                state = DiskState::new(db);
+                stop_replay(db, why)?;
+                outbox::add(db, &replay_stopped(chain, header.height, why))?;
+                OrderStates::Proven(&batch.orders)
+            }
+            Replay::No => OrderStates::Proven(&batch.orders),
+        };
+        let certificate = block.certificate.as_ref().map(|it| &it.checkpoint);
+        let stored = (&block.cursor, &block.block.header[..]);
+        rows::add_block(db, stored, certified_by_ms, certificate)?;
+        for (entry, json) in block.entries.iter().zip(&block.json) {
+            let signers = rows::signers(db, entry)?;
+            rows::add_entry(db, header.height, (entry, json.as_deref()), &signers)?;
+            acts.entry(header, entry, &signers, &orders)?;
+        }
+    }
+    state.flush()?;
+    move_tip(db, &batch.blocks)?;
+    Ok(None)
+}
+
+/// For each block the earliest time by which its own certificate or a later one shows that it existed.
+fn certified_by(blocks: &[Verified]) -> Vec<Option<u64>> {
+    let earliest = blocks
+        .iter()
+        .rev()
+        .scan(None, |earliest: &mut Option<u64>, block| {
+            let own = block.certificate.as_ref().map(|it| it.certified_by_ms);
+            *earliest = own.into_iter().chain(*earliest).min();
+            Some(*earliest)
+        });
+    let mut times: Vec<_> = earliest.collect();
+    times.reverse();
+    times
+}
+
+fn move_tip(db: &Connection, blocks: &[Verified]) -> Result<()> {
+    let Some(last) = blocks.last() else {
+        return Ok(());
+    };
+    let is_replayed = |block: &&Verified| matches!(block.replay, Replay::Yes(_));
+    let replayed = blocks.iter().rfind(is_replayed);
+    let mut entries = blocks.iter().filter(is_replayed).flat_map(|it| &it.entries);
+    let has_restricted = entries.any(|entry| match entry.envelope.visibility() {
+        cairn_proto::v1::Visibility::Restricted => !entry.signed.body.is_empty(),
+        _ => false,
+    });
+    db.execute(
+        "UPDATE copy SET height = ?, log_path = ?, replayed_height = coalesce(?, replayed_height),
+        has_restricted = has_restricted OR ?",
+        params![
+            last.cursor.header().height,
+            last.cursor.path().concat(),
+            replayed.map(|block| block.cursor.header().height),
+            has_restricted,
+        ],
+    )?;
+    read::note_latest(
+        db,
+        last.certificate.as_ref().map_or(0, |it| it.latest_as_of_ms),
+    )
+}
+
+/// The state is deleted, because no later erasure would reach the bodies in it.
+pub(super) fn stop_replay(db: &Connection, why: &str) -> Result<()> {
+    db.execute(
+        "UPDATE copy SET replay_stopped = coalesce(replay_stopped, ?)",
+        [why],
+    )?;
+    Ok(db.execute_batch("DELETE FROM state; DELETE FROM large_state;")?)
+}
+
+fn replay_stopped(chain: &Chain, height: u64, why: &str) -> Event {
+    let message = format!(
+        "{why}. From this block on, the log, certificates and signatures are verified and lotteries \
+         are drawn again; it is not checked that other entries obey the rules"
+    );
+    let details = json!({ "replayed_height": height - 1 });
+    let about = height.to_string();
+    Event::new(
+        &chain.id,
+        EventType::ReplayStopped,
+        &about,
+        message,
+        details,
+    )
+    .at(height)
+}

@@ -1,0 +1,141 @@
+//! Verifies a stored copy again, to find damage and edits.
+
+use bytes::Bytes;
+use cairn_client::text::timestamp;
+use cairn_json::words;
+use cairn_ledger::blocks::{BlockEntry, Cursor};
+use cairn_ledger::chain::Chain;
+use cairn_ledger::hash::{self, Hash};
+use cairn_ledger::{apply, map};
+use cairn_proto::v1;
+use rusqlite::{Connection, Row};
+
+use super::error::{CopyError, Result};
+use super::read::{Tip, decode};
+use super::rows;
+use super::state::DiskState;
+use crate::feed::body_json;
+
+fn require(holds: bool, what: impl FnOnce() -> String) -> Result<()> {
+    holds
+        .then_some(())
+        .ok_or_else(|| CopyError::Damaged(what()))
+}
+
+/// Checks that all tables end with the last block. The time does not depend on the size.
+pub(super) fn end(db: &Connection, tip: &Tip) -> Result<()> {
+    let ends =
+        "SELECT (SELECT max(height) FROM blocks), (SELECT coalesce(max(leaf) + 1, 0) FROM records)";
+    let ends: (u64, u64) = db.query_row(ends, [], |row| Ok((row.get(0)?, row.get(1)?)))?;
+    let height = tip.height();
+    require(ends == (height, tip.cursor.header().tree_size), || {
+        format!("its blocks and entries do not end with block {height}")
+    })?;
+    let replayed = apply::tip(&DiskState::new(db))?.map(|tip| tip.header_hash);
+    let expected = tip
+        .replay_stopped
+        .is_none()
+        .then(|| tip.cursor.header_hash());
+    require(replayed == expected, || {
+        format!("the state of the replay is not that of block {height}")
+    })
+}
+
+/// Checks the file's structure, all blocks and entries, and the state.
+pub(super) fn all(db: &Connection, chain: &Chain, tip: &Tip) -> Result<()> {
+    let found: String = db.query_row("PRAGMA integrity_check(1)", [], |row| row.get(0))?;
+    require(found == "ok", || found.replace('\n', " "))?;
+    blocks(db, chain, tip)?;
+    state(db, tip)
+}
+
+/// Checks the map of the replay against the last header.
+pub(super) fn state(db: &Connection, tip: &Tip) -> Result<()> {
+    if tip.replay_stopped.is_none() {
+        let root = Hash::from_slice(&tip.cursor.header().map_root).unwrap_or_default();
+        map::check(&DiskState::new(db), &root)?;
+    }
+    Ok(())
+}
+
+/// Puts each block together from its rows, and verifies the chain from the genesis to the tip.
+fn blocks(db: &Connection, chain: &Chain, tip: &Tip) -> Result<()> {
+    let genesis =
+        apply::genesis_block(chain).map_err(|it| CopyError::damaged("the genesis", it))?;
+    let cursor = Cursor::after(&chain.id, &genesis.header_bytes, &[]);
+    let mut cursor = cursor.map_err(|error| CopyError::damaged("the genesis", error))?;
+    let mut blocks = db.prepare("SELECT height, header, hash, time FROM blocks ORDER BY height")?;
+    let mut records = db.prepare(
+        "SELECT signed, body_bytes, leaf, reason, id, kind, author, author_key, approvers, subject, body
+        FROM records WHERE height = ? ORDER BY number",
+    )?;
+    let mut blocks = blocks.query([])?;
+    while let Some(row) = blocks.next()? {
+        let (height, header): (u64, Vec<u8>) = (row.get(0)?, row.get(1)?);
+        let at = format!("block {height}");
+        let (mut entries, mut outcomes, mut shown) = (Vec::new(), Vec::new(), Vec::new());
+        let mut rows = records.query([height])?;
+        while let Some(row) = rows.next()? {
+            let (entry, outcome) = recorded(&at, row)?;
+            entries.push(entry);
+            outcomes.push(outcome);
+            let columns = (4..=10).map(|column| row.get::<_, Option<String>>(column));
+            shown.push(columns.collect::<rusqlite::Result<Vec<_>>>()?);
+        }
+        if height > 0 {
+            let block = v1::Block {
+                header: header.into(),
+                proposal: Some(v1::Proposal {
+                    entries,
+                    ..Default::default()
+                }),
+                outcomes,
+            };
+            let verified = cursor
+                .advance(&block)
+                .map_err(|it| CopyError::damaged(&at, it))?;
+            for (entry, shown) in verified.iter().zip(shown) {
+                require(shown == columns(db, entry)?, || {
+                    format!("the row of entry {} is not what the entry says", entry.id)
+                })?;
+            }
+        }
+        let (header, hash) = (cursor.header(), cursor.header_hash().to_string());
+        let expected = (header.height, hash, timestamp(header.timestamp_ms));
+        require((height, row.get(2)?, row.get(3)?) == expected, || {
+            format!("the row of {at} is not what its header says")
+        })?;
+    }
+    require(cursor.header_hash() == tip.cursor.header_hash(), || {
+        "its blocks do not lead to the last one".to_owned()
+    })
+}
+
+fn recorded(at: &str, row: &Row<'_>) -> Result<(v1::SignedEntry, v1::Outcome)> {
+    let mut entry: v1::SignedEntry = decode(at, row.get(0)?)?;
+    entry.body = Bytes::from(row.get::<_, Option<Vec<u8>>>(1)?.unwrap_or_default());
+    let reason = row.get::<_, Option<String>>(3)?.map(|name| {
+        let reason = v1::RejectReason::from_str_name(&format!("{}{name}", rows::REASON_PREFIX));
+        reason.ok_or_else(|| CopyError::damaged(at, "a reason is unknown"))
+    });
+    let outcome = v1::Outcome {
+        entry_id: hash::plain(&entry.envelope).to_bytes(),
+        rejected: reason.transpose()?.map_or(0, i32::from),
+        leaf_index: row.get::<_, Option<u64>>(2)?.unwrap_or(0),
+    };
+    Ok((entry, outcome))
+}
+
+/// The columns that show an entry, from `id` to `body`.
+fn columns(db: &Connection, entry: &BlockEntry) -> Result<Vec<Option<String>>> {
+    let (envelope, signers) = (&entry.envelope, rows::signers(db, entry)?);
+    Ok(vec![
+        Some(entry.id.to_string()),
+        Some(words::kind_word(envelope.kind())),
+        Some(signers.author),
+        Some(hex::encode(&envelope.author)),
+        Some(serde_json::json!(signers.approvers).to_string()),
+        rows::hex_or_null(&envelope.subject),
+        body_json(envelope.kind(), &entry.signed.body),
+    ])
+}

@@ -1,0 +1,137 @@
+//! The verified copy: one SQLite file in write-ahead mode, which others can query meanwhile.
+//!
+//! | module | content |
+//! |---|---|
+//! | `open` | creates a copy, or refuses a file |
+//! | `check` | verifies a stored copy again |
+//! | `append` | replays a batch and writes it, in one transaction |
+//! | `acts` | the tables and events that follow from entries |
+//! | `rows` | the rows of blocks, entries, members and authors |
+//! | `read` | the last block, earlier ones, and lotteries |
+//! | `outbox` | events, and which outputs have got them |
+//! | `state` | the state of the replay |
+//! | `error` | failures |
+
+mod acts;
+mod append;
+mod check;
+mod error;
+mod open;
+pub(crate) mod outbox;
+pub(crate) mod read;
+mod rows;
+mod state;
+
+use std::fs::File;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use cairn_client::failure::Failure;
+use cairn_ledger::chain::Chain;
+use cairn_ledger::hash::Hash;
+use cairn_office::audit::replay::Replayer;
+use rusqlite::Connection;
+use tokio::sync::Mutex;
+use tokio::task::spawn_blocking;
+
+use self::error::Result;
+use self::read::Tip;
+pub use self::state::TemporaryState;
+use crate::config::Config;
+use crate::feed::{Batch, Fault};
+
+/// Indexes on hashes. Building them once is several times faster than keeping them up during the
+/// first copy.
+const LATE_INDEXES: &str = "
+    CREATE INDEX IF NOT EXISTS records_by_id ON records (id);
+    CREATE INDEX IF NOT EXISTS records_by_author ON records (author);
+    CREATE INDEX IF NOT EXISTS records_by_subject ON records (subject);";
+
+/// An open copy. Its work is done on other threads, in the order of the calls.
+pub(crate) struct LedgerCopy {
+    pub chain: Arc<Chain>,
+    path: PathBuf,
+    db: Arc<Mutex<(Connection, File)>>,
+    replayer: Arc<Replayer>,
+}
+
+impl LedgerCopy {
+    /// Creates the copy of a ledger with its genesis block, unless the file exists.
+    pub fn create(path: &Path, chain: &Chain) -> std::result::Result<(), Failure> {
+        open::create(path, chain).map_err(|error| error.of(path))
+    }
+
+    /// Opens a copy of the ledger `pin`. It is not written to before it has passed the checks, which
+    /// cover all of it if it is small, or with `checks_all`.
+    pub fn open(
+        path: &Path,
+        pin: &Hash,
+        checks_all: bool,
+    ) -> std::result::Result<LedgerCopy, Failure> {
+        let (chain, db, lock) =
+            open::open(path, pin, checks_all).map_err(|error| error.of(path))?;
+        let chain = Arc::new(chain);
+        Ok(LedgerCopy {
+            path: path.to_owned(),
+            db: Arc::new(Mutex::new((db, lock))),
+            replayer: Arc::new(Replayer::new(chain.clone())),
+            chain,
+        })
+    }
+
+    /// Begins `work` at once. It is finished also if the result is not awaited.
+    pub fn with<T, F>(
+        &self,
+        work: F,
+    ) -> impl Future<Output = std::result::Result<T, Failure>> + use<T, F>
+    where
+        T: Send + 'static,
+        F: FnOnce(&Connection) -> Result<T> + Send + 'static,
+    {
+        let (db, path) = (self.db.clone(), self.path.clone());
+        let done = spawn_blocking(move || work(&db.blocking_lock().0).map_err(|it| it.of(&path)));
+        async {
+            done.await
+                .unwrap_or_else(|error| Err(Failure::Failed(error.to_string())))
+        }
+    }
+
+    pub async fn tip(&self) -> std::result::Result<Tip, Failure> {
+        let chain = self.chain.clone();
+        self.with(move |db| read::tip(db, &chain)).await
+    }
+
+    /// Begins to add the blocks of a batch, as far as the rules compute them.
+    pub fn append(
+        &self,
+        batch: Batch,
+        config: Arc<Config>,
+    ) -> impl Future<Output = std::result::Result<(Tip, Option<Fault>), Failure>> + use<> {
+        let (chain, replayer) = (self.chain.clone(), self.replayer.clone());
+        self.with(move |db| {
+            let fault = append::append(db, (&chain, &replayer), &config, batch)?;
+            Ok((read::tip(db, &chain)?, fault))
+        })
+    }
+
+    /// Ends the replay for good.
+    pub async fn stop_replay(&self, why: &'static str) -> std::result::Result<(), Failure> {
+        let stopped = self.with(move |db| {
+            let transaction = db.unchecked_transaction()?;
+            append::stop_replay(db, why)?;
+            Ok(transaction.commit()?)
+        });
+        stopped.await
+    }
+
+    pub async fn build_indexes(&self) -> std::result::Result<(), Failure> {
+        self.with(|db| Ok(db.execute_batch(LATE_INDEXES)?)).await
+    }
+
+    /// Verifies the state of the replay against the last header.
+    pub async fn check_state(&self) -> std::result::Result<(), Failure> {
+        let chain = self.chain.clone();
+        self.with(move |db| check::state(db, &read::tip(db, &chain)?))
+            .await
+    }
+}

@@ -1,0 +1,234 @@
+//! Reports silence: no recent certificate, nodes that are away or behind, a copy that stands still.
+//!
+//! Members renew the newest certificate also while nothing is recorded. So only a recent certificate
+//! counts as health, and never the absence of errors.
+
+use std::time::{Duration, Instant};
+
+use cairn_client::failure::Failure;
+use cairn_client::system::now_ms;
+use cairn_client::text::timestamp;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use serde_json::json;
+
+use crate::context::Context;
+use crate::copy::{outbox, read};
+use crate::event::EventType::{CopyStalled, NoRecentCertificate, NodeBehind, NodeUnreachable};
+use crate::metrics::Metrics;
+use crate::peer::{Peer, is_invalid};
+
+/// How often the copy's `latest_as_of` is written while the ledger is idle.
+const NOTED_EVERY_MS: u64 = 10_000;
+/// What nodes send here, in messages.
+const CERTIFICATES: &str = "certificates";
+/// What the conditions of the whole ledger are about.
+const LEDGER: &str = "ledger";
+
+/// A time from certificates, and when it last moved on.
+#[derive(Clone, Copy)]
+struct Recency {
+    as_of_ms: u64,
+    since: Instant,
+}
+
+impl Recency {
+    fn new() -> Recency {
+        Recency {
+            as_of_ms: 0,
+            since: Instant::now(),
+        }
+    }
+
+    /// Whether it is older than `limit`. If this machine's clock is behind, it is old once it stands still.
+    fn is_old(&mut self, as_of_ms: u64, limit: Duration) -> bool {
+        if as_of_ms > self.as_of_ms {
+            (self.as_of_ms, self.since) = (as_of_ms, Instant::now());
+        }
+        let age = Duration::from_millis(now_ms().saturating_sub(self.as_of_ms));
+        age.max(self.since.elapsed()) > limit
+    }
+}
+
+pub(crate) struct Health {
+    /// Whether this is the only check, so that nobody gets time to come back.
+    is_final: bool,
+    newest: Recency,
+    verified: Recency,
+    noted_ms: u64,
+    /// The number of the last event that the metrics count.
+    counted: u64,
+}
+
+fn as_of_ms(peer: &Peer) -> Option<u64> {
+    peer.checkpoint
+        .borrow()
+        .as_ref()
+        .map(CertifiedCheckpoint::latest_as_of_ms)
+}
+
+impl Health {
+    pub fn new(is_final: bool) -> Health {
+        Health {
+            is_final,
+            newest: Recency::new(),
+            verified: Recency::new(),
+            noted_ms: 0,
+            counted: 0,
+        }
+    }
+
+    pub async fn check(&mut self, context: &Context<'_>) -> Result<(), Failure> {
+        let (limit, verified_ms) = (context.config.silence, context.verified_ms.get());
+        let newest_ms = context
+            .peers
+            .iter()
+            .filter_map(as_of_ms)
+            .fold(verified_ms, u64::max);
+        let is_silent = self.newest.is_old(newest_ms, limit);
+        let is_unverified = self.verified.is_old(verified_ms, limit);
+        if self.is_final || verified_ms >= self.noted_ms.saturating_add(NOTED_EVERY_MS) {
+            context
+                .copy
+                .with(move |db| read::note_latest(db, verified_ms))
+                .await?;
+            self.noted_ms = verified_ms;
+        }
+        for peer in &context.peers {
+            self.node(context, peer, newest_ms).await?;
+        }
+        if !is_silent {
+            context
+                .resolve(
+                    (NoRecentCertificate, LEDGER),
+                    "certificates are recent again",
+                )
+                .await?;
+        } else if context
+            .peers
+            .iter()
+            .all(|peer| peer.asked_at.get().is_some())
+        {
+            silence(context, newest_ms).await?;
+        }
+        let stands_still = self.is_final || context.grew_at.get().elapsed() > limit;
+        if !is_unverified {
+            context
+                .resolve((CopyStalled, LEDGER), "the copy is up to date again")
+                .await?;
+        } else if stands_still && !is_silent {
+            stall(context).await?;
+        }
+        Ok(())
+    }
+
+    async fn node(
+        &self,
+        context: &Context<'_>,
+        peer: &Peer,
+        newest_ms: u64,
+    ) -> Result<(), Failure> {
+        let (node, limit) = (&peer.address[..], context.config.silence);
+        let failure = peer
+            .failure
+            .borrow()
+            .as_ref()
+            .map(|it| (it.to_string(), is_invalid(it)));
+        match (failure, as_of_ms(peer)) {
+            (Some((why, true)), _) => context.invalid_answer(peer, CERTIFICATES, &why).await,
+            (Some((why, _)), _) if self.is_final || peer.answered_at.get().elapsed() > limit => {
+                let message = format!("{node} does not answer, and is not compared: {why}");
+                let details = json!({ "node": node, "error": why });
+                context
+                    .raise((NodeUnreachable, node), None, message, details)
+                    .await
+            }
+            (None, Some(as_of_ms)) => {
+                context.valid_answer(peer, CERTIFICATES).await?;
+                context
+                    .resolve((NodeUnreachable, node), format!("{node} answers again"))
+                    .await?;
+                if Duration::from_millis(newest_ms.saturating_sub(as_of_ms)) <= limit {
+                    return context
+                        .resolve((NodeBehind, node), format!("{node} has caught up"))
+                        .await;
+                }
+                let time = timestamp(as_of_ms);
+                let message = format!("{node} is behind the others: its certificate is of {time}");
+                let details = json!({ "node": node, "latest_as_of": time });
+                context
+                    .raise((NodeBehind, node), None, message, details)
+                    .await
+            }
+            _ => Ok(()),
+        }
+    }
+
+    pub async fn measure(
+        &mut self,
+        context: &Context<'_>,
+        metrics: &Metrics,
+    ) -> Result<(), Failure> {
+        let counted = self.counted;
+        let counts = context
+            .copy
+            .with(move |db| outbox::counts(db, counted))
+            .await?;
+        self.counted = counts.last;
+        metrics.count_events(&counts, &context.config);
+        metrics.set_copy(
+            &context.tip.borrow(),
+            context.verified_ms.get(),
+            self.newest.as_of_ms,
+        );
+        for peer in &context.peers {
+            metrics.set_node(peer);
+        }
+        Ok(())
+    }
+}
+
+async fn silence(context: &Context<'_>, newest_ms: u64) -> Result<(), Failure> {
+    let time = (newest_ms > 0).then(|| timestamp(newest_ms));
+    let answering = context.peers.iter().filter_map(Peer::view).count();
+    let message = format!(
+        "no node has shown a certificate since {}, and {answering} of {} answer. What happened since \
+         is unknown",
+        time.as_deref().unwrap_or("the copy began"),
+        context.peers.len()
+    );
+    let details = json!({ "latest_as_of": time, "answering_nodes": answering });
+    context
+        .raise((NoRecentCertificate, LEDGER), None, message, details)
+        .await
+}
+
+async fn stall(context: &Context<'_>) -> Result<(), Failure> {
+    let height = context.height();
+    let why = context.trouble.borrow().as_ref().map(ToString::to_string);
+    let why = why.unwrap_or_else(|| "no node that is recent continues its history".to_owned());
+    let message =
+        format!("the copy stands still at block {height}, and nothing later is checked: {why}");
+    context
+        .raise(
+            (CopyStalled, LEDGER),
+            Some(height),
+            message,
+            json!({ "error": why }),
+        )
+        .await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_certificate_from_the_future_gets_old_when_it_stands_still() {
+        let (limit, future) = (Duration::from_secs(3_600), now_ms() + 86_400_000);
+        let mut recency = Recency::new();
+        assert!(recency.is_old(1, limit));
+        assert!(!recency.is_old(future, limit));
+        std::thread::sleep(Duration::from_millis(2));
+        assert!(recency.is_old(future, Duration::from_millis(1)));
+    }
+}

@@ -1,0 +1,300 @@
+//! Starts the monitor's tasks: side by side for ever, or one after the other for a single check.
+
+use std::cell::{Cell, RefCell};
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use cairn_client::failure::Failure;
+use cairn_client::session;
+use cairn_client::settings::Settings;
+use cairn_office::audit::Bodies;
+use futures::FutureExt as _;
+use futures::future::{join_all, try_join_all};
+use tokio::sync::Notify;
+use tokio::time::{sleep, timeout};
+
+use crate::config::Config;
+use crate::context::{Console, Context};
+use crate::copy::{LedgerCopy, outbox};
+use crate::event::EventType;
+use crate::feed::Tolerated;
+use crate::health::Health;
+use crate::metrics::Metrics;
+use crate::peer::{Peer, View};
+use crate::{compare, deliver, draws, sync};
+
+/// How often each node is asked for its certificate, and health is checked.
+const POLL_EVERY: Duration = Duration::from_secs(1);
+/// How often each node is asked for proofs of equivocation.
+const EQUIVOCATIONS_EVERY: Duration = Duration::from_secs(60);
+/// The pause between checks of lotteries. Results come in many batches, and one draw checks them all.
+const DRAWS_EVERY: Duration = Duration::from_secs(10);
+
+/// What a monitor works with.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Options {
+    /// The SQLite file. It is created if it does not exist.
+    pub copy: PathBuf,
+    /// Which events go where.
+    pub config: Config,
+    /// A folder with bodies that nodes no longer have. With it, a missing one stops the copy instead of
+    /// the replay.
+    pub bodies: Option<PathBuf>,
+    /// Whether a new copy replays blocks.
+    pub replays: bool,
+    /// Whether all of an existing copy is verified again, whatever its size.
+    pub checks_all: bool,
+}
+
+impl Options {
+    /// The options of a monitor that replays as far as it can.
+    pub fn new(copy: PathBuf, config: Config) -> Options {
+        Options {
+            copy,
+            config,
+            bodies: None,
+            replays: true,
+            checks_all: false,
+        }
+    }
+}
+
+/// What a copy contains.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Summary {
+    /// Its last block.
+    pub height: u64,
+    /// The entries in the log.
+    pub tree_size: u64,
+    /// The last block that was replayed.
+    pub replayed_height: u64,
+    /// Why later blocks are not replayed, if they are not.
+    pub replay_stopped: Option<String>,
+    /// Until when it is known to have had everything. 0: it has seen no certificate.
+    pub latest_as_of_ms: u64,
+    /// The nodes that were found to have its history.
+    pub agreeing_nodes: Vec<String>,
+}
+
+/// A monitor with its open copy.
+pub struct Monitor<'a> {
+    context: Context<'a>,
+}
+
+impl<'a> Monitor<'a> {
+    /// Opens the copy. A new one needs a node that answers, for the genesis.
+    pub async fn open(
+        settings: &Settings,
+        options: Options,
+        console: &'a dyn Console,
+    ) -> Result<Monitor<'a>, Failure> {
+        let mut peers: Vec<Peer> = Vec::new();
+        for address in &settings.nodes {
+            if peers.iter().all(|peer| peer.address != *address) {
+                peers.push(Peer::new(settings, address)?);
+            }
+        }
+        let path = &options.copy;
+        if path.symlink_metadata().is_err() {
+            LedgerCopy::create(path, &session::connect(settings).await?.chain)?;
+        }
+        let copy = LedgerCopy::open(path, &settings.pin, options.checks_all)?;
+        let mut tip = copy.tip().await?;
+        if !options.replays && tip.replay_stopped.is_none() {
+            if tip.height() > 0 {
+                return Err(Failure::Usage(format!(
+                    "{} is replayed, and a replay that ends cannot begin again. To follow without \
+                     one, begin a new copy in another file",
+                    path.display()
+                )));
+            }
+            copy.stop_replay("the copy was begun without a replay")
+                .await?;
+            tip = copy.tip().await?;
+        }
+        let conditions = copy.with(outbox::conditions).await?;
+        let is_operator = settings.nodes.iter().any(|node| node.starts_with("unix:"));
+        let tolerated = Tolerated {
+            withheld: settings.tls.identity.is_none() && !is_operator && options.bodies.is_none(),
+            erased: options.bodies.is_none(),
+        };
+        let context = Context {
+            copy,
+            config: Arc::new(options.config),
+            console,
+            peers,
+            bodies: Bodies::new(options.bodies),
+            tolerated,
+            grew_at: Cell::new(Instant::now()),
+            verified_ms: Cell::new(tip.latest_as_of_ms),
+            tip: RefCell::new(tip),
+            has_caught_up: Cell::new(false),
+            trouble: RefCell::default(),
+            invalid: RefCell::default(),
+            conditions: RefCell::new(conditions.into_iter().collect()),
+            polled: Notify::new(),
+            recorded: Notify::new(),
+        };
+        Ok(Monitor { context })
+    }
+
+    /// What the copy contains now.
+    pub fn summary(&self) -> Summary {
+        let (context, tip) = (&self.context, self.context.tip.borrow());
+        let agrees = |view: &View<'_>| {
+            view.peer.compared.get() == Some((view.checkpoint.header_hash(), true))
+        };
+        let agreeing = context.peers.iter().filter_map(Peer::view).filter(agrees);
+        Summary {
+            height: tip.height(),
+            tree_size: tip.cursor.header().tree_size,
+            replayed_height: tip.replayed_height,
+            replay_stopped: tip.replay_stopped.clone(),
+            latest_as_of_ms: context.verified_ms.get(),
+            agreeing_nodes: agreeing.map(|view| view.peer.address.clone()).collect(),
+        }
+    }
+
+    /// Follows the ledger for ever, and serves metrics at `metrics`. Returns only if the copy cannot be
+    /// read or written. It can be cancelled at any time.
+    pub async fn follow(&self, metrics: Option<SocketAddr>) -> Result<(), Failure> {
+        let (context, gauges) = (&self.context, Metrics::default());
+        let mut health = Health::new(false);
+        health.measure(context, &gauges).await?;
+        if let Some(address) = metrics {
+            let address = gauges.serve(address).await?;
+            context
+                .console
+                .note(&format!("metrics are at http://{address}/metrics"));
+        }
+        let watching = async {
+            loop {
+                health.check(context).await?;
+                health.measure(context, &gauges).await?;
+                sleep(POLL_EVERY).await;
+            }
+        };
+        let mut tasks = vec![
+            watching.boxed_local(),
+            keep_syncing(context).boxed_local(),
+            keep_drawing(context).boxed_local(),
+        ];
+        let (peers, outputs) = (context.peers.iter(), context.config.outputs.iter());
+        tasks.extend(peers.map(|peer| keep_polling(context, peer).boxed_local()));
+        tasks.extend(outputs.map(|it| deliver::keep_delivering(context, it).boxed_local()));
+        try_join_all(tasks).await.map(drop)
+    }
+
+    /// Brings the copy up to date, compares all nodes, and delivers the events.
+    ///
+    /// The inner result is the gravest finding: changed history or broken rules, also from an earlier
+    /// run; a false answer; or the reason why the check is incomplete.
+    pub async fn once(&self) -> Result<Result<(), Failure>, Failure> {
+        let context = &self.context;
+        let catch_up = async || {
+            join_all(context.peers.iter().map(Peer::poll)).await;
+            while sync::round(context, false).await? {}
+            Ok::<_, Failure>(())
+        };
+        catch_up().await?;
+        let reach = async |height| {
+            if context.height() < height {
+                catch_up().await?;
+            }
+            Ok(context.height() >= height)
+        };
+        let undrawn = draws::check_all(context, reach).await?;
+        let views: Vec<_> = context.peers.iter().filter_map(Peer::view).collect();
+        try_join_all(views.iter().map(|it| compare::equivocations(context, it))).await?;
+        Health::new(true).check(context).await?;
+        let outputs = context.config.outputs.iter();
+        let undelivered = try_join_all(outputs.map(|it| deliver::deliver(context, it))).await?;
+
+        let unanswered = match (&views[..], context.peers.first()) {
+            ([], Some(peer)) => peer.failure.take().map(|it| it.during("no node answers")),
+            _ => None,
+        };
+        let is_behind = views.iter().any(|view| view.height() > context.height());
+        let failure = misbehaviour(context).await?.or(unanswered);
+        let failure = failure
+            .or(context.trouble.take().filter(|_| is_behind))
+            .or(undrawn);
+        Ok(failure
+            .or(undelivered.into_iter().flatten().next())
+            .map_or(Ok(()), Err))
+    }
+}
+
+async fn misbehaviour(context: &Context<'_>) -> Result<Option<Failure>, Failure> {
+    use EventType::{Equivocation, Fork, HistoryLost, RulesViolated};
+    for event_type in [Fork, HistoryLost, RulesViolated, Equivocation] {
+        if let Some(event) = context
+            .copy
+            .with(move |db| outbox::first(db, event_type))
+            .await?
+        {
+            return Ok(Some(match event_type {
+                Fork | HistoryLost => Failure::Fork(event.message),
+                _ => Failure::InvalidProof(event.message),
+            }));
+        }
+    }
+    Ok(context.invalid.take().map(Failure::InvalidProof))
+}
+
+async fn keep_polling(context: &Context<'_>, peer: &Peer) -> Result<(), Failure> {
+    let mut list_at = Instant::now();
+    loop {
+        peer.poll().await;
+        context.polled.notify_one();
+        if let Some(view) = peer.view().filter(|_| list_at <= Instant::now()) {
+            compare::equivocations(context, &view).await?;
+            list_at = Instant::now() + EQUIVOCATIONS_EVERY;
+        }
+        sleep(POLL_EVERY).await;
+    }
+}
+
+async fn keep_syncing(context: &Context<'_>) -> Result<(), Failure> {
+    loop {
+        let had_caught_up = context.has_caught_up.get();
+        let fetched = sync::round(context, true).await?;
+        if context.has_caught_up.get() && !had_caught_up {
+            let height = context.height();
+            context
+                .console
+                .note(&format!("the copy is at block {height}; following"));
+        }
+        if !fetched {
+            let _ = timeout(POLL_EVERY, context.polled.notified()).await;
+        }
+    }
+}
+
+async fn keep_drawing(context: &Context<'_>) -> Result<(), Failure> {
+    let reach = async |height| {
+        let deadline = Instant::now() + context.config.silence;
+        while context.height() < height && Instant::now() < deadline {
+            sleep(POLL_EVERY / 4).await;
+        }
+        Ok(context.height() >= height)
+    };
+    while !context.has_caught_up.get() {
+        sleep(POLL_EVERY / 4).await;
+    }
+    let mut noted = None;
+    loop {
+        let left = draws::check_all(context, &reach)
+            .await?
+            .map(|it| it.to_string());
+        if let Some(why) = left.as_ref().filter(|_| left != noted) {
+            context.console.note(&format!("note: {why}"));
+        }
+        noted = left;
+        sleep(DRAWS_EVERY).await;
+    }
+}

@@ -1,0 +1,120 @@
+//! One node, and what is known about it. Each has a session of its own, so that it cannot hide behind
+//! the others.
+
+use std::cell::{Cell, OnceCell, RefCell};
+use std::time::{Duration, Instant};
+
+use cairn_client::failure::Failure;
+use cairn_client::nodes::Nodes;
+use cairn_client::session::{self, Session};
+use cairn_client::settings::Settings;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::hash::Hash;
+
+use crate::feed::Dispute;
+
+/// A node that has not answered after this time is asked again.
+const ANSWER_WITHIN: Duration = Duration::from_secs(10);
+
+pub(crate) struct Peer {
+    pub address: String,
+    settings: Settings,
+    session: OnceCell<Session>,
+    /// Its newest certificate, also if it no longer answers.
+    pub checkpoint: RefCell<Option<CertifiedCheckpoint>>,
+    /// Why the last request for it failed.
+    pub failure: RefCell<Option<Failure>>,
+    /// When the last request that has ended began.
+    pub asked_at: Cell<Option<Instant>>,
+    /// When it last showed a certificate, or else when the monitor started.
+    pub answered_at: Cell<Instant>,
+    /// Its header that was last compared with the copy, and whether the copy has it.
+    pub compared: Cell<Option<(Hash, bool)>>,
+    /// It is not asked for blocks before this time.
+    pub rests_until: Cell<Instant>,
+    /// When it was last asked for blocks, and whether that failed.
+    pub used: Cell<Option<(bool, Instant)>>,
+    /// The block from it that the rules did not compute, and when.
+    pub dispute: RefCell<Option<(Dispute, Instant)>>,
+}
+
+impl Peer {
+    /// Fails if the address or the certificates can never work.
+    pub fn new(settings: &Settings, address: &str) -> Result<Peer, Failure> {
+        let settings = settings.alone(address, ANSWER_WITHIN);
+        Nodes::new(&settings)?;
+        Ok(Peer {
+            address: address.to_owned(),
+            settings,
+            session: OnceCell::new(),
+            checkpoint: RefCell::default(),
+            failure: RefCell::default(),
+            asked_at: Cell::default(),
+            answered_at: Cell::new(Instant::now()),
+            compared: Cell::default(),
+            rests_until: Cell::new(Instant::now()),
+            used: Cell::default(),
+            dispute: RefCell::default(),
+        })
+    }
+
+    /// Asks for the newest certificate.
+    pub async fn poll(&self) {
+        let began = Instant::now();
+        let answer = async {
+            let session = match self.session.get() {
+                Some(session) => session,
+                None => {
+                    let session = session::connect(&self.settings).await?;
+                    self.session.get_or_init(|| session)
+                }
+            };
+            session.checkpoint().await
+        };
+        match answer.await {
+            Ok(checkpoint) => {
+                self.checkpoint.replace(Some(checkpoint));
+                self.failure.replace(None);
+                self.answered_at.set(Instant::now());
+            }
+            Err(failure) => drop(self.failure.replace(Some(failure))),
+        }
+        self.asked_at.set(Some(began));
+    }
+
+    /// What the node shows now, if it answers.
+    pub fn view(&self) -> Option<View<'_>> {
+        let checkpoint = self.checkpoint.borrow().clone();
+        Some(View {
+            peer: self,
+            session: self.session.get()?,
+            checkpoint: checkpoint.filter(|_| self.failure.borrow().is_none())?,
+        })
+    }
+
+    /// Whether it was found to have another history than the copy.
+    pub fn has_diverged(&self) -> bool {
+        self.compared.get().is_some_and(|(_, agrees)| !agrees)
+    }
+}
+
+/// A node with the certificate that it showed at one moment.
+pub(crate) struct View<'a> {
+    pub peer: &'a Peer,
+    pub session: &'a Session,
+    pub checkpoint: CertifiedCheckpoint,
+}
+
+impl View<'_> {
+    pub fn height(&self) -> u64 {
+        self.checkpoint.header().height
+    }
+}
+
+/// Whether a node sent something false, rather than nothing.
+pub(crate) fn is_invalid(failure: &Failure) -> bool {
+    matches!(
+        failure.kind(),
+        Failure::InvalidProof(_) | Failure::QuorumNotMet(_)
+    )
+}

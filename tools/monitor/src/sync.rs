@@ -1,0 +1,258 @@
+//! Extends the copy from the best node, and finds out whose fault a bad block is.
+//!
+//! A certificate does not cover all that the rules read: not the certificate that a block carries, nor
+//! the approvals of rejected entries. So members are blamed for a block that the rules do not compute
+//! only after each other node has had its turn.
+
+use std::cmp::Reverse;
+use std::time::{Duration, Instant};
+
+use cairn_client::cause::Cause;
+use cairn_client::failure::Failure;
+use cairn_client::session::rejected;
+use cairn_ledger::canonical;
+use serde_json::json;
+
+use crate::compare;
+use crate::context::Context;
+use crate::event::EventType;
+use crate::feed::{Dispute, Fault, Feed, Tolerated};
+use crate::peer::{Peer, View, is_invalid};
+
+/// After this time, all nodes are compared again, and the next one sends blocks.
+const TURN: Duration = Duration::from_secs(20);
+/// A node that did not answer is not asked for blocks for this time.
+const SHORT_REST: Duration = Duration::from_secs(2);
+/// The same for one whose blocks were of no use.
+const LONG_REST: Duration = Duration::from_secs(60);
+/// What nodes send here, in messages.
+const BLOCKS: &str = "blocks";
+
+/// Compares all nodes, and fetches blocks from one that has more. Returns false if there is none.
+pub(crate) async fn round(context: &Context<'_>, retries: bool) -> Result<bool, Failure> {
+    let views: Vec<View<'_>> = context.peers.iter().filter_map(Peer::view).collect();
+    for view in &views {
+        compare::compare(context, view).await?;
+    }
+    let Some(source) = source(context, &views, retries) else {
+        settle_disputes(context, retries).await?;
+        catch_up(context, &views).await?;
+        return Ok(false);
+    };
+    let fault = fetch(context, source).await?;
+    source
+        .peer
+        .used
+        .set(Some((fault.is_some(), Instant::now())));
+    match fault {
+        Some(fault) => blame(context, source, fault).await?,
+        None => {
+            context.trouble.replace(None);
+            context.valid_answer(source.peer, BLOCKS).await?;
+        }
+    }
+    // On a busy ledger, the next certificates of these nodes are beyond the copy again.
+    for view in &views {
+        compare::compare(context, view).await?;
+    }
+    acquit_members(context).await?;
+    catch_up(context, &views).await?;
+    Ok(true)
+}
+
+/// Of the nodes that have more, one that has not failed and has the most; of these, the one whose
+/// turn was longest ago.
+fn source<'a>(context: &Context<'_>, views: &'a [View<'a>], retries: bool) -> Option<&'a View<'a>> {
+    let is_useful = |view: &&View<'_>| {
+        let peer = view.peer;
+        let has_failed = peer.used.get().is_some_and(|(failed, _)| failed);
+        view.height() > context.height()
+            && peer.compared.get() != Some((view.checkpoint.header_hash(), false))
+            && (!has_failed || (retries && peer.rests_until.get() <= Instant::now()))
+    };
+    views.iter().filter(is_useful).min_by_key(|view| {
+        let (failed, at) = view.peer.used.get().unzip();
+        let failed_lately =
+            failed == Some(true) && at.is_some_and(|at| at.elapsed() < 2 * LONG_REST);
+        (failed_lately, Reverse(view.height()), at)
+    })
+}
+
+/// Adds the node's blocks for one turn. The next batch is verified while one is written.
+async fn fetch(context: &Context<'_>, source: &View<'_>) -> Result<Option<Fault>, Failure> {
+    let tip = context.tip.borrow().clone();
+    let mut epochs = tip.epochs;
+    if let Err(error) = epochs.extend_all(&source.session.epoch_changes()) {
+        // Its members follow from a history that the copy does not have.
+        return Ok(Some(match compare::other_parent(context, source).await? {
+            Some(_) => Fault::Node(rejected(error.into())),
+            None => Fault::OtherParent,
+        }));
+    }
+    let tolerated = Tolerated {
+        withheld: context.tolerated.withheld && !tip.has_restricted,
+        ..context.tolerated
+    };
+    let bodies = tip
+        .replay_stopped
+        .is_none()
+        .then_some((&context.bodies, tolerated));
+    let mut feed = Feed::new(
+        source.session,
+        tip.cursor,
+        (&source.checkpoint, epochs),
+        bodies,
+    );
+    let (started, mut next) = (Instant::now(), Some(feed.next().await?));
+    while let Some(batch) = next.take() {
+        let continues = batch.fault.is_none() && !feed.is_done() && started.elapsed() < TURN;
+        let appending = context.copy.append(batch, context.config.clone());
+        let appending = async {
+            let (tip, fault) = appending.await?;
+            let size = tip.cursor.header().tree_size;
+            if tip.height() > context.height() {
+                context.grew_at.set(Instant::now());
+            }
+            context
+                .verified_ms
+                .set(context.verified_ms.get().max(tip.latest_as_of_ms));
+            context.tip.replace(tip);
+            context.recorded.notify_waiters();
+            if !context.has_caught_up.get() {
+                context
+                    .console
+                    .at(size, source.checkpoint.header().tree_size);
+            }
+            Ok::<_, Failure>(fault)
+        };
+        let reading = async {
+            match continues {
+                true => feed.next().await.map(Some),
+                false => Ok(None),
+            }
+        };
+        let (fault, following) = tokio::try_join!(appending, reading)?;
+        if fault.is_some() {
+            return Ok(fault);
+        }
+        next = following;
+    }
+    Ok(None)
+}
+
+async fn blame(context: &Context<'_>, source: &View<'_>, fault: Fault) -> Result<(), Failure> {
+    let peer = source.peer;
+    peer.rests_until.set(Instant::now() + LONG_REST);
+    let failure = match fault {
+        Fault::Node(failure) => failure,
+        Fault::OtherParent => match compare::other_parent(context, source).await? {
+            Some(failure) => failure,
+            None => return Ok(()),
+        },
+        Fault::Disputed(dispute) => {
+            peer.dispute.replace(Some((*dispute, Instant::now())));
+            return Ok(());
+        }
+    };
+    if is_invalid(&failure) || failure.cause() == Some(&Cause::WrongAnswer) {
+        context
+            .invalid_answer(peer, BLOCKS, &failure.to_string())
+            .await?;
+    } else if failure.is_retryable() {
+        peer.rests_until.set(Instant::now() + SHORT_REST);
+    }
+    let failure = failure.during(&peer.address);
+    let is_new =
+        context.trouble.borrow().as_ref().map(ToString::to_string) != Some(failure.to_string());
+    if is_new {
+        context.console.note(&format!("note: {failure}"));
+    }
+    context.trouble.replace(Some(failure));
+    Ok(())
+}
+
+fn disputes<'a>(context: &'a Context<'_>) -> Vec<(&'a Peer, Dispute, Instant)> {
+    let of = |peer: &'a Peer| peer.dispute.borrow().clone().map(|(it, at)| (peer, it, at));
+    context.peers.iter().filter_map(of).collect()
+}
+
+/// Blames a node for its disputed block once the same block from another node has passed.
+async fn acquit_members(context: &Context<'_>) -> Result<(), Failure> {
+    for (peer, dispute, _) in disputes(context) {
+        if dispute.height <= context.height() {
+            peer.dispute.replace(None);
+            let why = format!("block {}: {}", dispute.height, dispute.why);
+            context.invalid_answer(peer, BLOCKS, &why).await?;
+            let about = dispute.header_hash.to_string();
+            let message = format!(
+                "block {} obeys the rules: a node had altered it",
+                dispute.height
+            );
+            context
+                .resolve((EventType::RulesViolated, &about), message)
+                .await?;
+        }
+    }
+    Ok(())
+}
+
+/// Blames the members for a disputed block, when no node is left that could send it otherwise.
+async fn settle_disputes(context: &Context<'_>, waits: bool) -> Result<(), Failure> {
+    let disputes = disputes(context);
+    // Another node's block may be further, if an earlier one was altered.
+    let Some((_, dispute, at)) = disputes
+        .iter()
+        .max_by_key(|(_, it, at)| (it.height, Reverse(*at)))
+    else {
+        return Ok(());
+    };
+    let about = dispute.header_hash.to_string();
+    let was_asked = |peer: &Peer| peer.asked_at.get() > Some(*at);
+    if waits && !context.peers.iter().all(was_asked) {
+        return Ok(());
+    }
+    let Dispute { height, why, .. } = dispute;
+    let cause = format!("block {height} is certified, but the rules do not compute it: {why}");
+    context
+        .trouble
+        .replace(Some(Failure::InvalidProof(cause.clone())));
+    if context.is_raised(EventType::RulesViolated, &about) {
+        return Ok(());
+    }
+    // A damaged state gives wrong results, too.
+    context.copy.check_state().await?;
+    let senders = disputes
+        .iter()
+        .filter(|(_, it, _)| it.header_hash == dispute.header_hash);
+    let nodes: Vec<&str> = senders.map(|(peer, ..)| &peer.address[..]).collect();
+    let doubt = match nodes[..] {
+        [node] => {
+            format!(". Only {node} sent it, which may have altered what no certificate covers")
+        }
+        _ => String::new(),
+    };
+    let message = format!("{cause}{doubt}. The copy ends before this block");
+    let details = json!({
+        "header_hash": about,
+        "nodes": nodes,
+        "certificate": hex::encode(canonical::encode(&dispute.certificate)),
+    });
+    context
+        .raise(
+            (EventType::RulesViolated, &about),
+            Some(*height),
+            message,
+            details,
+        )
+        .await
+}
+
+/// Builds the indexes when the copy has reached a node for the first time.
+async fn catch_up(context: &Context<'_>, views: &[View<'_>]) -> Result<(), Failure> {
+    let is_reached = |view: &View<'_>| view.height() == context.height();
+    if !context.has_caught_up.get() && views.iter().any(is_reached) {
+        context.copy.build_indexes().await?;
+        context.has_caught_up.set(true);
+    }
+    Ok(())
+}
