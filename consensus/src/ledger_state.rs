@@ -8,6 +8,7 @@ use cairn_ledger::map::MapCache;
 use cairn_storage::{Disk, StateSnapshot, StateStore, View};
 
 use crate::locked;
+use crate::map_changes::MapChanges;
 
 /// The state, shared by all parts of a node that read it.
 pub(crate) struct LedgerState {
@@ -18,6 +19,7 @@ pub(crate) struct LedgerState {
     /// with the state.
     tiles: Mutex<Arc<TileCache>>,
     view: Mutex<Option<Arc<View>>>,
+    pub(crate) map_changes: MapChanges,
 }
 
 impl LedgerState {
@@ -27,6 +29,7 @@ impl LedgerState {
             cache: Arc::new(MapCache::new(cache_bytes)),
             tiles: Mutex::default(),
             view: Mutex::default(),
+            map_changes: MapChanges::default(),
         }
     }
 
@@ -45,6 +48,7 @@ impl LedgerState {
     /// Replaces the state by the one on `disk`, which came from another member.
     pub(crate) fn replace(&self, disk: Arc<dyn Disk>) {
         *locked(&self.tiles) = Arc::default();
+        self.map_changes.clear();
         self.store.replace(disk);
     }
 }

@@ -34,6 +34,7 @@
 //! | `snapshot` | making, keeping and verifying snapshots of the state |
 //! | `peers` | checks of other members' messages; links, quorum, clocks |
 //! | `ledger_state` | the state store, its caches, and the newest view |
+//! | `map_changes` | [`MapChanges`]: the keys that the latest blocks changed, for read replicas |
 //! | `types`, [`network`], `threads` | openraft's types; the interfaces to peers and time; blocking work |
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
@@ -43,6 +44,7 @@ mod core;
 mod cosign;
 mod leadership;
 mod ledger_state;
+mod map_changes;
 pub mod network;
 mod ordering;
 mod peers;
@@ -58,6 +60,7 @@ pub use crate::core::config::{CoreConfig, InitError, StartError};
 pub use crate::core::lag::Lag;
 pub use crate::core::status::{CoreStatus, PeerView};
 pub use crate::cosign::CosignError;
+pub use crate::map_changes::MapChanges;
 pub use crate::network::{
     Clock, Inbound, Lane, MAX_FRAME_BYTES, Network, NetworkError, SystemClock,
 };

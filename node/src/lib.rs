@@ -15,10 +15,13 @@
 //! - `api`: gRPC and HTTP for clients, with access control and limits. An entry arrives in
 //!   `api::services::submit`, and its receipt is made in `api::services::ledger`.
 //! - `monitoring`: metrics for Prometheus, and the faults that are reported to the operator.
+//! - `inbox`: drafts on their way between institutions, outside of the ledger.
 //! - `transparency`: checkpoints for transparency-log tools (C2SP), and their witnesses.
+//! - `backend`: what these read from, on a member and on a replica.
+//! - `replica`: read replicas, which copy the map and verify it against certificates.
 //!
 //! Infrastructure:
-//! - `tls`: the certificates of the node and of auditors.
+//! - `tls`: the certificates of the node, and of auditors and replicas.
 //! - `log`: the log, its filters, and all other output. Text from others is escaped there.
 //! - `config`: settings, keys and genesis.
 //! - `peers`: connections to the other members, over which consensus runs.
@@ -27,12 +30,15 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 mod api;
+mod backend;
 mod commands;
 mod config;
 mod disk;
+mod inbox;
 mod log;
 mod monitoring;
 mod peers;
+mod replica;
 mod server;
 mod tls;
 mod transparency;

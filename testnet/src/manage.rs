@@ -1,6 +1,6 @@
 //! Clusters that keep running: the commands up, down and status.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
 use serde_json::json;
@@ -14,10 +14,13 @@ use crate::harness::plan::ClusterPlan;
 use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
 use crate::harness::signals::interrupted;
+use crate::harness::variables;
 use crate::steps::count;
 
 /// Unless `--nodes` says otherwise.
 const DEFAULT_NODES: usize = 4;
+/// How long a replica may take for its copy.
+const COPY_TIMEOUT: Duration = Duration::from_secs(120);
 
 fn attach(layout: &Layout, plan: ClusterPlan) -> anyhow::Result<Cluster> {
     Cluster::new(layout, &Programs::find()?.node, plan, None)
@@ -37,8 +40,10 @@ fn load_plan(layout: &Layout) -> anyhow::Result<ClusterPlan> {
 pub async fn up(
     layout: Layout,
     nodes: Option<usize>,
+    replicas: u64,
     granters: Option<u32>,
     rules_version: Option<u32>,
+    chinese: bool,
 ) -> anyhow::Result<()> {
     let began = Instant::now();
     let programs = Programs::find()?;
@@ -52,7 +57,7 @@ pub async fn up(
                     name = layout.name(),
                 );
             }
-            if granters.is_some() || rules_version.is_some() {
+            if granters.is_some() || rules_version.is_some() || chinese {
                 bail!(
                     "the cluster \"{name}\" keeps its genesis; make another one, or delete it: \
                      testnet/down {name} --delete",
@@ -70,6 +75,7 @@ pub async fn up(
             let overrides = Overrides {
                 granters,
                 rules_version,
+                chinese,
                 ..Overrides::default()
             };
             let ports = PortBlock::reserve(nodes)?;
@@ -78,6 +84,7 @@ pub async fn up(
             cluster
         }
     };
+    add_replicas(&mut cluster, replicas)?;
     let certified =
         Cairn::offline(&programs, &layout).online(&cluster.plan.urls(), &cluster.plan.chain_id);
     let formed = async {
@@ -85,6 +92,9 @@ pub async fn up(
         cluster.form().await?;
         // After a restart there is nothing to read until the newest block is certified again.
         certified.run(args!["checkpoint", "show"]).await?;
+        for id in cluster.replica_ids() {
+            cluster.replica_caught_up(id, 0, COPY_TIMEOUT).await?;
+        }
         anyhow::Ok(started)
     };
     let started = tokio::select! {
@@ -107,7 +117,34 @@ pub async fn up(
             count(n as u64, "node", "nodes")
         ),
     }
-    print_usage(&layout, &programs, &cluster.plan, None);
+    print_endpoints(&layout, &cluster.plan);
+    for id in cluster.replica_ids() {
+        let ports = cluster.replica_ports(id);
+        println!(
+            "  node {id}  gRPC http://{}   offices {}   metrics http://{}/metrics   read replica",
+            ports.grpc, ports.offices, ports.metrics
+        );
+    }
+    print_commands(&layout, &programs, &cluster.plan, None);
+    Ok(())
+}
+
+/// Adds replicas until there are `count`. Each begins with another member.
+fn add_replicas(cluster: &mut Cluster, count: u64) -> anyhow::Result<()> {
+    let mut sources = cluster.ids();
+    if count > 0 && !cluster.serves_replicas() {
+        if sources.iter().any(|id| cluster.pid(*id).is_some()) {
+            let stop = cluster.layout().stop_command();
+            bail!("the members need a restart to serve replicas; run this first: {stop}");
+        }
+        cluster.serve_replicas()?;
+    }
+    for number in 0..count {
+        if number >= cluster.replica_ids().len() as u64 {
+            cluster.add_replica(&sources)?;
+        }
+        sources.rotate_left(1);
+    }
     Ok(())
 }
 
@@ -115,7 +152,13 @@ pub async fn up(
 pub fn print_usage(layout: &Layout, programs: &Programs, plan: &ClusterPlan, code: Option<&str>) {
     print_endpoints(layout, plan);
     print_commands(layout, programs, plan, code);
-    println!("\nstop it with: {}", layout.stop_command());
+    match variables::write(layout, programs, plan) {
+        Ok(file) => println!(
+            "\nto use cairn without these flags:\n  . {}",
+            file.display()
+        ),
+        Err(error) => eprintln!("warning: {error:#}"),
+    }
 }
 
 /// Where the nodes listen, and which chain they keep.
@@ -138,7 +181,7 @@ fn print_endpoints(layout: &Layout, plan: &ClusterPlan) {
     }
 }
 
-/// Three commands to try.
+/// Three commands to try, and the one that stops the cluster.
 fn print_commands(layout: &Layout, programs: &Programs, plan: &ClusterPlan, code: Option<&str>) {
     let Some(first) = plan.nodes.first() else {
         return;
@@ -173,6 +216,7 @@ fn print_commands(layout: &Layout, programs: &Programs, plan: &ClusterPlan, code
     let (nodes, chain_id) = (nodes.join(","), &plan.chain_id);
     println!("\nfor your own programs (docs/clients.md):");
     println!("  export CAIRN_NODE={nodes} CAIRN_CHAIN_ID={chain_id}");
+    println!("\nstop it with: {}", layout.stop_command());
 }
 
 /// Stops a cluster.
@@ -204,11 +248,9 @@ pub async fn down(layout: Layout, delete: bool) -> anyhow::Result<()> {
 /// Stops one node of a cluster.
 pub async fn stop_node(layout: Layout, raft_id: u64) -> anyhow::Result<()> {
     let (name, mut cluster) = (layout.name(), attach(&layout, load_plan(&layout)?)?);
-    if !cluster.ids().contains(&raft_id) {
-        bail!(
-            "\"{name}\" has no node {raft_id}; its nodes are {:?}",
-            cluster.ids()
-        );
+    let ids = [cluster.ids(), cluster.replica_ids()].concat();
+    if !ids.contains(&raft_id) {
+        bail!("\"{name}\" has no node {raft_id}; its nodes are {ids:?}");
     }
     if cluster.pid(raft_id).is_none() {
         println!("node {raft_id} of \"{name}\" does not run");
@@ -250,10 +292,31 @@ pub async fn status(layout: Layout, as_json: bool) -> anyhow::Result<()> {
             "grpc": format!("http://{}", node.ports.grpc),
         }));
     }
+    let mut replicas = Vec::new();
+    for id in cluster.replica_ids() {
+        let (pid, answer) = (cluster.pid(id), cluster.replica_status(id).await.ok());
+        let state = match (pid, &answer) {
+            (None, _) => "stopped",
+            (Some(_), None) => "no answer",
+            (Some(_), Some(answer)) if answer.not_ready.is_empty() => "ready",
+            (Some(_), Some(_)) => "not ready",
+        };
+        let answer = answer.unwrap_or_default();
+        replicas.push(json!({
+            "node": id,
+            "institution": "read replica",
+            "pid": pid,
+            "state": state,
+            "certified_height": answer.certified_height,
+            "tree_size": answer.tree_size,
+            "age_ms": answer.age_ms,
+            "grpc": cluster.replica_url(id),
+        }));
+    }
     if as_json {
         println!(
             "{}",
-            json!({"chain_id": cluster.plan.chain_id, "nodes": rows})
+            json!({"chain_id": cluster.plan.chain_id, "nodes": rows, "replicas": replicas})
         );
         return Ok(());
     }
@@ -285,7 +348,7 @@ pub async fn status(layout: Layout, as_json: bool) -> anyhow::Result<()> {
         keys.map(cell)
     };
     print_row(header.map(str::to_owned));
-    for row in &rows {
+    for row in rows.iter().chain(&replicas) {
         print_row(cells(row));
     }
     Ok(())

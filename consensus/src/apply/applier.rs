@@ -193,6 +193,9 @@ impl Applier {
             .block_computed(&block.header, &block.header_bytes, &block.header_hash)
             .map_err(io::Error::other)?;
         self.commit(&block.writes, position)?;
+        // Before the block can become a view.
+        let heights = block.header.height.saturating_sub(1)..block.header.height;
+        self.ledger.map_changes.record(heights, &block.writes);
         self.cosigner
             .block_applied(&block.header, bytes)
             .map_err(io::Error::other)?;

@@ -47,6 +47,7 @@ use self::start::StartMode;
 use self::status::{CoreStatus, PeerView};
 use crate::cosign::{CosignError, others, tree_heads};
 use crate::locked;
+use crate::map_changes::MapChanges;
 use crate::network::{Clock as _, Inbound, Lane};
 use crate::peers::quorum::Quorum;
 use crate::pending::rejected::SubmitRejected;
@@ -198,6 +199,11 @@ impl Core {
     /// checkpoint of which this node has a snapshot. `None`: nothing was certified since the start.
     pub fn view(&self) -> Option<Arc<View>> {
         self.shared.ledger.view()
+    }
+
+    /// The keys that the latest blocks have changed.
+    pub fn map_changes(&self) -> &MapChanges {
+        &self.shared.ledger.map_changes
     }
 
     /// The newest certificate. It is updated for a later checkpoint and for newer cosignatures.

@@ -18,13 +18,15 @@ pub enum Callers {
     /// Auditors, identified by certificates that the operator lists. They may read everything and
     /// write nothing.
     Auditors,
+    /// Replicas, identified like auditors. They may copy the map, and nothing else.
+    Replicas,
     /// The operator: whoever may open the node's socket on its machine.
     Operator,
 }
 
-use Callers::{Auditors, Offices, Operator, Public};
+use Callers::{Auditors, Offices, Operator, Public, Replicas};
 
-/// Everybody.
+/// Everybody but replicas.
 const ALL: &[Callers] = &[Public, Offices, Auditors, Operator];
 /// Callers that may submit entries, which authors must have signed.
 const WRITERS: &[Callers] = &[Public, Offices, Operator];
@@ -63,16 +65,45 @@ fn callers_of(path: &str) -> &'static [Callers] {
             "GetLottery" | "ListLotteries" | "GetApplicantProof" | "ListResults",
         ) => ALL,
         ("cairn.v1.CodeStatusService", "GetStatus" | "BatchGetStatus" | "ListOrders") => ALL,
+        // Each request is signed by an author, which the method checks.
+        ("cairn.v1.InboxService", "SendMessage" | "ListMessages" | "GetMessage") => WRITERS,
         // The history of a person's health code is not public.
         ("cairn.v1.CodeStatusService", "GetHistory") => INSIDERS,
         (
             "cairn.v1.AdminService",
             "GetNodeStatus" | "InitializeCluster" | "SetLogLevels" | "SetSnapshotAside",
         ) => &[Operator],
+        ("cairn.v1.ReplicaAdminService", "GetReplicaStatus") => &[Operator],
+        ("cairn.v1.ReplicaService", "StreamMap") => &[Replicas, Operator],
         ("grpc.health.v1.Health", _) => ALL,
         (service, _) if service.starts_with("grpc.reflection.") => ALL,
         _ => &[],
     }
+}
+
+/// Whether a replica has what the method at `path` needs: the map, the log's hashes and the changes of
+/// members. Any other method would answer as if the ledger had no entries.
+pub fn replica_answers(path: &str) -> bool {
+    let Some(method) = path.strip_prefix("/cairn.v1.") else {
+        // Health checks and reflection.
+        return true;
+    };
+    matches!(
+        method,
+        "LedgerService/GetGenesis"
+            | "LedgerService/GetEpochChanges"
+            | "LedgerService/GetCheckpoint"
+            | "LedgerService/WatchCheckpoints"
+            | "LedgerService/GetConsistencyProof"
+            | "LedgerService/GetMapProof"
+            | "CodeStatusService/GetStatus"
+            | "CodeStatusService/BatchGetStatus"
+            | "LotteryService/GetLottery"
+            | "ReplicaService/StreamMap"
+            | "ReplicaAdminService/GetReplicaStatus"
+            | "AdminService/GetNodeStatus"
+            | "AdminService/SetLogLevels"
+    )
 }
 
 impl Callers {
@@ -82,6 +113,7 @@ impl Callers {
             Public => "grpc",
             Offices => "offices",
             Auditors => "auditors",
+            Replicas => "replicas",
             Operator => "admin",
         }
     }
@@ -107,6 +139,10 @@ impl Callers {
                 "auditors: ask a member's listener for them with your certificate, or let its operator ask, \
                  who names the node's socket, as in --node unix:/var/lib/cairn/admin.sock"
             }
+            [Replicas, Operator] => {
+                "replicas: ask a listener for them with a certificate that it lists"
+            }
+            _ if self == Replicas => "clients: ask the node's public listener",
             _ => "those who hand in entries: ask the node's public listener",
         };
         let message = format!("{method} is for {advice}");
@@ -167,6 +203,9 @@ mod tests {
             let may = |callers: Callers| callers.may_call(&method).is_ok();
             let of_the_node = method.contains("AdminService");
             assert!(may(Operator), "{method}");
+            let copies = method.ends_with("/StreamMap");
+            assert_eq!(may(Replicas), copies, "{method}");
+            assert!(!copies || !may(Public) && !may(Auditors), "{method}");
             assert_eq!(may(Public), may(Offices), "{method}");
             assert!(!of_the_node || !may(Public) && !may(Auditors), "{method}");
             assert!(!changes(&method) || !may(Auditors), "{method}");

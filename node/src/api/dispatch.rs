@@ -19,8 +19,8 @@ use tonic::service::Routes;
 use tonic::{Code, Status};
 use tower::Service;
 
-use super::access::Callers;
-use super::errors::{Failure, overloaded, reason};
+use super::access::{Callers, replica_answers};
+use super::errors::{Failure, members_only, overloaded, reason};
 use super::http::grpc_web::{self, BrowserRequest};
 use super::http::json::{self, HttpApi, RoutedRequest};
 use super::limits::connections::Connection;
@@ -42,6 +42,7 @@ const OTHER: &str = "(other)";
 /// What answers the calls of one listener.
 pub struct Dispatcher {
     callers: Callers,
+    on_replica: bool,
     routes: Routes,
     pages: axum::Router,
     /// Only for the public.
@@ -64,6 +65,7 @@ impl Dispatcher {
     ) -> Self {
         Self {
             callers,
+            on_replica: false,
             routes: routes.prepare(),
             pages: pages.with_state(()),
             http_api: None,
@@ -81,6 +83,14 @@ impl Dispatcher {
         Self {
             pools: Some(pools),
             delay,
+            ..self
+        }
+    }
+
+    /// Refuses what a replica cannot answer. It is not forwarded, or a surge would reach the members.
+    pub fn on_replica(self) -> Self {
+        Self {
+            on_replica: true,
             ..self
         }
     }
@@ -202,6 +212,11 @@ impl Dispatcher {
         if let Err(status) = self.callers.may_call(path) {
             self.metrics.call(OTHER, status.code(), Duration::ZERO);
             return with_error_info(status.into_http());
+        }
+        if self.on_replica && !replica_answers(path) {
+            self.metrics
+                .call(&method, Code::Unavailable, Duration::ZERO);
+            return members_only().into_http();
         }
         let work = Work::of(&method);
         if self.delay.rejects(work) {

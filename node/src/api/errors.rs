@@ -63,6 +63,16 @@ pub mod reason {
     pub const DEADLINE_EXCEEDED: &str = "DEADLINE_EXCEEDED";
     /// This listener has no such method.
     pub const METHOD_UNKNOWN: &str = "METHOD_UNKNOWN";
+    /// This node is a read replica, and only members answer the method.
+    pub const MEMBERS_ONLY: &str = "MEMBERS_ONLY";
+    /// The changes since a replica's checkpoint are no longer kept; it has to copy the whole map.
+    pub const CHANGES_NOT_KEPT: &str = "CHANGES_NOT_KEPT";
+    /// The sender, or the node, has as many messages in the inbox as it may.
+    pub const INBOX_FULL: &str = "INBOX_FULL";
+    /// The inbox has a later message of this sender about the same subject.
+    pub const MESSAGE_REPLACED: &str = "MESSAGE_REPLACED";
+    /// A message for the inbox could not be written to the disk.
+    pub const MESSAGE_NOT_STORED: &str = "MESSAGE_NOT_STORED";
     /// The cluster is formed already, or cannot be.
     pub const INITIALIZE_REJECTED: &str = "INITIALIZE_REJECTED";
 }
@@ -173,6 +183,13 @@ pub fn behind(silence: Duration) -> Status {
         .into()
 }
 
+/// A replica was asked what only members answer. On `UNAVAILABLE`, every client goes to its next node.
+pub fn members_only() -> Status {
+    let message = "this node is a read replica, which proves only the current state, such as health codes and \
+                   lotteries; for entries, blocks, lists and applicants' proofs, ask a member's node";
+    Failure::new(Code::Unavailable, reason::MEMBERS_ONLY, message).into()
+}
+
 /// No certified checkpoint to answer from.
 pub fn no_view() -> Status {
     let message = "this node has no certified checkpoint to answer from yet; try again or ask \
@@ -195,6 +212,7 @@ mod tests {
             unreadable(&"disk"),
             overloaded("busy"),
             withheld(),
+            members_only(),
             stopping(),
             behind(Duration::ZERO),
             no_view(),

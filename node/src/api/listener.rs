@@ -27,13 +27,14 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream, UnixListener, UnixStream};
 use tokio::time::{Instant, sleep_until, timeout_at};
 use tokio_rustls::TlsAcceptor;
+use tokio_rustls::rustls::pki_types::CertificateDer;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use super::dispatch::Dispatcher;
 use super::http::https;
 use super::limits::connections::{Connection, ConnectionSlot, ConnectionSlots};
-use crate::tls::Auditors;
+use crate::tls::ClientCertificates;
 
 /// A connection has this time until its first call: for TLS, HTTP/2's preface and the headers.
 const FIRST_CALL_TIMEOUT: Duration = Duration::from_secs(10);
@@ -51,6 +52,8 @@ const MAX_HEADERS: u32 = 16 << 10;
 /// have at once. The connection is closed above it. Ordinary timeouts never reach it, but a reset
 /// attack does.
 const MAX_PENDING_RESETS: u32 = 16;
+/// How soon the connections of a client end after the operator has removed its certificate.
+const RECHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// A connection that does not answer a ping is closed.
 const KEEPALIVE: Duration = Duration::from_secs(30);
 
@@ -120,7 +123,7 @@ pub struct Listener {
     /// `None`: no encryption.
     pub tls: Option<TlsAcceptor>,
     /// Those who may connect, where not everybody may.
-    pub auditors: Option<Arc<Auditors>>,
+    pub clients: Option<Arc<ClientCertificates>>,
     /// The most calls at once on one connection. Further ones wait at the client.
     pub max_concurrent_calls: u32,
     /// Handles the requests.
@@ -172,13 +175,12 @@ impl Listener {
                 Some(tls) => match timeout_at(due, https::accept(tls, stream)).await {
                     Ok(Ok(Some(stream))) => {
                         let certificates = stream.get_ref().1.peer_certificates();
-                        let auditor = self.auditors.as_ref().zip(certificates);
-                        let name = auditor
-                            .and_then(|(all, certificates)| all.name_of(certificates.first()?));
-                        if let Some(name) = name {
-                            connection.set_caller(name);
+                        let certificate = certificates.and_then(|all| all.first()).cloned();
+                        tokio::select! {
+                            biased;
+                            () = self.until_unlisted(certificate, connection) => {}
+                            () = self.serve_http(stream, connection, due, &stop) => {}
                         }
-                        self.serve_http(stream, connection, due, &stop).await;
                     }
                     Ok(Ok(None)) => tracing::debug!("redirected a browser to https://"),
                     Ok(Err(error)) => tracing::debug!(%error, "TLS handshake failed"),
@@ -189,6 +191,25 @@ impl Listener {
         tokio::select! {
             () = serving => {}
             () = connection.ended() => tracing::debug!("connection closed by a limit"),
+        }
+    }
+
+    /// Names the caller after its certificate, and returns when that is no longer listed: a replica's
+    /// stream would otherwise go on for ever.
+    async fn until_unlisted(
+        &self,
+        certificate: Option<CertificateDer<'_>>,
+        connection: &Connection,
+    ) {
+        let Some(clients) = &self.clients else {
+            return std::future::pending().await;
+        };
+        let name = || clients.name_of(certificate.as_ref()?);
+        if let Some(name) = name() {
+            connection.set_caller(name);
+        }
+        while name().is_some() {
+            tokio::time::sleep(RECHECK_INTERVAL).await;
         }
     }
 

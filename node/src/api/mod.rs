@@ -28,12 +28,15 @@ mod services;
 
 use std::sync::Arc;
 
-use cairn_consensus::Core;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::inbox::MAX_MESSAGE_BYTES;
 use cairn_proto::v1::admin_service_server::AdminServiceServer;
 use cairn_proto::v1::code_status_service_server::CodeStatusServiceServer;
+use cairn_proto::v1::inbox_service_server::InboxServiceServer;
 use cairn_proto::v1::ledger_service_server::LedgerServiceServer;
 use cairn_proto::v1::lottery_service_server::LotteryServiceServer;
+use cairn_proto::v1::replica_admin_service_server::ReplicaAdminServiceServer;
+use cairn_proto::v1::replica_service_server::ReplicaServiceServer;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 use tonic::service::Routes;
@@ -53,33 +56,31 @@ use self::limits::{KNOWN_CALLS, MAX_REQUEST, PUBLIC_CALLS};
 use self::listener::{Acceptor, Listener};
 pub use self::read_threads::{BACKLOG, ReadSockets};
 use self::readiness::follow_health;
-use self::services::{admin, code, ledger, lottery};
+use self::services::{admin, code, inbox, ledger, lottery, replica, replica_admin};
+use crate::backend::Backend;
 use crate::config::Config;
+use crate::inbox::Inbox;
 use crate::monitoring::metrics::Metrics;
 use crate::peers::Peers;
-use crate::tls::{Auditors, Tls};
+use crate::tls::{ClientCertificates, Tls};
 use crate::transparency::publisher::Newest;
 
 /// What all listeners share.
 pub struct ApiServer {
-    /// The node's consensus core.
-    pub core: Core,
+    /// What reads are answered from.
+    pub backend: Backend,
+    /// `None` on a replica.
+    pub member: Option<MemberParts>,
     pub chain: Arc<Chain>,
     pub metrics: Arc<Metrics>,
     /// Threads for the public's writes and long reads.
     pub pools: WorkerPools,
     /// TLS for clients; without it, connections are not encrypted.
     pub tls: Option<Tls>,
-    /// TLS for auditors, if it is not that for all clients.
-    pub auditors_tls: Option<Tls>,
     /// Addresses of proxies, behind which there are many clients.
     pub proxies: Proxies,
-    /// The connections to the other members.
-    pub peers: Arc<Peers>,
     /// The log of reads of restricted data.
     pub audit_log: Arc<AuditLog>,
-    /// The newest checkpoint in the format of transparency logs.
-    pub checkpoint: Newest,
     /// The page for people with a browser.
     pub site: Arc<Site>,
     /// The settings, for the operator.
@@ -88,37 +89,60 @@ pub struct ApiServer {
     pub stop: CancellationToken,
 }
 
+/// What the listeners of a member share besides.
+pub struct MemberParts {
+    /// The connections to the other members.
+    pub peers: Arc<Peers>,
+    /// Drafts on their way between institutions.
+    pub inbox: Arc<Inbox>,
+    /// The newest checkpoint in the format of transparency logs.
+    pub checkpoint: Newest,
+}
+
+/// Who may connect to a listener for auditors or replicas.
+#[derive(Clone)]
+pub struct Admitted {
+    pub clients: Arc<ClientCertificates>,
+    /// TLS for this listener, if it is not that for all clients.
+    pub tls: Option<Tls>,
+}
+
 impl ApiServer {
     /// The largest request that hands in an entry.
     fn max_submission(&self) -> usize {
         self.chain.limits().max_entry_bytes as usize + MAX_REQUEST
     }
 
-    /// Serves `callers` on `acceptor` until `stop`, then lets running calls end. Auditors must be
-    /// on the operator's list; other callers are not restricted here.
+    /// Serves `callers` on `acceptor` until `stop`, then lets running calls end. Auditors and
+    /// replicas must be `admitted`; other callers are not restricted here.
     pub async fn serve(
         self: Arc<Self>,
         acceptor: impl Acceptor,
         callers: Callers,
-        auditors: Option<Arc<Auditors>>,
+        admitted: Option<Admitted>,
     ) -> anyhow::Result<()> {
         let (health, health_service) = tonic_health::server::health_reporter();
-        let following = follow_health(self.core.clone(), health, &SERVICES, self.stop.clone());
+        let following = follow_health(self.backend.clone(), health, &SERVICES, self.stop.clone());
         let following = AbortOnDropHandle::new(tokio::spawn(following));
         let delay = SchedulingDelay::new(self.metrics.scheduling_delay(callers.name()));
         let measuring = AbortOnDropHandle::new(tokio::spawn(delay.clone().measure()));
 
         let routes = self.routes(callers)?;
         let routes = routes.add_service(health_service.max_decoding_message_size(MAX_REQUEST));
-        let log = tiles::routes(self.core.clone(), self.checkpoint.clone());
-        let mut pages = probes::routes(self.core.clone(), delay.clone()).merge(log);
+        let mut pages = probes::routes(self.backend.clone(), delay.clone());
+        if let (Some(core), Some(member)) = (self.backend.core(), &self.member) {
+            pages = pages.merge(tiles::routes(core.clone(), member.checkpoint.clone()));
+        }
         if callers == Callers::Public {
             pages = pages.merge(site::routes(self.site.clone()));
         }
-        let dispatcher = Dispatcher::new(callers, routes, pages, self.metrics.clone());
+        let mut dispatcher = Dispatcher::new(callers, routes, pages, self.metrics.clone());
+        if let Backend::Replica(_) = self.backend {
+            dispatcher = dispatcher.on_replica();
+        }
         let (dispatcher, max_concurrent_calls) = match callers {
             Callers::Public => {
-                let api = HttpApi::new(self.core.clone(), self.chain.clone());
+                let api = HttpApi::new(self.backend.clone(), self.chain.clone());
                 let dispatcher = dispatcher
                     .with_pools(self.pools.clone(), delay.clone())
                     .with_http(api);
@@ -126,19 +150,20 @@ impl ApiServer {
             }
             _ => (dispatcher, KNOWN_CALLS),
         };
-        let own = self.auditors_tls.as_ref().filter(|_| auditors.is_some());
-        let tls = match (callers, own.or(self.tls.as_ref()), &auditors) {
+        let own = admitted.as_ref().and_then(|admitted| admitted.tls.as_ref());
+        let clients = admitted.as_ref().map(|admitted| admitted.clients.clone());
+        let tls = match (callers, own.or(self.tls.as_ref()), &clients) {
             // The system knows who opens the socket.
             (Callers::Operator, ..) | (_, None, None) => None,
             (_, Some(tls), None) => Some(tls.acceptor.clone()),
-            (_, Some(tls), Some(auditors)) => Some(tls.acceptor_for(auditors.clone())?),
-            (_, None, Some(_)) => anyhow::bail!("auditors are served over TLS only"),
+            (_, Some(tls), Some(clients)) => Some(tls.acceptor_for(clients.clone())?),
+            (_, None, Some(_)) => anyhow::bail!("{} are served over TLS only", callers.name()),
         };
         let connections = self.metrics.connections(callers.name());
         let listener = Listener {
             slots: Arc::new(ConnectionSlots::new(self.proxies.clone(), connections)),
             tls,
-            auditors,
+            clients,
             max_concurrent_calls,
             dispatcher: Arc::new(dispatcher),
         };
@@ -149,34 +174,61 @@ impl ApiServer {
 
     /// All methods. `access` decides who may call them.
     fn routes(&self, callers: Callers) -> anyhow::Result<Routes> {
-        let (core, chain) = (&self.core, &self.chain);
+        let (backend, chain) = (&self.backend, &self.chain);
         let restricted = match callers.see_restricted() {
             true => RestrictedAccess::Shown(self.audit_log.clone()),
             false => RestrictedAccess::Withheld,
         };
         let ledger = ledger::LedgerApi::new(
-            core.clone(),
+            backend.clone(),
             chain.clone(),
             self.stop.clone(),
             restricted.clone(),
         );
-        let lotteries = lottery::LotteryApi::new(core.clone());
-        let codes = code::CodeApi::new(core.clone(), restricted);
+        let lotteries = lottery::LotteryApi::new(backend.clone());
+        let codes = code::CodeApi::new(backend.clone(), restricted);
         let mut routes = Routes::new(
             LedgerServiceServer::new(ledger).max_decoding_message_size(self.max_submission()),
         )
         .add_service(LotteryServiceServer::new(lotteries).max_decoding_message_size(MAX_REQUEST))
         .add_service(CodeStatusServiceServer::new(codes).max_decoding_message_size(MAX_REQUEST));
         let mut services = SERVICES.to_vec();
-        if callers == Callers::Operator {
-            let admin = admin::AdminApi {
-                core: core.clone(),
-                chain: chain.clone(),
-                peers: self.peers.clone(),
-                config: self.config.clone(),
-            };
-            routes = routes.add_service(AdminServiceServer::new(admin));
-            services.push("cairn.v1.AdminService");
+        if let Some(member) = &self.member {
+            let inbox = InboxServiceServer::new(inbox::InboxApi(member.inbox.clone()));
+            let largest = MAX_MESSAGE_BYTES + MAX_REQUEST;
+            routes = routes.add_service(inbox.max_decoding_message_size(largest));
+            services.push("cairn.v1.InboxService");
+        }
+        if matches!(callers, Callers::Replicas | Callers::Operator) {
+            let source = ReplicaServiceServer::new(replica::ReplicaApi {
+                backend: backend.clone(),
+                audit: RestrictedAccess::Shown(self.audit_log.clone()),
+                stop: self.stop.clone(),
+            });
+            routes = routes.add_service(source.max_decoding_message_size(MAX_REQUEST));
+            services.push("cairn.v1.ReplicaService");
+        }
+        match (callers, backend, &self.member) {
+            (Callers::Operator, Backend::Member(core), Some(member)) => {
+                let admin = admin::AdminApi {
+                    core: core.clone(),
+                    chain: chain.clone(),
+                    peers: member.peers.clone(),
+                    config: self.config.clone(),
+                };
+                routes = routes.add_service(AdminServiceServer::new(admin));
+                services.push("cairn.v1.AdminService");
+            }
+            (Callers::Operator, Backend::Replica(replica), _) => {
+                let admin = replica_admin::ReplicaAdminApi {
+                    replica: replica.clone(),
+                    config: self.config.clone(),
+                };
+                routes = routes.add_service(AdminServiceServer::new(admin.clone()));
+                routes = routes.add_service(ReplicaAdminServiceServer::new(admin));
+                services.extend(["cairn.v1.AdminService", "cairn.v1.ReplicaAdminService"]);
+            }
+            _ => {}
         }
         let (new, old) = (reflection(&services), reflection(&services));
         Ok(routes
@@ -196,7 +248,9 @@ const SERVICES: [&str; 4] = [
 fn reflection(services: &[&str]) -> tonic_reflection::server::Builder<'static> {
     let builder = tonic_reflection::server::Builder::configure()
         .register_encoded_file_descriptor_set(cairn_proto::FILE_DESCRIPTOR_SET)
-        .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET);
+        .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
+        // The details of errors, which clients such as grpcurl can then print.
+        .register_encoded_file_descriptor_set(tonic_types::pb::FILE_DESCRIPTOR_SET);
     services
         .iter()
         .fold(builder, |builder, name| builder.with_service_name(*name))

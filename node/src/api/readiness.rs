@@ -1,14 +1,29 @@
 //! Whether clients should be sent to this node: it is a member, has a certified view, takes part in
-//! consensus, and lacks no blocks. The gRPC health service and `/readyz` report it.
+//! consensus, and lacks no blocks; or it is a replica with a recent view. The gRPC health service and `/readyz` report it.
+
+use std::time::Duration;
 
 use cairn_consensus::{Core, Lag};
 use cairn_ledger::epochs::Standing;
 use tokio_util::sync::CancellationToken;
 use tonic_health::ServingStatus;
 
-/// Why clients should be sent to other nodes. `None`: there is a view to answer from, the node takes
-/// part, and it lacks no blocks. Without a quorum, there is nothing newer elsewhere.
-pub fn not_ready_reason(core: &Core) -> Option<String> {
+use crate::backend::Backend;
+
+/// How often a replica's readiness is looked at. Its view gets old without any event.
+const REPLICA_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Why clients should be sent to other nodes.
+pub fn not_ready_reason(backend: &Backend) -> Option<String> {
+    match backend {
+        Backend::Member(core) => of_member(core),
+        Backend::Replica(replica) => replica.not_ready_reason(),
+    }
+}
+
+/// `None`: there is a view to answer from, the node takes part, and it lacks no blocks. Without a
+/// quorum, there is nothing newer elsewhere.
+fn of_member(core: &Core) -> Option<String> {
     match core.standing() {
         Standing::Member => {}
         Standing::NotListed => return Some("this node is no member yet".to_owned()),
@@ -42,7 +57,7 @@ pub fn not_ready_reason(core: &Core) -> Option<String> {
 
 /// The end of a "not found" message, if other nodes may have what this one lacks.
 pub fn other_nodes_hint(core: &Core) -> String {
-    let reason = not_ready_reason(core);
+    let reason = of_member(core);
     reason.map_or_else(String::new, |reason| {
         format!("; {reason}: ask another node")
     })
@@ -51,18 +66,17 @@ pub fn other_nodes_hint(core: &Core) -> String {
 /// Keeps the health service up to date: SERVING while the node is ready. A node that diverged, lost
 /// its disk or is behind still answers, but load balancers should avoid it.
 pub async fn follow_health(
-    core: Core,
+    backend: Backend,
     health: tonic_health::server::HealthReporter,
     services: &'static [&'static str],
     stop: CancellationToken,
 ) {
-    let mut certified = core.certified();
-    let mut stopped = core.stopped();
-    let mut lag = core.lag();
-    let mut epochs = core.epochs();
+    let mut certified = backend.certified();
+    let mut stopped = backend.stopped();
+    let mut member = backend.core().map(|core| (core.lag(), core.epochs()));
     let mut reported = None;
     loop {
-        let serving = not_ready_reason(&core).is_none() && !stop.is_cancelled();
+        let serving = not_ready_reason(&backend).is_none() && !stop.is_cancelled();
         let status = if serving {
             ServingStatus::Serving
         } else {
@@ -80,11 +94,22 @@ pub async fn follow_health(
         if stop.is_cancelled() {
             return;
         }
+        let of_role = async {
+            match &mut member {
+                Some((lag, epochs)) => tokio::select! {
+                    changed = lag.changed() => changed,
+                    changed = epochs.changed() => changed,
+                },
+                None => {
+                    tokio::time::sleep(REPLICA_INTERVAL).await;
+                    Ok(())
+                }
+            }
+        };
         tokio::select! {
             changed = certified.changed() => if changed.is_err() { return },
             changed = stopped.changed() => if changed.is_err() { return },
-            changed = lag.changed() => if changed.is_err() { return },
-            changed = epochs.changed() => if changed.is_err() { return },
+            changed = of_role => if changed.is_err() { return },
             () = stop.cancelled() => {}
         }
     }

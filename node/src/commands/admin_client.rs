@@ -7,6 +7,7 @@ use std::time::Duration;
 use anyhow::{Context as _, bail};
 use cairn_proto::v1;
 use cairn_proto::v1::admin_service_client::AdminServiceClient;
+use cairn_proto::v1::replica_admin_service_client::ReplicaAdminServiceClient;
 use tonic::Code;
 use tonic::transport::{Channel, Endpoint};
 
@@ -17,7 +18,7 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(60);
 const RETRY_DELAY: Duration = Duration::from_millis(200);
 
 /// A client of the node's `AdminService`.
-pub struct AdminClient(AdminServiceClient<Channel>);
+pub struct AdminClient(AdminServiceClient<Channel>, Channel);
 
 impl AdminClient {
     /// Connects to the node at `socket`, for up to `timeout` while it is still starting.
@@ -27,7 +28,12 @@ impl AdminClient {
         let deadline = tokio::time::Instant::now() + timeout;
         loop {
             match endpoint.connect().await {
-                Ok(channel) => return Ok(AdminClient(AdminServiceClient::new(channel))),
+                Ok(channel) => {
+                    return Ok(AdminClient(
+                        AdminServiceClient::new(channel.clone()),
+                        channel,
+                    ));
+                }
                 Err(_) if tokio::time::Instant::now() < deadline => {
                     tokio::time::sleep(RETRY_DELAY).await
                 }
@@ -56,6 +62,17 @@ impl AdminClient {
     /// What the node is doing.
     pub async fn status(&mut self) -> anyhow::Result<v1::GetNodeStatusResponse> {
         let answer = self.0.get_node_status(v1::GetNodeStatusRequest {}).await;
+        answer
+            .map(tonic::Response::into_inner)
+            .map_err(|status| rejected(&status))
+    }
+
+    /// What a replica has copied, and from where.
+    pub async fn replica_status(&self) -> anyhow::Result<v1::GetReplicaStatusResponse> {
+        let mut client = ReplicaAdminServiceClient::new(self.1.clone());
+        let answer = client
+            .get_replica_status(v1::GetReplicaStatusRequest {})
+            .await;
         answer
             .map(tonic::Response::into_inner)
             .map_err(|status| rejected(&status))

@@ -5,7 +5,7 @@
 //! others is shown as `check`, which is no failure.
 
 use std::cell::RefCell;
-use std::net::{SocketAddr, TcpStream, ToSocketAddrs as _};
+use std::net::{TcpStream, ToSocketAddrs as _};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -16,12 +16,14 @@ use serde_json::json;
 
 use super::admin_client::AdminClient;
 use super::output::Output;
-use crate::config::setup::Setup;
-use crate::config::{Config, Flags};
+use crate::config::setup::{self, Setup};
+use crate::config::{Config, Flags, FollowConfig, MemberConfig, Role};
 use crate::disk::data_folder::recorded_members;
 use crate::disk::{self, mount};
 use crate::log;
-use crate::monitoring::{faults, machine, standing};
+use crate::monitoring::{faults, machine, replica_faults, standing};
+use crate::replica::codes_warning;
+use crate::replica::source::RemoteSource;
 use crate::server::process;
 
 /// Below so much a ledger has weeks at best, and snapshots for others find no place.
@@ -57,12 +59,20 @@ pub fn run(flags: Flags, output: Output) -> anyhow::Result<()> {
     }
 }
 
-/// Calls `note` with the result, the name and the details of each check.
-fn run_checks(flags: Flags, note: &dyn Fn(&str, &str, &str)) -> anyhow::Result<()> {
-    let report = |what: &str, found: anyhow::Result<String>| match found {
+/// Takes the result, the name and the details of a check.
+type Note<'a> = &'a dyn Fn(&str, &str, &str);
+
+/// Notes what a check has found, or what is wrong.
+fn reporter(note: Note<'_>) -> impl Fn(&str, anyhow::Result<String>) {
+    move |what, found| match found {
         Ok(found) => note("ok", what, &found),
         Err(error) => note("WRONG", what, &format!("{error:#}")),
-    };
+    }
+}
+
+/// Calls `note` for each check.
+fn run_checks(flags: Flags, note: Note<'_>) -> anyhow::Result<()> {
+    let report = reporter(note);
     let config = match Config::load(flags) {
         Ok(config) => config,
         Err(error) => {
@@ -73,15 +83,17 @@ fn run_checks(flags: Flags, note: &dyn Fn(&str, &str, &str)) -> anyhow::Result<(
     if let Err(error) = log::check(&config) {
         report("settings", Err(error));
     }
-    let setup = Setup::load(&config);
-    let known = setup.as_ref().map(|setup| {
-        let (name, id) = (&setup.chain.genesis.name, setup.chain.id);
+    let chain = match &config.role {
+        Role::Member(_) => Setup::load(&config).map(|setup| setup.chain),
+        Role::Replica(follow) => {
+            RemoteSource::all(follow).and_then(|_| Ok(setup::chain(&config)?.into()))
+        }
+    };
+    let known = chain.map(|chain| {
+        let (name, id) = (&chain.genesis.name, chain.id);
         format!("{name}, chain {id}: settings, genesis and keys fit together")
     });
-    report(
-        "ledger",
-        known.map_err(|error| anyhow::anyhow!("{error:#}")),
-    );
+    report("ledger", known);
     report("data folder", data_folder(&config.data));
     report("disk", disk_of(&config.data));
     report("open files", open_files());
@@ -94,7 +106,60 @@ fn run_checks(flags: Flags, note: &dyn Fn(&str, &str, &str)) -> anyhow::Result<(
     if let Some(warning) = warning {
         note("check", "certificate", &warning);
     }
+    match &config.role {
+        Role::Member(member) => check_member(&config, member, note),
+        Role::Replica(follow) => process::runtime()?.block_on(check_replica(&config, follow, note)),
+    }
+}
 
+/// Asks a replica that runs, and tries each source as the replica would.
+async fn check_replica(
+    config: &Config,
+    follow: &FollowConfig,
+    note: Note<'_>,
+) -> anyhow::Result<()> {
+    let report = reporter(note);
+    let running = async {
+        let operator = AdminClient::connect(&config.admin, Duration::ZERO).await?;
+        operator.replica_status().await
+    };
+    match running.await {
+        Ok(status) => {
+            let faults = replica_faults::of_replica(&status);
+            let height = status.certified_height.unwrap_or(0);
+            let found = match faults.is_empty() {
+                true => Ok(format!("runs; it has the map of block {height}")),
+                false => Err(anyhow::anyhow!(faults::texts(&faults).join("; "))),
+            };
+            report("node", found);
+        }
+        Err(_) => {
+            report("node", Ok("does not run".to_owned()));
+            report("ports", ports(config));
+        }
+    }
+    let mut warning = None;
+    // If they cannot be used, that was reported with the ledger.
+    for source in RemoteSource::all(follow).unwrap_or_default() {
+        let (address, header) = (&source.address, source.newest_header().await);
+        let found = header.map(|header| {
+            warning = codes_warning(header.rules_version);
+            format!(
+                "{address} admits this replica, and has block {}",
+                header.height
+            )
+        });
+        report("source", found.with_context(|| address.clone()));
+    }
+    if let Some(warning) = warning {
+        note("check", "rules", &warning);
+    }
+    Ok(())
+}
+
+/// Asks a member that runs about its peers, or else tries their ports.
+fn check_member(config: &Config, member: &MemberConfig, note: Note<'_>) -> anyhow::Result<()> {
+    let report = reporter(note);
     let running = process::runtime()?.block_on(async {
         let mut operator = AdminClient::connect(&config.admin, Duration::ZERO).await?;
         operator.status().await
@@ -133,9 +198,9 @@ fn run_checks(flags: Flags, note: &dyn Fn(&str, &str, &str)) -> anyhow::Result<(
                 "node",
                 Ok("does not run; what follows was tried in its place".to_owned()),
             );
-            report("ports", ports(&config));
+            report("ports", ports(config));
             let members = recorded_members(&config.data);
-            for (raft_id, address) in &config.peers {
+            for (raft_id, address) in &member.peers {
                 if members.as_ref().is_some_and(|ids| !ids.contains(raft_id)) {
                     let left = format!(
                         "{raft_id} was no member when this node last ran: if it has left, remove its line in peers"
@@ -143,7 +208,7 @@ fn run_checks(flags: Flags, note: &dyn Fn(&str, &str, &str)) -> anyhow::Result<(
                     report("member", Ok(left));
                     continue;
                 }
-                let reached = round_trip(&address.to_string(), config.timing.longest_round_trip());
+                let reached = round_trip(&address.to_string(), member.timing.longest_round_trip());
                 let name = format!("{raft_id} at {address}");
                 report(
                     "member",
@@ -227,18 +292,8 @@ fn open_files() -> anyhow::Result<String> {
 }
 
 fn ports(config: &Config) -> anyhow::Result<String> {
-    let auditors = config.auditors.as_ref().map(|auditors| auditors.listen);
-    let wanted: [(&str, Option<SocketAddr>); 5] = [
-        ("listen", config.listen.to_string().parse().ok()),
-        ("grpc", Some(config.grpc)),
-        ("offices", config.offices),
-        ("auditors", auditors),
-        ("metrics", config.metrics),
-    ];
-    for (key, address) in wanted {
-        if let Some(address) = address {
-            process::bind(key, address)?;
-        }
+    for (key, address) in config.ports() {
+        process::bind(key, address)?;
     }
     Ok("are free".to_owned())
 }

@@ -28,7 +28,7 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
     if !config.data.join("raft").is_dir() {
         bail!("{data} holds no node's data: name its folder with --data");
     }
-    let folder = DataFolder::open(&config.data, &chain.id, config.raft_id)
+    let folder = DataFolder::open(&config.data, &chain.id, config.member()?.raft_id)
         .context("a node's disk can be read whole only while the node is stopped")?;
     let raft = read_raft_log(&folder)?;
     log::print(match &raft.records {

@@ -5,6 +5,7 @@
 //!
 //! - `admin_client`: calls to the running node, over its socket.
 //! - `status`, `doctor`: report problems of the node and of its machine, in a format of `output`.
+//! - `replica_status`: what `status` prints on a replica.
 //! - `rehearse`: measures the node's capacity.
 //! - `backup`: makes, lists and restores backups; also the subcommands repair and uncertified.
 //! - `fsck`: checks the data of a stopped node.
@@ -15,6 +16,7 @@ mod doctor;
 mod fsck;
 mod output;
 mod rehearse;
+mod replica_status;
 mod status;
 
 use std::path::PathBuf;
@@ -25,15 +27,17 @@ use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use self::admin_client::AdminClient;
 use self::output::Output;
-use crate::config::setup::Setup;
-use crate::config::{Config, Flags, VERSION};
+use crate::config::setup::{self, Setup};
+use crate::config::{Config, Flags, Role, VERSION};
+use crate::replica::source::RemoteSource;
 use crate::server::process;
 use crate::{log, tls};
 
 /// One institution's node of a Cairn ledger.
 ///
 /// The node keeps the ledger with the other members named in the genesis, cosigns what it computed
-/// itself, and answers clients with proofs. Settings come from a TOML file; every flag has an
+/// itself, and answers clients with proofs. With the table "follow" in its settings it is a read
+/// replica instead, which copies the state from members and only answers. Settings come from a TOML file; every flag has an
 /// environment variable, and both win over the file.
 #[derive(Debug, Parser)]
 #[command(name = "cairn-node", version = VERSION, after_help = EXAMPLE)]
@@ -211,7 +215,16 @@ Example, node.toml:
 
   cairn-node check --config node.toml
   cairn-node run --config node.toml
-  cairn-node init --config node.toml    # once, on one node";
+  cairn-node init --config node.toml    # once, on one node
+
+Example, node.toml of a read replica:
+  genesis = \"genesis.bin\"
+  data = \"data\"
+  grpc = \"0.0.0.0:7401\"
+  [follow]
+  sources = [\"https://one.example:7551\", \"https://two.example:7551\"]
+  certificate = \"replica.pem\"      # the sources list it under [replicas.certificates]
+  key = \"replica.key\"";
 
 /// Runs the subcommand that the process's arguments name.
 pub fn main() -> ExitCode {
@@ -240,9 +253,7 @@ pub fn main() -> ExitCode {
             source,
             restart,
         } => restore(flags, &source, &restart),
-        Command::Fsck(flags) => Config::load(flags)
-            .map_err(anyhow::Error::from)
-            .and_then(|config| fsck::run(&config)),
+        Command::Fsck(flags) => load_member(flags).and_then(|config| fsck::run(&config)),
         Command::Repair { flags, source } => repair(flags, &source),
         Command::Uncertified { flags, args } => uncertified(flags, &args),
         Command::Completion { shell } => {
@@ -293,6 +304,13 @@ fn without_empty_variables(command: clap::Command) -> clap::Command {
     })
 }
 
+/// The settings, for a command that makes no sense on a replica.
+fn load_member(flags: Flags) -> anyhow::Result<Config> {
+    let config = Config::load(flags)?;
+    config.member()?;
+    Ok(config)
+}
+
 fn run(flags: Flags) -> anyhow::Result<()> {
     let config = Config::load(flags)?;
     log::start(&config)?;
@@ -305,7 +323,18 @@ fn check(flags: Flags) -> anyhow::Result<()> {
     for warning in config.warnings() {
         log::print_warning(&warning);
     }
-    let setup = Setup::load(&config)?;
+    let (chain, role) = match &config.role {
+        Role::Member(_) => {
+            let setup = Setup::load(&config)?;
+            (setup.chain.clone(), member_lines(&setup))
+        }
+        Role::Replica(follow) => {
+            let sources = RemoteSource::all(follow)?.into_iter();
+            let lines = sources.map(|source| format!("follows    {}", source.address));
+            let role = ("replica    without a vote".to_owned(), lines.collect());
+            (setup::chain(&config)?.into(), role)
+        }
+    };
     if let Some(files) = config.tls.clone() {
         // Clients may know more certificates than this machine.
         match tls::Tls::load(files)?.check_chain() {
@@ -314,28 +343,24 @@ fn check(flags: Flags) -> anyhow::Result<()> {
             Err(error) => log::print_warning(&format!("tls: {error}")),
         }
     }
-    if let Some(auditors) = &config.auditors {
-        tls::Auditors::load(&auditors.certificates)?;
-        auditors.tls.clone().map(tls::Tls::load).transpose()?;
+    for (key, listener) in config.restricted_listeners() {
+        tls::ClientCertificates::load(key, &listener.certificates)?;
+        listener.tls.clone().map(tls::Tls::load).transpose()?;
     }
-    let member = setup.member(config.raft_id);
-    log::print(format_args!("chain      {}", setup.chain.id));
-    log::print(format_args!("ledger     {}", setup.chain.genesis.name));
-    log::print(format_args!("member     {} ({member})", config.raft_id));
+    let (identity, others) = role;
+    log::print(format_args!("chain      {}", chain.id));
+    log::print(format_args!("ledger     {}", chain.genesis.name));
+    log::print(identity);
     log::print(format_args!("data       {}", config.data.display()));
     log::print(format_args!("memory     {} MiB", config.memory.mib()));
-    log::print(format_args!("peers      {} (listens)", config.listen));
-    for (raft_id, address) in &config.peers {
-        let member = setup.member(*raft_id);
-        log::print(format_args!("           {address} ({raft_id}, {member})"));
-    }
+    others.iter().for_each(log::print);
     log::print(format_args!("grpc       {}", config.grpc));
     if let Some(offices) = config.offices {
         log::print(format_args!("offices    {offices}"));
     }
     log::print(format_args!("admin      {}", config.admin.display()));
-    if let Some(auditors) = &config.auditors {
-        log::print(format_args!("auditors   {}", auditors.listen));
+    for (key, listener) in config.restricted_listeners() {
+        log::print(format_args!("{key}   {}", listener.listen));
     }
     if let Some(metrics) = config.metrics {
         log::print(format_args!("metrics    {metrics}"));
@@ -344,8 +369,22 @@ fn check(flags: Flags) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// What `check` prints of a member itself, and of its peers.
+fn member_lines(setup: &Setup) -> (String, Vec<String>) {
+    let (raft_id, listen) = (setup.settings.raft_id, &setup.settings.listen);
+    let mut peers = vec![format!("peers      {listen} (listens)")];
+    for (raft_id, address) in &setup.settings.peers {
+        let member = setup.member(*raft_id);
+        peers.push(format!("           {address} ({raft_id}, {member})"));
+    }
+    (
+        format!("member     {raft_id} ({})", setup.member(raft_id)),
+        peers,
+    )
+}
+
 fn init(flags: Flags, timeout: Duration) -> anyhow::Result<()> {
-    let config = Config::load(flags)?;
+    let config = load_member(flags)?;
     let formed = process::runtime()?.block_on(async {
         let mut node = AdminClient::connect(&config.admin, timeout).await?;
         node.initialize().await
@@ -375,30 +414,30 @@ fn rehearse(flags: Flags, range: &rehearse::Range) -> anyhow::Result<()> {
 }
 
 fn run_backup(flags: Flags, destination: &backup::Destination) -> anyhow::Result<()> {
-    let config = Config::load(flags)?;
+    let config = load_member(flags)?;
     process::set_limits();
     process::runtime()?.block_on(backup::backup(&config, destination))
 }
 
 fn backups(flags: Flags, source: &backup::Source, verify: bool) -> anyhow::Result<()> {
-    let config = Config::load(flags)?;
+    let config = load_member(flags)?;
     process::set_limits();
     process::runtime()?.block_on(backup::show(&config, source, verify))
 }
 
 fn repair(flags: Flags, source: &backup::Source) -> anyhow::Result<()> {
-    let config = Config::load(flags)?;
+    let config = load_member(flags)?;
     process::set_limits();
     process::runtime()?.block_on(backup::repair(&config, source))
 }
 
 fn uncertified(flags: Flags, args: &backup::UncertifiedArgs) -> anyhow::Result<()> {
-    let config = Config::load(flags)?;
+    let config = load_member(flags)?;
     backup::uncertified(&config, args)
 }
 
 fn restore(flags: Flags, source: &backup::Source, restart: &backup::Restart) -> anyhow::Result<()> {
-    let config = Config::load(flags)?;
+    let config = load_member(flags)?;
     process::set_limits();
     process::runtime()?.block_on(backup::restore(config, source, restart))
 }

@@ -13,40 +13,49 @@ use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr as _;
 
 use super::admin_client::AdminClient;
-use super::output::Output;
-use crate::config::{Config, Flags};
+use super::output::{Output, ledger_line};
+use super::replica_status;
+use crate::config::{Config, Flags, Role};
 use crate::disk;
 use crate::monitoring::faults::{self, lost_quorum};
 use crate::monitoring::standing;
 use crate::server::process;
-
-/// Digits of a chain id by which people tell ledgers apart.
-const SHORT_ID: usize = 12;
 
 /// Prints the node's status. Fails if somebody has to do something or, with `alive`, only if the node
 /// does not answer.
 pub fn run(flags: Flags, alive: bool, output: Output) -> anyhow::Result<()> {
     let asked = || {
         let config = Config::load(flags)?;
-        let status = process::runtime()?.block_on(async {
-            let mut node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
-            node.status().await
-        })?;
-        anyhow::Ok((config, status))
+        process::runtime()?.block_on(ask(&config))
     };
-    let (config, mut status) = asked().inspect_err(|error| {
+    let (lines, json, faults) = asked().inspect_err(|error| {
         output.json(&json!({"healthy": false, "answers": false, "error": format!("{error:#}")}));
     })?;
-    // Another user than the node's may not see the folder.
-    status.faults = faults::all(&status, disk::free(&config.data).ok());
-    for line in lines(&status) {
+    for line in lines {
         output.line(line);
     }
-    output.json(&to_json(&status));
-    if alive || status.faults.is_empty() {
+    output.json(&json);
+    if alive || faults.is_empty() {
         return Ok(());
     }
-    bail!("{}", faults::texts(&status.faults).join("\n"))
+    bail!("{}", faults::texts(&faults).join("\n"))
+}
+
+/// The node's status for people and for programs, and what is wrong.
+async fn ask(config: &Config) -> anyhow::Result<(Vec<String>, Value, Vec<v1::Fault>)> {
+    let mut node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
+    if let Role::Replica(_) = config.role {
+        let status = node.replica_status().await?;
+        let (lines, json) = (
+            replica_status::lines(&status),
+            replica_status::to_json(&status),
+        );
+        return Ok((lines, json, status.faults));
+    }
+    let mut status = node.status().await?;
+    // Another user than the node's may not see the folder.
+    status.faults = faults::all(&status, disk::free(&config.data).ok());
+    Ok((lines(&status), to_json(&status), status.faults))
 }
 
 /// The status for programs, with the names of `GetNodeStatusResponse`.
@@ -83,8 +92,6 @@ fn to_json(status: &v1::GetNodeStatusResponse) -> Value {
 
 /// The status for people: this node first, and a line for each other member.
 fn lines(status: &v1::GetNodeStatusResponse) -> Vec<String> {
-    let chain = hex::encode(&status.chain_id);
-    let chain = chain.get(..SHORT_ID).unwrap_or(&chain);
     let leader = match (lost_quorum(status), status.leader) {
         _ if standing::has_ended(status) => {
             format!("{} in block {}", status.standing, status.standing_height)
@@ -99,7 +106,7 @@ fn lines(status: &v1::GetNodeStatusResponse) -> Vec<String> {
         missing => format!("; {missing} blocks are missing"),
     };
     let mut lines = vec![
-        format!("ledger     {} ({chain}…)", status.ledger),
+        ledger_line(&status.ledger, &status.chain_id),
         format!(
             "this node  member {}, {}, version {}",
             status.raft_id,

@@ -6,8 +6,6 @@ use std::str::FromStr;
 use ipnet::IpNet;
 use serde::{Deserialize, Deserializer};
 
-use crate::peers::address::PeerAddress;
-
 /// An IP address and a port to listen on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ListenAddress(pub SocketAddr);
@@ -52,14 +50,7 @@ impl<'de> Deserialize<'de> for Network {
 }
 
 /// The first two settings that listen on the same port.
-pub fn same_port(
-    listen: &PeerAddress,
-    others: &[(&'static str, Option<SocketAddr>)],
-) -> Option<(&'static str, &'static str, u16)> {
-    let first = ("listen", listen.to_string().parse().ok());
-    let all = std::iter::once(first).chain(others.iter().copied());
-    let all: Vec<(&'static str, SocketAddr)> =
-        all.filter_map(|(key, at)| Some((key, at?))).collect();
+pub fn same_port(all: &[(&'static str, SocketAddr)]) -> Option<(&'static str, &'static str, u16)> {
     let pairs = all
         .iter()
         .enumerate()

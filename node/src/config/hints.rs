@@ -5,10 +5,12 @@
 use super::File;
 
 /// Keys of tables, and their tables.
-const IN_TABLES: [(&str, &str); 8] = [
+const IN_TABLES: [(&str, &str); 10] = [
     ("certificate", "tls"),
     ("key", "tls"),
     ("certificates", "auditors"),
+    ("sources", "follow"),
+    ("ca", "follow"),
     ("heartbeat_ms", "timing"),
     ("election_min_ms", "timing"),
     ("election_max_ms", "timing"),

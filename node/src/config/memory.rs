@@ -56,6 +56,21 @@ impl MemoryBudget {
         self.caches() - self.map_cache()
     }
 
+    /// The bytes for the keys that changed lately, on a node that serves replicas. They are within the
+    /// part that is left out of the caches: 2 million keys at the largest default.
+    pub fn map_changes(self) -> usize {
+        self.fraction(128)
+    }
+
+    /// The bytes for the changes that a replica takes in one step. It needs three times as many to apply them.
+    pub fn replica_step(self) -> usize {
+        self.fraction(16)
+    }
+
+    fn fraction(self, divisor: u64) -> usize {
+        usize::try_from(self.mib.saturating_mul(MIB) / divisor).unwrap_or(usize::MAX)
+    }
+
     fn caches(self) -> usize {
         let mib = self.mib - self.mib / 8 - RESERVED_MIB;
         usize::try_from(mib.saturating_mul(MIB)).unwrap_or(usize::MAX)

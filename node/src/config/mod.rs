@@ -5,6 +5,7 @@
 //! uses are in the genesis, and secrets in key files (see `keys`).
 //!
 //! - `resolve`: defaults, relative paths and checks; `addresses`: the types of addresses.
+//! - `role`: the settings of a member alone, and of a replica alone.
 //! - `hints`: explains errors of the TOML parser.
 //! - `keys`: loads the node's keys; `number` finds the member that has them.
 //! - `memory`: the memory budget.
@@ -16,6 +17,7 @@ pub mod keys;
 mod memory;
 mod number;
 mod resolve;
+mod role;
 pub mod setup;
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
@@ -28,7 +30,6 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use cairn_consensus::{SnapshotRules, Timing};
 use cairn_ledger::tlog::NamedKey;
 use cairn_platform::text_file;
 use clap::builder::BoolishValueParser;
@@ -37,6 +38,8 @@ use serde::Deserialize;
 
 use self::addresses::{ListenAddress, Network};
 use self::memory::MemoryBudget;
+use self::role::FileFollow;
+pub use self::role::{FollowConfig, MemberConfig, Role};
 use crate::peers::address::PeerAddress;
 
 /// The version, and the commit that this program was built from.
@@ -82,6 +85,12 @@ pub enum ConfigError {
         /// What is wrong, and how to fix it.
         detail: String,
     },
+    /// A replica's settings were given to a command for members.
+    #[error(
+        "this command is for members, and [follow] makes this node a replica. A replica needs no backup or \
+         repair: with an empty data folder, it copies the map again"
+    )]
+    NotAMember,
 }
 
 /// The file's keys.
@@ -97,7 +106,9 @@ struct File {
     grpc: Option<ListenAddress>,
     offices: Option<ListenAddress>,
     admin: Option<PathBuf>,
-    auditors: Option<FileAuditors>,
+    auditors: Option<FileRestrictedListener>,
+    replicas: Option<FileRestrictedListener>,
+    follow: Option<FileFollow>,
     metrics: Option<ListenAddress>,
     proxies: Vec<Network>,
     witnesses: Vec<FileWitness>,
@@ -130,7 +141,7 @@ struct FileWitness {
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct FileAuditors {
+struct FileRestrictedListener {
     listen: ListenAddress,
     certificates: BTreeMap<String, PathBuf>,
     tls: Option<FileTls>,
@@ -143,14 +154,14 @@ struct FileTls {
     key: PathBuf,
 }
 
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Default, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 struct FileSnapshots {
     every_blocks: Option<u64>,
     every_mib: Option<u64>,
 }
 
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Default, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 struct FileTiming {
     heartbeat_ms: Option<u64>,
@@ -247,9 +258,9 @@ pub struct Witness {
     pub url: String,
 }
 
-/// Where auditors are served, and who they are.
+/// A listener for auditors or for replicas: where they are served, and who they are.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct AuditorsConfig {
+pub struct RestrictedListener {
     pub listen: SocketAddr,
     /// Their certificates in PEM, by the names under which their reads are put on record.
     pub certificates: BTreeMap<String, PathBuf>,
@@ -275,14 +286,8 @@ pub struct Config {
     pub genesis: PathBuf,
     /// The folder of the databases.
     pub data: PathBuf,
-    /// This node's number among the members.
-    pub raft_id: u64,
-    /// The ledger need not list this node with its key yet.
-    pub joining: bool,
-    /// Where to listen for peers.
-    pub listen: PeerAddress,
-    /// Where the other members are.
-    pub peers: BTreeMap<u64, PeerAddress>,
+    /// Whether this node is a member or a replica, with the settings of that role.
+    pub role: Role,
     /// Where clients are served.
     pub grpc: SocketAddr,
     /// Where offices and gates are served, apart from all others.
@@ -290,7 +295,9 @@ pub struct Config {
     /// The socket at which the operator is served.
     pub admin: PathBuf,
     /// Where auditors are served, if they are.
-    pub auditors: Option<AuditorsConfig>,
+    pub auditors: Option<RestrictedListener>,
+    /// Where replicas are served, if they are.
+    pub replicas: Option<RestrictedListener>,
     /// Where metrics are served.
     pub metrics: Option<SocketAddr>,
     /// Addresses and networks behind which many clients are.
@@ -303,10 +310,6 @@ pub struct Config {
     pub web_nodes: Vec<String>,
     /// Certificate and key that clients are shown; without, they are served in clear text.
     pub tls: Option<TlsFiles>,
-    /// The network key's file.
-    pub network_key: PathBuf,
-    /// The cosigning key's file.
-    pub cosign_key: PathBuf,
     /// How much memory the node may use.
     pub memory: MemoryBudget,
     /// Threads of the public listener.
@@ -315,10 +318,6 @@ pub struct Config {
     pub log: String,
     /// Log as JSON.
     pub log_json: bool,
-    /// Raft's durations.
-    pub timing: Timing,
-    /// When snapshots of the state are made.
-    pub snapshots: SnapshotRules,
 }
 
 impl Config {
@@ -342,6 +341,40 @@ impl Config {
         Config::load(self.flags.clone())
     }
 
+    /// The settings that only a member has. Fails on a replica.
+    pub fn member(&self) -> Result<&MemberConfig, ConfigError> {
+        match &self.role {
+            Role::Member(member) => Ok(member),
+            Role::Replica(_) => Err(ConfigError::NotAMember),
+        }
+    }
+
+    /// The listeners that need a client certificate, with their keys in the file.
+    pub fn restricted_listeners(
+        &self,
+    ) -> impl Iterator<Item = (&'static str, &RestrictedListener)> {
+        let all = [("auditors", &self.auditors), ("replicas", &self.replicas)];
+        all.into_iter()
+            .filter_map(|(key, listener)| Some((key, listener.as_ref()?)))
+    }
+
+    /// The ports of this node, with their keys in the file.
+    pub fn ports(&self) -> Vec<(&'static str, SocketAddr)> {
+        let peers = self.member().ok().map(|member| member.listen.to_string());
+        let listen = |listener: &RestrictedListener| listener.listen;
+        let all = [
+            ("listen", peers.and_then(|address| address.parse().ok())),
+            ("grpc", Some(self.grpc)),
+            ("offices", self.offices),
+            ("auditors", self.auditors.as_ref().map(listen)),
+            ("replicas", self.replicas.as_ref().map(listen)),
+            ("metrics", self.metrics),
+        ];
+        all.into_iter()
+            .filter_map(|(key, at)| Some((key, at?)))
+            .collect()
+    }
+
     /// What is wrong with settings with which a node can run all the same.
     pub fn warnings(&self) -> Vec<String> {
         let keys = self.witnesses.iter().map(|witness| &witness.key);
@@ -362,8 +395,12 @@ impl Config {
         restart_settings.log.clear();
         restart_settings.proxies.clear();
         restart_settings.witnesses.clear();
-        if let Some(auditors) = &mut restart_settings.auditors {
-            auditors.certificates.clear();
+        let restricted = [
+            &mut restart_settings.auditors,
+            &mut restart_settings.replicas,
+        ];
+        for listener in restricted.into_iter().flatten() {
+            listener.certificates.clear();
         }
         format!("{restart_settings:?}")
     }

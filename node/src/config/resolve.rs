@@ -9,8 +9,9 @@ use std::time::Duration;
 use cairn_consensus::{SnapshotRules, Timing};
 
 use super::{
-    AuditorsConfig, Config, ConfigError, File, FileSnapshots, FileTiming, FileTls, FileWitness,
-    Flags, MemoryBudget, PeerFlag, TlsFiles, Witness, addresses, hints, number,
+    Config, ConfigError, File, FileRestrictedListener, FileSnapshots, FileTiming, FileTls,
+    FileWitness, Flags, MemberConfig, MemoryBudget, PeerFlag, RestrictedListener, Role, TlsFiles,
+    Witness, addresses, hints, number,
 };
 
 /// Our own news; the libraries' warnings repeat, several times a second, what ours say once.
@@ -25,17 +26,67 @@ const MAX_SOCKET_PATH: usize = 107;
 const MAX_READ_THREADS: usize = 256;
 
 /// Lays the flags over the file at `path`, and checks the whole.
-pub(super) fn resolve(flags: Flags, file: File, path: &Path) -> Result<Config, ConfigError> {
+pub(super) fn resolve(flags: Flags, mut file: File, path: &Path) -> Result<Config, ConfigError> {
     let given = flags.clone();
-    let folder = path.parent().unwrap_or(Path::new("."));
+    let folder = folder_of(path);
     let here = |found: Option<PathBuf>| found.map(|p| folder.join(p));
-    let missing = |key: &'static str| ConfigError::Missing {
-        key,
-        flag: key.replace('_', "-"),
-        path: path.to_owned(),
+    let data = required_path(path, "data", flags.data, file.data.take())?;
+    let genesis = required_path(path, "genesis", flags.genesis, file.genesis.take())?;
+    let role = match file.follow.take() {
+        Some(follow) => Role::Replica(follow.resolve(&file, folder)?),
+        None => Role::Member(member(given.clone(), &mut file, path, (&data, &genesis))?),
     };
+    let admin = flags.admin.or(here(file.admin));
+    let restricted = |key, found: Option<FileRestrictedListener>| {
+        let resolved =
+            found.map(|found| restricted_listener(key, found, file.tls.is_some(), folder));
+        resolved.transpose()
+    };
+    let grpc = flags.grpc.or(file.grpc);
+    let offices = flags.offices.or(file.offices).map(|at| at.0);
+    let metrics = flags.metrics.or(file.metrics).map(|at| at.0);
+    let config = Config {
+        flags: given,
+        genesis,
+        admin: socket(admin.unwrap_or_else(|| data.join(SOCKET)))?,
+        auditors: restricted("auditors", file.auditors)?,
+        replicas: restricted("replicas", file.replicas)?,
+        data,
+        role,
+        grpc: grpc.ok_or_else(|| missing(path, "grpc"))?.0,
+        offices,
+        metrics,
+        proxies: file.proxies.into_iter().map(|network| network.0).collect(),
+        witnesses: witnesses(file.witnesses)?,
+        web: (flags.web.or(here(file.web))).unwrap_or_else(|| WEB.into()),
+        web_nodes: web_nodes(file.web_nodes)?,
+        tls: file.tls.map(|tls| tls_files(tls, folder)),
+        memory: MemoryBudget::new(flags.memory_mib.or(file.memory_mib))?,
+        read_threads: read_threads(flags.read_threads.or(file.read_threads))?,
+        log: flags
+            .log
+            .or(file.log)
+            .unwrap_or_else(|| DEFAULT_LOG.to_owned()),
+        log_json: flags.log_json || file.log_json.unwrap_or(false),
+    };
+    match addresses::same_port(&config.ports()) {
+        None => Ok(config),
+        Some((key, other, port)) => Err(ConfigError::Invalid {
+            key,
+            detail: format!("port {port} is that of {other}, too: give each a port of its own"),
+        }),
+    }
+}
+
+/// The settings that only a member has.
+fn member(
+    flags: Flags,
+    file: &mut File,
+    path: &Path,
+    (data, genesis): (&Path, &Path),
+) -> Result<MemberConfig, ConfigError> {
     let mut peers = BTreeMap::new();
-    for peer in file.peers {
+    for peer in file.peers.drain(..) {
         if peers.insert(peer.raft_id, peer.address).is_some() {
             return Err(ConfigError::Invalid {
                 key: "peers",
@@ -44,101 +95,84 @@ pub(super) fn resolve(flags: Flags, file: File, path: &Path) -> Result<Config, C
         }
     }
     peers.extend(flags.peers.into_iter().map(|PeerFlag(id, at)| (id, at)));
-    let path_of = |flag: Option<PathBuf>, found: Option<PathBuf>, key| {
-        flag.or(here(found)).ok_or_else(|| missing(key))
-    };
-    let data = path_of(flags.data, file.data, "data")?;
-    let genesis = path_of(flags.genesis, file.genesis, "genesis")?;
-    let cosign_key = path_of(flags.cosign_key, file.cosign_key, "cosign_key")?;
+    let cosign_key = required_path(path, "cosign_key", flags.cosign_key, file.cosign_key.take())?;
     let raft_id = match flags.raft_id.or(file.raft_id) {
         Some(raft_id) => raft_id,
-        None => number::find(&data, &genesis, &cosign_key)?,
+        None => number::find(data, genesis, &cosign_key)?,
     };
     // One list may serve all members: a node's own line in it is no peer.
     peers.remove(&raft_id);
-    let admin = flags.admin.or(here(file.admin));
-    let mut named = file.auditors.iter().flat_map(|all| &all.certificates);
-    // An auditor may have the name of a setting: then there is a certificate.
-    let is_setting =
-        |name: &str, at: &Path| hints::is_top_level(name) && !folder.join(at).is_file();
-    if let Some((key, _)) = named.find(|(name, at)| is_setting(name, at)) {
-        return Err(ConfigError::Invalid {
-            key: "auditors",
-            detail: hints::above_tables(key),
-        });
-    }
-    let tls_files = |tls: FileTls| TlsFiles {
-        certificate: folder.join(tls.certificate),
-        key: folder.join(tls.key),
-    };
-    let auditors = file.auditors.map(|auditors| AuditorsConfig {
-        listen: auditors.listen.0,
-        tls: auditors.tls.map(tls_files),
-        certificates: auditors
-            .certificates
-            .into_iter()
-            .map(|(name, path)| (name, folder.join(path)))
-            .collect(),
-    });
-    if auditors
-        .as_ref()
-        .is_some_and(|auditors| auditors.tls.is_none())
-        && file.tls.is_none()
-    {
-        return Err(ConfigError::Invalid {
-            key: "auditors",
-            detail: "what is restricted travels over TLS only: add [tls], or [auditors.tls] for this listener alone".to_owned(),
-        });
-    }
-    let listen = (flags.listen.or(file.listen)).ok_or_else(|| missing("listen"))?;
-    let grpc = flags.grpc.or(file.grpc).ok_or_else(|| missing("grpc"))?.0;
-    let offices = flags.offices.or(file.offices).map(|at| at.0);
-    let metrics = flags.metrics.or(file.metrics).map(|at| at.0);
-    let others = [
-        ("grpc", Some(grpc)),
-        ("offices", offices),
-        (
-            "auditors",
-            auditors.as_ref().map(|auditors| auditors.listen),
-        ),
-        ("metrics", metrics),
-    ];
-    if let Some((key, other, port)) = addresses::same_port(&listen, &others) {
-        return Err(ConfigError::Invalid {
-            key,
-            detail: format!("port {port} is that of {other}, too: give each a port of its own"),
-        });
-    }
-    Ok(Config {
-        flags: given,
-        genesis,
-        admin: socket(admin.unwrap_or_else(|| data.join(SOCKET)))?,
-        auditors,
-        data,
+    let (listen, network_key) = (flags.listen.or(file.listen.take()), file.network_key.take());
+    Ok(MemberConfig {
         raft_id,
         joining: flags.joining || file.joining.unwrap_or(false),
-        listen,
+        listen: listen.ok_or_else(|| missing(path, "listen"))?,
         peers,
-        grpc,
-        offices,
-        metrics,
-        proxies: file.proxies.into_iter().map(|network| network.0).collect(),
-        witnesses: witnesses(file.witnesses)?,
-        web: (flags.web.or(here(file.web))).unwrap_or_else(|| WEB.into()),
-        web_nodes: web_nodes(file.web_nodes)?,
-        tls: file.tls.map(tls_files),
-        network_key: path_of(flags.network_key, file.network_key, "network_key")?,
+        network_key: required_path(path, "network_key", flags.network_key, network_key)?,
         cosign_key,
-        memory: MemoryBudget::new(flags.memory_mib.or(file.memory_mib))?,
-        read_threads: read_threads(flags.read_threads.or(file.read_threads))?,
-        log: flags
-            .log
-            .or(file.log)
-            .unwrap_or_else(|| DEFAULT_LOG.to_owned()),
-        log_json: flags.log_json || file.log_json.unwrap_or(false),
         timing: timing(&file.timing)?,
         snapshots: snapshots(&file.snapshots)?,
     })
+}
+
+/// The table `key`. `has_tls`: whether the file has a certificate for all listeners.
+fn restricted_listener(
+    key: &'static str,
+    file: FileRestrictedListener,
+    has_tls: bool,
+    folder: &Path,
+) -> Result<RestrictedListener, ConfigError> {
+    let invalid = |detail| Err(ConfigError::Invalid { key, detail });
+    // A client may have the name of a setting: then there is a certificate.
+    let is_setting =
+        |name: &str, at: &Path| hints::is_top_level(name) && !folder.join(at).is_file();
+    let mut named = file.certificates.iter();
+    if let Some((name, _)) = named.find(|(name, at)| is_setting(name, at)) {
+        return invalid(hints::above_tables(name));
+    }
+    if file.tls.is_none() && !has_tls {
+        return invalid(format!(
+            "what is restricted travels over TLS only: add [tls], or [{key}.tls] for this listener alone"
+        ));
+    }
+    let certificates = file.certificates.into_iter();
+    Ok(RestrictedListener {
+        listen: file.listen.0,
+        tls: file.tls.map(|tls| tls_files(tls, folder)),
+        certificates: certificates
+            .map(|(name, path)| (name, folder.join(path)))
+            .collect(),
+    })
+}
+
+fn tls_files(tls: FileTls, folder: &Path) -> TlsFiles {
+    TlsFiles {
+        certificate: folder.join(tls.certificate),
+        key: folder.join(tls.key),
+    }
+}
+
+fn folder_of(path: &Path) -> &Path {
+    path.parent().unwrap_or(Path::new("."))
+}
+
+/// The setting `key`, from its flag or else from the file at `path`.
+fn required_path(
+    path: &Path,
+    key: &'static str,
+    flag: Option<PathBuf>,
+    found: Option<PathBuf>,
+) -> Result<PathBuf, ConfigError> {
+    let found = found.map(|found| folder_of(path).join(found));
+    flag.or(found).ok_or_else(|| missing(path, key))
+}
+
+fn missing(path: &Path, key: &'static str) -> ConfigError {
+    ConfigError::Missing {
+        key,
+        flag: key.replace('_', "-"),
+        path: path.to_owned(),
+    }
 }
 
 /// A path that the system takes for a socket, and no address: that is what it was once.

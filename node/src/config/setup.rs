@@ -8,13 +8,14 @@ use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 use libp2p::{PeerId, identity};
 
-use super::{Config, keys, number};
+use super::{Config, MemberConfig, keys, number};
 use crate::disk::mount;
 use crate::peers::PeersConfig;
 
-/// Everything that a node starts from, checked.
+/// Everything that a member starts from, checked.
 pub struct Setup {
     pub chain: Arc<Chain>,
+    pub settings: MemberConfig,
     /// Proves to peers who this node is.
     pub network_key: identity::Keypair,
     /// Cosigns checkpoints.
@@ -24,25 +25,28 @@ pub struct Setup {
 impl Setup {
     /// Reads genesis and keys and checks them against each other and the settings.
     pub fn load(config: &Config) -> anyhow::Result<Setup> {
+        let settings = config.member()?;
         let setup = Setup {
+            settings: settings.clone(),
             chain: Arc::new(chain(config)?),
-            network_key: keys::network(&config.network_key)?,
-            cosign_key: keys::cosign(&config.cosign_key)?,
+            network_key: keys::network(&settings.network_key)?,
+            cosign_key: keys::cosign(&settings.cosign_key)?,
         };
-        setup.check_owner(&setup.chain.members, config)?;
+        setup.check_owner(&setup.chain.members)?;
         // A node that has run before, or is to come in, is judged by what its ledger says
         // ([`cairn_consensus::Core`]), which may be newer than the genesis.
-        if config.joining || config.data.join("ledger").exists() {
+        if settings.joining || config.data.join("ledger").exists() {
             return Ok(setup);
         }
         // A member that came later, or has other keys now, is told to join where its ledger is missing.
-        let checked = setup.check_genesis(config);
+        let checked = setup.check_genesis();
         checked.map_err(|error| anyhow::anyhow!("{error:#}. {}", mount::advice(&config.data)))?;
         Ok(setup)
     }
 
-    fn check_genesis(&self, config: &Config) -> anyhow::Result<()> {
-        self.peers(config).check()?;
+    fn check_genesis(&self) -> anyhow::Result<()> {
+        let config = &self.settings;
+        self.peers().check()?;
         let members = &self.chain.members.members;
         let own = members.iter().find(|m| m.raft_id == config.raft_id);
         let own = own.map(|member| &member.cosign_key[..]);
@@ -60,8 +64,8 @@ impl Setup {
 
     /// Fails where a key is that of another of the `members`, as after files were exchanged. A node that
     /// is to come in must not have one either: the two would throw each other out.
-    pub fn check_owner(&self, members: &v1::MemberSet, config: &Config) -> anyhow::Result<()> {
-        let members = &members.members;
+    pub fn check_owner(&self, members: &v1::MemberSet) -> anyhow::Result<()> {
+        let (config, members) = (&self.settings, &members.members);
         let own = members.iter().find(|m| m.raft_id == config.raft_id);
         let peer_id = PeerId::from(self.network_key.public()).to_bytes();
         let cosign_key = self.cosign_key.verifying_key();
@@ -94,7 +98,8 @@ impl Setup {
     }
 
     /// What the peers' side needs.
-    pub fn peers(&self, config: &Config) -> PeersConfig {
+    pub fn peers(&self) -> PeersConfig {
+        let config = &self.settings;
         PeersConfig {
             chain_id: self.chain.id,
             members: self.chain.members.clone(),

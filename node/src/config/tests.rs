@@ -19,9 +19,24 @@ fn load(text: &str, flags: Flags) -> Result<Config, ConfigError> {
 fn relative_paths_start_at_the_file_and_flags_win() {
     let config = load(COMPLETE, Flags::default()).unwrap();
     assert!(config.genesis.is_absolute());
-    assert!(config.network_key.ends_with("keys/network.key"));
+    assert!(
+        config
+            .member()
+            .unwrap()
+            .network_key
+            .ends_with("keys/network.key")
+    );
     assert_eq!(config.data, Path::new("/var/lib/cairn"));
-    assert_eq!(config.peers.keys().copied().collect::<Vec<_>>(), [1]);
+    assert_eq!(
+        config
+            .member()
+            .unwrap()
+            .peers
+            .keys()
+            .copied()
+            .collect::<Vec<_>>(),
+        [1]
+    );
     let flags = Flags {
         genesis: Some("other.bin".into()),
         peers: vec!["3=three.example:7000".parse().unwrap()],
@@ -29,7 +44,16 @@ fn relative_paths_start_at_the_file_and_flags_win() {
     };
     let config = load(COMPLETE, flags).unwrap();
     assert_eq!(config.genesis, Path::new("other.bin"));
-    assert_eq!(config.peers.keys().copied().collect::<Vec<_>>(), [1, 3]);
+    assert_eq!(
+        config
+            .member()
+            .unwrap()
+            .peers
+            .keys()
+            .copied()
+            .collect::<Vec<_>>(),
+        [1, 3]
+    );
     let tls = "[tls]\ncertificate = \"node.pem\"\nkey = \"/etc/node.key\"";
     let config = load(&format!("{COMPLETE}\n{tls}"), Flags::default()).unwrap();
     let tls = config.tls.unwrap();
@@ -159,4 +183,36 @@ fn errors_name_the_key_and_the_file() {
         witness.contains("witnesses") && witness.contains("verifier key"),
         "{witness}"
     );
+}
+
+#[test]
+fn the_table_follow_makes_a_replica_which_has_no_settings_of_members() {
+    let replica = |above: &str, source: &str| {
+        let text = format!(
+            "{above}\ngenesis = \"g\"\ndata = \"/d\"\ngrpc = \"127.0.0.1:7001\"\n\
+             [follow]\nsources = [{source}]\ncertificate = \"r.pem\"\nkey = \"r.key\""
+        );
+        load(&text, Flags::default())
+    };
+    let source = "\"https://one.example:7551\"";
+    let config = replica("", source).unwrap();
+    assert!(matches!(&config.role, Role::Replica(follow) if follow.identity.key.is_absolute()));
+    assert!(config.member().is_err());
+    let listener = "replicas = { listen = \"127.0.0.1:7001\", certificates = {} }";
+    let tls = format!("{listener}\ntls = {{ certificate = \"a\", key = \"b\" }}");
+    for (above, source, expected) in [
+        (
+            "cosign_key = \"k\"",
+            source,
+            "cosign_key: is a setting of members",
+        ),
+        ("", "", "at least one"),
+        ("", "\"http://one.example:7551\"", "with https://"),
+        ("", "\"https://one.example\"", "its port"),
+        (listener, source, "[replicas.tls]"),
+        (&tls, source, "replicas: port 7001 is that of grpc"),
+    ] {
+        let error = replica(above, source).unwrap_err().to_string();
+        assert!(error.contains(expected), "{error}");
+    }
 }

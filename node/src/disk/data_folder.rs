@@ -1,6 +1,6 @@
 //! The data folder: who it belongs to, and the lock that permits one process at a time.
 //!
-//! A folder belongs permanently to one member of one chain, as written in its `identity` file, so
+//! A folder belongs permanently to one member or replica of one chain, as written in its `identity` file, so
 //! another member never uses its votes or its sign guard. The databases in it are in `storage`.
 
 use std::collections::BTreeSet;
@@ -50,6 +50,15 @@ pub struct DataFolder {
 impl DataFolder {
     /// Takes `path` for member `raft_id` of the chain, and makes it if there is none.
     pub fn open(path: &Path, chain_id: &Hash, raft_id: u64) -> Result<DataFolder, DataError> {
+        Self::open_as(path, format!("member {raft_id} of chain {chain_id}"))
+    }
+
+    /// Takes `path` for a replica of the chain, and makes it if there is none.
+    pub fn open_for_replica(path: &Path, chain_id: &Hash) -> Result<DataFolder, DataError> {
+        Self::open_as(path, format!("a replica of chain {chain_id}"))
+    }
+
+    fn open_as(path: &Path, wanted: String) -> Result<DataFolder, DataError> {
         let failed = |at: &Path| {
             let path = at.to_owned();
             move |error| DataError::Io { path, error }
@@ -71,7 +80,6 @@ impl DataFolder {
             }
             Err(TryLockError::Error(error)) => return Err(failed(&lock_path)(error)),
         }
-        let wanted = format!("member {raft_id} of chain {chain_id}");
         let identity = path.join("identity");
         match own_file::read_to_string(&identity) {
             Ok(found) if found.trim_end() == wanted => {}

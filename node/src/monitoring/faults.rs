@@ -32,7 +32,7 @@ pub fn texts(faults: &[Fault]) -> Vec<&str> {
 }
 
 /// What is wrong with a disk on which so many bytes are free.
-fn low_space(free: u64) -> Option<Fault> {
+pub(super) fn low_space(free: u64) -> Option<Fault> {
     let left = HumanBytes(free);
     (free < MIN_FREE_BYTES).then(|| {
         fault(

@@ -8,7 +8,7 @@ use cairn_proto::v1::{Fault, GetNodeStatusResponse};
 use super::faults;
 use crate::config::Config;
 use crate::disk::{self, last_runs};
-use crate::tls::{Auditors, Tls};
+use crate::tls::{ClientCertificates, Tls};
 
 /// A certificate that ends so soon is to be renewed now.
 const RENEW_BEFORE: Duration = Duration::from_secs(21 * 86_400);
@@ -37,20 +37,23 @@ pub fn faults(config: &Config, answer: &GetNodeStatusResponse) -> Vec<Fault> {
         }),
         Some(_) => {}
     }
-    if let Err(error) = certificate(config) {
-        faults.push(Fault {
-            text: format!("the certificate: {error:#}"),
-            text_zh: format!("TLS 证书有问题，或快到期。请更换：{error:#}"),
-        });
-    }
+    faults.extend(certificate_fault(config));
     faults
+}
+
+/// What is wrong with the certificates in the settings.
+pub(super) fn certificate_fault(config: &Config) -> Option<Fault> {
+    certificate(config).err().map(|error| Fault {
+        text: format!("the certificate: {error:#}"),
+        text_zh: format!("TLS 证书有问题，或快到期。请更换：{error:#}"),
+    })
 }
 
 /// Until when the certificate is valid, and what may keep clients from trusting it: that depends on
 /// the roots that they know.
 pub fn certificate(config: &Config) -> anyhow::Result<(String, Option<String>)> {
-    if let Some(auditors) = &config.auditors {
-        Auditors::load(&auditors.certificates)?;
+    for (key, listener) in config.restricted_listeners() {
+        ClientCertificates::load(key, &listener.certificates)?;
     }
     let Some(files) = config.tls.clone() else {
         let found = "none: connections of clients are not encrypted";

@@ -18,7 +18,9 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Semaphore;
 
+use crate::backend::Backend;
 use crate::disk::{self, last_runs};
+use crate::replica::Replica;
 use crate::tls::Tls;
 
 /// Scrapes at once; one or two collectors ask every few seconds.
@@ -109,6 +111,10 @@ pub struct Metrics {
     clock_offset: Seconds,
     oldest_pending: Seconds,
     uncertified_for: Seconds,
+    replica_ready: Gauge,
+    replica_age: Seconds,
+    replica_copies: Gauge,
+    replica_invalid_steps: Gauge,
 }
 
 impl Metrics {
@@ -140,15 +146,59 @@ impl Metrics {
             .get_or_create_owned(&Listener { listener })
     }
 
-    fn registry(&self) -> Registry {
+    fn registry(&self, backend: &Backend) -> Registry {
         let mut registry = Registry::with_prefix("cairn");
         let mut gauge = |name, help, gauge: &Gauge| registry.register(name, help, gauge.clone());
-        gauge("applied_height", "Blocks applied here", &self.applied);
         gauge(
             "certified_height",
             "Highest certified checkpoint",
             &self.certified,
         );
+        gauge(
+            "stopped",
+            "1 where this node stopped taking part; its log says why",
+            &self.stopped,
+        );
+        gauge(
+            "rehearsed_reads_per_second",
+            "Reads that this node answered at once when it was last rehearsed; 0 before",
+            &self.rehearsed,
+        );
+        gauge(
+            "disk_free_bytes",
+            "Left for the data folder",
+            &self.disk_free,
+        );
+        gauge(
+            "certificate_expiry_timestamp_seconds",
+            "When the TLS certificate ends; 0 without TLS",
+            &self.certificate_expiry,
+        );
+        let help = "This program";
+        registry.register("build_info", help, self.build.clone());
+        let help = "Until a call is answered, by method; of a stream, until it begins";
+        registry.register("rpc_duration_seconds", help, self.durations.0.clone());
+        let help = "Calls answered, by method and gRPC code";
+        registry.register("rpc_calls", help, self.calls.clone());
+        let help = "Clients connected, by listener";
+        registry.register("client_connections", help, self.connections.clone());
+        let help = "Microseconds that a call waits for its turn, by listener";
+        registry.register(
+            "client_turn_microseconds",
+            help,
+            self.scheduling_delays.clone(),
+        );
+        // A replica has none of a member's metrics, so that alerts about leaders and backups stay quiet.
+        match backend {
+            Backend::Member(_) => self.register_member(&mut registry),
+            Backend::Replica(_) => self.register_replica(&mut registry),
+        }
+        registry
+    }
+
+    fn register_member(&self, registry: &mut Registry) {
+        let mut gauge = |name, help, gauge: &Gauge| registry.register(name, help, gauge.clone());
+        gauge("applied_height", "Blocks applied here", &self.applied);
         gauge(
             "queued_entries",
             "Entries in the leader's queue here",
@@ -192,31 +242,11 @@ impl Metrics {
         );
         gauge("is_leader", "1 on the leader", &self.leader);
         gauge(
-            "stopped",
-            "1 where this node stopped taking part; its log says why",
-            &self.stopped,
-        );
-        gauge(
             "unknown_rules",
             "1 where members agreed on rules that this version does not know; the status says from when on",
             &self.unknown_rules,
         );
-        gauge(
-            "rehearsed_reads_per_second",
-            "Reads that this node answered at once when it was last rehearsed; 0 before",
-            &self.rehearsed,
-        );
         gauge("members", "Other members", &self.members);
-        gauge(
-            "disk_free_bytes",
-            "Left for the data folder",
-            &self.disk_free,
-        );
-        gauge(
-            "certificate_expiry_timestamp_seconds",
-            "When the TLS certificate ends; 0 without TLS",
-            &self.certificate_expiry,
-        );
         gauge(
             "last_backup_timestamp_seconds",
             "When the last backup was finished; 0: never",
@@ -239,30 +269,54 @@ impl Metrics {
             "How long a block has waited for its certificate",
             &self.uncertified_for,
         );
-        let help = "This program";
-        registry.register("build_info", help, self.build.clone());
-        let help = "Until a call is answered, by method; of a stream, until it begins";
-        registry.register("rpc_duration_seconds", help, self.durations.0.clone());
         let help = "Syncs of the Raft log";
         registry.register("raft_sync_duration_seconds", help, self.syncs.0.clone());
-        let help = "Calls answered, by method and gRPC code";
-        registry.register("rpc_calls", help, self.calls.clone());
-        let help = "Clients connected, by listener";
-        registry.register("client_connections", help, self.connections.clone());
-        let help = "Microseconds that a call waits for its turn, by listener";
-        registry.register(
-            "client_turn_microseconds",
-            help,
-            self.scheduling_delays.clone(),
-        );
-        registry
     }
 
-    fn observe(&self, core: &Core, data: &Path, tls: Option<&Tls>) {
+    fn register_replica(&self, registry: &mut Registry) {
+        let help = "1 while this replica is ready for clients";
+        registry.register("replica_ready", help, self.replica_ready.clone());
+        let help = "Time since the replica's checkpoint was known to be the latest; 0 without one";
+        registry.register("replica_age_seconds", help, self.replica_age.clone());
+        let help = "Whole copies of the map that were verified since the start";
+        registry.register("replica_copies", help, self.replica_copies.clone());
+        let help = "Steps of sources that failed verification since the start";
+        registry.register(
+            "replica_invalid_steps",
+            help,
+            self.replica_invalid_steps.clone(),
+        );
+    }
+
+    fn observe(&self, backend: &Backend, data: &Path, tls: Option<&Tls>) {
+        set(
+            &self.rehearsed,
+            last_runs::rehearsed_rate(data).unwrap_or(0),
+        );
+        set(&self.disk_free, disk::free(data).unwrap_or(0));
+        let expires_at = tls.and_then(Tls::expires_at_s).unwrap_or(0);
+        self.certificate_expiry.set(expires_at);
+        let version = env!("CARGO_PKG_VERSION");
+        self.build.get_or_create(&Version { version }).set(1);
+        match backend {
+            Backend::Member(core) => self.observe_member(core, data),
+            Backend::Replica(replica) => self.observe_replica(replica),
+        }
+    }
+
+    fn observe_replica(&self, replica: &Replica) {
+        let status = replica.status();
+        set(&self.certified, status.certified_height.unwrap_or(0));
+        set(&self.stopped, u64::from(!status.stopped.is_empty()));
+        set(&self.replica_ready, u64::from(status.not_ready.is_empty()));
+        self.replica_age.set(status.age_ms as f64 / 1e3);
+        set(&self.replica_copies, status.copies);
+        let invalid = status.sources.iter().map(|source| source.invalid_steps);
+        set(&self.replica_invalid_steps, invalid.sum());
+    }
+
+    fn observe_member(&self, core: &Core, data: &Path) {
         let status = core.status();
-        let set = |gauge: &Gauge, value: u64| {
-            gauge.set(i64::try_from(value).unwrap_or(i64::MAX));
-        };
         set(&self.applied, status.applied_height);
         set(&self.certified, status.certified_height.unwrap_or(0));
         set(&self.queued, status.queued_entries);
@@ -284,25 +338,20 @@ impl Metrics {
         set(&self.stopped, u64::from(status.stopped.is_some()));
         set(&self.unknown_rules, u64::from(status.rules.is_unknown()));
         set(
-            &self.rehearsed,
-            last_runs::rehearsed_rate(data).unwrap_or(0),
-        );
-        set(
             &self.last_backup,
             last_runs::backup_ms(data).unwrap_or(0) / 1000,
         );
         set(&self.members, status.peers.len() as u64);
-        set(&self.disk_free, disk::free(data).unwrap_or(0));
-        let expires_at = tls.and_then(Tls::expires_at_s).unwrap_or(0);
-        self.certificate_expiry.set(expires_at);
         let seconds = |time: Option<Duration>| time.unwrap_or_default().as_secs_f64();
         self.oldest_pending.set(seconds(status.oldest_pending));
         self.uncertified_for.set(seconds(status.uncertified_for));
         let ahead_ms = status.clock_ahead_ms().unwrap_or(0);
         self.clock_offset.set(ahead_ms as f64 / 1e3);
-        let version = env!("CARGO_PKG_VERSION");
-        self.build.get_or_create(&Version { version }).set(1);
     }
+}
+
+fn set(gauge: &Gauge, value: u64) {
+    gauge.set(i64::try_from(value).unwrap_or(i64::MAX));
 }
 
 /// Answers scrapes on `listener` for ever. Any request gets the metrics of the node whose data folder
@@ -310,11 +359,11 @@ impl Metrics {
 pub async fn serve(
     listener: TcpListener,
     metrics: Arc<Metrics>,
-    core: Core,
+    backend: Backend,
     data: PathBuf,
     tls: Option<Tls>,
 ) {
-    let registry = Arc::new(metrics.registry());
+    let registry = Arc::new(metrics.registry(&backend));
     let permits = Arc::new(Semaphore::new(MAX_SCRAPES));
     loop {
         let Ok(permit) = permits.clone().acquire_owned().await else {
@@ -329,7 +378,7 @@ pub async fn serve(
                 continue;
             }
         };
-        metrics.observe(&core, &data, tls.as_ref());
+        metrics.observe(&backend, &data, tls.as_ref());
         let registry = registry.clone();
         tokio::spawn(async move {
             let scrape = tokio::time::timeout(SCRAPE_DEADLINE, answer(stream, &registry));

@@ -3,6 +3,7 @@
 use cairn_proto::v1::{self, Fault};
 
 pub const MEMBER: &str = "member";
+pub const REPLICA: &str = "replica";
 pub const JOINING: &str = "joining";
 pub const REMOVED: &str = "removed";
 pub const KEYS_REPLACED: &str = "keys replaced";

@@ -5,9 +5,11 @@
 //! append never delays a vote. [`Peers`] implements consensus' [`Network`], and incoming requests
 //! go to its [`Inbound`]. `handshakes` limits connections that are not identified yet, and
 //! `link_problems` logs why a member is unreachable. `notice` tells former members of their removal.
+//! `exchange` carries the requests with which nodes copy the inbox.
 
 pub mod address;
 mod dialer;
+mod exchange;
 mod gate;
 mod handshakes;
 mod lane;

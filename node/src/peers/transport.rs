@@ -26,7 +26,7 @@ use super::link::{Command, DialFailure, Link};
 
 /// Callers that were turned away and are remembered, so that the log names each of them once.
 const MAX_STRANGERS: usize = 64;
-/// Streams of one connection: four lanes each way, twice while they are being reopened.
+/// Streams of one connection: four lanes each way, twice while they are being reopened, and at most ten for the inbox.
 const MAX_STREAMS: usize = 32;
 /// Queued commands to the swarm: a few per peer.
 const COMMANDS: usize = 64;

@@ -1,11 +1,14 @@
 //! The running node (`cairn-node run`): what joins consensus, peers and the API in one process.
 //!
 //! - `process`: start, threads, signals and shutdown.
-//! - `member`: the thread of Raft and the peers.
+//! - `member`: the thread of Raft and the peers. `replica`: instead, the thread that follows a source.
+//! - `listeners`: the sockets for clients, and the threads that serve them.
 //! - `reload`: applies changed settings without a restart.
 //! - `systemd`: notifies systemd that the node is ready.
 
+mod listeners;
 mod member;
 pub mod process;
 mod reload;
+mod replica;
 mod systemd;

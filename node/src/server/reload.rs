@@ -1,10 +1,11 @@
 //! Applies changed settings to the running node, as far as that is possible without a restart: log
-//! levels, witnesses, proxies and auditors. The log names what needs a restart.
+//! levels, witnesses, proxies, auditors and replicas. The log names what needs a restart.
 //!
 //! The file is looked at every few seconds, like certificates (`tls`). One that cannot be used changes
 //! nothing, and neither does one that changes from one look to the next: somebody is writing it, and what
 //! is there so far may be valid by chance.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
@@ -13,7 +14,7 @@ use tokio::sync::watch;
 use crate::api::Proxies;
 use crate::config::{Config, Witness};
 use crate::log;
-use crate::tls::Auditors;
+use crate::tls::ClientCertificates;
 
 /// How often the file is looked at.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
@@ -26,8 +27,8 @@ pub struct Reloader {
     pub proxies: Proxies,
     /// Those who are asked to sign the log.
     pub witnesses: watch::Sender<Vec<Witness>>,
-    /// Those who may read restricted data, if they are served.
-    pub auditors: Option<Arc<Auditors>>,
+    /// The auditors and the replicas, if they are served, by their keys in the file.
+    pub clients: BTreeMap<&'static str, Arc<ClientCertificates>>,
 }
 
 impl Reloader {
@@ -54,7 +55,7 @@ impl Reloader {
                 Ok(new) => {
                     self.apply(&config, &new, &started);
                     config = new;
-                    let read = self.read_auditors(&config);
+                    let read = self.read_certificates(&config);
                     read.err().map(|error| format!("{error:#}"))
                 }
                 Err(_) => Some(now),
@@ -71,12 +72,14 @@ impl Reloader {
         }
     }
 
-    /// Reads the auditors' certificates again: their files may have changed, too.
-    fn read_auditors(&self, config: &Config) -> anyhow::Result<()> {
-        if let (Some(auditors), Some(at)) = (&self.auditors, &config.auditors)
-            && auditors.reload(&at.certificates)?
-        {
-            tracing::info!("auditors reloaded");
+    /// Reads the clients' certificates again: their files may have changed, too.
+    fn read_certificates(&self, config: &Config) -> anyhow::Result<()> {
+        for (key, listener) in config.restricted_listeners() {
+            if let Some(clients) = self.clients.get(key)
+                && clients.reload(&listener.certificates)?
+            {
+                tracing::info!("{key} reloaded");
+            }
         }
         Ok(())
     }
@@ -141,7 +144,7 @@ mod tests {
         let reloader = Reloader {
             proxies: Proxies::default(),
             witnesses: watch::Sender::new(Vec::new()),
-            auditors: None,
+            clients: BTreeMap::new(),
         };
         let old = testing::config("");
         let new = testing::config(

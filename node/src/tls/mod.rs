@@ -108,26 +108,29 @@ impl ResolvesServerCert for CurrentCertificate {
     }
 }
 
-/// The auditors' certificates. Exactly those that the operator lists are accepted, whoever issued
+/// The certificates of auditors, or of replicas. Exactly those that the operator lists are accepted, whoever issued
 /// them, because institutions have no common CA.
 #[derive(Debug)]
-pub struct Auditors {
+pub struct ClientCertificates {
+    /// The table in the settings that lists them.
+    key: &'static str,
     known: RwLock<Vec<(String, CertificateDer<'static>)>>,
     algorithms: WebPkiSupportedAlgorithms,
 }
 
-impl Auditors {
-    /// Reads the certificates, by their auditors' names.
-    pub fn load(files: &BTreeMap<String, PathBuf>) -> anyhow::Result<Auditors> {
-        Ok(Auditors {
-            known: RwLock::new(Auditors::read(files)?),
+impl ClientCertificates {
+    /// Reads the certificates, which the table `key` lists by their holders' names.
+    pub fn load(key: &'static str, files: &BTreeMap<String, PathBuf>) -> anyhow::Result<Self> {
+        Ok(Self {
+            key,
+            known: RwLock::new(Self::read(key, files)?),
             algorithms: provider().signature_verification_algorithms,
         })
     }
 
     /// Reads the certificates again. Returns whether there are other ones now.
     pub fn reload(&self, files: &BTreeMap<String, PathBuf>) -> anyhow::Result<bool> {
-        let new = Auditors::read(files)?;
+        let new = Self::read(self.key, files)?;
         let mut known = self.known.write().unwrap_or_else(PoisonError::into_inner);
         let changed = *known != new;
         *known = new;
@@ -135,14 +138,15 @@ impl Auditors {
     }
 
     fn read(
+        key: &str,
         files: &BTreeMap<String, PathBuf>,
     ) -> anyhow::Result<Vec<(String, CertificateDer<'static>)>> {
         let read = |(name, path): (&String, &PathBuf)| {
             let pem = read_pem(path)
-                .map_err(|error| anyhow!("auditors: {error}; it is the certificate of {name}"))?;
+                .map_err(|error| anyhow!("{key}: {error}; it is the certificate of {name}"))?;
             let certificate = chain_in(&pem).and_then(|chain| chain.into_iter().next());
             let certificate = certificate
-                .with_context(|| format!("auditors: {}", files::no_certificate(path, &pem)))?;
+                .with_context(|| format!("{key}: {}", files::no_certificate(path, &pem)))?;
             Ok((name.clone(), certificate))
         };
         files.iter().map(read).collect()
@@ -157,7 +161,7 @@ impl Auditors {
     }
 }
 
-impl ClientCertVerifier for Auditors {
+impl ClientCertVerifier for ClientCertificates {
     fn root_hint_subjects(&self) -> &[DistinguishedName] {
         &[]
     }
@@ -251,11 +255,11 @@ impl Tls {
         files::check_chain(certificate, &chain, &roots).map_err(|error| format!("{at}: {error}"))
     }
 
-    /// An acceptor with this certificate that accepts only these auditors.
-    pub fn acceptor_for(&self, auditors: Arc<Auditors>) -> anyhow::Result<TlsAcceptor> {
+    /// An acceptor with this certificate that accepts only these clients.
+    pub fn acceptor_for(&self, clients: Arc<ClientCertificates>) -> anyhow::Result<TlsAcceptor> {
         let config = ServerConfig::builder_with_provider(Arc::new(provider()))
             .with_safe_default_protocol_versions()?
-            .with_client_cert_verifier(auditors);
+            .with_client_cert_verifier(clients);
         // Without resumption, which would skip the check of the certificate and let a removed client in.
         Ok(Arc::new(server_config(config, &self.current)).into())
     }
@@ -346,7 +350,7 @@ mod tests {
             assert_eq!(tls.current.0.read().unwrap().cert, expected);
             assert_eq!(tls.check_chain(), Ok(None));
             let listed = [("auditor".to_owned(), files.certificate.clone())];
-            let auditors = Auditors::load(&listed.into()).unwrap();
+            let auditors = ClientCertificates::load("auditors", &listed.into()).unwrap();
             assert!(auditors.name_of(node.0.der()).is_some());
             assert!(auditors.name_of(middle.0.der()).is_none());
         }

@@ -11,7 +11,7 @@ use tokio_rustls::rustls::pki_types::PrivateKeyDer;
 use tokio_rustls::rustls::{ClientConfig, HandshakeKind, RootCertStore};
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
-use super::{Auditors, Tls, provider};
+use super::{ClientCertificates, Tls, provider};
 use crate::config::TlsFiles;
 
 fn certificate(folder: &Path, name: &str) -> (CertifiedKey, TlsFiles) {
@@ -77,7 +77,7 @@ async fn a_removed_auditor_cannot_return_with_an_old_session() {
     let (node, files) = certificate(folder.path(), "node");
     let (auditor, listed) = certificate(folder.path(), "auditor");
     let listed = BTreeMap::from([("court".to_owned(), listed.certificate)]);
-    let auditors = Arc::new(Auditors::load(&listed).unwrap());
+    let auditors = Arc::new(ClientCertificates::load("auditors", &listed).unwrap());
     let server = Tls::load(files)
         .unwrap()
         .acceptor_for(auditors.clone())

@@ -5,7 +5,10 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use cairn_proto::v1::admin_service_client::AdminServiceClient;
-use cairn_proto::v1::{GetNodeStatusRequest, GetNodeStatusResponse};
+use cairn_proto::v1::replica_admin_service_client::ReplicaAdminServiceClient;
+use cairn_proto::v1::{
+    GetNodeStatusRequest, GetNodeStatusResponse, GetReplicaStatusRequest, GetReplicaStatusResponse,
+};
 use tonic::transport::{Channel, Endpoint};
 
 /// A node on this machine answers within milliseconds, or is busy or gone.
@@ -13,7 +16,7 @@ const TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The operator's connection to one node.
 #[derive(Debug, Clone)]
-pub struct Admin(AdminServiceClient<Channel>);
+pub struct Admin(Channel);
 
 impl Admin {
     /// Connects when first asked.
@@ -21,16 +24,21 @@ impl Admin {
         let endpoint = Endpoint::from_shared(format!("unix:{}", socket.display()))?
             .connect_timeout(TIMEOUT)
             .timeout(TIMEOUT);
-        Ok(Admin(AdminServiceClient::new(endpoint.connect_lazy())))
+        Ok(Admin(endpoint.connect_lazy()))
     }
 
     /// Asks the node.
     pub async fn status(&self) -> anyhow::Result<GetNodeStatusResponse> {
-        let answer = self
-            .0
-            .clone()
+        let answer = AdminServiceClient::new(self.0.clone())
             .get_node_status(GetNodeStatusRequest {})
             .await;
+        Ok(answer.context("the operator's socket")?.into_inner())
+    }
+
+    /// Asks a replica.
+    pub async fn replica_status(&self) -> anyhow::Result<GetReplicaStatusResponse> {
+        let mut client = ReplicaAdminServiceClient::new(self.0.clone());
+        let answer = client.get_replica_status(GetReplicaStatusRequest {}).await;
         Ok(answer.context("the operator's socket")?.into_inner())
     }
 }

@@ -29,7 +29,11 @@ use super::process::{self, read_from, runs_with};
 const TIMEOUT: Duration = Duration::from_secs(60);
 /// A node drains calls in progress for ten seconds, then closes its databases.
 const STOP_TIMEOUT: Duration = Duration::from_secs(30);
-const POLL_INTERVAL: Duration = Duration::from_millis(15);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(15);
+/// Replica n has this id plus n, where a member has its raft id.
+pub(super) const REPLICA_IDS: u64 = 100;
+/// Each needs a certificate that all members list.
+pub(crate) const MAX_REPLICAS: u64 = 8;
 /// What a node of any version logs once it serves.
 const SERVING: &str = "serving grpc=";
 /// The memory budget of each node, unless the environment has another one.
@@ -82,13 +86,20 @@ pub fn clear(layout: &Layout) -> anyhow::Result<()> {
         && plan
             .nodes
             .iter()
-            .any(|node| pid(layout, node.raft_id).is_some())
+            .map(|node| node.raft_id)
+            .chain(replicas_in(layout))
+            .any(|id| pid(layout, id).is_some())
     {
         let name = layout.name();
         bail!("the last run's nodes still run; stop them first: testnet/down {name}");
     }
     layout.delete()?;
     layout.create_root()
+}
+
+/// The ids of the replicas that have settings in `layout`.
+fn replicas_in(layout: &Layout) -> impl Iterator<Item = u64> {
+    (REPLICA_IDS + 1..).take_while(|id| layout.node_config(*id).exists())
 }
 
 fn pid(layout: &Layout, raft_id: u64) -> Option<u32> {
@@ -109,10 +120,10 @@ impl Cluster {
         plan: ClusterPlan,
         ports: Option<PortBlock>,
     ) -> anyhow::Result<Cluster> {
-        let nodes = plan
-            .nodes
-            .iter()
-            .map(|node| Node::new(layout, node.raft_id));
+        let members = plan.nodes.iter().map(|node| node.raft_id);
+        let nodes = members
+            .chain(replicas_in(layout))
+            .map(|id| Node::new(layout, id));
         Ok(Cluster {
             nodes: nodes.collect::<anyhow::Result<_>>()?,
             layout: layout.clone(),
@@ -131,8 +142,14 @@ impl Cluster {
 
     /// Adds a node, and does not start it.
     pub fn add_node(&mut self, node: NodePlan) -> anyhow::Result<()> {
-        self.nodes.push(Node::new(&self.layout, node.raft_id)?);
+        self.attach(node.raft_id)?;
         self.plan.nodes.push(node);
+        Ok(())
+    }
+
+    /// Adds the process of a member or a replica, and does not start it.
+    pub(super) fn attach(&mut self, id: u64) -> anyhow::Result<()> {
+        self.nodes.push(Node::new(&self.layout, id)?);
         Ok(())
     }
 
@@ -141,8 +158,23 @@ impl Cluster {
         &self.layout
     }
 
-    /// The raft ids of all nodes.
+    /// The raft ids of all members.
     pub fn ids(&self) -> Vec<u64> {
+        self.all_ids()
+            .into_iter()
+            .filter(|id| *id <= REPLICA_IDS)
+            .collect()
+    }
+
+    /// The ids of all replicas.
+    pub fn replica_ids(&self) -> Vec<u64> {
+        self.all_ids()
+            .into_iter()
+            .filter(|id| *id > REPLICA_IDS)
+            .collect()
+    }
+
+    fn all_ids(&self) -> Vec<u64> {
         self.nodes.iter().map(|node| node.raft_id).collect()
     }
 
@@ -190,7 +222,7 @@ impl Cluster {
 
     /// Starts the nodes that do not run and waits until all serve; how many were started.
     pub async fn start_all(&mut self) -> anyhow::Result<usize> {
-        let mut stopped = self.ids();
+        let mut stopped = self.all_ids();
         stopped.retain(|&id| self.pid(id).is_none());
         for &id in &stopped {
             self.spawn(id)?;
@@ -407,7 +439,7 @@ impl Cluster {
     /// Stops all nodes: SIGTERM, and SIGKILL for those that do not end in time.
     pub(crate) async fn stop_all(&mut self) -> anyhow::Result<Vec<Exit>> {
         let mut running = Vec::new();
-        for id in self.ids() {
+        for id in self.all_ids() {
             if let Some(pid) = self.pid(id) {
                 process::signal(pid, Signal::TERM)?;
                 running.push((id, pid));
@@ -417,7 +449,7 @@ impl Cluster {
         for (id, pid) in running {
             exits.push((id, self.wait_for_exit(id, pid).await?));
         }
-        for id in self.ids() {
+        for id in self.all_ids() {
             let _ = fs::remove_file(self.layout.node_pid(id));
         }
         Ok(exits)
@@ -456,7 +488,7 @@ impl Cluster {
     /// Nodes that ended by themselves, with the end of their logs.
     pub(crate) fn describe_exits(&mut self) -> Option<String> {
         let mut text = String::new();
-        for id in self.ids() {
+        for id in self.all_ids() {
             if let Ok(Some(status)) = self.take_exit_status(id) {
                 text.push_str(&format!("\nnode {id} ended: {status}{}", self.log_tail(id)));
             }
@@ -491,7 +523,7 @@ impl Cluster {
         )
     }
 
-    fn log_tail(&self, raft_id: u64) -> String {
+    pub(super) fn log_tail(&self, raft_id: u64) -> String {
         let text = self.log(raft_id);
         let lines: Vec<_> = text.lines().collect();
         let from = lines.len().saturating_sub(QUOTED_LINES);
@@ -506,7 +538,7 @@ impl Cluster {
 impl Drop for Cluster {
     fn drop(&mut self) {
         if self.kill_on_drop {
-            for id in self.ids() {
+            for id in self.all_ids() {
                 // Fails for those that do not run.
                 let _ = self.kill(id);
             }

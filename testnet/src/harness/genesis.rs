@@ -7,6 +7,7 @@ use anyhow::Context as _;
 use serde::Serialize;
 
 use super::cairn::{Cairn, Field, args};
+use super::chinese;
 use super::clock::now_s;
 use super::cluster::Cluster;
 use super::institutions::{self, Institution};
@@ -123,6 +124,8 @@ pub struct Overrides<'a> {
     pub rules_version: Option<u32>,
     /// How many members grant a mandate together, instead of two.
     pub granters: Option<u32>,
+    /// Whether institutions, regions and reasons have Chinese names.
+    pub chinese: bool,
 }
 
 /// Makes keys, genesis and settings of a new cluster with a node for each of the `ports`; starts nothing.
@@ -133,7 +136,15 @@ pub async fn create_cluster(
     overrides: Overrides<'_>,
 ) -> anyhow::Result<Cluster> {
     let cairn = &Cairn::offline(programs, layout);
-    let institutions = &institutions::of(ports.nodes.len());
+    let named = |name: &'static str| match overrides.chinese {
+        true => chinese::name(name),
+        false => name,
+    };
+    let mut institutions = institutions::of(ports.nodes.len());
+    for institution in &mut institutions {
+        institution.name = named(institution.name);
+    }
+    let institutions = &institutions;
     let seed = overrides.seed;
     let ids: Vec<u64> = institutions.iter().map(|i| i.raft_id).collect();
     layout.create(&ids)?;
@@ -165,12 +176,12 @@ pub async fn create_cluster(
     ] {
         authors.push(AuthorPlan {
             public_key: office(name)?,
-            name: institution,
+            name: named(institution),
             role,
         });
     }
     let plan = GenesisPlan {
-        name: "A Cairn testnet on one machine",
+        name: named("A Cairn testnet on one machine"),
         created_at_ms: seed.map(|_| REHEARSAL_CREATED_MS),
         rules_version: overrides.rules_version,
         limits: seed.map(|_| LimitsPlan {
@@ -183,8 +194,8 @@ pub async fn create_cluster(
             .map(|(name, region)| {
                 Ok(MandatePlan {
                     authority: office(name)?,
-                    region,
-                    reasons: REASONS,
+                    region: named(region),
+                    reasons: REASONS.map(named),
                     statuses: ["green", "yellow", "red"],
                     max_duration_days: 30,
                     approver_role: "health",

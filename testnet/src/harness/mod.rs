@@ -1,15 +1,17 @@
 //! Creates and runs clusters of real `cairn-node` processes. It knows nothing of what is done with them.
 //!
 //! - Files: `layout` names them, `keys` and `genesis` create keys and the genesis of the `institutions`,
+//!   which can have `chinese` names,
 //!   and `plan` writes `cluster.json` and the nodes' settings. `auditors` adds listeners for auditors.
 //! - Nodes: `ports` reserves their addresses, `cluster` starts, watches, kills and stops them, and
-//!   `admin` asks for their status.
-//! - Programs: `programs` finds them, and `cairn` runs the command.
+//!   `admin` asks for their status. `replicas` adds read replicas.
+//! - Programs: `programs` finds them, `cairn` runs the command, and `variables` sets it up for a shell.
 //! - The system: `process`, `signals` and `clock`.
 
 pub mod admin;
 pub mod auditors;
 pub mod cairn;
+mod chinese;
 pub mod clock;
 pub mod cluster;
 pub mod genesis;
@@ -20,4 +22,6 @@ pub mod plan;
 pub mod ports;
 pub mod process;
 pub mod programs;
+mod replicas;
 pub mod signals;
+pub mod variables;

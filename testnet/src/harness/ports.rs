@@ -11,10 +11,12 @@ use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use anyhow::{Context as _, bail};
 
 /// The first block, unless [`BASE_VARIABLE`] says otherwise: gRPC from 7401, for offices from 7451, for
-/// auditors from 7501, peers from 7601, metrics from 7701.
+/// auditors from 7501, for replicas from 7551, peers from 7601, metrics from 7701.
 const DEFAULT_BASE: u16 = 7_400;
 /// Names another first block, where those from 7400 on are somebody else's.
 const BASE_VARIABLE: &str = "CAIRN_TESTNET_PORTS";
+/// Within each range, the ports of replicas begin after this many.
+const REPLICA_OFFSET: u16 = 30;
 const BLOCK_SIZE: u16 = 400;
 /// Linux gives outgoing connections ports from 32,768 on.
 const LAST: u16 = 32_000;
@@ -48,11 +50,22 @@ impl Ports {
         SocketAddr::new(self.grpc.ip(), self.grpc.port() + 100)
     }
 
+    /// For replicas that follow this node.
+    pub fn replicas(&self) -> SocketAddr {
+        SocketAddr::new(self.grpc.ip(), self.grpc.port() + 150)
+    }
+
+    /// Those of the replica `number`, if these are the ports of the first member.
+    pub(super) fn of_replica(&self, number: u16) -> Ports {
+        Ports::of(self.grpc.port() - 1, REPLICA_OFFSET + number)
+    }
+
     fn are_free(&self) -> bool {
         let all = [
             self.grpc,
             self.offices,
             self.auditors(),
+            self.replicas(),
             self.peers,
             self.metrics,
         ];

@@ -5,16 +5,18 @@
 use axum::Router;
 use axum::http::StatusCode;
 use axum::routing::get;
-use cairn_consensus::{Core, Quorum};
+use cairn_consensus::Quorum;
 
 use crate::api::limits::pools::{SchedulingDelay, Work};
 use crate::api::readiness::not_ready_reason;
+use crate::backend::Backend;
 
 /// `/healthz` and `/readyz`, for a listener with the load `delay`.
-pub fn routes(core: Core, delay: SchedulingDelay) -> Router {
+pub fn routes(backend: Backend, delay: SchedulingDelay) -> Router {
     let ready = move || {
-        let quorum = core.quorum().borrow().filter(Quorum::is_lost);
-        std::future::ready(readiness(not_ready_reason(&core), quorum, &delay))
+        let quorum = backend.core().and_then(|core| *core.quorum().borrow());
+        let lost = quorum.filter(Quorum::is_lost);
+        std::future::ready(readiness(not_ready_reason(&backend), lost, &delay))
     };
     Router::new()
         .route("/healthz", get(async || "ok\n"))

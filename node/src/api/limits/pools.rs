@@ -31,7 +31,11 @@ pub enum Work {
     Export,
 }
 
-const WRITES: [&str; 3] = [
+const WRITES: [&str; 6] = [
+    // These verify signatures, too, and a crowd of readers must not keep offices from their drafts.
+    "InboxService/SendMessage",
+    "InboxService/ListMessages",
+    "InboxService/GetMessage",
     "LedgerService/SubmitEntry",
     "LedgerService/SubmitEntries",
     "LedgerService/CheckEntry",

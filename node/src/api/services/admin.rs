@@ -129,10 +129,7 @@ impl AdminService for AdminApi {
         &self,
         request: Request<v1::SetLogLevelsRequest>,
     ) -> Result<Response<v1::SetLogLevelsResponse>, Status> {
-        let levels = request.into_inner().levels;
-        let before = log::set_levels(&levels).map_err(|detail| invalid("levels", detail))?;
-        tracing::info!(levels, before, "log levels changed by the operator");
-        Ok(Response::new(v1::SetLogLevelsResponse { before }))
+        set_log_levels(request.into_inner())
     }
 
     async fn initialize_cluster(
@@ -167,4 +164,14 @@ impl AdminService for AdminApi {
         tracing::info!("snapshot staged for a backup");
         Ok(Response::new(v1::SetSnapshotAsideResponse { checkpoint }))
     }
+}
+
+/// Sets the log levels, on a member or a replica.
+pub(super) fn set_log_levels(
+    request: v1::SetLogLevelsRequest,
+) -> Result<Response<v1::SetLogLevelsResponse>, Status> {
+    let levels = request.levels;
+    let before = log::set_levels(&levels).map_err(|detail| invalid("levels", detail))?;
+    tracing::info!(levels, before, "log levels changed by the operator");
+    Ok(Response::new(v1::SetLogLevelsResponse { before }))
 }

@@ -23,6 +23,7 @@ use tonic::Status;
 use super::reader::{ByteBudget, MAX_LIST_BYTES, Reader};
 use crate::api::errors::{self, not_found, reason};
 use crate::api::readiness::other_nodes_hint;
+use crate::backend::Backend;
 
 /// The largest gap between two heights in which skipped certificates are searched for watchers.
 /// Earlier ones are omitted; the newest certificate covers them.
@@ -128,7 +129,7 @@ fn in_parts(
 
 /// Where a watcher of certificates is.
 struct Watcher {
-    core: Core,
+    backend: Backend,
     certified: watch::Receiver<Option<Arc<CertifiedCheckpoint>>>,
     /// Heights that may still hold certificates.
     heights: RangeInclusive<u64>,
@@ -141,14 +142,14 @@ struct Watcher {
 }
 
 /// Every certified checkpoint from now on, the newest first known one included. It ends only with an
-/// error.
+/// error. A replica has only those that it has copied.
 pub fn checkpoints(
-    core: Core,
+    backend: Backend,
 ) -> impl Stream<Item = Result<v1::WatchCheckpointsResponse, Status>> + Send {
-    let mut certified = core.certified();
+    let mut certified = backend.certified();
     certified.mark_changed();
     let watcher = Watcher {
-        core,
+        backend,
         certified,
         heights: RangeInclusive::new(1, 0),
         last_sent: None,
@@ -170,7 +171,9 @@ impl Watcher {
     async fn next(&mut self) -> Result<v1::Checkpoint, Status> {
         loop {
             for height in self.heights.by_ref() {
-                if let Some(checkpoint) = self.core.checkpoint_at(height).map_err(errors::state)? {
+                if let Some(checkpoint) =
+                    self.backend.checkpoint_at(height).map_err(errors::state)?
+                {
                     return Ok(checkpoint);
                 }
             }

@@ -3,7 +3,6 @@
 //! The history of a code is shown only to callers that may read restricted bodies (`access`), and
 //! each read is logged.
 
-use cairn_consensus::Core;
 use cairn_ledger::code::{ACTS_OF_NAMESPACE, NAMESPACE, acts, history};
 use cairn_proto::v1;
 use cairn_proto::v1::code_status_service_server::CodeStatusService;
@@ -12,6 +11,7 @@ use tonic::{Request, Response, Status};
 use super::reader::{Reader, hash, page_size, proven};
 use crate::api::audit_log::RestrictedAccess;
 use crate::api::errors::{invalid, unreadable};
+use crate::backend::Backend;
 
 /// Codes in one batch: a thousand proofs are about 1.3 MB.
 pub(super) const MAX_CODES: usize = 1_000;
@@ -22,14 +22,17 @@ pub(super) const MAX_ACTS: u64 = 4_096;
 
 /// Implements `CodeStatusService`.
 pub struct CodeApi {
-    core: Core,
+    backend: Backend,
     restricted: RestrictedAccess,
 }
 
 impl CodeApi {
-    /// Answers from `core`'s view. `restricted`: who reads histories is put on record there.
-    pub fn new(core: Core, restricted: RestrictedAccess) -> Self {
-        Self { core, restricted }
+    /// Answers from `backend`'s view. `restricted`: who reads histories is put on record there.
+    pub fn new(backend: Backend, restricted: RestrictedAccess) -> Self {
+        Self {
+            backend,
+            restricted,
+        }
     }
 }
 
@@ -41,7 +44,7 @@ impl CodeStatusService for CodeApi {
     ) -> Result<Response<v1::GetStatusResponse>, Status> {
         let code = request.into_inner().code;
         hash("code", &code)?;
-        let receipt = Reader::newest(&self.core)?.map_receipt(NAMESPACE, code)?;
+        let receipt = Reader::newest(&self.backend)?.map_receipt(NAMESPACE, code)?;
         Ok(Response::new(v1::GetStatusResponse {
             state: proven(receipt.proof.as_ref())?,
             receipt: Some(receipt),
@@ -56,7 +59,7 @@ impl CodeStatusService for CodeApi {
         if codes.len() > MAX_CODES {
             return Err(invalid("codes", format!("are at most {MAX_CODES}")));
         }
-        let reader = Reader::newest(&self.core)?;
+        let reader = Reader::newest(&self.backend)?;
         let prove = |code: &bytes::Bytes| {
             hash("codes", code)?;
             reader.map_proof(NAMESPACE, code)
@@ -76,7 +79,7 @@ impl CodeStatusService for CodeApi {
             .read(&request, format_args!("the history of code {id}"))?;
         let request = request.into_inner();
         let size = page_size(request.page_size, 100, MAX_STATES)?;
-        let reader = Reader::newest(&self.core)?;
+        let reader = Reader::newest(&self.backend)?;
         let receipt = reader.map_receipt(NAMESPACE, request.code.clone())?;
         let current: Option<v1::CodeState> = proven(receipt.proof.as_ref())?;
         let sequence = current.map_or(0, |current| current.sequence);
@@ -107,7 +110,7 @@ impl CodeStatusService for CodeApi {
             to_ms,
         } = request.into_inner();
         hash("authority", &authority)?;
-        let reader = Reader::newest(&self.core)?;
+        let reader = Reader::newest(&self.backend)?;
         let to_ms = match to_ms {
             // Its own block's acts too.
             0 => reader.header().timestamp_ms.saturating_add(1),

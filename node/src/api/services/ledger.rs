@@ -31,6 +31,7 @@ use crate::api::audit_log::RestrictedAccess;
 use crate::api::errors::{self, Failure, invalid, not_found, reason};
 use crate::api::limits::connections::{ADDRESS_REPLAYS, Connection};
 use crate::api::readiness::other_nodes_hint;
+use crate::backend::{Backend, Views as _};
 
 /// Leaf indexes in one batch of proofs: about 700 bytes each.
 pub(super) const MAX_PROOFS: usize = 1_000;
@@ -49,7 +50,10 @@ pub(super) const MAX_KEY: usize = 1024;
 
 /// Implements `LedgerService`.
 pub struct LedgerApi {
-    submission: Submission,
+    backend: Backend,
+    chain: Arc<Chain>,
+    /// `None` on a replica.
+    submission: Option<Submission>,
     watchers: Arc<Semaphore>,
     replays: Arc<Semaphore>,
     stop: CancellationToken,
@@ -57,15 +61,18 @@ pub struct LedgerApi {
 }
 
 impl LedgerApi {
-    /// Answers from `core`; its streams end with `stop`.
+    /// Answers from `backend`; its streams end with `stop`.
     pub fn new(
-        core: Core,
+        backend: Backend,
         chain: Arc<Chain>,
         stop: CancellationToken,
         restricted: RestrictedAccess,
     ) -> Self {
+        let core = backend.core().cloned();
         Self {
-            submission: Submission::new(core, chain),
+            submission: core.map(|core| Submission::new(core, chain.clone())),
+            backend,
+            chain,
             watchers: Arc::new(Semaphore::new(MAX_WATCHERS)),
             replays: Arc::new(Semaphore::new(MAX_REPLAYS)),
             stop,
@@ -73,8 +80,12 @@ impl LedgerApi {
         }
     }
 
-    fn core(&self) -> &Core {
-        &self.submission.core
+    fn submission(&self) -> Result<&Submission, Status> {
+        self.submission.as_ref().ok_or_else(errors::members_only)
+    }
+
+    fn core(&self) -> Result<&Core, Status> {
+        Ok(&self.submission()?.core)
     }
 
     /// The leaf that a request names, if the view covers it.
@@ -84,7 +95,7 @@ impl LedgerApi {
             if leaf < size {
                 return Ok(leaf);
             }
-            let other_nodes_hint = other_nodes_hint(self.core());
+            let other_nodes_hint = other_nodes_hint(self.core()?);
             let message =
                 format!("{what} is not under the newest certified checkpoint{other_nodes_hint}");
             Err(not_found(reason::ENTRY_NOT_FOUND, message))
@@ -93,7 +104,7 @@ impl LedgerApi {
             Key::Leaf(leaf) => covered(leaf, format!("leaf {leaf}")),
             Key::Id(id) => {
                 let id = hash("entry_id", &id)?;
-                let status = self.core().entry_status(&id).map_err(errors::state)?;
+                let status = self.core()?.entry_status(&id).map_err(errors::state)?;
                 match status.state() {
                     v1::EntryState::Committed | v1::EntryState::Certified => {
                         covered(status.leaf_index, format!("entry {id}"))
@@ -228,7 +239,7 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::CheckEntryRequest>,
     ) -> Result<Response<v1::CheckEntryResponse>, Status> {
-        let dry_run = self.submission.check(request.into_inner().entry).await?;
+        let dry_run = self.submission()?.check(request.into_inner().entry).await?;
         Ok(Response::new(dry_run.into()))
     }
 
@@ -239,7 +250,7 @@ impl LedgerService for LedgerApi {
         let (metadata, _, request) = request.into_parts();
         let wait_for = request.wait_for();
         let status = self
-            .submission
+            .submission()?
             .submit(request.entry, wait_for, &metadata)
             .await?;
         Ok(Response::new(v1::SubmitEntryResponse {
@@ -254,7 +265,7 @@ impl LedgerService for LedgerApi {
         let permit = Connection::of(&request)?.stream()?;
         let (out, receiver) = mpsc::channel(STREAM_BUFFER);
         let work = self
-            .submission
+            .submission()?
             .clone()
             .submit_stream(request.into_inner(), out);
         tokio::spawn(async move {
@@ -270,9 +281,9 @@ impl LedgerService for LedgerApi {
         request: Request<v1::GetEntryStatusRequest>,
     ) -> Result<Response<v1::GetEntryStatusResponse>, Status> {
         let id = hash("entry_id", &request.into_inner().entry_id)?;
-        let status = self.core().entry_status(&id).map_err(errors::state)?;
+        let status = self.core()?.entry_status(&id).map_err(errors::state)?;
         let awaited_cosigners = match status.state() {
-            v1::EntryState::Committed => awaited_cosigners(self.core(), status.height),
+            v1::EntryState::Committed => awaited_cosigners(self.core()?, status.height),
             _ => Vec::new(),
         };
         Ok(Response::new(v1::GetEntryStatusResponse {
@@ -285,7 +296,7 @@ impl LedgerService for LedgerApi {
         &self,
         _: Request<v1::GetGenesisRequest>,
     ) -> Result<Response<v1::GetGenesisResponse>, Status> {
-        let chain = &self.submission.chain;
+        let chain = &self.chain;
         Ok(Response::new(v1::GetGenesisResponse {
             genesis: chain.bytes.clone(),
             chain_id: chain.id.to_bytes(),
@@ -297,7 +308,7 @@ impl LedgerService for LedgerApi {
         request: Request<v1::GetEpochChangesRequest>,
     ) -> Result<Response<v1::GetEpochChangesResponse>, Status> {
         let known = request.into_inner().known_epoch;
-        let epochs = self.core().epochs().borrow().clone();
+        let epochs = self.backend.known_epochs();
         let mut budget = ByteBudget::new(MAX_CHANGES_BYTES);
         let changes = epochs.changes_after(known).iter().take(MAX_CHANGES);
         let fit = changes.take_while(|change| budget.try_take(change.encoded_len()));
@@ -310,7 +321,7 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::ListEquivocationsRequest>,
     ) -> Result<Response<v1::ListEquivocationsResponse>, Status> {
-        let page = equivocations::list(self.core(), request.get_ref())?;
+        let page = equivocations::list(self.core()?, request.get_ref())?;
         Ok(Response::new(page))
     }
 
@@ -319,7 +330,7 @@ impl LedgerService for LedgerApi {
         request: Request<v1::GetCheckpointRequest>,
     ) -> Result<Response<v1::GetCheckpointResponse>, Status> {
         let old = request.into_inner().old_size;
-        let reader = Reader::newest(self.core())?;
+        let reader = Reader::newest(&self.backend)?;
         check_size_reached(&reader, old)?;
         let proof = (old > 0).then(|| consistency(&reader, old, reader.header().tree_size));
         Ok(Response::new(v1::GetCheckpointResponse {
@@ -338,7 +349,7 @@ impl LedgerService for LedgerApi {
             stream_permit(&connection.limits().watches)?,
             stream_permit(&self.watchers)?,
         );
-        let checkpoints = blocks::checkpoints(self.core().clone()).inspect(move |_| {
+        let checkpoints = blocks::checkpoints(self.backend.clone()).inspect(move |_| {
             let _ = &permit;
         });
         Ok(Response::new(Answers::until(&self.stop, checkpoints)))
@@ -348,7 +359,7 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::GetEntryRequest>,
     ) -> Result<Response<v1::GetEntryResponse>, Status> {
-        let reader = Reader::newest(self.core())?;
+        let reader = Reader::newest(&self.backend)?;
         let key = request.get_ref().key.clone();
         let leaf = self.leaf(&reader, key.map(Key::from))?;
         self.restricted
@@ -364,7 +375,7 @@ impl LedgerService for LedgerApi {
     ) -> Result<Response<v1::ListEntriesResponse>, Status> {
         let query = request.get_ref();
         let size = page_size(query.page_size, 100, 1_000)?;
-        let reader = Reader::newest(self.core())?;
+        let reader = Reader::newest(&self.backend)?;
         let tree_size = reader.header().tree_size;
         let page = match (query.page_token.is_empty(), query.start_leaf) {
             (true, next) => {
@@ -407,7 +418,7 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::GetInclusionProofRequest>,
     ) -> Result<Response<v1::GetInclusionProofResponse>, Status> {
-        let reader = Reader::newest(self.core())?;
+        let reader = Reader::newest(&self.backend)?;
         let request = request.into_inner();
         let leaf = self.leaf(&reader, request.key.map(Key::from))?;
         check_size_reached(&reader, request.tree_size)?;
@@ -433,7 +444,7 @@ impl LedgerService for LedgerApi {
         if leaves.len() > MAX_PROOFS {
             return Err(invalid("leaf_indexes", format!("are at most {MAX_PROOFS}")));
         }
-        let reader = Reader::newest(self.core())?;
+        let reader = Reader::newest(&self.backend)?;
         let size = reader.header().tree_size;
         for leaf in &leaves {
             self.leaf(&reader, Some(Key::Leaf(*leaf)))?;
@@ -449,7 +460,7 @@ impl LedgerService for LedgerApi {
         request: Request<v1::GetConsistencyProofRequest>,
     ) -> Result<Response<v1::GetConsistencyProofResponse>, Status> {
         let request = request.into_inner();
-        let reader = Reader::newest(self.core())?;
+        let reader = Reader::newest(&self.backend)?;
         let new = match request.new_size {
             0 => reader.header().tree_size,
             new => new,
@@ -467,12 +478,12 @@ impl LedgerService for LedgerApi {
         &self,
         request: Request<v1::GetReceiptRequest>,
     ) -> Result<Response<v1::GetReceiptResponse>, Status> {
-        let reader = Reader::newest(self.core())?;
+        let reader = Reader::newest(&self.backend)?;
         let leaf = self.leaf(&reader, request.into_inner().key.map(Key::from))?;
         let found = apply::read_signed(&*reader.view, leaf).map_err(errors::state)?;
         let (entry, height) = found.ok_or_else(|| missing_leaf(leaf))?;
         // The first certificate after the entry gives the earliest time by which it existed.
-        let first = self.core().first_checkpoint_of(height);
+        let first = self.core()?.first_checkpoint_of(height);
         let checkpoint = first.map_err(errors::state)?;
         let checkpoint = checkpoint.unwrap_or_else(|| reader.checkpoint());
         let header = canonical::decode::<v1::Header>(&checkpoint.header);
@@ -495,7 +506,7 @@ impl LedgerService for LedgerApi {
         let height = request.get_ref().height;
         self.restricted
             .read(&request, format_args!("block {height}"))?;
-        let blocks = Blocks::new(self.core().clone(), self.restricted.bodies());
+        let blocks = Blocks::new(self.core()?.clone(), self.restricted.bodies());
         let first = blocks.at(height)?.swap_remove(0);
         Ok(Response::new(v1::GetBlockResponse {
             block: first.block,
@@ -514,7 +525,7 @@ impl LedgerService for LedgerApi {
             stream_permit(&connection.limits().replays)?,
             stream_permit(&self.replays)?,
         ];
-        let newest = Reader::newest(self.core())?.header().height;
+        let newest = Reader::newest(&self.backend)?.header().height;
         let first = request.get_ref().first_height;
         let last = match request.get_ref().last_height {
             // Whoever follows the chain asks for the block after the newest one.
@@ -525,11 +536,11 @@ impl LedgerService for LedgerApi {
                 return Err(invalid("first_height", what));
             }
             last if last <= newest => last,
-            last => return Err(blocks::missing(self.core(), last)),
+            last => return Err(blocks::missing(self.core()?, last)),
         };
         self.restricted
             .read(&request, format_args!("blocks {first} to {last}"))?;
-        let blocks = Blocks::new(self.core().clone(), self.restricted.bodies())
+        let blocks = Blocks::new(self.core()?.clone(), self.restricted.bodies())
             .stream(first, last)
             .inspect(move |_| {
                 let _ = &permit;
@@ -551,7 +562,7 @@ impl LedgerService for LedgerApi {
         if key.len() > MAX_KEY {
             return Err(invalid("key", format!("has more than {MAX_KEY} bytes")));
         }
-        let reader = Reader::newest(self.core())?;
+        let reader = Reader::newest(&self.backend)?;
         let receipt = reader.map_receipt(namespace, key.clone())?;
         // A proof of absence has only hashes of its neighbour, so nothing else needs withholding.
         let edition = reader.header().rules_version;

@@ -1,6 +1,5 @@
 //! `LotteryService`: lotteries, rankings and applicants' results, from the certified view.
 
-use cairn_consensus::Core;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::{NAMESPACE, index, prove};
 use cairn_proto::v1;
@@ -10,6 +9,7 @@ use tonic::{Code, Request, Response, Status};
 
 use super::reader::{ByteBudget, MAX_LIST_BYTES, Page, Reader, hash, page_size, proven};
 use crate::api::errors::{self, Failure, not_found, reason};
+use crate::backend::Backend;
 
 /// Lotteries in one page. It ends earlier if their states are too large.
 const MAX_LOTTERIES: u32 = 100;
@@ -18,13 +18,13 @@ pub(super) const MAX_SERIALS: u32 = 10_000;
 
 /// Implements `LotteryService`.
 pub struct LotteryApi {
-    core: Core,
+    backend: Backend,
 }
 
 impl LotteryApi {
-    /// Answers from `core`'s view.
-    pub fn new(core: Core) -> Self {
-        Self { core }
+    /// Answers from `backend`'s view.
+    pub fn new(backend: Backend) -> Self {
+        Self { backend }
     }
 }
 
@@ -41,7 +41,7 @@ impl LotteryService for LotteryApi {
     ) -> Result<Response<v1::GetLotteryResponse>, Status> {
         let id = request.into_inner().lottery_id;
         hash("lottery_id", &id)?;
-        let receipt = Reader::newest(&self.core)?.map_receipt(NAMESPACE, id)?;
+        let receipt = Reader::newest(&self.backend)?.map_receipt(NAMESPACE, id)?;
         // Unset where there is none, which the receipt proves.
         Ok(Response::new(v1::GetLotteryResponse {
             lottery: proven(receipt.proof.as_ref())?,
@@ -55,7 +55,7 @@ impl LotteryService for LotteryApi {
     ) -> Result<Response<v1::ListLotteriesResponse>, Status> {
         let request = request.into_inner();
         let size = page_size(request.page_size, 20, MAX_LOTTERIES)?;
-        let reader = Reader::newest(&self.core)?;
+        let reader = Reader::newest(&self.backend)?;
         let page = Page::from_token(&request.page_token, reader.header().tree_size)?;
         let state = &*reader.view;
         // One more than the page holds tells where the next one begins.
@@ -88,7 +88,7 @@ impl LotteryService for LotteryApi {
     ) -> Result<Response<v1::GetApplicantProofResponse>, Status> {
         let request = request.into_inner();
         let id = hash("lottery_id", &request.lottery_id)?;
-        let reader = Reader::newest(&self.core)?;
+        let reader = Reader::newest(&self.backend)?;
         let root = hash("map_root", &reader.header().map_root)?;
         let proof = prove::prove_applicant(&*reader.view, &root, &id, request.serial)
             .map_err(|e| errors::unreadable(&e))?;
@@ -116,7 +116,7 @@ impl LotteryService for LotteryApi {
         let request = request.into_inner();
         let id = hash("lottery_id", &request.lottery_id)?;
         let size = page_size(request.page_size, 1_000, MAX_SERIALS)?;
-        let reader = Reader::newest(&self.core)?;
+        let reader = Reader::newest(&self.backend)?;
         let page = Page::from_token(&request.page_token, reader.header().tree_size)?;
         let state = &*reader.view;
         let lottery = prove::lottery(state, &id)

@@ -3,7 +3,9 @@
 //! - `ledger`: entries, receipts and proofs, with `submit` for writes, `blocks` for streams, and
 //!   `equivocations`.
 //! - `lottery`, `code`: reads of lotteries and of health codes.
-//! - `admin`: the operator's calls.
+//! - `replica`: the map and its changes, for replicas.
+//! - `admin`, `replica_admin`: the operator's calls, on a member and on a replica.
+//! - `inbox`: drafts and other messages between institutions.
 //! - `reader`: the certified view, pages and request fields, for all reads.
 //! - `answers`: how every stream ends when the node stops.
 
@@ -12,9 +14,12 @@ mod answers;
 mod blocks;
 pub mod code;
 mod equivocations;
+pub mod inbox;
 pub mod ledger;
 pub mod lottery;
 mod reader;
+pub mod replica;
+pub mod replica_admin;
 mod submit;
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]

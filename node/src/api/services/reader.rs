@@ -6,7 +6,6 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_consensus::Core;
 use cairn_ledger::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::{canonical, map};
@@ -16,6 +15,7 @@ use prost::Message as _;
 use tonic::{Code, Status};
 
 use crate::api::errors::{self, Failure, invalid, reason};
+use crate::backend::Views;
 
 /// The space for lists in an answer. gRPC clients accept 4 MiB by default.
 pub const MAX_LIST_BYTES: usize = 3 << 20;
@@ -62,10 +62,10 @@ pub struct Reader {
 
 impl Reader {
     /// The newest certified view.
-    pub fn newest(core: &Core) -> Result<Reader, Status> {
-        let view = core.view().ok_or_else(errors::no_view)?;
+    pub fn newest(node: &impl Views) -> Result<Reader, Status> {
+        let view = node.view().ok_or_else(errors::no_view)?;
         // Read after the view, because the members who certified it are known by then.
-        let epochs = core.epochs().borrow().clone();
+        let epochs = node.known_epochs();
         Ok(Reader { view, epochs })
     }
 
@@ -131,8 +131,14 @@ where
 
 /// A field of 32 bytes.
 pub fn hash(field: &str, bytes: &[u8]) -> Result<Hash, Status> {
-    Hash::from_slice(bytes)
-        .ok_or_else(|| invalid(field, format!("must be 32 bytes, has {}", bytes.len())))
+    Hash::from_slice(bytes).ok_or_else(|| {
+        let hint = match bytes.len() {
+            // 64 hex digits are also valid Base64, of 48 bytes.
+            48 => "; in the JSON of gRPC clients such as grpcurl, write it in Base64, not in hex digits",
+            _ => "",
+        };
+        invalid(field, format!("must be 32 bytes, has {}{hint}", bytes.len()))
+    })
 }
 
 /// A page's size: `requested`, or `default` for 0; above `max` is an error that says so.

@@ -20,6 +20,8 @@ use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 use super::reader::{MAX_CHANGES_BYTES, MAX_LIST_BYTES};
 use super::{code, equivocations, ledger, lottery};
 use crate::api::limits::MAX_REQUEST;
+use crate::replica::source::MAX_PART_BYTES;
+use crate::replica::step::PART_BYTES;
 
 /// The default limit of gRPC clients for a message.
 const CLIENT_LIMIT: usize = 4 << 20;
@@ -193,6 +195,21 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("PeerStatus.address", Bytes(300)),
     ("PeerStatus.trouble", Bytes(1_000)),
     ("PeerStatus.takes_no_part", Bytes(1_000)),
+    // Some thousand.
+    (
+        "StreamMapResponse.epoch_changes",
+        Bytes(12 * MAX_CHANGES_BYTES),
+    ),
+    ("StreamMapResponse.pairs", Bytes(2 * PART_BYTES + ENTRY)),
+    ("StreamMapResponse.leaf_hashes", Bytes(PART_BYTES)),
+    ("GetReplicaStatusResponse.ledger", Bytes(200)),
+    ("GetReplicaStatusResponse.version", Bytes(KEY)),
+    ("GetReplicaStatusResponse.not_ready", Bytes(1_000)),
+    ("GetReplicaStatusResponse.stopped", Bytes(1_000)),
+    ("GetReplicaStatusResponse.sources", Times(100)),
+    ("GetReplicaStatusResponse.faults", Times(120)),
+    ("SourceStatus.address", Bytes(300)),
+    ("SourceStatus.trouble", Bytes(1_000)),
     ("SetLogLevelsResponse.before", Bytes(MAX_REQUEST)),
 ];
 
@@ -255,6 +272,10 @@ fn every_answer_fits_into_what_clients_take_whatever_the_ledger_allows() {
     assert!(methods.len() >= 25);
     for method in methods {
         let max = formats.message(method.output_type());
-        assert!(max < CLIENT_LIMIT, "{}: {max} bytes", method.name());
+        let limit = match method.name() {
+            "StreamMap" => MAX_PART_BYTES,
+            _ => CLIENT_LIMIT,
+        };
+        assert!(max < limit, "{}: {max} bytes", method.name());
     }
 }

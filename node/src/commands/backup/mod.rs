@@ -84,7 +84,7 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
     }
     let _lock = backup_lock::acquire(&config.data)?;
     let mut store = Store::open(&destination.to, &chain.id, true).await?;
-    let member = config.raft_id;
+    let member = config.member()?.raft_id;
     let found = store.backups(Some(member)).await?;
     let before = found.backups.iter();
     let before = before.flat_map(|backup| backup.files.clone());
@@ -158,7 +158,7 @@ type Staged = (v1::Checkpoint, Option<v1::GetNodeStatusResponse>);
 
 /// Has a certified snapshot set aside by the running node, or does so where none runs.
 async fn stage_backup(config: &Config, chain: &Chain) -> anyhow::Result<Staged> {
-    match DataFolder::open(&config.data, &chain.id, config.raft_id) {
+    match DataFolder::open(&config.data, &chain.id, config.member()?.raft_id) {
         Ok(folder) => Ok((stage_stopped(&folder, chain)?, None)),
         Err(DataError::InUse { .. }) => stage_running(config).await,
         Err(error) => Err(error.into()),

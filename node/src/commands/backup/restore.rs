@@ -28,8 +28,8 @@ use super::manifest::Manifest;
 use super::store::{Listing, Store};
 use super::{CLOSE_TIMEOUT, PARALLEL_COPIES, TempFolder, date, progress};
 use crate::commands::fsck;
-use crate::config::Config;
 use crate::config::setup::{self, Setup};
+use crate::config::{Config, Role};
 use crate::disk::data_folder::{DataFolder, make_private};
 use crate::disk::{self, backup_lock};
 use crate::log;
@@ -124,7 +124,7 @@ pub async fn show(config: &Config, source: &Source, verify: bool) -> anyhow::Res
     let store = Store::open(&source.from, &chain.id, false).await?;
     let found = store.backups(None).await?;
     if verify {
-        let manifest = source.choose(found, config.raft_id)?;
+        let manifest = source.choose(found, config.member()?.raft_id)?;
         make_private(&config.data)?;
         let _lock = backup_lock::acquire(&config.data)?;
         let part = TempFolder(config.data.join(RESTORE_FOLDER));
@@ -212,9 +212,11 @@ fn check_listed(setup: &Setup, me: u64, restart: &v1::MembershipRestart) -> anyh
 /// Makes a backup the ledger of a new node.
 pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> anyhow::Result<()> {
     // The genesis does not list it.
-    config.joining = true;
+    if let Role::Member(member) = &mut config.role {
+        member.joining = true;
+    }
     let setup = Setup::load(&config)?;
-    let (chain, me) = (&setup.chain, config.raft_id);
+    let (chain, me) = (&setup.chain, config.member()?.raft_id);
     let data = config.data.display();
     for used in ["raft", "ledger"] {
         ensure!(
@@ -290,7 +292,7 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
         config.data.join("raft").is_dir(),
         "{data} holds no node's promises, so there is nothing to repair: a new member begins with cairn-node restore"
     );
-    let folder = DataFolder::open(&config.data, &chain.id, config.raft_id)?;
+    let folder = DataFolder::open(&config.data, &chain.id, config.member()?.raft_id)?;
     let _lock = backup_lock::acquire(folder.path())?;
     let raft = fsck::read_raft_log(&folder)?;
     let store = Store::open(&source.from, &chain.id, false).await?;
@@ -324,7 +326,7 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
     fs::rename(&part.0, &ledger)
         .and_then(|()| own_file::open(folder.path())?.sync_all())
         .with_context(|| format!("cannot make {}", ledger.display()))?;
-    let (height, me) = (manifest.height, config.raft_id);
+    let (height, me) = (manifest.height, config.member()?.raft_id);
     log::print(format_args!(
         "member {me} has the ledger up to height {height}: {}",
         describe_check(&checked)

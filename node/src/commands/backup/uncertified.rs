@@ -32,7 +32,7 @@ pub struct UncertifiedArgs {
 /// Lists and saves the entries.
 pub fn uncertified(config: &Config, args: &UncertifiedArgs) -> anyhow::Result<()> {
     let chain = setup::chain(config)?;
-    let folder = DataFolder::open(&config.data, &chain.id, config.raft_id)
+    let folder = DataFolder::open(&config.data, &chain.id, config.member()?.raft_id)
         .context("only the entries of a node that does not run are all there")?;
     let path = folder.path().join("ledger");
     if !path.is_dir() {

@@ -4,6 +4,7 @@
 //! - `keys`: the genesis, and everybody's keys
 //! - `nodes`: the harness's processes, with a panic instead of an error
 //! - `clients`, `members`: entries, and changes of members
+//! - `replicas`: read replicas
 //! - `checks`: verification of a node's answers
 
 mod checks;
@@ -11,6 +12,7 @@ mod clients;
 mod keys;
 mod members;
 mod nodes;
+mod replicas;
 
 use std::fs;
 use std::net::SocketAddr;
@@ -153,7 +155,8 @@ impl Cluster {
 
     /// A node's addresses. It listens on `offices` only if a test sets that.
     pub fn ports(&self, id: u8) -> Ports {
-        self.ports[usize::from(id) - 1]
+        let member = self.ports.get(usize::from(id) - 1).copied();
+        member.unwrap_or_else(|| self.nodes.replica_ports(id.into()))
     }
 
     /// Where a node listens for clients.

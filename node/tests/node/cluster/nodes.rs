@@ -18,10 +18,10 @@ const PURGED: &str = "the Raft log is purged below the older snapshot";
 impl Drop for Cluster {
     fn drop(&mut self) {
         if std::thread::panicking() {
-            for id in self.nodes.ids() {
+            for id in [self.nodes.ids(), self.nodes.replica_ids()].concat() {
                 let log = self.nodes.log(id);
                 let end = &log[log.floor_char_boundary(log.len().saturating_sub(6_000))..];
-                eprintln!("--- end of the log of member {id}\n{end}");
+                eprintln!("--- end of the log of node {id}\n{end}");
             }
         }
     }

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use cairn_consensus::Core;
 use cairn_json::write::{self, Instead, Unshown};
 use cairn_ledger::apply::{self, Bodies};
 use cairn_ledger::chain::Chain;
@@ -22,6 +21,7 @@ use super::request::{FRAME_HEAD, RoutedRequest};
 use super::response::{error_response, response};
 use crate::api::errors::{Failure, reason, unreadable};
 use crate::api::services::Page;
+use crate::backend::{Backend, Views as _};
 
 const TEXT: &str = "text/plain";
 /// The most values of an answer in JSON. Each takes some hundred bytes of memory.
@@ -30,14 +30,14 @@ const MAX_VALUES: usize = 300_000;
 /// What answers need besides the message.
 #[derive(Clone)]
 pub struct HttpApi {
-    core: Core,
+    backend: Backend,
     chain: Arc<Chain>,
 }
 
 impl HttpApi {
-    /// Completes proofs from `core`.
-    pub fn new(core: Core, chain: Arc<Chain>) -> Self {
-        Self { core, chain }
+    /// Completes proofs from `backend`.
+    pub fn new(backend: Backend, chain: Arc<Chain>) -> Self {
+        Self { backend, chain }
     }
 
     /// The most bytes of an entry on this ledger.
@@ -96,7 +96,7 @@ impl HttpApi {
                 return Ok((TEXT, file.to_owned()));
             }
         }
-        let facts = Facts::new(&self.core, &self.chain);
+        let facts = Facts::new(&self.backend, &self.chain);
         facts.add(routed, message, &mut value)?;
         Ok(("application/json", value.to_string()))
     }
@@ -104,7 +104,7 @@ impl HttpApi {
     /// The text of a proof file, if this message is a proof.
     fn proof_file(&self, schema: &Schema, bytes: &[u8]) -> Option<Value> {
         let is = |proof: &Schema| std::ptr::eq(schema, proof);
-        let epochs = self.core.epochs().borrow().clone();
+        let epochs = self.backend.known_epochs();
         let file = if is(v1::Receipt::schema()) {
             let mut receipt = v1::Receipt::decode(bytes).ok()?;
             epochs.complete(&mut receipt.epoch_changes, receipt.checkpoint.as_ref());
@@ -128,7 +128,7 @@ impl HttpApi {
     /// The body of a proven entry, if anybody may read it.
     fn body_of(&self, receipt: &v1::Receipt) -> Option<Bytes> {
         let leaf = receipt.inclusion.as_ref()?.leaf_index;
-        let view = self.core.view()?;
+        let view = self.backend.view()?;
         let entry = apply::read_entry(&*view, leaf, Bodies::Public).ok()??;
         Some(entry.entry?.body)
     }

@@ -4,7 +4,6 @@
 //! whether a code has expired. For such a program the facts are the node's claim.
 
 use bytes::Bytes;
-use cairn_consensus::Core;
 use cairn_json::{code, proof};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
@@ -20,19 +19,20 @@ use tonic::Status;
 
 use super::request::RoutedRequest;
 use crate::api::errors::unreadable;
+use crate::backend::{Backend, Views as _};
 
 /// Works out the facts of this node's own answers, at its time.
 pub(super) struct Facts<'a> {
-    core: &'a Core,
+    backend: &'a Backend,
     chain: &'a Chain,
     now_ms: u64,
 }
 
 impl<'a> Facts<'a> {
-    pub(super) fn new(core: &'a Core, chain: &'a Chain) -> Self {
-        let now_ms = core.now_ms();
+    pub(super) fn new(backend: &'a Backend, chain: &'a Chain) -> Self {
+        let now_ms = backend.now_ms();
         Self {
-            core,
+            backend,
             chain,
             now_ms,
         }
@@ -83,11 +83,11 @@ impl<'a> Facts<'a> {
         checkpoint: Option<&v1::Checkpoint>,
     ) -> Result<CertifiedCheckpoint, Status> {
         let checkpoint = checkpoint.ok_or_else(|| unreadable(&"an answer without a checkpoint"))?;
-        let newest = self.core.view().map(|view| view.checkpoint().clone());
+        let newest = self.backend.view().map(|view| view.checkpoint().clone());
         if let Some(newest) = newest.filter(|newest| newest.to_proto() == *checkpoint) {
             return Ok(newest);
         }
-        let epochs = self.core.epochs().borrow().clone();
+        let epochs = self.backend.known_epochs();
         epochs
             .certify(checkpoint)
             .map_err(|error| unreadable(&error))
@@ -141,7 +141,7 @@ impl<'a> Facts<'a> {
     /// Whether an empty list of acts is that of an authority at all.
     fn authority(&self, log: &VerifiedValue) -> Result<Value, Status> {
         let view = self
-            .core
+            .backend
             .view()
             .ok_or_else(|| unreadable(&"the certified view"))?;
         let author = map::message::<v1::Author>(&*view, signers::NAMESPACE, &log.key);

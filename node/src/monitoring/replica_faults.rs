@@ -1,0 +1,58 @@
+//! The problems of a replica, each with what to do, in English and Chinese.
+
+use cairn_proto::v1::{Fault, GetReplicaStatusResponse};
+
+use super::{faults, machine};
+use crate::config::Config;
+use crate::disk;
+
+/// All that is wrong with the replica that has this status, and with its machine.
+pub fn all(config: &Config, status: &GetReplicaStatusResponse) -> Vec<Fault> {
+    let mut faults = of_replica(status);
+    faults.extend(disk::free(&config.data).ok().and_then(faults::low_space));
+    faults.extend(machine::certificate_fault(config));
+    faults
+}
+
+/// What is wrong with a replica and its sources. A source that is away is no fault while another
+/// one serves.
+pub fn of_replica(status: &GetReplicaStatusResponse) -> Vec<Fault> {
+    let mut faults = Vec::new();
+    let mut add = |text_zh: String, text: String| faults.push(Fault { text, text_zh });
+    let (stopped, not_ready) = (&status.stopped, &status.not_ready);
+    if !stopped.is_empty() {
+        add(
+            format!("这个只读副本已停止同步：{stopped}"),
+            format!("this replica has stopped following: {stopped}"),
+        );
+    } else if !not_ready.is_empty() && status.copied_pairs.is_some() {
+        let percent = status.copied_percent;
+        add(
+            format!("这个只读副本正在复制数据，已完成 {percent}%。请稍候。"),
+            format!("this replica is copying the map, and has {percent} %: wait for it"),
+        );
+    } else if !not_ready.is_empty() {
+        let tried = status.sources.iter();
+        let tried = tried.filter(|source| !source.trouble.is_empty());
+        let troubles: String = tried
+            .map(|source| format!("; {}: {}", source.address, source.trouble))
+            .collect();
+        add(
+            format!("这个只读副本没有最新的数据。请检查它的数据源{troubles}"),
+            format!("{not_ready}{troubles}"),
+        );
+    }
+    for source in status.sources.iter().filter(|s| s.invalid_steps > 0) {
+        let (address, count) = (&source.address, source.invalid_steps);
+        add(
+            format!(
+                "数据源 {address} 发来的数据有 {count} 次未通过验证，均未被采用。请通知它的运维人员。"
+            ),
+            format!(
+                "{address} sent steps that failed verification ({count}), and none was used: see the \
+                 log, and tell its operator"
+            ),
+        );
+    }
+    faults
+}

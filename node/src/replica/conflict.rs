@@ -1,0 +1,56 @@
+//! The evidence if two certified checkpoints exclude each other.
+//!
+//! That takes institutions that satisfy the policy together, so no program can tell which one is
+//! true. The replica keeps both in a file, and answers nothing for as long as the file is there.
+
+use std::path::Path;
+
+use cairn_ledger::chain::Chain;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::epochs::Epochs;
+use cairn_ledger::{equivocation, file};
+use cairn_proto::v1;
+
+use crate::disk::data_folder::write_durably;
+
+/// The file in the data folder.
+const FILE: &str = "conflict.pem";
+const CHECKPOINT_LABEL: &str = "CAIRN CHECKPOINT";
+
+/// Writes both checkpoints into the data folder, and returns why the replica stops. If they have
+/// one height, the file also proves which members cosigned both.
+pub(super) fn record(
+    data: &Path,
+    chain: &Chain,
+    epochs: &Epochs,
+    both: [&CertifiedCheckpoint; 2],
+) -> String {
+    let checkpoints = both.map(|one| file::write(CHECKPOINT_LABEL, &one.to_proto()));
+    let mut text = checkpoints.concat();
+    let equivocations = equivocation::between(both[0], both[1]);
+    if !equivocations.is_empty() {
+        text.extend(equivocation::write_file(&v1::EquivocationFile {
+            genesis: chain.bytes.clone(),
+            equivocations,
+            epoch_changes: epochs.changes_after(0).to_vec(),
+        }));
+    }
+    let text = String::from_utf8_lossy(&text);
+    if let Err(error) = write_durably(data, &data.join(FILE), text.trim_end()) {
+        tracing::error!(%error, "cannot write the conflicting checkpoints, which are: {text}");
+    }
+    reason(data)
+}
+
+/// Why the replica stopped in an earlier run, if it recorded a conflict.
+pub(super) fn recorded(data: &Path) -> Option<String> {
+    data.join(FILE).exists().then(|| reason(data))
+}
+
+fn reason(data: &Path) -> String {
+    format!(
+        "two certified checkpoints exclude each other, so this replica answers nothing: give {} to \
+         the members; when they have decided, start the replica with an empty data folder",
+        data.join(FILE).display()
+    )
+}

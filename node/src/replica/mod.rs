@@ -1,0 +1,39 @@
+//! Read replicas: nodes that copy the map and the log's hashes, and answer with the usual proofs.
+//!
+//! A replica runs no rules and trusts no source. It receives *steps*, each of which leads to a
+//! certified checkpoint, and answers from the result only if its own roots are the checkpoint's. A
+//! source can therefore delay a replica, but never make it answer wrongly.
+//!
+//! - `follower`: chooses a source, and leaves one that is silent, slow or wrong.
+//! - `source`: the connection to a source.
+//! - `mirror`: verifies steps and stores them, without a network; `incoming` collects their parts.
+//! - `conflict`: the evidence if two certified checkpoints exclude each other.
+//! - `state`: what the follower shares with the API.
+//! - `step`: makes steps, on members and on replicas that others follow.
+
+mod conflict;
+pub mod follower;
+mod incoming;
+pub mod mirror;
+pub mod source;
+mod state;
+pub mod step;
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests;
+
+pub use state::Replica;
+
+/// The first edition of the rules whose map contains no health code.
+const EDITION_WITHOUT_CODES: u32 = 5;
+
+/// What operators must know before they copy a map of this edition of the rules.
+pub fn codes_warning(rules_version: u32) -> Option<String> {
+    (1..EDITION_WITHOUT_CODES).contains(&rules_version).then(|| {
+        format!(
+            "the ledger has edition {rules_version} of the rules, in which the values of orders and \
+             appeals contain health codes, and replicas store them: change to edition \
+             {EDITION_WITHOUT_CODES}"
+        )
+    })
+}

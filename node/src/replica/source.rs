@@ -1,0 +1,111 @@
+//! The connection to a source's listener `replicas`, over TLS with the replica's certificate.
+//!
+//! The files are read for each connection, so a renewed certificate needs no restart.
+
+use std::error::Error as _;
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context as _, anyhow};
+use cairn_platform::text_file::read_pem;
+use cairn_proto::v1;
+use cairn_proto::v1::replica_service_client::ReplicaServiceClient;
+use futures::StreamExt as _;
+use prost::Message as _;
+use tonic::Status;
+use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
+
+use super::follower::{Parts, Source};
+use crate::config::FollowConfig;
+use crate::tls::Tls;
+
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+/// The flow-control window: the source reads its next parts while the replica stores one.
+const WINDOW: u32 = 4 << 20;
+/// A part has about 1 MiB. The first one also has the changes of members, a few kilobytes each.
+pub const MAX_PART_BYTES: usize = 16 << 20;
+
+/// A source that is reached over the network.
+#[derive(Debug, Clone)]
+pub struct RemoteSource {
+    pub address: String,
+    settings: FollowConfig,
+}
+
+impl RemoteSource {
+    /// The sources in the settings. Fails if the certificates cannot be used.
+    pub fn all(settings: &FollowConfig) -> anyhow::Result<Vec<RemoteSource>> {
+        Tls::load(settings.identity.clone()).context("follow")?;
+        let source = |address: &String| {
+            let source = RemoteSource {
+                address: address.clone(),
+                settings: settings.clone(),
+            };
+            source.endpoint().context("follow")?;
+            Ok(source)
+        };
+        settings.sources.iter().map(source).collect()
+    }
+
+    /// The header of the source's newest checkpoint, unverified, as a test of the connection.
+    pub async fn newest_header(&self) -> anyhow::Result<v1::Header> {
+        // From beyond any block, a step has nothing but its checkpoint.
+        let request = v1::StreamMapRequest {
+            after: Some(v1::ReplicaPosition {
+                height: u64::MAX,
+                tree_size: 0,
+            }),
+            known_epoch: u64::MAX,
+        };
+        let first = async { self.stream_map(request).await?.next().await.transpose() };
+        let first = tokio::time::timeout(2 * CONNECT_TIMEOUT, first).await;
+        let first = first.context("it does not answer")?;
+        let first = first.map_err(|status| anyhow!(describe(&status)))?;
+        let checkpoint = first.and_then(|part| part.checkpoint);
+        let checkpoint = checkpoint.context("it sent no checkpoint")?;
+        Ok(v1::Header::decode(checkpoint.header)?)
+    }
+
+    fn endpoint(&self) -> anyhow::Result<Endpoint> {
+        let read = |path: &Path| read_pem(path).map_err(|error| anyhow!("{error}"));
+        let own = &self.settings.identity;
+        let identity = Identity::from_pem(read(&own.certificate)?, read(&own.key)?);
+        let tls = ClientTlsConfig::new().identity(identity);
+        let tls = match &self.settings.ca {
+            Some(path) => tls.ca_certificate(Certificate::from_pem(read(path)?)),
+            None => tls.with_native_roots(),
+        };
+        let endpoint = Endpoint::from_shared(self.address.clone())?.tls_config(tls)?;
+        Ok(endpoint
+            .connect_timeout(CONNECT_TIMEOUT)
+            .initial_stream_window_size(WINDOW)
+            .initial_connection_window_size(WINDOW))
+    }
+}
+
+impl Source for RemoteSource {
+    async fn stream_map(&self, request: v1::StreamMapRequest) -> Result<Parts, Status> {
+        let endpoint = self.endpoint();
+        let endpoint = endpoint.map_err(|error| Status::unavailable(format!("{error:#}")))?;
+        let client = ReplicaServiceClient::new(endpoint.connect_lazy());
+        let mut client = client.max_decoding_message_size(MAX_PART_BYTES);
+        Ok(client.stream_map(request).await?.into_inner().boxed())
+    }
+}
+
+/// Why a source failed, with what to do if the settings are the likely cause.
+pub fn describe(status: &Status) -> String {
+    let causes = std::iter::successors(status.source(), |cause| (*cause).source());
+    let cause = causes.last().map(ToString::to_string);
+    let cause = cause.unwrap_or_else(|| status.message().to_owned());
+    let advice = if cause.contains("alert: UnknownCA") {
+        "; its operator has to list this replica's certificate under [replicas.certificates]"
+    } else if cause.contains("invalid peer certificate") {
+        "; follow.ca must have its certificate or its issuer's, and follow.sources a name in it"
+    } else if cause.contains("corrupt message") {
+        "; follow.sources must name the port of its listener [replicas]"
+    } else {
+        ""
+    };
+    format!("{cause}{advice}")
+}

@@ -1,0 +1,334 @@
+//! The sockets for clients, the operator and collectors, and the threads that serve them. They are the
+//! same on a member and on a replica.
+
+use std::fs::{self, Permissions};
+use std::io;
+use std::net::{SocketAddr, TcpListener};
+use std::os::unix::fs::{FileTypeExt as _, MetadataExt as _, PermissionsExt as _};
+use std::os::unix::net::{UnixListener, UnixStream};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, RwLock};
+use std::thread::JoinHandle;
+use std::time::Duration;
+
+use anyhow::{Context as _, anyhow};
+use cairn_ledger::chain::Chain;
+use tokio::runtime::Runtime;
+use tokio::sync::{mpsc, watch};
+use tokio_util::sync::CancellationToken;
+
+use super::member::runtime;
+use super::reload::Reloader;
+use crate::api::{
+    Admitted, ApiServer, AuditLog, BACKLOG, Callers, MemberParts, ReadSockets, Site, WorkerPools,
+    pools,
+};
+use crate::backend::Backend;
+use crate::config::{Config, Witness};
+use crate::monitoring::metrics::{self, Metrics};
+use crate::tls::{ClientCertificates, Tls};
+use crate::transparency::publisher::Publisher;
+
+/// How long calls under way may take to end once the node stops.
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long the last threads may take to close the databases.
+pub(super) const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The sockets and their certificates: opened before anything starts, so that a port in use is known
+/// at once.
+pub(super) struct Listeners {
+    tls: Option<Tls>,
+    grpc: ReadSockets,
+    /// Those of offices, auditors and replicas.
+    others: Vec<(Callers, TcpListener, Option<Admitted>)>,
+    admin: Socket,
+    metrics: Option<TcpListener>,
+}
+
+/// What a member adds to the listeners: the publisher of the log's checkpoints runs on the operator's
+/// thread, and follows the witnesses in the settings.
+type OfMember = (MemberParts, Publisher, watch::Sender<Vec<Witness>>);
+
+/// The listeners while they serve.
+pub(super) struct Serving {
+    pub grpc_at: SocketAddr,
+    pub metrics: Arc<Metrics>,
+    pub errors: ListenerErrors,
+    stop: CancellationToken,
+    threads: Vec<JoinHandle<()>>,
+    pools: [Runtime; 2],
+}
+
+/// Receives the first error of a listener.
+pub(super) type ListenerErrors = mpsc::Receiver<anyhow::Error>;
+
+impl Listeners {
+    pub(super) fn bind(config: &Config) -> anyhow::Result<Listeners> {
+        let tls = config.tls.clone().map(Tls::load).transpose()?;
+        let mut others = Vec::new();
+        if let Some(address) = config.offices {
+            others.push((Callers::Offices, bind("offices", address)?, None));
+        }
+        let restricted = [
+            (Callers::Auditors, &config.auditors),
+            (Callers::Replicas, &config.replicas),
+        ];
+        for (callers, listener) in restricted {
+            let Some(listener) = listener else { continue };
+            let admitted = Admitted {
+                clients: ClientCertificates::load(callers.name(), &listener.certificates)?.into(),
+                tls: listener.tls.clone().map(Tls::load).transpose()?,
+            };
+            others.push((
+                callers,
+                bind(callers.name(), listener.listen)?,
+                Some(admitted),
+            ));
+        }
+        let metrics = config.metrics.map(|address| bind("metrics", address));
+        Ok(Listeners {
+            tls,
+            grpc: ReadSockets::replace(bind("grpc", config.grpc)?, config.read_threads)?,
+            others,
+            admin: bind_socket(&config.admin)?,
+            metrics: metrics.transpose()?,
+        })
+    }
+
+    /// Starts a thread for each listener.
+    pub(super) fn serve(
+        self,
+        backend: Backend,
+        member: Option<OfMember>,
+        chain: Arc<Chain>,
+        config: &Config,
+    ) -> anyhow::Result<Serving> {
+        if config.replicas.is_some() {
+            backend.map_changes().keep(config.memory.map_changes());
+        }
+        let (member, publisher, witnesses) = match member {
+            Some((parts, publisher, witnesses)) => (Some(parts), Some(publisher), witnesses),
+            None => (None, None, watch::Sender::default()),
+        };
+        let admitted = self.others.iter();
+        let admitted = admitted
+            .filter_map(|(callers, _, admitted)| Some((callers.name(), admitted.as_ref()?)));
+        let own_tls = admitted
+            .clone()
+            .filter_map(|(_, admitted)| admitted.tls.clone());
+        let certificates: Vec<Tls> = own_tls.chain(self.tls.clone()).collect();
+        let reloader = Reloader {
+            proxies: Arc::new(RwLock::new(config.proxies.clone())),
+            witnesses,
+            clients: admitted
+                .map(|(key, admitted)| (key, admitted.clients.clone()))
+                .collect(),
+        };
+        let (writes, exports) = (pools::thread("writes")?, pools::thread("exports")?);
+        let (stop, metrics) = (CancellationToken::new(), Arc::<Metrics>::default());
+        let services = Arc::new(ApiServer {
+            config: Arc::new(config.clone()),
+            backend,
+            member,
+            site: Arc::new(site(config, &chain)?),
+            chain,
+            metrics: metrics.clone(),
+            pools: WorkerPools {
+                writes: writes.handle().clone(),
+                exports: exports.handle().clone(),
+            },
+            tls: self.tls,
+            audit_log: Arc::new(AuditLog::new(&config.data)),
+            proxies: reloader.proxies.clone(),
+            stop: stop.clone(),
+        });
+
+        let (failed, errors) = mpsc::channel(1);
+        let (grpc_at, public) = (self.grpc.local_addr()?, services.clone());
+        let mut threads = vec![listen(
+            Callers::Public.name(),
+            &stop,
+            &failed,
+            async move {
+                let acceptor = self.grpc.into_acceptor()?;
+                public.serve(acceptor, Callers::Public, None).await
+            },
+        )?];
+        for (callers, listener, admitted) in self.others {
+            let services = services.clone();
+            threads.push(listen(callers.name(), &stop, &failed, async move {
+                let listener = tokio::net::TcpListener::from_std(listener)?;
+                services.serve(listener, callers, admitted).await
+            })?);
+        }
+        let (operator, config) = (Callers::Operator, config.clone());
+        threads.push(listen(operator.name(), &stop, &failed, async move {
+            if let Some(listener) = self.metrics {
+                tokio::spawn(metrics::serve(
+                    tokio::net::TcpListener::from_std(listener)?,
+                    services.metrics.clone(),
+                    services.backend.clone(),
+                    config.data.clone(),
+                    services.tls.clone(),
+                ));
+            }
+            if let Some(member) = &services.member {
+                tokio::spawn(member.inbox.clone().run());
+            }
+            if let Some(publisher) = publisher {
+                tokio::spawn(publisher.run());
+            }
+            tokio::spawn(reloader.follow(config));
+            for tls in certificates {
+                tokio::spawn(tls.follow());
+            }
+            let socket = self.admin.listener.try_clone()?;
+            let socket = tokio::net::UnixListener::from_std(socket)?;
+            let served = services.serve(socket, operator, None).await;
+            drop(self.admin);
+            served
+        })?);
+        Ok(Serving {
+            grpc_at,
+            metrics,
+            errors,
+            stop,
+            threads,
+            pools: [writes, exports],
+        })
+    }
+}
+
+impl Serving {
+    /// Stops accepting calls, and waits until running ones have ended or [`DRAIN_TIMEOUT`] is over.
+    pub(super) fn stop(self) -> anyhow::Result<()> {
+        tracing::info!("stopping: draining calls in progress");
+        self.stop.cancel();
+        for thread in self.threads {
+            join("gRPC", thread)?;
+        }
+        for pool in self.pools {
+            pool.shutdown_timeout(CLOSE_TIMEOUT);
+        }
+        Ok(())
+    }
+}
+
+/// The page for browsers. A node without it does all the rest.
+fn site(config: &Config, chain: &Chain) -> anyhow::Result<Site> {
+    let folder = config.web.display();
+    let site = Site::read(&config.web, &chain.id, &config.web_nodes);
+    let site = site.with_context(|| format!("the page for browsers in {folder}"))?;
+    match site.exists() {
+        true => tracing::info!("page for browsers loaded from {folder}"),
+        false => tracing::info!("no page for browsers: there is none in {folder}"),
+    }
+    Ok(site)
+}
+
+/// Waits for the end of a thread.
+pub(super) fn join(name: &str, thread: JoinHandle<()>) -> anyhow::Result<()> {
+    thread
+        .join()
+        .map_err(|_| anyhow!("the {name} thread panicked"))
+}
+
+/// The operator's socket. Its file goes with it.
+struct Socket {
+    listener: UnixListener,
+    path: PathBuf,
+    /// Device and number, by which it is told from what another process put in its place.
+    file: (u64, u64),
+}
+
+/// Device and number of the socket at `path`; none where there is another file.
+fn socket_at(path: &Path) -> Option<(u64, u64)> {
+    let found = fs::symlink_metadata(path).ok()?;
+    let is_socket = found.file_type().is_socket();
+    is_socket.then(|| (found.dev(), found.ino()))
+}
+
+impl Drop for Socket {
+    fn drop(&mut self) {
+        if socket_at(&self.path) == Some(self.file) {
+            // Where it cannot be removed, the next start replaces it.
+            let _ = fs::remove_file(&self.path);
+        }
+    }
+}
+
+/// Opens the operator's socket. Whoever may write to it is the operator; a port on loopback would
+/// be open to every account of the machine. A socket left by an earlier process is replaced.
+fn bind_socket(path: &Path) -> anyhow::Result<Socket> {
+    let bound = match UnixListener::bind(path) {
+        Err(error) if error.kind() == io::ErrorKind::AddrInUse => {
+            let connected = UnixStream::connect(path).map_err(|error| error.kind());
+            let left = connected.err() == Some(io::ErrorKind::ConnectionRefused);
+            if !left || socket_at(path).is_none() {
+                anyhow::bail!(
+                    "admin: {} is another process' socket, or no socket; set another path",
+                    path.display()
+                );
+            }
+            fs::remove_file(path).and_then(|()| UnixListener::bind(path))
+        }
+        bound => bound,
+    };
+    let failed = || format!("admin: cannot listen on {}", path.display());
+    let listener = bound.with_context(failed)?;
+    fs::set_permissions(path, Permissions::from_mode(0o660)).with_context(failed)?;
+    listener.set_nonblocking(true)?;
+    Ok(Socket {
+        listener,
+        path: path.to_owned(),
+        file: socket_at(path).context("admin: the socket is gone")?,
+    })
+}
+
+/// Listens for what the setting `key` names.
+pub fn bind(key: &str, address: SocketAddr) -> anyhow::Result<TcpListener> {
+    let listener = TcpListener::bind(address).map_err(|error| {
+        let hint = match error.kind() {
+            io::ErrorKind::AddrInUse => {
+                "; another process has this port: stop it or change the setting"
+            }
+            io::ErrorKind::AddrNotAvailable => "; this machine does not have that address",
+            _ => "",
+        };
+        anyhow!("{key}: cannot listen on {address}: {error}{hint}")
+    })?;
+    listener.set_nonblocking(true)?;
+    // It listens already; this makes its backlog longer.
+    socket2::SockRef::from(&listener).listen(BACKLOG)?;
+    Ok(listener)
+}
+
+/// A thread that is named after the listener that it serves.
+fn listen(
+    name: &'static str,
+    stop: &CancellationToken,
+    failed: &mpsc::Sender<anyhow::Error>,
+    served: impl Future<Output = anyhow::Result<()>> + Send + 'static,
+) -> anyhow::Result<JoinHandle<()>> {
+    let (runtime, stop, failed) = (runtime()?, stop.clone(), failed.clone());
+    let thread = std::thread::Builder::new().name(name.to_owned());
+    Ok(thread.spawn(move || {
+        let served = runtime.block_on(async {
+            let drained = async {
+                stop.cancelled().await;
+                tokio::time::sleep(DRAIN_TIMEOUT).await;
+            };
+            tokio::select! {
+                served = served => served,
+                () = drained => {
+                    tracing::warn!("{name}: calls in progress were aborted after {DRAIN_TIMEOUT:?}");
+                    Ok(())
+                }
+            }
+        });
+        if let Err(error) = served {
+            // The first error ends the node, so nobody reads a second one.
+            let _ = failed.try_send(error);
+        }
+    })?)
+}

@@ -1,0 +1,78 @@
+//! The thread on which a replica follows its sources.
+
+use std::sync::Arc;
+use std::thread::JoinHandle;
+
+use anyhow::Context as _;
+use cairn_ledger::chain::Chain;
+use cairn_storage::{Memory, RocksDatabaseVersions};
+use tokio::sync::oneshot;
+
+use super::member::runtime;
+use crate::config::{Config, FollowConfig};
+use crate::disk::full_disk;
+use crate::replica::Replica;
+use crate::replica::follower::follow;
+use crate::replica::mirror::{Mirror, MirrorLimits};
+use crate::replica::source::RemoteSource;
+
+/// The thread, and the replica that it keeps current.
+pub(super) struct FollowerThread {
+    pub(super) replica: Arc<Replica>,
+    pub(super) stop: oneshot::Sender<()>,
+    pub(super) ended: oneshot::Receiver<()>,
+    pub(super) thread: JoinHandle<()>,
+}
+
+impl FollowerThread {
+    /// Opens the database in the data folder, which the caller has locked, and begins to follow.
+    pub(super) fn start(
+        chain: Arc<Chain>,
+        settings: &FollowConfig,
+        config: &Config,
+    ) -> anyhow::Result<FollowerThread> {
+        let sources = RemoteSource::all(settings)?;
+        let replica = Arc::new(Replica::new(chain, &settings.sources));
+        let mirror = open(replica.clone(), config)?;
+        let runtime = runtime()?;
+        let (stop, mut stopped) = oneshot::channel();
+        let (ends, ended) = oneshot::channel();
+        let thread = std::thread::Builder::new().name("follower".to_owned());
+        let thread = thread.spawn(move || {
+            // Dropped when the thread ends, whatever the reason.
+            let _ends: oneshot::Sender<()> = ends;
+            runtime.block_on(async {
+                tokio::select! {
+                    _ = &mut stopped => {}
+                    // A replica that cannot follow any more still tells its operator why.
+                    () = follow(mirror, &sources) => drop(stopped.await),
+                }
+            });
+        })?;
+        Ok(FollowerThread {
+            replica,
+            stop,
+            ended,
+            thread,
+        })
+    }
+}
+
+fn open(replica: Arc<Replica>, config: &Config) -> anyhow::Result<Mirror> {
+    let path = config.data.join("map");
+    let limits = MirrorLimits {
+        cache_bytes: config.memory.map_cache(),
+        step_bytes: config.memory.replica_step(),
+    };
+    let versions = RocksDatabaseVersions::open(&path, &Memory::within(config.memory.databases()));
+    let opened = versions
+        .map_err(anyhow::Error::from)
+        .and_then(|versions| Mirror::open(replica, Arc::new(versions), &config.data, limits));
+    match opened {
+        Err(error) if full_disk::is_cause(&format!("{error:#}")) => Err(error),
+        opened => opened.with_context(|| {
+            let path = path.display();
+            format!("cannot open {path}; if it is damaged, delete it, and the replica copies the map again")
+        }),
+    }
+}
