@@ -14,12 +14,12 @@
 //! |---|---|---|
 //! | `crypto` | hashes and signatures | [`hash`], [`ed25519`], [`bls`] |
 //! | `encoding` | byte and text forms | [`canonical`], [`file`](mod@file), [`base45`], [`visible`], [`duration`] |
-//! | `data` | entries, blocks, Merkle trees, the state | [`entry`], [`admission`], [`chain`], [`header`], [`checkpoint`], [`policy`], [`log`], [`map`], [`tlog`], [`state`], [`keyspace`], `records` |
+//! | `data` | entries, blocks, Merkle trees, the state | [`entry`], [`admission`], [`inbox`], [`chain`], [`header`], [`checkpoint`], [`policy`], [`log`], [`map`], [`tlog`], [`state`], [`keyspace`], `records` |
 //! | `runtime` | what a rule runs in | `rule`, `ctx`, `rejection`, [`signers`], [`allowance`], [`idempotency`], `roster_tags` |
 //! | `governance` | members, authors, rules versions | [`members`], [`epochs`], [`authors`], [`upgrade`] |
 //! | `apps` | the applications | [`lottery`]; health codes: [`code`], [`intake`]; [`evidence`]; [`spelling`] |
-//! | `engine` | computes blocks | [`genesis`], [`kinds`], [`apply`] |
-//! | `verifier` | checks what others present | [`verify`], [`facts`], [`pinned`], [`equivocation`], [`foreign`]; health codes: [`pass`], [`trust`] |
+//! | `engine` | computes blocks | [`genesis`], [`kinds`], [`apply`], [`inbox_access`] |
+//! | `verifier` | checks what others present | [`verify`], [`blocks`], [`facts`], [`pinned`], [`equivocation`], [`foreign`]; health codes: [`pass`], [`trust`] |
 //!
 //! Unit tests are beside their modules. `testing` is their ledger in memory, and `tests` checks the
 //! golden files in `ledger/vectors`.
@@ -48,14 +48,15 @@ pub use apps::health_codes::{code, intake};
 pub use apps::{evidence, lottery, spelling};
 pub use crypto::{bls, ed25519, hash};
 pub use data::{
-    address, admission, chain, checkpoint, entry, header, keyspace, log, map, policy, state, tlog,
+    address, admission, chain, checkpoint, entry, header, inbox, keyspace, log, map, policy, state,
+    tlog,
 };
 pub use encoding::{base45, canonical, duration, file, visible};
-pub use engine::{apply, genesis, kinds};
+pub use engine::{apply, genesis, inbox_access, kinds};
 pub use governance::{authors, epochs, members, upgrade};
 pub use runtime::{allowance, idempotency, signers};
 pub use verifier::health_codes::{pass, trust};
-pub use verifier::{equivocation, facts, foreign, pinned, verify};
+pub use verifier::{blocks, equivocation, facts, foreign, pinned, verify};
 
 #[cfg(test)]
 mod testing;

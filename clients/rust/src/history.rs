@@ -27,8 +27,7 @@ pub async fn relation(
     old: &CertifiedCheckpoint,
     new: &CertifiedCheckpoint,
 ) -> Result<Relation, Failure> {
-    let same_block = old.header_hash() == new.header_hash();
-    if contradict(old.header(), new.header(), same_block) {
+    if exclude_each_other(old, new) {
         return Ok(Relation::Contradicts);
     }
     let (old_size, new_size) = (old.header().tree_size, new.header().tree_size);
@@ -64,8 +63,13 @@ pub async fn prove_extension(
     })
 }
 
-/// Whether two headers visibly exclude each other, without a consistency proof. `old` must not be
+/// Whether two checkpoints visibly exclude each other, without a consistency proof. `old` must not be
 /// higher than `new`.
+pub fn exclude_each_other(old: &CertifiedCheckpoint, new: &CertifiedCheckpoint) -> bool {
+    let same_block = old.header_hash() == new.header_hash();
+    contradict(old.header(), new.header(), same_block)
+}
+
 fn contradict(old: &v1::Header, new: &v1::Header, same_block: bool) -> bool {
     let (old_size, new_size) = (old.tree_size, new.tree_size);
     (old.height == new.height && !same_block)

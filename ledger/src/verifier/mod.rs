@@ -1,12 +1,14 @@
 //! Verification of what others present, starting from the pinned chain id.
 //!
 //! - `verify`: receipts and other proofs.
+//! - `blocks`: consecutive blocks, for complete lists of entries.
 //! - `facts`: what a verified proof means at a given time.
 //! - `pinned`: what a client knows of a ledger.
 //! - `equivocation`: proofs that a member cosigned two headers of one height.
 //! - `foreign`: a complete state, such as a snapshot from another node.
 //! - `health_codes`: passes, verified offline by gates.
 
+pub mod blocks;
 pub mod equivocation;
 pub mod facts;
 pub mod foreign;

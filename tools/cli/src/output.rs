@@ -184,6 +184,16 @@ impl Lines {
             Format::Json => json_text(value),
             Format::Table => visible::escape_lines(&text(value)),
         };
+        self.text(&line);
+    }
+
+    /// Adds a line of JSON, whatever the format is.
+    pub fn json<T: Serialize>(&mut self, value: &T) {
+        self.text(&json_text(value));
+    }
+
+    /// Adds a line in which text from others is already made safe.
+    pub fn text(&mut self, line: &str) {
         finish(writeln!(self.out, "{line}"));
     }
 

@@ -17,7 +17,6 @@ use cairn_client::streams::{Checkpoints, Event};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::{canonical, equivocation};
 use cairn_office::equivocations;
-use cairn_proto::v1;
 use clap::Subcommand;
 use futures::future::join_all;
 use serde::Serialize;
@@ -26,6 +25,7 @@ use crate::age;
 use crate::certificate::{Certificate, list};
 use crate::exit::{self, Failure};
 use crate::global::Global;
+use crate::held::{self, Held, WithHeld};
 use crate::output::{self, count, entries, line};
 
 /// A node that has not answered after this time is left out of a comparison. A longer timeout than the
@@ -44,7 +44,8 @@ pub enum Command {
         /// Also write the checkpoint's canonical bytes to this file
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
-        /// An earlier checkpoint, written with --out: check that the newest one extends it
+        /// An earlier checkpoint, written with --out: check that the newest one extends it, and say what
+        /// is new
         #[arg(long, value_name = "FILE")]
         held: Option<PathBuf>,
     },
@@ -79,14 +80,17 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
 async fn show(global: &Global, out: Option<&Path>, held: Option<&Path>) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let checkpoint = session.checkpoint().await?;
-    if let Some(path) = held {
-        extends_held(&session, path, &checkpoint).await?;
-    }
+    let held = match held {
+        Some(path) => Some(extends_held(&session, path, &checkpoint).await?),
+        None => None,
+    };
     if let Some(path) = out {
         file::write(path, &canonical::encode(&checkpoint.to_proto()))?;
     }
-    output::print(global, &Certificate::of(&checkpoint), |certificate| {
-        let mut lines = certificate.lines();
+    let view = Certificate::of(&checkpoint);
+    output::print(global, &WithHeld { view, held }, |shown| {
+        let mut lines: Vec<_> = shown.held.iter().flat_map(Held::lines).collect();
+        lines.extend(shown.view.lines());
         lines.push(line(
             "it does not show",
             list(&cairn_ledger::facts::not_shown::of_checkpoint()),
@@ -101,11 +105,9 @@ async fn extends_held(
     session: &Session,
     path: &Path,
     newest: &CertifiedCheckpoint,
-) -> Result<(), Failure> {
+) -> Result<Held, Failure> {
     let name = path.display();
-    let held: v1::Checkpoint = canonical::decode(&file::read(path)?)
-        .map_err(|error| Failure::InvalidProof(format!("{name} is not a checkpoint: {error}")))?;
-    let held = session.certify(&held).await;
+    let held = session.certify(&held::read(path)?).await;
     let held = held.map_err(|failure| failure.during(&name.to_string()))?;
     let (holds, has) = (held.header().height, newest.header().height);
     if has < holds {
@@ -118,7 +120,13 @@ async fn extends_held(
     if let Some(theirs) = history::contradicting(session, &held).await? {
         return Err(fork(&held, &theirs));
     }
-    extends(session, &held, newest).await
+    extends(session, &held, newest).await?;
+    Ok(Held::extended(
+        path,
+        &held,
+        newest,
+        &session.epoch_changes(),
+    ))
 }
 
 async fn watch(global: &Global, count: Option<u64>) -> Result<(), Failure> {

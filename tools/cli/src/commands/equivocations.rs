@@ -34,7 +34,7 @@ pub struct Evidence {
 pub enum Command {
     /// Verify files with proofs of equivocation offline; exit code 10 if one is invalid
     #[command(
-        after_help = "Example:\n  cairn audit evidence verify case.evidence --chain-id 5c0f…e1"
+        after_help = "Example:\n  cairn audit evidence verify sample.evidence --chain-id \"$CAIRN_CHAIN_ID\""
     )]
     Verify {
         /// Files written by cairn audit evidence --out, or by cairn checkpoint compare --evidence

@@ -1,11 +1,25 @@
 //! What auditors find out. Nodes are not trusted: results are verified here, and complete lists are
 //! proven to be complete.
+//!
+//! - Entries: [`search`] finds them, with a `filter`, a `scan` of the blocks and the names of their `signers`.
+//!   [`export`] writes them as CSV. [`authors`] lists who may sign.
+//! - Health codes: an authority's [`acts`], its [`orders`] and [`spikes`]; a code's [`history`].
+//! - The rules: [`replay`], with erased `bodies` from a folder.
+//! - For others: [`report`] is printable; [`grpc_json`] reads what grpcurl prints.
 
 pub mod acts;
+pub mod authors;
 mod bodies;
+pub mod export;
+mod filter;
+pub mod grpc_json;
 pub mod history;
 pub mod orders;
 pub mod replay;
+pub mod report;
+mod scan;
+pub mod search;
+mod signers;
 pub mod spikes;
 
 pub use bodies::Bodies;

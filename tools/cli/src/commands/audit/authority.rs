@@ -8,12 +8,13 @@ use cairn_proto::v1::{self, ActKind};
 use clap::Args;
 use serde::Serialize;
 
-use super::period::{DAYS, Period};
+use super::period::Period;
 use crate::certificate::Certificate;
 use crate::commands::status_label::label;
 use crate::exit::Failure;
 use crate::global::{Format, Global};
 use crate::output::{self, count, ledger_time, timestamp};
+use crate::period::DAYS;
 
 /// `cairn audit authority`
 #[derive(Debug, Args)]

@@ -7,10 +7,11 @@ use cairn_office::audit::spikes::{self, Unusual};
 use clap::Args;
 use serde::Serialize;
 
-use super::period::{DAYS, Period};
+use super::period::Period;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, ledger_time};
+use crate::period::DAYS;
 
 /// `cairn audit spikes`
 #[derive(Debug, Args)]

@@ -241,7 +241,7 @@ fn confirm(
     }
     if !output::is_interactive() {
         let message = "not signed: there is no terminal for the confirmation; read the draft with cairn \
-             entry show, and add --yes";
+             entry show or cairn inbox show, and add --yes";
         return Err(Failure::Usage(message.to_owned()));
     }
     print_draft(global, context, entry)?;
@@ -335,6 +335,26 @@ async fn write(
 pub async fn show(global: &Global, path: &Path) -> Result<(), Failure> {
     let entry = drafts::read(path)?;
     print_draft(global, &Context::available(global, &entry).await?, &entry)
+}
+
+/// Shows a draft that is in no file.
+pub async fn show_draft(
+    global: &Global,
+    session: &Session,
+    entry: &v1::SignedEntry,
+) -> Result<(), Failure> {
+    print_draft(global, &Context::proven(session, entry).await?, entry)
+}
+
+/// Shows a draft that is in no file, and asks whether to sign it, unless `yes` is given.
+pub async fn confirm_draft(
+    global: &Global,
+    session: &Session,
+    entry: &v1::SignedEntry,
+    yes: bool,
+) -> Result<(), Failure> {
+    let context = Context::proven(session, entry).await?;
+    confirm(global, &context, entry, &Confirmation { yes })
 }
 
 fn print_draft(global: &Global, context: &Context, entry: &v1::SignedEntry) -> Result<(), Failure> {

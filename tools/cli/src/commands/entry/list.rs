@@ -1,87 +1,369 @@
-//! Lists entries in the order of the log, and proves that each is there.
+//! `cairn entry list`: searches the ledger, and says whether the list is complete.
 
-use cairn_client::authors::{self, Names};
-use cairn_client::entries;
-use cairn_client::session::Session;
-use cairn_ledger::verify::VerifiedEntry;
-use cairn_proto::v1;
+use cairn_client::author_search::AuthorKey;
+use cairn_client::duration::{Moment, parse_moment};
+use cairn_client::json::words;
+use cairn_client::session::{self, parse_hash};
+use cairn_client::submit::reject_reason;
+use cairn_client::text;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::hash::Hash;
+use cairn_office::audit::export::{self, Csv};
+use cairn_office::audit::search::{Filter, Found, Outcomes, Search};
+use cairn_proto::v1::EntryKind;
+use clap::{Args, ValueEnum};
 use serde::Serialize;
+use serde_json::Value;
 
 use super::show::kind_label;
+use crate::certificate::Certificate;
 use crate::exit::Failure;
-use crate::global::Global;
-use crate::output::{self, timestamp};
+use crate::global::{Format, Global};
+use crate::output::{self, Lines, count, entries, timestamp};
+use crate::period::{self, End};
+use crate::progress;
 
-/// Number of entries in one request.
-const PAGE: u32 = 500;
+/// The length of a list that has no filter and no format for export.
+const DEFAULT_LIMIT: u64 = 20;
+
+/// `cairn entry list`
+#[derive(Debug, Args)]
+#[command(after_help = "\
+An entry must pass all filters. If --author, --approver, --signer or --kind is repeated, one of its values is enough.
+All blocks of the period are read and verified, so a node cannot leave out an entry. The last line on stderr says
+whether the list is complete. In a large ledger, name a period, or query a copy: cairn audit follow.
+
+Examples:
+  cairn entry list --from 1200 --limit 50 --genesis genesis.bin
+  cairn entry list --signer \"Epidemic Control Office\" --since 2026-06-01 --through 2026-06-07 --rejected
+  cairn entry list --kind status-order --with-body --format csv > orders.csv")]
+pub struct List {
+    /// Only entries of this author: its name, or its id or one of its keys in 64 hex digits
+    #[arg(long, value_name = "ID|NAME")]
+    author: Vec<AuthorKey>,
+    /// Only entries that this author approved
+    #[arg(long, value_name = "ID|NAME")]
+    approver: Vec<AuthorKey>,
+    /// Only entries that this author wrote or approved
+    #[arg(long, value_name = "ID|NAME")]
+    signer: Vec<AuthorKey>,
+    /// Only entries of this kind, such as evidence or status-order
+    #[arg(long, value_name = "KIND", value_parser = parse_kinds)]
+    kind: Vec<Kinds>,
+    /// Only entries about this: the id of a lottery, an order, an appeal or an author, or a document's hash
+    #[arg(long, value_name = "HEX", value_parser = parse_hash)]
+    subject: Option<Hash>,
+    #[arg(long, value_name = "TIME", value_parser = parse_moment, help = period::START)]
+    since: Option<Moment>,
+    #[command(flatten)]
+    end: End,
+    /// Also list entries that the rules rejected, with the reason
+    #[arg(long)]
+    rejected: bool,
+    /// List only entries that the rules rejected
+    #[arg(long, conflicts_with = "rejected")]
+    only_rejected: bool,
+    /// Leaf index of the first entry
+    #[arg(long, value_name = "LEAF", default_value_t = 0)]
+    from: u64,
+    /// Maximum number of entries (default: 20, but all with a filter, --rejected or --format)
+    #[arg(long, value_name = "N")]
+    limit: Option<u64>,
+    /// List all entries
+    #[arg(long, conflicts_with = "limit")]
+    all: bool,
+    /// Print each entry as soon as it is proven, in this format instead of that of --output
+    #[arg(long, value_enum)]
+    format: Option<Export>,
+    /// In JSON and CSV: add what each entry says, if the node shows it
+    #[arg(long)]
+    with_body: bool,
+    /// With -o json: print one object with the entries, and whether they are complete
+    #[arg(long, conflicts_with = "format")]
+    as_object: bool,
+}
+
+/// A format for other programs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Export {
+    /// For spreadsheet programs, which take all names as text
+    Csv,
+    /// JSON lines: one object for each entry
+    Jsonl,
+}
+
+/// Kinds, separated by commas.
+#[derive(Debug, Clone)]
+struct Kinds(Vec<EntryKind>);
+
+fn parse_kinds(typed: &str) -> Result<Kinds, String> {
+    // Tables spell kinds with blanks.
+    let kind = |text: &str| match words::parse_kind(&words::word(text).replace(' ', "-")) {
+        Ok(kind) => Ok(kind.kind),
+        Err(known) => Err(format!("is no kind; {known}")),
+    };
+    text::list(typed, kind).map(Kinds)
+}
 
 /// An entry, as it is listed.
 #[derive(Debug, Serialize)]
 struct Listed {
-    leaf_index: u64,
+    /// None if the entry was rejected.
+    leaf_index: Option<u64>,
     entry_id: String,
     kind: String,
     /// The kind as forms, HTTP and the packages spell it.
     entry_kind: String,
     height: u64,
     ledger_time: String,
+    certified_by: String,
+    outcome: &'static str,
+    reason: Option<&'static str>,
+    /// The key that signed.
     author: String,
+    author_id: String,
     author_name: String,
+    approvers: Vec<Approver>,
+    subject: String,
+    visibility: String,
+    body_len: u64,
+    /// Only on request. Null if the node did not show it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    body: Option<Value>,
 }
 
-/// Lists entries from the leaf `from` on.
-pub async fn list(
-    global: &Global,
-    session: &Session,
-    from: u64,
-    limit: u64,
-) -> Result<(), Failure> {
-    let mut listed: Vec<Listed> = Vec::new();
-    let mut next = from;
-    loop {
-        let left = limit.saturating_sub(listed.len() as u64);
-        let size = u32::try_from(left).unwrap_or(PAGE).min(PAGE);
-        if size == 0 {
-            break;
+#[derive(Debug, Serialize)]
+struct Approver {
+    id: String,
+    name: String,
+    public_key: String,
+}
+
+/// The entries, and what the list covers.
+#[derive(Debug, Serialize)]
+struct Whole {
+    entries: Vec<Listed>,
+    /// Whether it is proven that no further entry up to the certificate passes the filters.
+    complete: bool,
+    /// Whether the limit has cut the list.
+    truncated: bool,
+    certificate: Certificate,
+}
+
+/// What has been listed.
+#[derive(Debug, Default)]
+struct Tally {
+    entries: u64,
+    rejected: u64,
+    without_body: u64,
+    is_truncated: bool,
+}
+
+impl List {
+    /// Prints the entries, and then what is proven of the list.
+    pub async fn run(self, global: &Global) -> Result<(), Failure> {
+        if self.with_body && self.format.is_none() && global.output == Format::Table {
+            return Err(Failure::Usage(
+                "a table has no room for bodies; add --format csv or --format jsonl, or read one \
+                 entry with cairn entry get"
+                    .to_owned(),
+            ));
         }
-        let page = entries::page(session, next, size, false).await?;
-        if page.entries.is_empty() {
-            break;
+        let session = session::connect(&global.settings()?).await?;
+        let (filter, bar) = (self.filter(), progress::bar(global, 0, "blocks"));
+        let search = Search::new(&session, &filter, &bar).await;
+        let mut search = search.map_err(|failure| self.end.advise(failure))?;
+        let (mut lines, csv) = (Lines::new(global), Csv::new(self.with_body));
+        let (mut listed, mut tally) = (Vec::new(), Tally::default());
+        // An error before the first entry leaves the output empty.
+        let mut next = search.next().await?;
+        if self.format == Some(Export::Csv) {
+            lines.text(&csv.header());
         }
-        next = page.next_leaf;
-        let signers = page.verified.iter().flat_map(|entry| &entry.signers);
-        let names = authors::receipts(session, signers.map(|(key, _)| key.clone())).await?;
-        let names = Names::of(&session.chain, &names)?;
-        let rows = page.entries.iter().zip(&page.verified);
-        listed.extend(rows.map(|(entry, verified)| Listed::of(&names, entry, verified)));
+        while let Some(found) = next {
+            if tally.entries == self.limit() {
+                tally.is_truncated = true;
+                break;
+            }
+            tally.add(&found);
+            match self.format {
+                Some(Export::Csv) => lines.text(&csv.row(&found)),
+                Some(Export::Jsonl) => lines.json(&Listed::of(&found, self.with_body)),
+                None => listed.push(Listed::of(&found, self.with_body)),
+            }
+            next = search.next().await?;
+        }
+        bar.finish();
+        lines.flush();
+        if self.as_object && global.output == Format::Json {
+            let whole = Whole {
+                entries: listed,
+                complete: !tally.is_truncated && filter.is_provable(),
+                truncated: tally.is_truncated,
+                certificate: Certificate::of(search.checkpoint()),
+            };
+            output::print(global, &whole, |_| Vec::new());
+        } else if self.format.is_none() {
+            self.print(global, &listed);
+        }
+        self.end.note();
+        if self.with_body && tally.without_body > 0 {
+            output::note(format_args!(
+                "note: the node did not show the body of {}: restricted bodies need its auditor \
+                 listener, and erased ones are gone",
+                entries(tally.without_body)
+            ));
+        }
+        output::note_age("this list is", search.checkpoint().latest_as_of_ms());
+        output::note(tally.statement(&filter, search.checkpoint()));
+        Ok(())
     }
-    let header = ["leaf", "block", "ledger time", "kind", "author", "entry"];
-    output::rows(global, &listed, &header, Listed::row);
-    Ok(())
+
+    fn filter(&self) -> Filter {
+        let mut filter = Filter::default();
+        filter.from_leaf = self.from;
+        filter.since_ms = period::start_ms(self.since);
+        filter.to_ms = self.end.to_ms();
+        filter.authors = self.author.clone();
+        filter.approvers = self.approver.clone();
+        filter.signers = self.signer.clone();
+        filter.kinds = self.kind.iter().flat_map(|kinds| kinds.0.clone()).collect();
+        filter.subject = self.subject;
+        filter.outcomes = match (self.rejected, self.only_rejected) {
+            (_, true) => Outcomes::Rejected,
+            (true, false) => Outcomes::All,
+            (false, false) => Outcomes::Accepted,
+        };
+        filter
+    }
+
+    /// Whether the user asks for certain entries.
+    fn is_search(&self) -> bool {
+        let named = [&self.author, &self.approver, &self.signer];
+        named.iter().any(|authors| !authors.is_empty())
+            || !self.kind.is_empty()
+            || self.subject.is_some()
+            || self.since.is_some()
+            || self.end.to_ms().is_some()
+            || self.rejected
+            || self.only_rejected
+    }
+
+    /// A search or an export that stopped early without being asked to would be taken for the answer.
+    fn limit(&self) -> u64 {
+        let wants_all = self.all || self.format.is_some() || self.is_search();
+        let default = if wants_all { u64::MAX } else { DEFAULT_LIMIT };
+        self.limit.unwrap_or(default)
+    }
+
+    /// A table has the columns for approvers and reasons only in a search.
+    fn print(&self, global: &Global, listed: &[Listed]) {
+        let header = [
+            "leaf",
+            "block",
+            "ledger time",
+            "kind",
+            "author",
+            "approved by",
+            "rejected",
+            "entry",
+        ];
+        let is_shown = |name: &str| match name {
+            "approved by" => self.is_search(),
+            "rejected" => self.rejected || self.only_rejected,
+            _ => true,
+        };
+        let shown: Vec<&str> = header.into_iter().filter(|name| is_shown(name)).collect();
+        output::rows(global, listed, &shown, |entry| {
+            let cells = header.into_iter().zip(entry.cells());
+            let cells = cells.filter(|(name, _)| is_shown(name));
+            cells.map(|(_, cell)| cell).collect()
+        });
+    }
+}
+
+impl Tally {
+    fn add(&mut self, found: &Found) {
+        self.entries += 1;
+        self.rejected += u64::from(found.outcome.is_err());
+        self.without_body += u64::from(found.body.is_none());
+    }
+
+    /// Says whether the list is complete, and up to where.
+    fn statement(&self, filter: &Filter, checkpoint: &CertifiedCheckpoint) -> String {
+        let found = match filter.outcomes {
+            Outcomes::Accepted => entries(self.entries),
+            _ => format!(
+                "{} ({} rejected)",
+                entries(self.entries),
+                count(self.rejected)
+            ),
+        };
+        if self.is_truncated {
+            return format!(
+                "{found}: the list is not complete, because more follow; for all of them, use --all \
+                 instead of --limit"
+            );
+        }
+        let as_of_ms = checkpoint.latest_as_of_ms();
+        let since = (filter.since_ms > 0).then(|| format!(" from {}", timestamp(filter.since_ms)));
+        let end = match filter.to_ms.filter(|to_ms| *to_ms <= as_of_ms) {
+            Some(to_ms) => format!("up to {}, which is not included", timestamp(to_ms)),
+            None => format!(
+                "up to block {}, which was the newest at {}",
+                count(checkpoint.header().height),
+                timestamp(as_of_ms)
+            ),
+        };
+        let except = match filter.is_provable() {
+            true => "",
+            false => ", except for approvals of rejected entries, which a node can leave out",
+        };
+        let since = since.unwrap_or_default();
+        format!("{found}: the list is proven to be complete{since} {end}{except}")
+    }
 }
 
 impl Listed {
-    fn of(names: &Names, entry: &v1::Entry, verified: &VerifiedEntry) -> Listed {
-        let envelope = &verified.envelope;
+    fn of(found: &Found, with_body: bool) -> Listed {
+        let envelope = &found.envelope;
+        let approvers = found.approvers.iter().map(|approver| Approver {
+            id: hex::encode(&approver.id),
+            name: approver.name.clone(),
+            public_key: hex::encode(&approver.public_key),
+        });
         Listed {
-            leaf_index: entry.leaf_index,
-            entry_id: verified.id.to_string(),
+            leaf_index: found.outcome.ok(),
+            entry_id: found.id.to_string(),
             kind: kind_label(envelope.kind()),
-            entry_kind: cairn_client::json::words::kind_word(envelope.kind()),
-            height: entry.height,
-            ledger_time: timestamp(entry.timestamp_ms),
+            entry_kind: words::kind_word(envelope.kind()),
+            height: found.height,
+            ledger_time: timestamp(found.timestamp_ms),
+            certified_by: timestamp(found.certified_by_ms),
+            outcome: export::outcome(found),
+            reason: found.outcome.err().map(reject_reason),
             author: hex::encode(&envelope.author),
-            author_name: names.get(&envelope.author).to_owned(),
+            author_id: hex::encode(&found.author.id),
+            author_name: found.author.name.clone(),
+            approvers: approvers.collect(),
+            subject: hex::encode(&envelope.subject),
+            visibility: export::visibility(found),
+            body_len: envelope.body_len,
+            body: with_body.then(|| export::body(found).unwrap_or_default()),
         }
     }
 
-    fn row(&self) -> Vec<String> {
-        vec![
-            self.leaf_index.to_string(),
+    fn cells(&self) -> [String; 8] {
+        let approvers: Vec<&str> = self.approvers.iter().map(|one| &*one.name).collect();
+        [
+            self.leaf_index
+                .map_or("-".to_owned(), |leaf| leaf.to_string()),
             self.height.to_string(),
             self.ledger_time.clone(),
             self.kind.clone(),
             self.author_name.clone(),
+            approvers.join(", "),
+            self.reason.unwrap_or_default().to_owned(),
             self.entry_id.clone(),
         ]
     }

@@ -24,7 +24,7 @@ use crate::global::Global;
 use crate::output::{self, count, line};
 use crate::progress;
 
-pub use draft::propose;
+pub use draft::{confirm_draft, propose, show_draft};
 pub use show::EntryView;
 
 /// `cairn entry …`
@@ -51,18 +51,8 @@ pub enum Command {
         #[arg(long, value_name = "FILE")]
         body_out: Option<PathBuf>,
     },
-    /// List entries in the order of the log, and verify that each is there
-    #[command(
-        after_help = "Example:\n  cairn entry list --from 1200 --limit 50 --genesis genesis.bin"
-    )]
-    List {
-        /// Leaf index of the first entry
-        #[arg(long, value_name = "LEAF", default_value_t = 0)]
-        from: u64,
-        /// Maximum number of entries
-        #[arg(long, value_name = "N", default_value_t = 20)]
-        limit: u64,
-    },
+    /// List entries by author, approver, kind, subject or time, with a proof that the list is complete
+    List(Box<list::List>),
     /// Write an empty form for any kind of entry, with an explanation of each field
     #[command(after_help = "Examples:\n  cairn entry new evidence\n  \
                             cairn entry new lottery-void --out void.toml")]
@@ -148,7 +138,7 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         Command::Get { entry, body_out } => {
             show::get(global, &session().await?, entry, body_out.as_deref()).await
         }
-        Command::List { from, limit } => list::list(global, &session().await?, from, limit).await,
+        Command::List(list) => list.run(global).await,
         Command::Submit { files, wait } => {
             submit(global, &session().await?, &files, wait.into()).await
         }
@@ -189,8 +179,12 @@ impl EntryStatusView {
         lines.extend(self.height.map(|height| line("height", count(height))));
         lines.extend(self.leaf_index.map(|leaf| line("leaf", leaf)));
         let node = &self.node;
-        let source =
-            format!("as reported by {node}; for a proof: cairn proof get entry ID --out FILE");
+        // A rejected entry is in no log, so it has no receipt.
+        let proof = match self.reason {
+            Some(_) => format!("cairn entry list --rejected --subject {}", self.entry_id),
+            None => "cairn proof get entry ID --out FILE".to_owned(),
+        };
+        let source = format!("as reported by {node}; for a proof: {proof}");
         lines.push(line("source", source));
         lines
     }

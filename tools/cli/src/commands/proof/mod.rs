@@ -1,8 +1,10 @@
 //! `cairn proof`: fetches proofs as files, and verifies them offline.
 //!
 //! A proof is verified before it is written. A file contains the genesis, so a verifier needs only
-//! the chain id. The explanations are in `explain`, and those of lotteries in `applicant`.
+//! the chain id. The explanations are in `explain`, and those of lotteries in `applicant`. `answers` takes
+//! what grpcurl prints.
 
+mod answers;
 mod applicant;
 mod explain;
 
@@ -12,8 +14,9 @@ use bytes::Bytes;
 use cairn_client::session::{self, EntryKey, Session, parse_hash, rejected};
 use cairn_client::{entries, file, json, system};
 use cairn_ledger::chain::Chain;
+use cairn_ledger::file::FileError;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::verify::{self, VerifiedEntry};
+use cairn_ledger::verify::{self, ProofFileError, VerifiedEntry};
 use cairn_ledger::{code, epochs};
 use cairn_office::missing::Missing;
 use cairn_office::scanner::health_code;
@@ -23,7 +26,9 @@ use serde::Serialize;
 
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
+use crate::held;
 use crate::output::{self, count, line};
+use answers::Answered;
 use explain::{Explanation, Opening};
 
 /// `cairn proof …`
@@ -37,10 +42,14 @@ pub enum Command {
     Get(Get),
     /// Verify a proof file offline, and explain what it proves
     #[command(
-        after_help = "Examples:\n  cairn proof verify entry.proof --chain-id 5c0f…e1\n  \
+        after_help = "The file may also have what grpcurl prints for GetReceipt, GetMapProof, \
+                      GetApplicantProof or GetCheckpoint.\nThe genesis then comes from an answer of \
+                      GetGenesis in the same file, from --genesis, or from --node.\n\n\
+                      Examples:\n  cairn proof verify entry.proof --chain-id 5c0f…e1\n  \
                       cairn proof verify entry.proof --chain-id 5c0f…e1 --steps\n  \
                       cairn proof verify film.proof --file film.mp4 --chain-id 5c0f…e1\n  \
-                      cairn proof verify mine.proof --receipts receipts.csv --chain-id 5c0f…e1"
+                      cairn proof verify mine.proof --receipts receipts.csv --chain-id 5c0f…e1\n  \
+                      cairn proof verify receipt.json --genesis genesis.bin"
     )]
     Verify(Verify),
 }
@@ -117,6 +126,9 @@ pub struct Verify {
     /// For recorded evidence: the document, whose hash must be the one that was recorded
     #[arg(long = "file", value_name = "DOCUMENT")]
     document: Option<PathBuf>,
+    /// For an answer of GetCheckpoint: an earlier checkpoint, whose log it must be proven to extend
+    #[arg(long, value_name = "FILE")]
+    held: Option<PathBuf>,
     /// For an entry: print all hashes and signed messages, to test another verifier
     #[arg(long)]
     steps: bool,
@@ -146,7 +158,7 @@ fn parse_hex(text: &str) -> Result<Bytes, String> {
 pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
     match command {
         Command::Get(get) => get.run(global).await,
-        Command::Verify(verify) => verify.run(global),
+        Command::Verify(verify) => verify.run(global).await,
     }
 }
 
@@ -251,33 +263,61 @@ pub fn write(path: &Path, file: v1::ProofFile) -> Result<usize, Failure> {
 }
 
 impl Verify {
-    fn run(self, global: &Global) -> Result<(), Failure> {
+    async fn run(self, global: &Global) -> Result<(), Failure> {
         let pinned = pinned_chain_id(global)?;
         let name = self.file.display().to_string();
-        let read = verify::read_file(&pinned, &file::read(&self.file)?);
-        let (chain, file) = read.map_err(|error| {
+        let error = match verify::read_file(&pinned, &file::read(&self.file)?) {
+            Ok((chain, file)) => return self.explain(global, &chain, &file),
+            Err(error) => error,
+        };
+        let is_other = matches!(error, ProofFileError::File(FileError::Other(_)));
+        let Some(text) = held::json_text(&self.file).filter(|_| is_other) else {
             let newer = match json::newer::of_file(&error) {
                 true => "; or it is newer than this program: try a later version",
                 false => "",
             };
-            Failure::InvalidProof(format!("{name}: {error}{newer}"))
-        })?;
+            return Err(Failure::InvalidProof(format!("{name}: {error}{newer}")));
+        };
+        let answered = Answered::read(global, &text).await;
+        let answered = answered.map_err(|failure| failure.during(&name))?;
+        if !answered.is_checkpoint() {
+            let (chain, file) = answered.into_file();
+            return self.explain(global, &chain, &file);
+        }
+        if self.document.is_some() || self.steps || self.receipts.is_some() || self.salt.is_some() {
+            return Err(Failure::Usage(format!(
+                "{name} is a checkpoint; omit the flags for entries, documents and applicants"
+            )));
+        }
+        let verified = answered.verify_checkpoint(global, self.held.as_deref());
+        verified.map_err(|failure| failure.during(&name))
+    }
+
+    fn explain(&self, global: &Global, chain: &Chain, file: &v1::ProofFile) -> Result<(), Failure> {
+        if self.held.is_some() {
+            return Err(Failure::Usage(
+                "--held is only for an answer of GetCheckpoint; with a node, use cairn checkpoint \
+                 show --held"
+                    .to_owned(),
+            ));
+        }
+        let name = self.file.display().to_string();
         let opening = self.opening(file.applicant.as_ref())?;
         let now_ms = self.now_ms.unwrap_or_else(system::now_ms);
-        let explanation = explain_file(&chain, &file, opening.as_ref(), now_ms);
+        let explanation = explain_file(chain, file, opening.as_ref(), now_ms);
         let mut explanation = explanation.map_err(|failure| failure.during(&name))?;
         if let Some(document) = &self.document {
-            explanation.match_document(&file, document)?;
+            explanation.match_document(file, document)?;
         }
         if self.steps {
             let receipt = file.receipt.as_ref().ok_or_else(|| {
                 Failure::Usage("--steps is only for proofs of entries; omit it".to_owned())
             })?;
-            let steps = verify::steps(&chain, receipt);
+            let steps = verify::steps(chain, receipt);
             explanation.steps = steps.map_err(|error| Failure::InvalidProof(error.to_string()))?;
         }
         output::print(global, &explanation.with_facts(), |all| all.table());
-        note_restarts(&file);
+        note_restarts(file);
         Ok(())
     }
 

@@ -1,0 +1,186 @@
+//! A ledger on which an auditor can practise with `docs/auditing.md`: it has a document, health codes, orders,
+//! a rejected order and a new author, and its nodes have listeners for auditors.
+//!
+//! The auditor's folder has a script with the settings, and the files that the examples name.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::time::Instant;
+
+use anyhow::Context as _;
+use cairn_ledger::chain::Chain;
+use cairn_ledger::{apply, canonical, checkpoint, equivocation};
+use cairn_proto::v1;
+use ed25519_dalek::SigningKey;
+
+use crate::harness::cairn::{Field, args};
+use crate::harness::genesis::REASONS;
+use crate::harness::layout::Layout;
+use crate::harness::programs::Programs;
+use crate::scene::health_codes::Order;
+use crate::scene::{Scene, code_files};
+
+const CODES: usize = 200;
+/// So many codes turn yellow, and all others red.
+const YELLOW: usize = 12;
+
+/// The script that sets an auditor's environment, and changes to the auditor's folder.
+fn script(layout: &Layout) -> PathBuf {
+    layout.outsider().join("auditor.sh")
+}
+
+pub async fn run(scene: &mut Scene, programs: &Programs) -> anyhow::Result<()> {
+    let began = Instant::now();
+    let minutes = scene.layout.outsider().join("minutes.txt");
+    fs::write(&minutes, "Minutes of a meeting that never took place.\n")?;
+    let mut record = scene.commands.evidence(&minutes);
+    record.extend(args!["--title", "Minutes of the meeting"]);
+    scene.cairn.run(record).await?;
+    scene
+        .steps
+        .done_since("a document", "minutes.txt, by the notary", began);
+
+    let file = scene.issue("codes.csv", CODES).await?;
+    let part = |status, skip, limit| Order {
+        part: Some((skip, limit)),
+        ..Order::of(status, file.clone())
+    };
+    scene
+        .ordered("an order", &part("yellow", 0, YELLOW))
+        .await?;
+    let red = Order {
+        reason: REASONS[1],
+        ..part("red", YELLOW, CODES - YELLOW)
+    };
+    rejected_order(scene, &red).await?;
+    let order = scene.ordered("another order", &red).await?;
+    let correction = Order {
+        corrects: Some(order.clone()),
+        ..part("green", YELLOW, 1)
+    };
+    scene.ordered("a correction", &correction).await?;
+    new_author(scene).await?;
+
+    sample_evidence(scene)?;
+    let code = &code_files::read(&file)?[YELLOW];
+    write_script(scene, programs, code, &order)
+}
+
+/// An authority without a mandate gives the order.
+async fn rejected_order(scene: &mut Scene, order: &Order<'_>) -> anyhow::Result<()> {
+    let began = Instant::now();
+    let no_mandate = Order {
+        authority: "neighbour",
+        approver: None,
+        ..order.clone()
+    };
+    scene.order_rejected(&no_mandate).await?;
+    let listed = scene
+        .cairn
+        .rows(args!["entry", "list", "--only-rejected"])
+        .await?;
+    Field(listed.first().context("no entry was rejected")?, "reason").is("OUTSIDE_MANDATE")?;
+    let what = "an authority of another region has no mandate here";
+    scene.steps.done_since("a rejected order", what, began);
+    Ok(())
+}
+
+async fn new_author(scene: &mut Scene) -> anyhow::Result<()> {
+    let began = Instant::now();
+    let key = scene.layout.key("new-shop");
+    let made = scene
+        .offline
+        .run(args!["key", "new", "--purpose", "author", "--out", key]);
+    let public_key = Field(&made.await?, "public_key").text()?;
+    let name = "Station Road Pharmacy";
+    let form = format!(
+        "entry = \"author-register\"\npublic_key = \"{public_key}\"\nname = \"{name}\"\n\
+         role = \"point-of-sale\"\n"
+    );
+    scene.decide("register", &form).await?;
+    scene.steps.done_since("a new author", name, began);
+    Ok(())
+}
+
+/// Writes a proof of equivocation, which an honest cluster never has: the key of the first member cosigns
+/// two headers of block 0. No node learns of it.
+fn sample_evidence(scene: &Scene) -> anyhow::Result<()> {
+    let chain = Chain::from_bytes(&fs::read(scene.layout.genesis())?)?;
+    let member = scene.plan.nodes.first().context("no members")?.raft_id;
+    let (_, secret) = cairn_keys::read(&scene.layout.cosign_key(member))?;
+    let key = SigningKey::from_bytes(&secret);
+    let first = apply::genesis_block(&chain)?.header;
+    let [(header_a, a), (header_b, b)] = [0, 1].map(|later_ms| {
+        let timestamp_ms = first.timestamp_ms + later_ms;
+        let header = canonical::encode(&v1::Header {
+            timestamp_ms,
+            ..first.clone()
+        });
+        let hash = checkpoint::header_hash(&header);
+        (
+            header,
+            checkpoint::cosign(&key, &chain.id, &hash, timestamp_ms),
+        )
+    });
+    let file = v1::EquivocationFile {
+        genesis: chain.bytes.clone(),
+        equivocations: vec![v1::Equivocation {
+            header_a,
+            cosignature_a: Some(a),
+            header_b,
+            cosignature_b: Some(b),
+        }],
+        epoch_changes: Vec::new(),
+    };
+    let path = scene.layout.outsider().join("sample.evidence");
+    Ok(fs::write(path, equivocation::write_file(&file))?)
+}
+
+fn write_script(scene: &Scene, programs: &Programs, code: &str, order: &str) -> anyhow::Result<()> {
+    let (layout, nodes) = (&scene.layout, &scene.plan.nodes);
+    let listeners = nodes
+        .iter()
+        .map(|node| format!("https://{}", node.ports.auditors()));
+    let public = nodes.first().context("no members")?.ports.grpc;
+    let certificate = |name: &str| quoted(&layout.key(name).with_extension("pem"));
+    let settings = [
+        ("CAIRN_CHAIN_ID", scene.plan.chain_id.clone()),
+        ("CAIRN_NODE", listeners.collect::<Vec<_>>().join(",")),
+        ("CAIRN_CA", certificate("node-tls")?),
+        ("CAIRN_CLIENT_CERTIFICATE", certificate("auditor")?),
+        ("CAIRN_CLIENT_KEY", quoted(&layout.key("auditor"))?),
+        ("NODE", public.to_string()),
+        ("CODE", code.to_owned()),
+        ("ORDER", order.to_owned()),
+        (
+            "SOURCES",
+            quoted(&Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name(""))?,
+        ),
+        (
+            "PATH",
+            format!("{}:$PATH", quoted(&programs.cairn.with_file_name(""))?),
+        ),
+    ];
+    let settings = settings.map(|(name, value)| format!("export {name}={value}\n"));
+    let text = format!(
+        "# An auditor's settings for this testnet. Read this file with the shell's command \".\".\n{}cd {}\n",
+        settings.concat(),
+        quoted(&layout.outsider())?
+    );
+    Ok(fs::write(script(layout), text)?)
+}
+
+/// An absolute path as one word of a shell.
+fn quoted(path: &Path) -> anyhow::Result<String> {
+    let path = std::path::absolute(path)?.display().to_string();
+    let path = path.trim_end_matches('/').replace('\'', "'\\''");
+    Ok(format!("'{path}'"))
+}
+
+/// Says how to begin with the guide.
+pub fn print_usage(layout: &Layout) -> anyhow::Result<()> {
+    println!("\nstop it with: {}", layout.stop_command());
+    println!("\nto practise with docs/auditing.md, as an auditor with a client certificate:");
+    println!("  . {}", quoted(&script(layout))?);
+    Ok(())
+}

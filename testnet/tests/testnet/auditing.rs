@@ -1,0 +1,127 @@
+//! The guide for auditors, and the examples in the help of `cairn audit`, run as they are printed.
+//!
+//! Examples are skipped, with a message, if their program is missing; grpcurl is not in Debian 12. The JSON that
+//! it prints is also tested without it, in `tools/cli/tests/cli/search/grpcurl.rs`.
+
+use std::path::Path;
+use std::process::Command;
+
+use crate::manual::shell::{Checkout, blocks, repository};
+use crate::printed;
+
+/// Errors as grpcurl shows them, which needs their types from reflection.
+const ERRORS: &str = r#"
+grpcurl -plaintext -d "{\"entry_id\": \"$ORDER\"}" "$NODE" cairn.v1.LedgerService/GetReceipt || true
+"#;
+
+/// The generated client's consistency check, with each hash changed, and its answers as JSON for `cairn`.
+const CLIENT_CHECKS: &str = r#"
+cat >> check.py <<'EOF'
+from google.protobuf.json_format import MessageToJson
+path = list(answer.consistency.path)
+assert path and not any(extends(old, new, path[:at] + [bytes(32)] + path[at + 1 :]) for at in range(len(path)))
+open("old.json", "w").write(MessageToJson(api.GetReceiptResponse(receipt=receipt)))
+open("new.json", "w").write(MessageToJson(answer))
+EOF
+PYTHONPATH="$SOURCES/verifiers/python" python3 check.py # grpc_tools
+cairn proof verify old.json
+cairn proof verify new.json --held old.json
+"#;
+
+/// What the examples print, each with the word by which the program that it needs is recognised.
+const EXPECTED: [(&str, &str); 17] = [
+    ("grpcurl", "minutes.txt is the document that was recorded"),
+    ("grpcurl", "in receipt.json, of"),
+    ("grpcurl", "write it in Base64"),
+    ("grpcurl", "\"reason\": \"FIELD_INVALID\""),
+    ("grpc_tools", "extends it"),
+    ("grpc_tools", "in old.json, of"),
+    (
+        "sqlite3",
+        "Riverside Epidemic Control Office  OUTSIDE_MANDATE",
+    ),
+    ("sqlite3", "red     1       188"),
+    ("", "Station Road Pharmacy"),
+    (
+        "",
+        "7 entries (0 rejected): the list is proven to be complete",
+    ),
+    (
+        "",
+        "1 entry (1 rejected): the list is proven to be complete",
+    ),
+    ("", "3 states"),
+    ("", "0 new entries in"),
+    ("", "all agree"),
+    ("", "\"type\":\"order\""),
+    ("", "\"status\":\"red\""),
+    ("", "is deleted"),
+];
+
+fn succeeds(program: &str, arguments: &[&str]) -> bool {
+    let output = Command::new(program).args(arguments).output();
+    output.is_ok_and(|output| output.status.success())
+}
+
+/// The examples in the help of `cairn audit` and of all commands below it.
+fn help_examples(words: &[&str]) -> Vec<String> {
+    let cairn = Path::new(env!("CARGO_BIN_EXE_cairn-testnet")).with_file_name("cairn");
+    let help = printed(&Command::new(cairn).args(words).arg("-h").output().unwrap());
+    let section = |heading: &str| {
+        let lines = help.lines().skip_while(|line| !line.starts_with(heading));
+        let lines = lines.skip(1).take_while(|line| !line.is_empty());
+        lines.map(str::trim).collect::<Vec<_>>()
+    };
+    let mut examples: Vec<String> = section("Example")
+        .iter()
+        .map(|it| format!("{it}\n"))
+        .collect();
+    assert!(!examples.is_empty(), "{help}");
+    for line in section("Commands:") {
+        let name = line.split(' ').next().unwrap();
+        if name != "help" {
+            examples.extend(help_examples(&[words, &[name]].concat()));
+        }
+    }
+    examples
+}
+
+#[test]
+fn the_guide_and_the_examples_of_the_help_run_as_printed() {
+    let has_grpc = |python: &&str| succeeds(python, &["-c", "import grpc, grpc_tools.protoc"]);
+    // Debian's packages are for its own Python, which need not be the first one.
+    let python = ["python3", "/usr/bin/python3"].into_iter().find(has_grpc);
+    let programs = [
+        ("grpcurl", succeeds("grpcurl", &["-version"])),
+        ("sqlite3", succeeds("sqlite3", &["-version"])),
+        ("grpc_tools", python.is_some()),
+    ];
+    let missing = programs.iter().filter(|(_, is_there)| !is_there);
+    let missing: Vec<&str> = missing.map(|(name, _)| *name).collect();
+    for name in &missing {
+        eprintln!("SKIPPED: the examples in docs/auditing.md that need {name}, which is missing");
+    }
+
+    let mut steps = blocks("docs/auditing.md");
+    let stop = steps.pop().unwrap();
+    let examples = help_examples(&["audit"]);
+    assert!(examples.len() >= 15, "{examples:?}");
+    steps.extend(examples);
+    steps.extend([ERRORS, CLIENT_CHECKS].map(str::to_owned));
+    steps.retain(|step| !missing.iter().any(|name| step.contains(name)));
+    // The real script would compile first.
+    assert!(repository().join("testnet/scenarios/auditing").exists());
+    let prelude = format!(
+        "testnet/scenarios/auditing() {{ '{}' --data testnet/data scenario auditing \"$@\"; }}\n\
+         python3() {{ command {} -B \"$@\"; }}\n",
+        env!("CARGO_BIN_EXE_cairn-testnet"),
+        python.unwrap_or("python3"),
+    );
+    let output = Checkout::new().run(&[prelude, steps.concat(), stop].concat());
+    for (_, expected) in EXPECTED
+        .iter()
+        .filter(|(needs, _)| !missing.contains(needs))
+    {
+        assert!(output.contains(expected), "no \"{expected}\" in:\n{output}");
+    }
+}

@@ -1,0 +1,108 @@
+//! `cairn author`: shows who may sign entries.
+
+use cairn_client::json::words;
+use cairn_client::session;
+use cairn_office::audit::authors::{self, Origin, Registered};
+use clap::Subcommand;
+use serde::Serialize;
+
+use crate::exit::Failure;
+use crate::global::Global;
+use crate::output::{self, count, many, timestamp};
+use crate::progress;
+
+/// `cairn author …`
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    /// List all authors that were ever registered, with a proof that the list is complete
+    #[command(after_help = "\
+An author's id is its first key, and stays the same when the key is replaced. All blocks are read and verified.
+
+Examples:
+  cairn author list --genesis genesis.bin
+  cairn entry list --kind author-register,author-rekey,author-revoke --genesis genesis.bin")]
+    List,
+}
+
+/// An author, as it is listed.
+#[derive(Debug, Serialize)]
+struct AuthorView {
+    id: String,
+    name: String,
+    role: String,
+    /// "first", "replaced" or "revoked".
+    key_state: &'static str,
+    /// The key that it signs with now. None if that was revoked.
+    public_key: Option<String>,
+    /// "genesis", "members" or "entry".
+    registered_by: &'static str,
+    /// The epoch of the members whose governance key it was first.
+    epoch: Option<u64>,
+    /// The leaf of the entry that registered it.
+    leaf_index: Option<u64>,
+}
+
+/// Runs a command.
+pub async fn run(global: &Global, Command::List: Command) -> Result<(), Failure> {
+    let session = session::connect(&global.settings()?).await?;
+    let bar = progress::bar(global, 0, "blocks");
+    let all = authors::list(&session, &bar).await?;
+    bar.finish();
+    let mut views: Vec<AuthorView> = all.authors.iter().map(AuthorView::of).collect();
+    views.sort_by(|a, b| (&a.role, &a.name).cmp(&(&b.role, &b.name)));
+    let header = ["name", "role", "key", "registered", "id"];
+    output::rows(global, &views, &header, AuthorView::row);
+    let as_of_ms = all.checkpoint.latest_as_of_ms();
+    output::note_age("this list is", as_of_ms);
+    output::note(format_args!(
+        "{}: the list is proven to be complete up to block {}, which was the newest at {}",
+        many(views.len() as u64, "author"),
+        count(all.checkpoint.header().height),
+        timestamp(as_of_ms)
+    ));
+    Ok(())
+}
+
+impl AuthorView {
+    fn of(
+        Registered {
+            id, author, origin, ..
+        }: &Registered,
+    ) -> AuthorView {
+        let key = &author.public_key;
+        let (registered_by, epoch, leaf_index) = match *origin {
+            Origin::Genesis => ("genesis", None, None),
+            Origin::Epoch(epoch) => ("members", Some(epoch), None),
+            Origin::Leaf(leaf) => ("entry", None, Some(leaf)),
+        };
+        AuthorView {
+            id: hex::encode(id),
+            name: author.name.clone(),
+            role: words::bare(author.role().as_str_name(), "ROLE_"),
+            key_state: match key {
+                key if key.is_empty() => "revoked",
+                key if key == id => "first",
+                _ => "replaced",
+            },
+            public_key: (!key.is_empty()).then(|| hex::encode(key)),
+            registered_by,
+            epoch,
+            leaf_index,
+        }
+    }
+
+    fn row(&self) -> Vec<String> {
+        let registered = match (self.epoch, self.leaf_index) {
+            (Some(epoch), _) => format!("members of epoch {epoch}"),
+            (_, Some(leaf)) => format!("leaf {leaf}"),
+            _ => self.registered_by.to_owned(),
+        };
+        vec![
+            self.name.clone(),
+            self.role.replace('-', " "),
+            self.key_state.to_owned(),
+            registered,
+            self.id.clone(),
+        ]
+    }
+}

@@ -1,0 +1,134 @@
+//! A checkpoint that the user kept from an earlier visit, and what a newer one adds to it.
+
+use std::path::Path;
+
+use cairn_client::file;
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::{canonical, epochs};
+use cairn_office::audit::grpc_json;
+use cairn_proto::v1;
+use serde::Serialize;
+
+use crate::exit::Failure;
+use crate::output::{count, entries, line, many, timestamp};
+
+/// Reads a checkpoint, as `checkpoint show --out` writes it or as grpcurl prints it. It is not verified.
+pub fn read(path: &Path) -> Result<v1::Checkpoint, Failure> {
+    let invalid = |why: String| {
+        Failure::InvalidProof(format!("{} is not a checkpoint: {why}", path.display()))
+    };
+    let error = match canonical::decode(&file::read(path)?) {
+        Ok(checkpoint) => return Ok(checkpoint),
+        Err(error) => error.to_string(),
+    };
+    let text = json_text(path).ok_or_else(|| invalid(error.clone()))?;
+    let answers = grpc_json::read(&text).map_err(invalid)?;
+    let checkpoint = answers.proof_checkpoint().cloned();
+    checkpoint.ok_or_else(|| invalid("its proof has none".to_owned()))
+}
+
+/// The text of a file that begins like a JSON object, in whichever encoding a shell saved it.
+pub fn json_text(path: &Path) -> Option<String> {
+    let text = file::read_text(path).ok();
+    text.filter(|text| text.trim_start().starts_with('{'))
+}
+
+/// A held checkpoint that a newer one is proven to extend.
+#[derive(Debug, Serialize)]
+pub struct Held {
+    file: String,
+    /// Always true: otherwise the command fails.
+    extends: bool,
+    height: u64,
+    tree_size: u64,
+    header_hash: String,
+    latest_as_of: String,
+    epoch: u64,
+    new_blocks: u64,
+    new_entries: u64,
+    /// Changes of members since then, with restarts.
+    member_changes: u64,
+    /// For each restart since then, the block from which other members continued.
+    restarts_after: Vec<u64>,
+}
+
+impl Held {
+    /// Describes what `newer` adds. `changes` are the verified changes of members from the genesis on.
+    pub fn extended(
+        path: &Path,
+        held: &CertifiedCheckpoint,
+        newer: &CertifiedCheckpoint,
+        changes: &[v1::EpochChange],
+    ) -> Held {
+        let (old, new) = (held.header(), newer.header());
+        let since = (0..new.epoch).zip(changes);
+        let since = since.filter(|(epoch, _)| *epoch >= old.epoch);
+        let restarts =
+            since.filter_map(|(_, change)| epochs::restart_of(change.restart.as_ref()?).ok());
+        // The block with a change is the last one that the former members certify.
+        let epoch_after = |header: &v1::Header| {
+            header.epoch + u64::from(header.next_members_hash != header.members_hash)
+        };
+        Held {
+            file: path.display().to_string(),
+            extends: true,
+            height: old.height,
+            tree_size: old.tree_size,
+            header_hash: held.header_hash().to_string(),
+            latest_as_of: timestamp(held.latest_as_of_ms()),
+            epoch: old.epoch,
+            new_blocks: new.height.saturating_sub(old.height),
+            new_entries: new.tree_size.saturating_sub(old.tree_size),
+            member_changes: epoch_after(new).saturating_sub(epoch_after(old)),
+            restarts_after: restarts.map(|restart| restart.base_height).collect(),
+        }
+    }
+
+    /// What was checked, as lines of a table.
+    pub fn lines(&self) -> Vec<(String, String)> {
+        let Held {
+            file, latest_as_of, ..
+        } = self;
+        let (height, size) = (count(self.height), entries(self.tree_size));
+        let members = match self.member_changes {
+            0 => "members unchanged".to_owned(),
+            changes => format!(
+                "{} of members: see cairn member show",
+                many(changes, "change")
+            ),
+        };
+        let (new, blocks) = (
+            many(self.new_entries, "new entry"),
+            many(self.new_blocks, "block"),
+        );
+        let mut lines = vec![
+            line(
+                "extends",
+                format!(
+                    "block {height} in {file}, of {latest_as_of}; its log of {size} is unchanged"
+                ),
+            ),
+            line("since then", format!("{new} in {blocks}; {members}")),
+        ];
+        lines.extend(self.restarts_after.iter().map(|height| {
+            let text = format!(
+                "after block {}, other members continued from a backup; later blocks of the former \
+                 members, if there were any, are lost",
+                count(*height)
+            );
+            line("restart", text)
+        }));
+        lines
+    }
+}
+
+/// A view, and the held checkpoint if the user named one.
+#[derive(Debug, Serialize)]
+pub struct WithHeld<T> {
+    /// The view.
+    #[serde(flatten)]
+    pub view: T,
+    /// What the newer checkpoint adds to the held one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub held: Option<Held>,
+}

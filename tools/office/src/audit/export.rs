@@ -1,0 +1,167 @@
+//! Writes entries as CSV, for spreadsheet programs and databases.
+//!
+//! Names and bodies come from others. They are written so that a spreadsheet program neither runs them nor
+//! converts them.
+
+use cairn_client::json::{words, write};
+use cairn_client::submit::reject_reason;
+use cairn_client::text::timestamp;
+use cairn_ledger::{kinds, visible};
+use csv::ByteRecord;
+use serde_json::Value;
+
+use super::filter::{Found, Signer};
+use crate::files::spreadsheet::push_text;
+
+/// The columns, which have the names of the keys in JSON. `body` is only there on request.
+const COLUMNS: [&str; 16] = [
+    "leaf_index",
+    "height",
+    "ledger_time",
+    "certified_by",
+    "entry_kind",
+    "outcome",
+    "reason",
+    "author_name",
+    "approver_names",
+    "subject",
+    "entry_id",
+    "author_id",
+    "approver_ids",
+    "visibility",
+    "body_len",
+    "body",
+];
+
+/// A cell of Excel has at most 32,767 UTF-16 units. It puts the rest of a longer one into the next row,
+/// where it could begin like a formula.
+const MAX_CELL_BYTES: usize = 32_000;
+
+/// The lines of a CSV file, without their line ends.
+#[derive(Debug, Clone, Copy)]
+pub struct Csv {
+    with_body: bool,
+}
+
+impl Csv {
+    /// A file with or without a column for the body as JSON.
+    pub fn new(with_body: bool) -> Csv {
+        Csv { with_body }
+    }
+
+    /// The first line. It begins with a byte order mark, without which Excel does not read UTF-8.
+    pub fn header(self) -> String {
+        let columns = &COLUMNS[..COLUMNS.len() - usize::from(!self.with_body)];
+        format!("\u{feff}{}", columns.join(","))
+    }
+
+    /// The line of an entry.
+    pub fn row(self, found: &Found) -> String {
+        let approvers = |of: fn(&Signer) -> String| {
+            let all: Vec<String> = found.approvers.iter().map(of).collect();
+            all.join(", ")
+        };
+        let envelope = &found.envelope;
+        let mut record = ByteRecord::from(vec![
+            found
+                .outcome
+                .map(|leaf| leaf.to_string())
+                .unwrap_or_default(),
+            found.height.to_string(),
+            timestamp(found.timestamp_ms),
+            timestamp(found.certified_by_ms),
+            words::kind_word(envelope.kind()),
+            outcome(found).to_owned(),
+            found.outcome.err().map_or("", reject_reason).to_owned(),
+        ]);
+        push_foreign(&mut record, &found.author.name);
+        push_foreign(&mut record, &approvers(|one| one.name.clone()));
+        record.extend([
+            hex::encode(&envelope.subject),
+            found.id.to_string(),
+            hex::encode(&found.author.id),
+            approvers(|one| hex::encode(&one.id)),
+            visibility(found),
+            envelope.body_len.to_string(),
+        ]);
+        if self.with_body {
+            record.push_field(body_cell(body(found)).as_bytes());
+        }
+        line(&record)
+    }
+}
+
+/// `accepted` or `rejected`.
+pub fn outcome(found: &Found) -> &'static str {
+    found.outcome.map_or("rejected", |_| "accepted")
+}
+
+/// `public` or `restricted`.
+pub fn visibility(found: &Found) -> String {
+    words::bare(found.envelope.visibility().as_str_name(), "VISIBILITY_")
+}
+
+/// The fields of the body. None if the node did not show it, or if it is malformed.
+pub fn body(found: &Found) -> Option<Value> {
+    let kind = kinds::of(found.envelope.kind())?;
+    write::message((kind.body)(), found.body.as_ref()?)
+}
+
+fn body_cell(body: Option<Value>) -> String {
+    let text = body.map(|body| visible::escape_json(body.to_string()));
+    match text.unwrap_or_default() {
+        text if text.len() <= MAX_CELL_BYTES => text,
+        _ => "too long for a cell; JSON lines have all of it".to_owned(),
+    }
+}
+
+/// Adds a text of somebody else. One that could be a formula, a number or a date gets an apostrophe.
+fn push_foreign(record: &mut ByteRecord, text: &str) {
+    let text = visible::escape(text);
+    match text.starts_with(|c: char| c.is_numeric() || c.is_whitespace() || ".(".contains(c)) {
+        true => record.push_field(format!("'{text}").as_bytes()),
+        false => push_text(record, &text),
+    }
+}
+
+fn line(record: &ByteRecord) -> String {
+    let mut writer = csv::Writer::from_writer(Vec::new());
+    // Writing to memory does not fail.
+    let _ = writer.write_byte_record(record);
+    let bytes = writer.into_inner().unwrap_or_default();
+    String::from_utf8_lossy(&bytes)
+        .trim_end_matches('\n')
+        .to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn text_from_others_is_no_formula_number_date_or_new_row() {
+        for (text, written) in [
+            ("=1+1", "'=1+1"),
+            ("＠SUM(A1)", "'＠SUM(A1)"),
+            (" =1", "' =1"),
+            ("0012", "'0012"),
+            ("3-1", "'3-1"),
+            ("a\n=1", "a[U+000A]=1"),
+            ("a\",=1", "\"a\"\",=1\""),
+            ("湖滨公证处", "湖滨公证处"),
+        ] {
+            let mut record = ByteRecord::new();
+            push_foreign(&mut record, text);
+            assert_eq!(line(&record), written);
+        }
+    }
+
+    #[test]
+    fn a_body_fits_into_a_cell() {
+        let cell = |length| body_cell(Some(json!({"title": "x".repeat(length)})));
+        assert!(cell(100).starts_with("{\"title\""));
+        assert!(cell(MAX_CELL_BYTES).starts_with("too long"));
+    }
+}

@@ -1,0 +1,84 @@
+//! What an entry says, as a few lines with the labels of its form.
+//!
+//! Fields of bytes are left out: they say nothing to a reader, and may be health codes.
+
+use cairn_client::json::{duration, words, write};
+use cairn_client::text::count;
+use cairn_proto::schema::{Field, Kind, Label, Schema};
+use serde_json::Value;
+
+use super::page::{Line, Page};
+
+/// Larger numbers of milliseconds are times, smaller ones are durations.
+const MOMENT_MS: u64 = 100_000_000_000;
+/// Of a longer list, only the length is shown.
+const MAX_VALUES: usize = 8;
+
+/// One line for each field of the message that has a text, a number or a list.
+pub fn lines(page: &Page, schema: &Schema, bytes: &[u8]) -> Vec<Line> {
+    let fields = write::message(schema, bytes).unwrap_or_default();
+    let line = |field: &Field| {
+        let value = match &fields[field.name] {
+            Value::Array(values) => list(page, field, values),
+            value => single(page, field, value),
+        };
+        Some(Line::Text(
+            page.labelled(label(page, &field.label), &value?),
+        ))
+    };
+    schema.fields.iter().filter_map(line).collect()
+}
+
+fn label(page: &Page, label: &Label) -> &'static str {
+    page.pick(label.zh, label.en)
+}
+
+fn list(page: &Page, field: &Field, values: &[Value]) -> Option<String> {
+    if values.is_empty() {
+        return None;
+    }
+    let shown = values.iter().map(|value| single(page, field, value));
+    let shown = (values.len() <= MAX_VALUES).then(|| shown.collect::<Option<Vec<_>>>());
+    Some(match shown.flatten() {
+        Some(shown) => shown.join(page.pick("、", ", ")),
+        None => {
+            let length = count(values.len() as u64);
+            page.pick(format!("共 {length} 项"), format!("a list of {length}"))
+        }
+    })
+}
+
+/// None if the value is empty, or of a kind that is left out.
+fn single(page: &Page, field: &Field, value: &Value) -> Option<String> {
+    match field.kind {
+        Kind::String => value
+            .as_str()
+            .filter(|it| !it.is_empty())
+            .map(str::to_owned),
+        Kind::Bool => (*value == true).then(|| page.pick("是", "yes").to_owned()),
+        Kind::Enum(of) => {
+            let known = of.values.iter().find(|it| *value == words::word(it.name));
+            known.map(|known| label(page, &known.label).to_owned())
+        }
+        Kind::Uint32 | Kind::Uint64 => match value.as_u64()? {
+            0 => None,
+            ms if field.name.ends_with("_ms") && ms > MOMENT_MS => Some(page.time(ms)),
+            ms if field.name.ends_with("_ms") => Some(span(page, ms)),
+            number => Some(count(number)),
+        },
+        Kind::Bytes | Kind::Message(_) => None,
+    }
+}
+
+fn span(page: &Page, ms: u64) -> String {
+    let english = duration::show(ms);
+    let units = [
+        ("days", "天"),
+        ("hours", "小时"),
+        ("minutes", "分钟"),
+        ("seconds", "秒"),
+        ("ms", "毫秒"),
+    ];
+    let chinese = (units.iter()).fold(english.clone(), |text, (en, zh)| text.replace(en, zh));
+    page.pick(chinese, english)
+}

@@ -1,0 +1,261 @@
+//! Writes a report as HTML in one language, for the screen and for A4 paper.
+//!
+//! The page has no scripts, and loads nothing. All text is escaped, and its control characters are made
+//! visible, so text from the ledger cannot change what stands around it.
+
+use cairn_client::text::timestamp;
+use cairn_ledger::visible;
+
+use crate::text::language::{Language, Text};
+
+const HEAD: &str = r#"<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<style>
+@page { size: A4; margin: 16mm 15mm 18mm;
+  @bottom-right { content: counter(page) " / " counter(pages); font: 8pt sans-serif; } }
+* { box-sizing: border-box; }
+body { font: 10pt/1.45 "Helvetica Neue", Arial, "Noto Sans CJK SC", "Source Han Sans SC", "PingFang SC",
+  "Microsoft YaHei", sans-serif; color: #111; background: #fff; max-width: 196mm; margin: 0 auto; padding: 8mm;
+  overflow-wrap: break-word; }
+h1 { font-size: 18pt; margin: 0 0 3mm; }
+h2 { font-size: 12.5pt; margin: 7mm 0 2mm; padding-bottom: 1mm; border-bottom: 0.6pt solid #111;
+  break-after: avoid; }
+p, ul { margin: 1.5mm 0; }
+ul { padding-left: 5mm; }
+table { width: 100%; border-collapse: collapse; margin: 2mm 0 3mm; }
+th, td { border: 0.4pt solid #999; padding: 0.8mm 1.8mm; text-align: left; vertical-align: top; }
+th { background: #f1f1ee; font-weight: 600; }
+tr, .box, .step, .sign { break-inside: avoid; }
+.facts th { width: 27%; }
+.list { font-size: 8.8pt; }
+td div { overflow-wrap: anywhere; unicode-bidi: isolate; }
+td .time, td .name { overflow-wrap: normal; }
+.time { white-space: nowrap; font-variant-numeric: tabular-nums; }
+.name { min-width: 24mm; }
+.strong { font-weight: 700; }
+.hash, pre { font: 7.4pt/1.4 "DejaVu Sans Mono", Consolas, Menlo, monospace; }
+pre { white-space: pre-wrap; overflow-wrap: anywhere; margin: 1mm 0 3mm; padding: 1.5mm 2mm; background: #f1f1ee; }
+.box { border: 0.9pt solid #111; padding: 2mm 3.5mm; margin: 4mm 0; font-size: 11pt; }
+.mark { border: 2.4pt double #111; padding: 1mm 2mm; margin-bottom: 4mm; text-align: center; font-weight: 600; }
+.sign { display: grid; grid-template-columns: 2fr 2fr 1fr; gap: 6mm; margin-top: 7mm; }
+.sign div { height: 16mm; border-bottom: 0.9pt solid #111; }
+@media print { body { padding: 0; max-width: none; } }
+</style>
+"#;
+
+/// One line of a table's cell.
+#[derive(Debug, Clone)]
+pub enum Line {
+    Text(String),
+    Strong(String),
+    /// A name, which is broken only between words.
+    Name(String),
+    /// An id, a key or a hash.
+    Hash(String),
+    /// In milliseconds since 1970.
+    Time(u64),
+}
+
+/// A cell of a table.
+pub type Cell = Vec<Line>;
+
+/// A cell with one line of text.
+pub fn cell(text: impl ToString) -> Cell {
+    vec![Line::Text(text.to_string())]
+}
+
+/// A report that is being written.
+#[derive(Debug)]
+pub struct Page {
+    pub language: Language,
+    /// Whether it shows something that the public cannot read. It is then marked.
+    pub is_restricted: bool,
+    utc_offset_ms: i64,
+    title: String,
+    body: String,
+}
+
+impl Page {
+    pub fn new(language: Language, utc_offset_ms: i64) -> Page {
+        Page {
+            language,
+            is_restricted: false,
+            utc_offset_ms,
+            title: String::new(),
+            body: String::new(),
+        }
+    }
+
+    /// The one of the two that is in the page's language.
+    pub fn pick<T>(&self, zh: T, en: T) -> T {
+        match self.language {
+            Language::Chinese => zh,
+            Language::English => en,
+        }
+    }
+
+    /// A term in the page's language.
+    pub fn term(&self, text: Text) -> String {
+        text.in_language(self.language).to_owned()
+    }
+
+    /// A name with its value.
+    pub fn labelled(&self, name: &str, value: &str) -> String {
+        format!("{name}{}{value}", self.pick("：", ": "))
+    }
+
+    /// A time to the second, in the page's time zone.
+    pub fn time(&self, time_ms: u64) -> String {
+        let time = timestamp(time_ms.saturating_add_signed(self.utc_offset_ms));
+        match time.split_once('.') {
+            Some((second, _)) => second.replace('T', " "),
+            None => time,
+        }
+    }
+
+    /// The page's time zone, such as `UTC+08:00`.
+    pub fn zone(&self) -> String {
+        let sign = if self.utc_offset_ms < 0 { '-' } else { '+' };
+        let minutes = self.utc_offset_ms.abs() / 60_000;
+        format!("UTC{sign}{:02}:{:02}", minutes / 60, minutes % 60)
+    }
+
+    pub fn title(&mut self, zh: &str, en: &str) {
+        self.title = escaped(self.pick(zh, en));
+        self.body += &format!("<h1>{}</h1>\n", self.title);
+    }
+
+    pub fn section(&mut self, zh: &str, en: &str) {
+        self.body += &format!("<h2>{}</h2>\n", escaped(self.pick(zh, en)));
+    }
+
+    pub fn paragraph(&mut self, zh: &str, en: &str) {
+        self.body += &format!("<p>{}</p>\n", escaped(self.pick(zh, en)));
+    }
+
+    /// The findings, in a frame.
+    pub fn boxed(&mut self, sentences: &[String]) {
+        self.body += &format!("<div class=\"box\">\n{}</div>\n", each("p", sentences));
+    }
+
+    pub fn list(&mut self, items: &[String]) {
+        self.body += &format!("<ul>\n{}</ul>\n", each("li", items));
+    }
+
+    /// An instruction with its commands.
+    pub fn step(&mut self, zh: &str, en: &str, commands: &[String]) {
+        let commands: Vec<String> = commands.iter().map(|line| escaped(line)).collect();
+        let (text, commands) = (escaped(self.pick(zh, en)), commands.join("\n"));
+        self.body += &format!("<div class=\"step\"><p>{text}</p>\n<pre>{commands}</pre></div>\n");
+    }
+
+    /// A table of names, in Chinese and in English, with their values.
+    pub fn facts(&mut self, facts: &[(&str, &str, Cell)]) {
+        self.body += "<table class=\"facts\">\n";
+        for (zh, en, value) in facts {
+            let (name, value) = (escaped(self.pick(zh, en)), self.cell(value));
+            self.body += &format!("<tr><th scope=\"row\">{name}</th>{value}</tr>\n");
+        }
+        self.body += "</table>\n";
+    }
+
+    /// A table whose header is repeated on each page. Nothing if it has no rows.
+    pub fn table(&mut self, header: &[(&str, &str)], rows: &[Vec<Cell>]) {
+        if rows.is_empty() {
+            return;
+        }
+        let names = header.iter().map(|(zh, en)| escaped(self.pick(zh, en)));
+        let names: String = names
+            .map(|name| format!("<th scope=\"col\">{name}</th>"))
+            .collect();
+        self.body += &format!("<table class=\"list\">\n<thead><tr>{names}</tr></thead>\n<tbody>\n");
+        for row in rows {
+            let cells: String = row.iter().map(|cell| self.cell(cell)).collect();
+            self.body += &format!("<tr>{cells}</tr>\n");
+        }
+        self.body += "</tbody>\n</table>\n";
+    }
+
+    fn cell(&self, lines: &[Line]) -> String {
+        let line = |line: &Line| {
+            let (class, text) = match line {
+                Line::Text(text) => ("", escaped(text)),
+                Line::Strong(text) => (" class=\"strong\"", escaped(text)),
+                Line::Name(text) => (" class=\"name\"", escaped(text)),
+                Line::Hash(text) => (" class=\"hash\"", escaped(text)),
+                Line::Time(time_ms) => (" class=\"time\"", self.time(*time_ms)),
+            };
+            format!("<div{class}>{text}</div>")
+        };
+        format!("<td>{}</td>", lines.iter().map(line).collect::<String>())
+    }
+
+    /// The whole document, which ends with space for the auditor's signature.
+    pub fn finish(self) -> String {
+        let mark = match self.is_restricted {
+            true => self.pick(
+                "<p class=\"mark\">本报告含有不公开的内容，请勿对外发布</p>\n",
+                "<p class=\"mark\">This report contains restricted data. Do not publish it.</p>\n",
+            ),
+            false => "",
+        };
+        let sign = self.pick(
+            ["核对人", "签名", "日期"],
+            ["Checked by", "Signature", "Date"],
+        );
+        let sign = each("div", &sign.map(str::to_owned));
+        let (language, title, body) = (self.pick("zh-Hans", "en"), &self.title, &self.body);
+        format!(
+            "<!DOCTYPE html>\n<html lang=\"{language}\">\n<head>\n{HEAD}<title>{title}</title>\n</head>\n\
+             <body>\n{mark}{body}<div class=\"sign\">\n{sign}</div>\n</body>\n</html>\n"
+        )
+    }
+}
+
+/// One element for each text.
+fn each(tag: &'static str, texts: &[String]) -> String {
+    let element = |text: &String| format!("<{tag}>{}</{tag}>\n", escaped(text));
+    texts.iter().map(element).collect()
+}
+
+/// Text between tags. Attributes contain none.
+fn escaped(text: &str) -> String {
+    let text = visible::escape(text);
+    text.replace('&', "&amp;").replace('<', "&lt;")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn text_is_never_markup() {
+        let evil = "</td><script>&\u{202e}";
+        let text = || evil.to_owned();
+        let lines = [Line::Text, Line::Strong, Line::Name, Line::Hash].map(|line| line(text()));
+        let mut page = Page::new(Language::English, 0);
+        page.title("", evil);
+        page.section("", evil);
+        page.paragraph("", evil);
+        page.boxed(&[text()]);
+        page.list(&[text()]);
+        page.step("", evil, &[text()]);
+        page.facts(&[("", evil, cell(evil))]);
+        page.table(&[("", evil)], &[vec![lines.into()]]);
+        let html = page.finish();
+        assert!(!html.contains("<script"), "{html}");
+        assert_eq!(html.matches("&lt;/td>&lt;script>&amp;[U+202E]").count(), 15);
+    }
+
+    #[test]
+    fn times_are_those_of_the_stated_zone() {
+        for (minutes, time, zone) in [
+            (480, "2020-02-01 07:59:59", "UTC+08:00"),
+            (-210, "2020-01-31 20:29:59", "UTC-03:30"),
+        ] {
+            let page = Page::new(Language::Chinese, minutes * 60_000);
+            assert_eq!([page.time(1_580_515_199_999), page.zone()], [time, zone]);
+        }
+    }
+}

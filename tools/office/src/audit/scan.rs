@@ -1,0 +1,294 @@
+//! Reads consecutive blocks, and returns the entries that pass a filter once a certificate proves them.
+//!
+//! Nodes have no index by author or kind, and could not prove that one is complete. So all blocks of the
+//! period are read and verified (`cairn_ledger::blocks`). Only the entries between two certificates are
+//! kept in memory.
+
+use std::collections::VecDeque;
+use std::sync::{Mutex, PoisonError};
+
+use cairn_client::failure::Failure;
+use cairn_client::progress::Progress;
+use cairn_client::session::{Session, ledger_client};
+use cairn_client::streams::Blocks;
+use cairn_ledger::blocks::{BlockEntry, Cursor};
+use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::{admission, header};
+use cairn_proto::v1::{self, SignaturePurpose};
+
+use super::filter::{Filter, Found};
+use super::signers::Signers;
+
+/// A pass over the blocks up to the checkpoint that was the newest when it began.
+pub(super) struct Scan<'a> {
+    plan: Plan<'a>,
+    /// The newest block that a certificate has proven. After a false answer, another node continues there.
+    proven: Option<Cursor>,
+    reader: Option<Reader<'a>>,
+    ready: VecDeque<Found>,
+    is_done: bool,
+}
+
+/// What stays the same during a scan.
+struct Plan<'a> {
+    session: &'a Session,
+    filter: Filter,
+    newest: CertifiedCheckpoint,
+    progress: &'a dyn Progress,
+}
+
+/// An open stream of blocks.
+struct Reader<'a> {
+    blocks: Blocks<'a>,
+    cursor: Cursor,
+    first_height: u64,
+    signers: Signers<'a>,
+}
+
+impl<'a> Scan<'a> {
+    /// Begins a scan. The progress counts blocks.
+    pub async fn new(
+        session: &'a Session,
+        filter: Filter,
+        progress: &'a dyn Progress,
+    ) -> Result<Scan<'a>, Failure> {
+        let plan = Plan {
+            newest: session.checkpoint().await?,
+            session,
+            filter,
+            progress,
+        };
+        Ok(Scan {
+            plan,
+            proven: None,
+            reader: None,
+            ready: VecDeque::new(),
+            is_done: false,
+        })
+    }
+
+    /// The checkpoint up to which the scan reads.
+    pub fn newest(&self) -> &CertifiedCheckpoint {
+        &self.plan.newest
+    }
+
+    /// The next entry in the order of the blocks. None: there is no further one.
+    pub async fn next(&mut self) -> Result<Option<Found>, Failure> {
+        while self.ready.is_empty() && !self.is_done {
+            let (plan, proven) = (&self.plan, self.proven.as_ref());
+            let open = Mutex::new(self.reader.take());
+            let work = || async {
+                let open = open.lock().unwrap_or_else(PoisonError::into_inner).take();
+                let mut reader = match (open, proven) {
+                    (Some(reader), _) => reader,
+                    (None, Some(cursor)) => plan.reader_after(cursor.clone()),
+                    (None, None) => plan.first_reader().await?,
+                };
+                let found = reader.read(plan).await?;
+                Ok((reader, found))
+            };
+            let (reader, found) = plan.session.with_each_node(work).await?;
+            self.is_done = plan.ends_with(reader.cursor.header());
+            self.proven = Some(reader.cursor.clone());
+            // Nodes serve only a few streams of blocks to one address.
+            self.reader = (!self.is_done).then_some(reader);
+            self.ready = found.into();
+        }
+        Ok(self.ready.pop_front())
+    }
+}
+
+impl<'a> Plan<'a> {
+    fn last_height(&self) -> u64 {
+        self.newest.header().height
+    }
+
+    /// Whether no later block has to be read. Ledger time never decreases.
+    fn ends_with(&self, header: &v1::Header) -> bool {
+        header.height >= self.last_height() || self.filter.is_over_at(header.timestamp_ms)
+    }
+
+    fn unproven(&self, height: u64, why: impl std::fmt::Display) -> Failure {
+        let node = self.session.node();
+        Failure::InvalidProof(format!("{node} did not prove block {height}: {why}"))
+    }
+
+    fn reader_after(&self, cursor: Cursor) -> Reader<'a> {
+        let first_height = cursor.header().height + 1;
+        Reader {
+            blocks: Blocks::new(self.session, first_height, self.last_height()),
+            cursor,
+            first_height,
+            signers: Signers::new(self.session),
+        }
+    }
+
+    /// Begins after a block that is too early for the filter, like all before it.
+    async fn first_reader(&self) -> Result<Reader<'a>, Failure> {
+        let (chain_id, height) = (&self.session.chain.id, self.height_before().await?);
+        let mut blocks = Blocks::new(self.session, height, self.last_height());
+        let block = blocks.next().await?.and_then(|message| message.block);
+        let bytes = block.unwrap_or_default().header;
+        let header = header::read(chain_id, &bytes).map_err(|why| self.unproven(height, why))?;
+        let is_early = header.height == 0
+            || header.timestamp_ms < self.filter.since_ms
+            || header.tree_size < self.filter.from_leaf;
+        if header.height != height || !is_early {
+            return Err(self.unproven(height, "it is not before the wanted entries"));
+        }
+        let path = self.path_of(header.tree_size).await?;
+        let cursor = Cursor::after(chain_id, &bytes, &path);
+        Ok(Reader {
+            blocks,
+            cursor: cursor.map_err(|why| self.unproven(height, why))?,
+            first_height: height + 1,
+            signers: Signers::new(self.session),
+        })
+    }
+
+    /// The height before the block of the last leaf that is too early, as the node claims it.
+    async fn height_before(&self) -> Result<u64, Failure> {
+        let size = self.newest.header().tree_size;
+        // The number of leaves that are too early is between these two.
+        let (mut low, mut high) = (self.filter.from_leaf.min(size), size);
+        while low < high && self.filter.since_ms > 0 {
+            let middle = low + (high - low) / 2;
+            match self.claimed(middle).await?.timestamp_ms < self.filter.since_ms {
+                true => low = middle + 1,
+                false => high = middle,
+            }
+        }
+        let Some(leaf) = low.checked_sub(1) else {
+            return Ok(0);
+        };
+        let height = self.claimed(leaf).await?.height;
+        Ok(height.min(self.last_height()).saturating_sub(1))
+    }
+
+    /// Height and time of a leaf, which are not verified.
+    async fn claimed(&self, leaf: u64) -> Result<v1::Entry, Failure> {
+        let request = v1::ListEntriesRequest {
+            page_size: 1,
+            page_token: String::new(),
+            without_bodies: true,
+            start_leaf: leaf,
+        };
+        let page = self.session.retry("listing entries", async |channel| {
+            ledger_client(channel).list_entries(request.clone()).await
+        });
+        // Without an entry, the scan begins earlier than it has to.
+        let unknown = v1::Entry {
+            timestamp_ms: u64::MAX,
+            ..Default::default()
+        };
+        Ok(page.await?.into_inner().entries.pop().unwrap_or(unknown))
+    }
+
+    /// The roots of the complete subtrees of the log with this size.
+    async fn path_of(&self, size: u64) -> Result<Vec<bytes::Bytes>, Failure> {
+        if size == 0 {
+            return Ok(Vec::new());
+        }
+        let request = v1::GetInclusionProofRequest {
+            key: Some(v1::get_inclusion_proof_request::Key::LeafIndex(size)),
+            tree_size: size.saturating_add(1),
+        };
+        let what = "asking for an inclusion proof";
+        let answer = self.session.retry(what, async |channel| {
+            let mut client = ledger_client(channel);
+            client.get_inclusion_proof(request.clone()).await
+        });
+        Ok(answer.await?.into_inner().proof.unwrap_or_default().path)
+    }
+}
+
+impl Reader<'_> {
+    /// Reads up to the first certificate that proves a wanted entry, or the end of the scan.
+    async fn read(&mut self, plan: &Plan<'_>) -> Result<Vec<Found>, Failure> {
+        let (mut found, mut certified) = (Vec::new(), None);
+        while certified.is_none() && self.cursor.header().height < plan.last_height() {
+            let height = self.cursor.header().height + 1;
+            let message = self.blocks.next().await?.unwrap_or_default();
+            let mut leaves_before = self.cursor.header().tree_size;
+            let entries = self.cursor.advance(&message.block.unwrap_or_default());
+            for entry in entries.map_err(|why| plan.unproven(height, why))? {
+                let is_accepted = entry.outcome.rejected == 0;
+                let time_ms = self.cursor.header().timestamp_ms;
+                if plan.filter.admits(&entry, time_ms, leaves_before) {
+                    found.extend(self.select(plan, entry).await?);
+                }
+                leaves_before += u64::from(is_accepted);
+            }
+            let done = |height: u64| (height + 1).saturating_sub(self.first_height);
+            plan.progress.at(done(height), done(plan.last_height()));
+            let is_needed = !found.is_empty() || plan.ends_with(self.cursor.header());
+            if let Some(checkpoint) = message.checkpoint.filter(|_| is_needed) {
+                certified = Some(plan.session.certify(&checkpoint).await?);
+            }
+        }
+        let certified_by_ms = self.prove(plan, certified.as_ref())?;
+        for entry in &mut found {
+            entry.certified_by_ms = certified_by_ms;
+        }
+        Ok(found)
+    }
+
+    /// Checks that the blocks so far are certified, by the certificate that came with the last one or else by
+    /// the newest. Returns the certificate's time.
+    fn prove(&self, plan: &Plan<'_>, sent: Option<&CertifiedCheckpoint>) -> Result<u64, Failure> {
+        let (height, certificate) = (self.cursor.header().height, sent.unwrap_or(&plan.newest));
+        if !self.cursor.is_certified_by(certificate) {
+            return Err(plan.unproven(height, "members certified another header"));
+        }
+        if height >= plan.last_height() && !self.cursor.is_certified_by(&plan.newest) {
+            let (one, other) = (self.cursor.header_hash(), plan.newest.header_hash());
+            return Err(Failure::Fork(format!(
+                "the headers {one} and {other} are both certified at height {height}"
+            )));
+        }
+        Ok(certificate.certified_by_ms())
+    }
+
+    /// The entry of the newest block, if its signers pass the filter.
+    async fn select(
+        &mut self,
+        plan: &Plan<'_>,
+        entry: BlockEntry,
+    ) -> Result<Option<Found>, Failure> {
+        let (envelope, signed) = (entry.envelope, entry.signed);
+        let author = self.signers.of_entry(&envelope.author).await?;
+        let (mut approvers, mut is_signed) = (Vec::new(), false);
+        for signature in &signed.signatures {
+            match signature.purpose() {
+                SignaturePurpose::Approval => {
+                    approvers.push(self.signers.of_entry(&signature.public_key).await?);
+                }
+                _ => is_signed |= signature.public_key == envelope.author,
+            }
+        }
+        if !plan.filter.admits_signers(&author, &approvers) {
+            return Ok(None);
+        }
+        let (header, chain_id) = (self.cursor.header(), &plan.session.chain.id);
+        let verified = admission::verify_signatures(chain_id, &signed.envelope, &signed.signatures);
+        if verified.is_err() || !is_signed {
+            let why = format!("a signature of entry {} is missing or wrong", entry.id);
+            return Err(plan.unproven(header.height, why));
+        }
+        Ok(Some(Found {
+            id: entry.id,
+            outcome: match entry.outcome.rejected {
+                0 => Ok(entry.outcome.leaf_index),
+                _ => Err(entry.outcome.rejected()),
+            },
+            height: header.height,
+            timestamp_ms: header.timestamp_ms,
+            // Set when the certificate is verified.
+            certified_by_ms: 0,
+            body: (signed.body.len() as u64 == envelope.body_len).then_some(signed.body),
+            envelope,
+            author,
+            approvers,
+        }))
+    }
+}
