@@ -47,7 +47,10 @@ const textOf = (bytes) => {
   return [...head, ...Array.from(bytes, (byte) => codes[byte])].map((code) => String.fromCharCode(code)).join("");
 };
 
-const [script, scan, style] = [await bundle("main.ts"), await bundle("scan.ts"), await bundle("style.css")];
+const [script, scan] = [await bundle("main.ts"), await bundle("scan.ts")];
+// Not imports in style.css, which the desk serves as it is.
+const sheets = ["style.css", "hall.css", "explorer/explorer.css", "holder/holder.css"];
+const style = (await Promise.all(sheets.map(bundle))).join("");
 // It stays as old as it is written.
 const { code } = await transform(read("boot.js"), { minify: true, target: "es5", charset: "utf8" });
 const boot = code.trim();

@@ -10,7 +10,7 @@ const WIDTH = 1280;
 const PAUSE_MS = 60;
 
 /** What reads codes. The page's policy permits this script by its hash. */
-async function reader(): Promise<typeof Read> {
+export async function reader(): Promise<typeof Read> {
   if (!globalThis.readCode) {
     const answer = await fetch("scan.js");
     document.head.append(h("script", null, await answer.text()));

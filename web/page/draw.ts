@@ -244,7 +244,7 @@ function ranks(title: string, numbers: Float64Array): HTMLElement {
     "div",
     null,
     h("h3", null, title),
-    h("ol", { class: "winners" }, ...[...numbers].map((number) => h("li", null, count(number)))),
+    h("ol", { class: "winners" }, ...[...numbers].map((number) => h("li", null, number))),
   );
 }
 

@@ -24,6 +24,11 @@ function ended({ attempt, reason, wasDrawn }: Voided): string {
   return reason === undefined ? t(`${what}。`, `${what}.`) : t(`${what}：${reason}`, `${what}: ${reason}`);
 }
 
+/** What completes the seed. A beacon that an institution runs is never called public. */
+export function beacon({ seedSource }: Facts): string {
+  return seedSource === "private-beacon" ? t("自设来源的随机数", "private beacon's number") : t("公共随机数", "public random number");
+}
+
 /** Who can know or choose the result. Nothing with a public beacon, where nobody can. */
 export function influence({ seedSource, couldChoose, isOneInstitution }: Facts): Child {
   if (seedSource === "public-beacon") return null;

@@ -6,35 +6,23 @@
 
 import type { Wait } from "../generated/cairn.js";
 import { Unknown } from "./answer.js";
-import { contributors, countdown, dice, heading, rounds } from "./board.js";
+import { contributors, countdown, dice, rounds } from "./board.js";
+import { isChoosing } from "./choosing.js";
 import { type Child, fill, h } from "./dom.js";
-import { attempts, influence } from "./facts.js";
+import { attempts, beacon, influence } from "./facts.js";
 import { CallError } from "./grpc.js";
 import { Spot, keep } from "./kept.js";
 import type { Place } from "./main.js";
+import { Offices } from "./offices.js";
 import { OtherDraws } from "./others.js";
-import {
-  busy,
-  cautions,
-  contact,
-  figure,
-  notice,
-  page,
-  progress,
-  qr,
-  share,
-  signed,
-  stepped,
-  testMark,
-  unknown,
-} from "./parts.js";
+import { busy, cautions, contact, figure, incomplete, notice, page, qr, signed, stepped, testMark, unknown } from "./parts.js";
+import { Results } from "./results.js";
 import { type Seen, type Session, isLottery, pause } from "./session.js";
 import { shape } from "./shapes.js";
 import { number } from "./standing.js";
 import { said, steps } from "./steps.js";
 import { OLD_MS } from "./time.js";
-import { tierName } from "./way.js";
-import { Winners } from "./winners.js";
+import { counted } from "./way.js";
 import { clock, count, moment, t, timeOfDay } from "./words.js";
 
 /** Minimum interval of updates: a busy ledger has many checkpoints, and many phones may be watching. */
@@ -43,20 +31,12 @@ const LOOK_MS = 1_000;
 const SILENCE_MS = 10_000;
 /** The same where something is due, or the last update failed. */
 const SOON_MS = 2_000;
-/** The audience reads the winners of one round before those of the next one come. */
-const ROUND_MS = 4_000;
-/** Nobody scrolls on such a screen. As in style.css. */
-const HALL = "(min-width: 75rem)";
 /** After a day, a time alone would be ambiguous. */
 const DAY_MS = 86_400_000;
 
 export async function hall(place: Place): Promise<Child> {
   const { name } = place;
-  if (!isLottery(name))
-    return page(
-      t("摇号", "Lottery"),
-      notice("unknown", h("p", null, t("这个链接不完整。请重新打开原来的链接。", "This link is not complete. Open the original one again."))),
-    );
+  if (!isLottery(name)) return page(t("摇号", "Lottery"), incomplete());
   const session = await place.session;
   if (session instanceof Unknown) return page(t("摇号", "Lottery"), unknown(session, place.again));
   // In another language, or after a way back, the last proven state is there without a connection.
@@ -90,6 +70,11 @@ class Screen {
   private readonly age = h("div", { class: "age", role: "status" });
   private readonly steps = h("ol", { class: "steps" });
   private readonly now = h("section", { class: "now", "aria-live": "polite" });
+  /** What a hall does not need, below its screen. */
+  private readonly below = h("div", { class: "page below" });
+  private readonly offices: Offices;
+  /** Those of the attempt that is shown, once it is drawn. */
+  private results: { attempt: number; shown: Results; over: AbortController } | undefined;
   private readonly foot = h("div", { class: "foot" });
   private readonly others = new OtherDraws();
   private readonly found: Spot;
@@ -105,10 +90,6 @@ class Screen {
   private still = false;
   /** The number that was looked for, and at which point of the lottery. */
   private readonly sought: { number?: number; at?: string };
-  /** Whether the draw was still to come when this screen was opened: then its audience sees one round after the other. */
-  private readonly isLive: boolean;
-  /** Ends when the winners of all rounds are shown that are published. */
-  private rounds = Promise.resolve();
 
   constructor(
     private readonly session: Session,
@@ -117,33 +98,21 @@ class Screen {
   ) {
     const { state } = seen;
     this.wait = state.waitsFor();
-    this.isLive = !state.isDrawn;
+    this.offices = new Offices(session, state);
     this.found = Spot.in(place, "found");
     this.sought = keep(place, "sought", () => ({}));
     this.search = this.form();
     const link = location.protocol.startsWith("http") ? location.href : `${session.node}/#/lottery/${state.id}`;
-    this.element = page(
-      state.title,
-      testMark(state.preparation),
-      this.age,
-      h(
-        "div",
-        { class: "hall" },
-        this.now,
-        h(
-          "div",
-          { class: "beside" },
-          this.steps,
-          h(
-            "div",
-            { class: "follow" },
-            qr(link, t("在手机上观看", "Follow on a phone")),
-            h("p", null, t("用手机扫码，自己核对。", "Scan it to follow and check on your phone.")),
-          ),
-        ),
-      ),
-      this.foot,
+    const follow = h(
+      "div",
+      { class: "follow" },
+      qr(link, t("在手机上观看", "Follow on a phone")),
+      h("p", null, t("用手机扫码，自己核对。", "Scan it to follow and check on your phone.")),
     );
+    const hall = h("div", { class: "hall" }, this.now, h("div", { class: "beside" }, follow, this.steps));
+    const screen = page(state.title, testMark(state.preparation), this.age, hall);
+    screen.classList.add("screen");
+    this.element = h("div", { class: "page" }, screen, this.below, this.offices.element, this.foot);
     this.show();
     const tick = setInterval(() => this.tick(), 1000);
     place.signal.addEventListener("abort", () => clearInterval(tick));
@@ -158,7 +127,7 @@ class Screen {
     void this.listen(news, over.signal);
     // The state can be that of an earlier visit.
     await this.look();
-    for (let quiet = 0; !over.signal.aborted && this.wait.what !== "nothing"; quiet += LOOK_MS) {
+    for (let quiet = 0; !over.signal.aborted && this.goesOn(); quiet += LOOK_MS) {
       await pause(LOOK_MS);
       const due = this.wait.untilMs !== undefined && this.seen.time.now() > this.wait.untilMs;
       const soon = due || this.lost || (this.isOld() && !this.still);
@@ -167,6 +136,11 @@ class Screen {
       await this.look();
     }
     end();
+  }
+
+  /** Whether the lottery can still change what is shown. After the last turn, a flat can become free again. */
+  private goesOn(): boolean {
+    return this.wait.what !== "nothing" || isChoosing(this.seen.state);
   }
 
   private async listen(news: { there: boolean }, signal: AbortSignal): Promise<void> {
@@ -206,130 +180,81 @@ class Screen {
   private show(): void {
     const { state } = this.seen;
     this.wait = state.waitsFor();
-    fill(this.foot, cautions(this.session, this.wait.what === "nothing" ? state.certificate : undefined), contact(state), signed(state.certificate));
-    const all = steps(state, this.wait);
-    const looks = JSON.stringify([
-      all,
-      this.wait.what,
-      state.contributors.map((one) => one.givenAtMs),
-      state.objectionsOpen,
-      state.rows,
-      state.attempt,
-      state.stage,
-    ]);
-    if (looks !== this.shown) {
-      this.shown = looks;
-      fill(this.steps, ...stepped(all));
-      fill(this.now, ...this.present());
-    }
+    this.turnTo(state.isDrawn && state.stage !== "voided" ? state.attempt : undefined);
+    fill(this.foot, cautions(this.session, this.goesOn() ? undefined : state.certificate), contact(state), signed(state.certificate));
+    this.draw();
+    this.results?.shown.update(state);
     // What was found before may not hold any more.
     const { number, at } = this.sought;
-    if (number !== undefined && at !== this.point()) void this.find(number);
+    if (number !== undefined && at !== this.point()) void this.find(number, true);
     void this.others.update(this.session, state);
-    this.grow();
+    void this.offices.update(state);
     this.tick();
   }
 
-  private point(): string {
-    return `${this.seen.state.attempt} ${this.wait.what}`;
+  /** Prepares the results of this attempt, and ends those of another one. */
+  private turnTo(attempt: number | undefined): void {
+    if (this.results?.attempt === attempt) return;
+    this.results?.over.abort();
+    this.results?.shown.aside.remove();
+    this.results = undefined;
+    fill(this.below);
+    if (attempt === undefined) return;
+    const { state } = this.seen;
+    const over = new AbortController();
+    this.place.signal.addEventListener("abort", () => over.abort());
+    const shown = new Results(this.session, state, { ...this.place, signal: over.signal }, () => this.draw());
+    this.results = { attempt, shown, over };
+    this.steps.after(shown.aside);
+    const actions = h(
+      "div",
+      { class: "actions" },
+      h("a", { class: "button", href: "#/receipt" }, shape("receipt"), t("我中签了吗？", "Did I win?")),
+      h("a", { class: "button second", href: `#/draw/${state.id}` }, shape("dice"), t("自己重做一遍", "Repeat the draw")),
+    );
+    fill(this.below, actions, this.search, shown.lists, dice(state.preparation));
   }
 
-  private async find(wanted: number): Promise<void> {
+  /** Puts the stage into words, if they have changed. */
+  private draw(): void {
+    const { state } = this.seen;
+    const pending = this.results?.shown.pendingIn(state);
+    const wait = pending?.wait ?? this.wait;
+    const [all, words] = [steps(state, wait, pending), said(wait, state, pending)];
+    const given = state.contributors.map((one) => one.givenAtMs);
+    const looks = JSON.stringify([all, words, wait.what, given, state.rows, state.attempt, state.stage]);
+    if (looks === this.shown) return;
+    this.shown = looks;
+    const lead = h("div", { class: "said" }, h("h2", null, words[0]), h("p", { class: "lead" }, words[1]));
+    this.element.classList.toggle("choosing", isChoosing(state));
+    fill(this.steps, ...stepped(all));
+    fill(this.now, attempts(state.facts), this.others.element, lead, influence(state.facts), ...this.parts());
+  }
+
+  private point(): string {
+    return `${this.seen.state.revision} ${this.wait.what}`;
+  }
+
+  private async find(wanted: number, isUpdate = false): Promise<void> {
     this.sought.number = wanted;
     this.sought.at = this.point();
     const words = number(this.session, this.seen.state, wanted, () => void this.find(wanted));
-    await this.found.answer(() => busy(), words);
+    await this.found.answer(isUpdate ? undefined : () => busy(), words);
   }
 
   /** What happens now, large. */
-  private present(): Child[] {
-    const { state } = this.seen;
-    const { facts } = state;
-    const [title, sentence] = said(this.wait, state);
-    const lead = [h("h2", null, title), h("p", { class: "lead" }, sentence)];
-    return [attempts(facts), this.others.element, ...lead, influence(facts), ...this.parts()];
-  }
-
   private parts(): Child[] {
     const { state } = this.seen;
+    const unit = counted(state);
     switch (state.stage) {
       case "open":
-        return [figure(count(state.people), t("人已登记", "people are registered")), ...rounds(state)];
+        return [figure(count(state.people), t(`${unit}已登记`, "applicants are registered")), ...rounds(state)];
       case "frozen":
-        return [countdown(), figure(count(state.people), t("人在名单上", "people are on the list")), ...rounds(state)];
+        return [countdown(), figure(count(state.people), t(`${unit}在名单上`, "applicants are on the list")), ...rounds(state)];
       case "contributing":
         return [countdown(), contributors(state, this.wait), dice(state.preparation)];
-      case "voided":
-        return [];
       default:
-        return this.results();
-    }
-  }
-
-  private results(): Child[] {
-    const { state } = this.seen;
-    const tiers = state.tiers.map((tier, at) =>
-      h(
-        "section",
-        { class: "tier" },
-        ...(state.tiers.length > 1 ? heading(tier) : []),
-        h("div", { "data-tier": at }),
-        this.winners(at).element,
-      ),
-    );
-    return [
-      h(
-        "div",
-        { class: "actions" },
-        h("a", { class: "button", href: "#/receipt" }, shape("receipt"), t("我中签了吗？", "Did I win?")),
-        h(
-          "a",
-          { class: "button second", href: `#/draw/${state.id}` },
-          shape("dice"),
-          t("自己重做一遍", "Repeat the draw"),
-        ),
-      ),
-      dice(state.preparation),
-      this.search,
-      ...tiers,
-      h(
-        "p",
-        { class: "hint" },
-        t(
-          "编号按摇出的顺序排列。名额之后可能递补给别人：查一个编号，就能看到现在的情况。",
-          "Numbers are in the order drawn. A place can pass to somebody else later: look for a number to see how it stands now.",
-        ),
-      ),
-    ];
-  }
-
-  private winners(tier: number): Winners {
-    const { state } = this.seen;
-    return keep(this.place, `winners ${state.attempt} ${tier}`, () => new Winners(this.session, state, tier));
-  }
-
-  /** Adds what was published since. */
-  private grow(): void {
-    const { state } = this.seen;
-    if (!state.isDrawn) return;
-    for (const [at, tier] of state.tiers.entries()) {
-      const place = this.now.querySelector<HTMLElement>(`[data-tier="${at}"]`);
-      const { published, winners } = tier;
-      if (!place || place.dataset["published"] === `${published}`) continue;
-      place.dataset["published"] = `${published}`;
-      const [zh, en] = [`已公布 ${share(published, winners)} 名中签者`, `${share(published, winners)} winners are published`];
-      const bar = progress(tierName(tier.name));
-      bar.show(published, winners, t(zh, en));
-      fill(place, bar.element);
-      const list = this.winners(at);
-      const grow = async () => {
-        const follows = this.isLive && at > 0 && list.isEmpty && published > 0;
-        if (follows && !matchMedia("(prefers-reduced-motion: reduce)").matches) await pause(ROUND_MS);
-        await list.grow(published);
-        if (follows && matchMedia(HALL).matches) place.parentElement?.scrollIntoView({ behavior: "smooth" });
-      };
-      if (this.isLive) this.rounds = this.rounds.then(grow);
-      else void grow();
+        return this.results?.shown.screen ?? [];
     }
   }
 
@@ -353,7 +278,7 @@ class Screen {
 
   /** Whether what is shown may not hold any more. */
   private isOld(): boolean {
-    return this.wait.what !== "nothing" && (this.seen.time.ageMs() > OLD_MS || !this.knowsTime());
+    return this.goesOn() && (this.seen.time.ageMs() > OLD_MS || !this.knowsTime());
   }
 
   /** Whether the time that has passed since the certificate is known. It can have been old when it came. */
@@ -380,10 +305,11 @@ class Screen {
     }
     const left = untilMs - time.now();
     const over = left <= 0 && old;
+    const random = beacon(this.seen.state.facts);
     const words = over
       ? t("时间已到。之后的情况，连上后才知道。", "The time is over. What followed is not known without a connection.")
       : what === "round"
-        ? t("后公布公共随机数", "until the public random number comes out")
+        ? t(`后公布${random}`, `until the ${random} comes out`)
         : what === "notice"
           ? t("后公示期结束", "until the notice period ends")
           : t("后提交截止", "until they must be done");

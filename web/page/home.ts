@@ -2,6 +2,8 @@
 
 import { Unknown } from "./answer.js";
 import { type Child, h } from "./dom.js";
+import { holdsCode } from "./holder/holder.js";
+import { lastLink } from "./last.js";
 import { lotteries } from "./lotteries.js";
 import type { Place } from "./main.js";
 import { busy, cautions, page, unknown } from "./parts.js";
@@ -24,6 +26,14 @@ export function home(place: Place): Child {
       return lotteries(session, list);
     });
   }
+  const hasCode = holdsCode();
+  const code = choice(
+    "gate",
+    "#/code",
+    t("我的健康码", "My health code"),
+    t("出示通行码，查看状态和原因。", "Show your pass, and see its status and why."),
+    hasCode ? "first" : "",
+  );
   return page(
     t("公开摇号，人人可查", "A public lottery that anybody can check"),
     h(
@@ -34,6 +44,7 @@ export function home(place: Place): Child {
         "Your own device checks each result. You need not believe any one institution.",
       ),
     ),
+    hasCode && code,
     choice(
       "receipt",
       "#/receipt",
@@ -41,6 +52,8 @@ export function home(place: Place): Child {
       t("打开您的登记凭证。它不会离开您的设备。", "Open your receipt. It stays on your device."),
       "first",
     ),
+    lastLink(),
+    !hasCode && code,
     warnings.element,
     list.element,
     h(
@@ -64,6 +77,12 @@ export function home(place: Place): Child {
         "#/log",
         t("查阅账本", "Read the ledger"),
         t("逐条查看记录及其证明。", "Every entry, with its proof."),
+      ),
+      choice(
+        "receipt",
+        "#/check",
+        t("核对文件或证明", "Check a document or a proof"),
+        t("一份文件是否已存证，一个证明是否有效。", "Whether a document was recorded, or a proof is valid."),
       ),
     ),
   );

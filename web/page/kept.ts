@@ -42,12 +42,12 @@ export class Spot {
   }
 
   /**
-   * Shows `meanwhile`, and then the answer, unless another question was asked since. Returns whether the answer was
+   * Shows `meanwhile`, if there is one, and then the answer, unless another question was asked since. Returns whether the answer was
    * shown.
    */
-  async answer(meanwhile: () => Child, later: Promise<(signal: AbortSignal) => Child>): Promise<boolean> {
+  async answer(meanwhile: (() => Child) | undefined, later: Promise<(signal: AbortSignal) => Child>): Promise<boolean> {
     const mine = ++this.asked;
-    this.show(meanwhile);
+    if (meanwhile) this.show(meanwhile);
     const words = await later;
     if (mine !== this.asked) return false;
     this.show(words);

@@ -8,7 +8,7 @@ import type { Spot } from "./kept.js";
 import { busy, past, unknown } from "./parts.js";
 import type { Session } from "./session.js";
 import { shape } from "./shapes.js";
-import { publicUntil } from "./way.js";
+import { counted, publicUntil } from "./way.js";
 import { count, moment, stageName, t } from "./words.js";
 
 /** Lotteries that are shown at first, and added by each press of the button. */
@@ -36,7 +36,7 @@ export async function lotteries(session: Session, spot: Spot): Promise<void> {
 }
 
 /** What a node lists, the newest first. */
-async function listed(session: Session): Promise<Answer<Listed[]>> {
+export async function listed(session: Session): Promise<Answer<Listed[]>> {
   const all: Listed[] = [];
   for (let token = ""; ;) {
     const page = await session.fetch("LotteryService/ListLotteries", askLotteries(token), (answer) => {
@@ -104,7 +104,7 @@ function known(session: Session, id: string): Promise<Answer<Lottery | undefined
 }
 
 function row(one: Lottery): HTMLElement {
-  const people = t(`${count(one.people)} 人登记`, `${count(one.people)} applicants`);
+  const people = t(`${count(one.people)} ${counted(one)}登记`, `${count(one.people)} applicants`);
   const at = one.certifiedAtMs ?? one.completedAtMs;
   const { preparation, certificate } = one;
   const isPublic = certificate.asOfMs < (preparation.noticeUntilMs ?? 0);

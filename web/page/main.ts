@@ -7,11 +7,15 @@ import init from "../generated/cairn.js";
 import { type Answer, Unknown, fault } from "./answer.js";
 import { type Child, fill, h } from "./dom.js";
 import { draw } from "./draw.js";
+import { check } from "./explorer/check.js";
+import { entry } from "./explorer/entry.js";
+import { log } from "./explorer/log.js";
 import { gate } from "./gate.js";
 import { hall } from "./hall.js";
+import { holder } from "./holder/holder.js";
 import { home } from "./home.js";
 import type { Kept } from "./kept.js";
-import { log } from "./log.js";
+import { link } from "./link.js";
 import { orders } from "./orders.js";
 import { busy, unknown } from "./parts.js";
 import { receipt } from "./receipt.js";
@@ -40,8 +44,12 @@ const PARTS: { [name: string]: (place: Place) => Child | Promise<Child> } = {
   receipt,
   lottery: hall,
   draw,
+  code: holder,
   gate,
   log,
+  entry,
+  check,
+  n: link,
   orders,
 };
 
@@ -62,7 +70,7 @@ async function show(): Promise<void> {
   const visit = visited();
   present = visit;
   const [, part = "", name = ""] = location.hash.split("/");
-  document.body.className = `part-${part || "home"}`;
+  document.documentElement.className = `part-${part || "home"}`;
   frame();
   const make = PARTS[part] ?? home;
   fill(main, busy());

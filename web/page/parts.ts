@@ -66,7 +66,7 @@ export function shows(proven: Child[], unproven: Child[], never: Child[]): HTMLE
       null,
       h("h3", null, t("这不能说明", "This does not show")),
       list("none", unproven),
-      details(t("任何证明都不能说明的事", "What no proof shows"), list("none", never)),
+      never.length > 0 && details(t("任何证明都不能说明的事", "What no proof shows"), list("none", never)),
     ),
   );
 }
@@ -116,6 +116,18 @@ export function refused(advice: Child, why = ""): HTMLElement {
     h("p", null, h("strong", null, advice)),
     why && details(t("技术说明", "Technical reason"), h("p", { class: "code" }, why)),
   );
+}
+
+/** A link that was cut short on its way. */
+export function incomplete(): HTMLElement {
+  const words = t("这个链接不完整。请重新打开原来的链接。", "This link is not complete. Open the original one again.");
+  return notice("unknown", h("p", null, words));
+}
+
+/** Stands with a proof whose ledger nobody has named but the file itself. */
+export function compare(chainId: string): HTMLElement {
+  const words = t("请核对账本编号是否与机构公布的一致：", "Compare the ledger's number with the one that the institutions published: ");
+  return notice("care", h("p", null, words, h("span", { class: "code" }, chainId)));
 }
 
 /** What is unknown and why, what to do, and a button that does it. */

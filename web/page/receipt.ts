@@ -1,16 +1,20 @@
 // "Did I win?": reads and verifies a receipt in the browser. Only the lottery and the number are
 // sent to a node.
 
-import { ProofFile, Receipt, type Standing } from "../generated/cairn.js";
+import { Receipt, type Standing } from "../generated/cairn.js";
 import { Unknown, fault } from "./answer.js";
 import { camera } from "./camera.js";
 import { type Child, fill, h } from "./dom.js";
+import { proof } from "./explorer/proofs.js";
+import { CallError } from "./grpc.js";
 import { Spot } from "./kept.js";
+import { type Judge, earlier, lastLink, outcome } from "./last.js";
 import type { Place } from "./main.js";
-import { busy, cautions, contact, notice, page, refused, unknown } from "./parts.js";
-import type { Session } from "./session.js";
+import { busy, cautions, contact, page, refused, unknown } from "./parts.js";
+import { codeIn, codesOnSheet } from "./pictures.js";
+import { type Session, unanswered } from "./session.js";
 import { shape } from "./shapes.js";
-import { Absent, MAX_SERIAL, type Words, absent, ask, told } from "./standing.js";
+import { Absent, MAX_SERIAL, type Words, absent, told, written } from "./standing.js";
 import { LedgerTime } from "./time.js";
 import { t } from "./words.js";
 
@@ -40,13 +44,8 @@ class Unread extends Error {
 export function receipt(place: Place): Child {
   const { name, signal } = place;
   const answer = Spot.in(place, "answer");
-  const read = async (bytes: Uint8Array) => {
-    const again = () => void place.reopen().then(() => read(bytes));
-    const judged = judge(place, bytes, again).catch((error: unknown): Words => {
-      if (error instanceof Unread) return () => refused(error.words(), String(error.cause ?? ""));
-      const failed = fault(error);
-      return () => unknown(failed, again);
-    });
+  const read = async (given: Blob) => {
+    const judged = judgeReceipt(place, given, () => void place.reopen().then(() => read(given)));
     // Another receipt may have been chosen meanwhile.
     if (!(await answer.answer(() => busy(t("正在核对……", "Checking…")), judged))) return;
     answer.element.querySelector<HTMLElement>("h2")?.focus();
@@ -55,20 +54,19 @@ export function receipt(place: Place): Child {
   if (name) {
     // The receipt came in the link; a browser's history should not keep it.
     history.replaceState(history.state, "", "#/receipt");
-    void read(unlinked(name));
+    void read(new Blob([unlinked(name)]));
   }
-  const chosen = async () => {
-    const bytes = await file.files?.[0]?.arrayBuffer();
+  const chosen = () => {
+    const given = file.files?.[0];
     // The same file can be chosen again.
     file.value = "";
-    if (bytes) await read(new Uint8Array(bytes));
+    if (given) void read(given);
   };
-  const file = h("input", { type: "file", id: "file", on: { change: () => void chosen() } });
+  const file = h("input", { type: "file", id: "file", on: { change: chosen } });
   const scanned = (text: string) => {
     scanning.abort();
     fill(viewer);
-    const link = text.split(/(?:#|%23)\/receipt\//)[1];
-    void read(link ? unlinked(link) : new TextEncoder().encode(text));
+    void read(new Blob([inCode(text)]));
   };
   let scanning = new AbortController();
   signal.addEventListener("abort", () => scanning.abort());
@@ -84,14 +82,14 @@ export function receipt(place: Place): Child {
       "p",
       { class: "lead" },
       t(
-        "请选择登记时拿到的凭证文件，或扫描它的二维码。",
-        "Choose the receipt that you got when you registered, or scan its code.",
+        "请选择登记时拿到的凭证文件或它的照片，或扫描它的二维码。",
+        "Choose the receipt that you got when you registered, or a picture of it, or scan its code.",
       ),
     ),
     h(
       "div",
       { class: "actions" },
-      h("label", { class: "button", for: "file" }, shape("receipt"), t("选择凭证文件", "Choose the receipt")),
+      h("label", { class: "button", for: "file" }, shape("receipt"), t("选择凭证或照片", "Choose the receipt")),
       file,
       h("button", { class: "second", on: { click: scan } }, shape("gate"), t("扫描二维码", "Scan its code")),
     ),
@@ -102,20 +100,47 @@ export function receipt(place: Place): Child {
     ),
     viewer,
     answer.element,
+    answer.isEmpty && lastLink(),
   );
 }
 
-/** Checks what a file or a code says, and returns what to say about it. */
-async function judge(place: Place, bytes: Uint8Array, again: () => void): Promise<Words> {
-  if (bytes.length > MAX_FILE)
-    throw new Unread(() => t("这个文件太大，不是凭证。", "This file is too large to be a receipt."));
+/** Checks a receipt in any of its forms, and returns what to say about it. */
+export function judgeReceipt(place: Place, given: Blob, again: () => void): Promise<Words> {
+  return judge(place, given, again).catch((error: unknown): Words => {
+    if (error instanceof Unread) return () => refused(error.words(), String(error.cause ?? ""));
+    const failed = error instanceof CallError ? unanswered(error) : fault(error);
+    return () => unknown(failed, again);
+  });
+}
+
+/** The text of a receipt's file, or of the QR code in a picture or on a sheet. */
+async function textOf(given: Blob): Promise<string> {
+  if (given.type.startsWith("image/")) {
+    const code = await codeIn(given);
+    if (code !== undefined) return inCode(code);
+    throw new Unread(() =>
+      t(
+        "在这张图片里没有读出二维码。请正对二维码，拍得近一些、清楚一些。",
+        "No QR code could be read in this picture. Take a sharp one from close by, straight from above.",
+      ),
+    );
+  }
+  if (given.size > MAX_FILE) throw new Unread(() => t("这个文件太大，不是凭证。", "This file is too large to be a receipt."));
+  const text = await given.text();
+  if (!/^\s*<!doctype html/i.test(text)) return text;
+  const [code = "", ...others] = await codesOnSheet(text);
+  if (others.length === 0) return inCode(code);
+  throw new Unread(() => t("这个文件里有多份凭证。请选择其中一份。", "This file has several receipts. Choose that of one applicant."));
+}
+
+async function judge(place: Place, given: Blob, again: () => void): Promise<Words> {
+  const text = await textOf(given);
   const session = await place.session;
   // Without the page's program, nothing can be read.
   if (session instanceof Unknown && !place.runs()) return () => unknown(session, again);
-  const text = new TextDecoder().decode(bytes).replace(/^\ufeff/, "");
   const began = performance.now();
   if (text.includes("-----BEGIN CAIRN PROOF-----"))
-    return judgeProof(session instanceof Unknown ? null : session, bytes, began);
+    return proof(session instanceof Unknown ? null : session, new TextEncoder().encode(text));
   const { receipt, fields } = parse(text);
   if (session instanceof Unknown) return () => unknown(session, again);
   if (session.ledger.chainId !== receipt.chainId) {
@@ -129,22 +154,21 @@ async function judge(place: Place, bytes: Uint8Array, again: () => void): Promis
   const { lotteryId, serial } = receipt;
   const { ledger } = session;
   // A receipt that does not open its row leaves the result of the number.
-  const row = (answer: Uint8Array) => ledger.standing(receipt, answer) ?? ledger.standingOf(lotteryId, serial, answer);
-  const fresh = await ask(session, lotteryId, serial, row);
-  if (fresh instanceof Unknown) {
-    const standing = fields.proof ? enclosed(session, receipt, fields.proof) : null;
-    if (standing === null) return () => unknown(fresh, again);
-    if (!standing) return mismatch(session, lotteryId);
+  const row: Judge = (answer, nowMs) =>
+    ledger.standing(receipt, answer, nowMs) ?? ledger.standingOf(lotteryId, serial, answer, nowMs);
+  const found = await outcome(session, lotteryId, serial, row, true);
+  if (found instanceof Absent) return () => absent(found);
+  if ("failed" in found) {
+    const { failed, stored } = found;
+    const inFile = fields.proof ? enclosed(session, receipt, fields.proof) : null;
+    if (inFile === undefined || (stored && !stored.opened)) return mismatch(session, lotteryId);
+    const standing = inFile && inFile.certificate.asOfMs > (stored?.certificate.asOfMs ?? 0) ? inFile : stored;
+    if (!standing) return () => unknown(failed, again);
     const took = performance.now() - began;
-    return (signal) =>
-      h(
-        "div",
-        { class: "page" },
-        told({ standing, took, session, beside: old, receipt: { receipt, signal, now: Date.now } }),
-        unknown(fresh, again),
-      );
+    const beside = () => h("div", { class: "cautions" }, standing === inFile ? written() : earlier(standing), unknown(failed, again));
+    return (signal) => told({ standing, took, session, beside, receipt: { receipt, signal, now: Date.now } });
   }
-  if (fresh instanceof Absent) return () => absent(fresh);
+  const { fresh } = found;
   if (!fresh.opened) return mismatch(session, lotteryId);
   const took = performance.now() - began;
   const time = new LedgerTime(fresh.certificate);
@@ -182,60 +206,6 @@ async function mismatch(session: Session, lottery: string): Promise<Words> {
     );
 }
 
-function judgeProof(session: Session | null, bytes: Uint8Array, began: number): Words {
-  const pinned = session?.pinned ? session.ledger.chainId : "";
-  let file: ProofFile;
-  let standing: Standing | undefined;
-  try {
-    file = new ProofFile(bytes, pinned);
-    standing = file.standing(Date.now());
-  } catch (error) {
-    const unread = new Unread(
-      () => t("这个证明没有通过核对，或者属于另一个账本。", "This proof did not pass the check, or is of another ledger."),
-    );
-    unread.cause = error;
-    throw unread;
-  }
-  if (!standing)
-    throw new Unread(
-      () => t(
-        "这个文件证明的是别的事情，不是一个人的摇号结果。",
-        "This file proves something else than where somebody stands.",
-      ),
-    );
-  const result = standing;
-  const took = performance.now() - began;
-  const which = () =>
-    notice(
-      "care",
-      h(
-        "p",
-        null,
-        t(
-          "请核对账本编号是否与机构公布的一致：",
-          "Compare the ledger's number with the one that the institutions published: ",
-        ),
-        h("span", { class: "code" }, file.chainId),
-      ),
-    );
-  const beside = () => h("div", { class: "cautions" }, old(), !pinned && which());
-  return () => told({ standing: result, took, session: null, beside });
-}
-
-function old(): HTMLElement {
-  return notice(
-    "care",
-    h(
-      "p",
-      null,
-      t(
-        "这是凭证开具时的情况。之后的变化要联网才能知道。",
-        "This is how it was when the file was written. What came later is not known without a network.",
-      ),
-    ),
-  );
-}
-
 function parse(text: string): { receipt: Receipt; fields: Fields } {
   try {
     const fields = JSON.parse(text) as Fields;
@@ -251,11 +221,18 @@ function parse(text: string): { receipt: Receipt; fields: Fields } {
   }
 }
 
+/** The receipt in a QR code, which has a link or the file itself. */
+function inCode(text: string): string {
+  const link = text.split(/(?:#|%23)\/receipt\//)[1];
+  return link ? unlinked(link) : text;
+}
+
 /** The receipt in a link: its file in Base64 for addresses. */
-function unlinked(text: string): Uint8Array {
+function unlinked(text: string): string {
   try {
-    return Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), (c) => c.charCodeAt(0));
+    const bytes = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
+    return new TextDecoder().decode(Uint8Array.from(bytes, (c) => c.charCodeAt(0)));
   } catch {
-    return new Uint8Array();
+    return "";
   }
 }

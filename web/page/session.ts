@@ -6,7 +6,7 @@
 // the ledger; in a local file, the page's address or an earlier visit does. A link cannot make a
 // server's page show another ledger.
 
-import { type Certificate, Ledger, type Lottery, askCheckpoint, askLottery } from "../generated/cairn.js";
+import { type Certificate, Ledger, type Lottery, type Value, askCheckpoint, askLottery, askValue } from "../generated/cairn.js";
 import { type Answer, Unknown, fault, telling } from "./answer.js";
 import { CallError, call, stream } from "./grpc.js";
 import { LedgerTime, OLD_MS } from "./time.js";
@@ -202,6 +202,13 @@ export class Session {
     if (!state) return this.absence(certificate, undefined);
     this.seen.set(id, { state, time: new LedgerTime(certificate) });
     return state;
+  }
+
+  /** The value of a key in the map, which is given in hex digits. It has no bytes where the ledger proves that there is none. */
+  async value(namespace: string, key: string): Promise<Answer<Value>> {
+    const judge = (answer: Uint8Array) => this.ledger.value(namespace, key, answer);
+    const found = await this.ask("LedgerService/GetMapProof", askValue(namespace, key), judge);
+    return found instanceof Unknown || found.bytes ? found : this.absence(found.certificate, found);
   }
 
   /** The newest checkpoint, which goes on from all that was seen before: so one after the other. */

@@ -23,7 +23,7 @@ import type { Dated, Session } from "./session.js";
 import { unconfirmed } from "./steps.js";
 import { term } from "./terms.js";
 import { words } from "./verdict.js";
-import { way } from "./way.js";
+import { counted, way } from "./way.js";
 import { count, moment, stageName, t, titled } from "./words.js";
 
 /** The largest serial that a list can have. */
@@ -95,7 +95,7 @@ export function absent({ list }: Absent): HTMLElement {
       : list
         ? refused(t("名单上没有这个编号。", "This number is not on the list."))
         : refused(t("这个账本没有这次摇号。", "This ledger does not have that lottery.")),
-    list && h("p", null, t(`名单上有 ${count(list.people)} 人。`, `The list has ${count(list.people)} people.`)),
+    list && h("p", null, t(`名单上有 ${count(list.people)} ${counted(list)}。`, `The list has ${count(list.people)} applicants.`)),
     list && contact(list),
     list && signed(list.certificate),
   );
@@ -115,14 +115,13 @@ type Told = {
 /** A standing in words for everybody. */
 export function told({ standing, took, session, beside, receipt }: Told): Child {
   const { facts } = standing;
-  const said = words(standing);
   const steps = way(standing);
   // The device's clock may be wrong about a period that has ended since.
   const mayRedeem = standing.prize === "redeemable" || standing.prize === "unknown";
   const proven: Child[] = [
     standing.opened
       ? t("这个编号确实属于这份凭证。", "The number belongs to this receipt.")
-      : t(`这是编号 ${count(standing.number)} 的结果。`, `This is the result of the number ${count(standing.number)}.`),
+      : t(`这是编号 ${standing.number} 的结果。`, `This is the result of the number ${standing.number}.`),
     standing.verdict === "removed"
       ? t("更正后，它不再参加摇号。", "Since a correction, it does not take part in the draw.")
       : standing.stage === "open"
@@ -141,22 +140,14 @@ export function told({ standing, took, session, beside, receipt }: Told): Child 
     "div",
     { class: "result", "data-verdict": standing.verdict, "data-took": took.toFixed(0) },
     testMark(standing.preparation),
-    verdict(
-      said.shape,
-      said.colour,
-      said.word,
-      h("p", null, said.sentence),
-      flat(standing.history),
-      prize(standing),
-      h("p", { class: "hint" }, t("截至 ", "As of "), moment(standing.certificate.asOfMs)),
-    ),
+    card(standing),
     standing.isContested &&
       notice(
         "care",
         h(
           "p",
           null,
-          h("strong", null, t("有人对您的登记提出了异议。", "Somebody objected to your registration. ")),
+          h("strong", null, t("有人对这个编号的登记提出了异议。", "Somebody objected to this number's registration. ")),
           standing.contestedUntilMs === undefined
             ? t(
                 "请向公证处说明。全部结果公布之前，不会作出对您不利的决定。",
@@ -176,19 +167,13 @@ export function told({ standing, took, session, beside, receipt }: Told): Child 
     (steps.length > 1 || standing.history.renunciation !== undefined) &&
       h("section", null, h("h3", null, t("经过", "Step by step")), h("ol", { class: "steps" }, ...stepped(steps))),
     receipt?.receipt.hasSecret && mayRedeem && counter(receipt, facts.attempt),
-    h(
-      "p",
-      { class: "lottery" },
-      h("a", { href: `#/lottery/${standing.lotteryId}` }, standing.title),
-      ` · ${stageName(standing.stage, standing.preparation, standing.certificate.asOfMs)}`,
-    ),
     influence(facts),
     shows(proven, limits(facts.notShown), limits(facts.neverShown)),
     signed(standing.certificate),
     details(
       t("更多数字", "More numbers"),
       terms([
-        [t("编号", "Number"), count(standing.number)],
+        [t("编号", "Number"), standing.number],
         [titled(term, "attempt"), count(facts.attempt)],
         [t("组别", "Group"), standing.tier ?? t("只有一组", "there is one")],
         [t("参加人数", "Took part"), count(standing.entrants)],
@@ -199,13 +184,48 @@ export function told({ standing, took, session, beside, receipt }: Told): Child 
   );
 }
 
+/** What a family looks for first: which lottery, which number, the result, and when it chooses. */
+function card(standing: Standing): HTMLElement {
+  const { position, history, preparation, certificate } = standing;
+  const said = words(standing);
+  // The position stays in the proof when the prize is lost.
+  const chooses = position !== undefined && standing.prize !== undefined && !preparation.isTest;
+  const element = verdict(
+    said.shape,
+    said.colour,
+    said.word,
+    chooses
+      ? h("p", { class: "position" }, t("选房顺序号 ", "Position of choice "), h("strong", null, count(position)))
+      : h("p", null, said.sentence),
+    // It is what a family has to check while the list is public.
+    standing.verdict === "not-drawn-yet" && standing.tier && h("p", null, t("组别：", "Group: "), h("strong", null, standing.tier)),
+    flat(history, standing.opened),
+    prize(standing),
+    h("p", { class: "hint" }, `${stageName(standing.stage, preparation, certificate.asOfMs)} · `, t("截至 ", "as of "), moment(certificate.asOfMs)),
+  );
+  element.prepend(
+    h("p", { class: "lottery" }, h("a", { href: `#/lottery/${standing.lotteryId}` }, standing.title)),
+    h("p", { class: "number" }, t("编号 ", "Number "), h("strong", null, standing.number)),
+  );
+  return element;
+}
+
+/** Stands with a result from a file. */
+export function written(): HTMLElement {
+  const words = t(
+    "这是凭证开具时的情况。之后的变化要联网才能知道。",
+    "This is how it was when the file was written. What came later is not known without a network.",
+  );
+  return notice("care", h("p", null, words));
+}
+
 /** What happens next, and whom to ask. The result itself does not wait for this. */
 function next(standing: Standing, session: Session | null): HTMLElement {
   const place = h("section", { class: "next" });
   const show = (state: Lottery | undefined) =>
     fill(
       place,
-      h("h3", null, t("接下来", "What happens next")),
+      h("h3", null, standing.opened ? t("接下来", "What happens next") : t("如果这是您的编号", "If this is your number")),
       h("p", null, follows(standing, state)),
       state && contact(state),
     );
@@ -283,14 +303,15 @@ function follows(standing: Standing, state: Lottery | undefined): string {
 }
 
 /** The flat that a winner has. It is called chosen only if it is proven that nobody replaced it. */
-function flat({ unit, firstUnit, replacements, isComplete }: ChoiceHistory): Child {
+function flat({ unit, firstUnit, replacements, isComplete }: ChoiceHistory, isOwn: boolean): Child {
   if (!unit) return null;
+  const [zh, en] = isOwn ? ["您", "You"] : ["这个编号", "This number"];
   const words =
     replacements.length > 0
-      ? t(`您选的是 ${firstUnit}，两家单位将它换成了：`, `You chose ${firstUnit}. Two institutions replaced it with `)
+      ? t(`${zh}选的是 ${firstUnit}，两家单位将它换成了：`, `${en} chose ${firstUnit}. Two institutions replaced it with `)
       : isComplete
-        ? t("您选了：", "You chose ")
-        : t("记录的房号是：", "The flat that is recorded for you is ");
+        ? t(`${zh}选了：`, `${en} chose `)
+        : t("记录的房号是：", "The flat that is recorded is ");
   return h("p", null, words, h("strong", { class: "unit" }, unit));
 }
 

@@ -1,16 +1,17 @@
 // The stages of a lottery in words: all of them as a list, and the present one as a sentence.
 
-import type { Lottery, Wait } from "../generated/cairn.js";
+import type { Lottery, Pending, Wait } from "../generated/cairn.js";
+import { beacon } from "./facts.js";
 import { share } from "./parts.js";
-import { TEST, corrections, forTest, publicUntil } from "./way.js";
+import { TEST, corrections, counted, forTest, publicUntil } from "./way.js";
 import { count, moment, t } from "./words.js";
 
 export type Step = { name: string; more: string; state: "done" | "here" | "later" };
 
 const ORDER = ["open", "frozen", "contributing", "drawing", "complete"];
 
-/** The way of every lottery. */
-export function steps(state: Lottery, wait: Wait): Step[] {
+/** The way of every lottery. Only `pending` shows that all winners have chosen. */
+export function steps(state: Lottery, wait: Wait, pending?: Pending): Step[] {
   // Nothing follows.
   if (state.stage === "voided") return [];
   const given = state.contributors.filter((one) => one.givenAtMs !== undefined).length;
@@ -21,7 +22,7 @@ export function steps(state: Lottery, wait: Wait): Step[] {
   const flats = listed ? t(` · 房源清单：${count(listed)} 套`, ` · ${count(listed)} flats are listed`) : "";
   // The third value says whether this lottery has the step.
   const all: [string, string, boolean?][] = [
-    [t("登记", "Registration"), t(`${count(state.people)} 人`, `${count(state.people)} people`)],
+    [t("登记", "Registration"), t(`${count(state.people)} ${counted(state)}`, `${count(state.people)} applicants`)],
     [
       t("锁定名单", "The list is locked"),
       publicUntil(preparation) ??
@@ -40,7 +41,7 @@ export function steps(state: Lottery, wait: Wait): Step[] {
       state.roundAtMs !== undefined
         ? moment(state.roundAtMs)
         : facts.seedSource !== "closed"
-          ? t("按公共随机数", "By a public random number")
+          ? t(`按${beacon(facts)}`, `By a ${beacon(facts)}`)
           : t("按各单位的随机数", "By the random numbers of the institutions"),
     ],
     [
@@ -57,11 +58,11 @@ export function steps(state: Lottery, wait: Wait): Step[] {
     ],
     [
       t("选房", "Winners choose"),
-      (wait.turns === undefined ? t("按摇出的顺序", "In the drawn order") : share(wait.turns, order?.winners ?? 0)) + flats,
+      (wait.turns === undefined ? t("按摇出的顺序", "In the drawn order") : share(wait.turns, wait.choosers ?? 0)) + flats,
       counts && order !== undefined,
     ],
   ];
-  const at = state.stage === "certified" ? all.length - Number(wait.what === "choices") : ORDER.indexOf(state.stage);
+  const at = state.stage === "certified" ? all.length - Number(!pending?.isFinal) : ORDER.indexOf(state.stage);
   // Without a period for objections, or after it, a published result waits for the notary. Without digits, a lottery is
   // in the next stage already while its list is public.
   const isEarly = wait.what === "notice" && state.stage === "contributing";
@@ -78,7 +79,8 @@ export function steps(state: Lottery, wait: Wait): Step[] {
 }
 
 /** What the lottery waits for, in a title and a sentence. */
-export function said(wait: Wait, state: Lottery): [string, string] {
+export function said(wait: Wait, state: Lottery, pending?: Pending): [string, string] {
+  const random = beacon(state.facts);
   switch (wait.what) {
     case "registration":
       if (state.preparation.corrections.length > 0)
@@ -130,18 +132,18 @@ export function said(wait: Wait, state: Lottery): [string, string] {
       return [
         t("提交已经截止", "The institutions are done"),
         t(
-          "账本还须证明：截止时，公共随机数还没有公布。",
-          "The ledger still has to show that the public random number was not out by then.",
+          `账本还须证明：截止时，${random}还没有公布。`,
+          `The ledger still has to show that the ${random} was not out by then.`,
         ),
       ];
     case "round":
       return [
         t("提交已经截止", "The institutions are done"),
-        t("只差公共随机数，它决定结果。", "Only the public random number is missing. It decides the result."),
+        t(`只差${random}，它决定结果。`, `Only the ${random} is missing. It decides the result.`),
       ];
     case "draw":
       return [
-        t("公共随机数已公布", "The public random number is out"),
+        t(`${random}已公布`, `The ${random} is out`),
         t("记入账本后摇号。", "The draw follows once it is on the ledger."),
       ];
     case "results":
@@ -161,7 +163,7 @@ export function said(wait: Wait, state: Lottery): [string, string] {
         ),
       ];
     case "choices": {
-      const turns = share(wait.turns ?? 0, state.tiers.at(-1)?.winners ?? 0);
+      const turns = share(wait.turns ?? 0, wait.choosers ?? 0);
       return [
         t("中签者正在按顺序选房", "The winners choose, one after the other"),
         t(`已经轮到 ${turns} 位。`, `${turns} have had their turn.`),
@@ -169,6 +171,7 @@ export function said(wait: Wait, state: Lottery): [string, string] {
     }
     case "nothing":
       if (state.stage !== "voided" && state.preparation.isTest) return [TEST, forTest()];
+      if (pending && !pending.isFinal) return [t("选房还没有结束", "The choice of flats is not over"), left(state, pending)];
       return state.stage === "voided"
         ? [
             t("摇号已作废", "The lottery was declared void"),
@@ -184,6 +187,17 @@ export function said(wait: Wait, state: Lottery): [string, string] {
     default:
       return [t("结果已公布，尚未确认", "The results are published, and not final yet"), unconfirmed(wait, state)];
   }
+}
+
+/** What is left after everybody had a turn. */
+function left({ objectionsOpen }: Lottery, { absent, promotable }: Pending): string {
+  const [late, free, open] = [absent.length, promotable.length, objectionsOpen].map(count);
+  const all = [
+    absent.length > 0 && t(`${late} 户可以补选。`, `Winners who can still choose: ${late}.`),
+    promotable.length > 0 && t(`${free} 个名额等待递补。`, `Free places for the waiting list: ${free}.`),
+    objectionsOpen > 0 && t(`${open} 项异议没有处理。`, `Open objections: ${open}.`),
+  ];
+  return all.filter(Boolean).join(t("", " "));
 }
 
 /** What has to happen before a published result counts. */

@@ -1,6 +1,6 @@
 // What came before a draw, its rounds, and one applicant's way through them, in words.
 
-import type { ChoiceHistory, Preparation, Source, Standing, Tier } from "../generated/cairn.js";
+import type { ChoiceHistory, Lottery, Preparation, Source, Standing, Tier } from "../generated/cairn.js";
 import type { Step } from "./steps.js";
 import { term } from "./terms.js";
 import { count, moment, t, titled } from "./words.js";
@@ -16,6 +16,11 @@ export function forTest(): string {
 /** What a group or the order of choice is called. */
 export function tierName(name: string): string {
   return name || titled(term, "order-of-choice");
+}
+
+/** The Chinese word in which applicants are counted: those for flats are households. */
+export function counted({ tiers }: Lottery): string {
+  return tiers.some(({ name }) => !name) ? "户" : "人";
 }
 
 /** How many win in a group, and where all others go. */
@@ -51,7 +56,7 @@ export function corrections({ corrections }: Preparation): Step[] {
 export function digits({ digits, callers }: Preparation): [string, string] {
   const all = [...digits].map((digit, at) => {
     const caller = callers[at];
-    return caller === undefined ? digit : t(`${digit}（${count(caller)} 号）`, `${digit} (number ${count(caller)})`);
+    return caller === undefined ? digit : t(`${digit}（${caller} 号）`, `${digit} (number ${caller})`);
   });
   return [
     callers.length > 0
@@ -86,7 +91,7 @@ function recorded({ absence, firstUnit, unit, choseAs, replacements, renunciatio
   const all: Step[] = [];
   const add = (name: string, ...more: (string | false)[]) =>
     all.push({ name, more: more.filter(Boolean).join(" · "), state: "done" });
-  if (absence) add(t("两家单位记录：没有到场", "Two institutions recorded you as absent"), ...entry(absence));
+  if (absence) add(t("两家单位记录：没有到场", "Two institutions recorded an absence"), ...entry(absence));
   const turn = choseAs !== undefined && t(`第 ${count(choseAs)} 户选定`, `as number ${count(choseAs)}`);
   if (firstUnit) add(t("已选定", "Chosen"), firstUnit, turn);
   else if (unit && !isComplete) add(t("记录的房号", "Recorded flat"), unit);

@@ -45,7 +45,7 @@ export function speak(next: Language): void {
 /** Made once: a list can have a hundred thousand numbers. */
 const DIGITS = new Intl.NumberFormat("en");
 
-/** 543,384 */
+/** 543,384. Not for the number of an applicant, which is a name, and stands in lists with commas. */
 export function count(number: number): string {
   return DIGITS.format(number);
 }
@@ -54,6 +54,27 @@ export function count(number: number): string {
 export function moment(ms: number): string {
   const locale = language === "zh" ? "zh-CN" : "en-GB";
   return new Date(ms).toLocaleString(locale, { dateStyle: "long", timeStyle: "short" });
+}
+
+/** The same with seconds and the time zone, for what may be quoted as evidence. */
+export function instant(ms: number): string {
+  return new Date(ms).toLocaleString(t("zh-CN", "en-GB"), { dateStyle: "medium", timeStyle: "long" });
+}
+
+/** A time by which something had happened. Rounded down, it would claim more than is proven. */
+export function latest(ms: number): string {
+  return instant(Math.ceil(ms / 1_000) * 1_000);
+}
+
+/** A period, exactly, in the largest unit that divides it. */
+export function duration(ms: number): string {
+  const units = [
+    [86_400_000, t("天", "d")],
+    [3_600_000, t("小时", "h")],
+    [60_000, t("分钟", "min")],
+  ] as const;
+  const [size, unit] = units.find(([size]) => ms % size === 0) ?? [1_000, t("秒", "s")];
+  return `${count(ms / size)} ${unit}`;
 }
 
 /** 14:03 */

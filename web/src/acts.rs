@@ -69,12 +69,6 @@ impl Ledger {
         authorities.map(|a| hex::encode(&a.public_key)).collect()
     }
 
-    /// What an author is called.
-    #[wasm_bindgen(js_name = authorName)]
-    pub fn author_name(&self, id: &str) -> Result<String, JsError> {
-        Ok(self.name(&hash("the author's id", id)?.to_bytes()))
-    }
-
     /// What `authority` did since `from_ms`.
     pub fn acts(&self, authority: &str, from_ms: f64, response: &[u8]) -> Result<Acts, JsError> {
         let authority = hash("the authority's id", authority)?;

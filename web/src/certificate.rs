@@ -21,6 +21,9 @@ pub struct Certificate {
     /// The institutions that signed.
     #[wasm_bindgen(readonly)]
     pub signers: Vec<String>,
+    /// Whether one institution alone could have had a conflicting header certified.
+    #[wasm_bindgen(readonly, js_name = detectOnly)]
+    pub detect_only: bool,
     /// The header's hash: two nodes that say the same have the same one at the same height.
     #[wasm_bindgen(readonly)]
     pub hash: String,
@@ -35,6 +38,7 @@ impl Certificate {
             as_of_ms: checkpoint.latest_as_of_ms() as f64,
             entries: header.tree_size as f64,
             signers: signers.map(|member| escape(&member.institution)).collect(),
+            detect_only: checkpoint.detect_only() || checkpoint.members_detect_only(),
             hash: checkpoint.header_hash().to_string(),
         }
     }

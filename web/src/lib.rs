@@ -12,9 +12,11 @@
 //!   responses; the modules below add its methods.
 //! - Lotteries: `lottery` (the state), `preparation` (what came before the draw), `standing` (one applicant's
 //!   result), `facts` (attempts, who could choose, replaced flats), `others` (the organiser's other draws),
-//!   `winners` (pages of a ranking) and `draw` (the whole draw, repeated).
-//! - Health codes: `gate` verifies passes, and `acts` lists an authority's acts.
-//! - Audits: `log` proves single entries.
+//!   `winners` (pages of a ranking), `prizes` (who chose which flat) and `draw` (the whole draw, repeated).
+//! - Health codes: `holder` makes a holder's pass, `gate` verifies passes, `acts` lists an authority's acts, and
+//!   `orders` reads an order.
+//! - Audits: `overview` says what the ledger is, `log` proves single entries, `value` any value of the map, and
+//!   `proof_file` verifies files.
 //! - Shared: `certificate`, `error` and `text`.
 
 mod acts;
@@ -23,14 +25,20 @@ mod draw;
 mod error;
 mod facts;
 mod gate;
+mod holder;
 mod ledger;
 mod log;
 mod lottery;
+mod orders;
 mod others;
+mod overview;
 mod preparation;
+mod prizes;
+mod proof_file;
 mod requests;
 mod standing;
 mod text;
+mod value;
 mod winners;
 
 pub use ledger::Ledger;

@@ -1,6 +1,7 @@
-//! Verified entries of the log, for auditors.
+//! Verified entries of the log, and the hashes of documents.
 
 use bytes::Bytes;
+use cairn_ledger::facts::not_shown;
 use cairn_ledger::verify::{self, VerifiedEntry};
 use cairn_proto::v1::{self, SignaturePurpose};
 use prost::Message as _;
@@ -21,24 +22,30 @@ pub struct Entry {
     /// BLAKE3 of what was signed.
     #[wasm_bindgen(readonly)]
     pub id: String,
-    /// Such as "roster chunk".
+    /// Such as "roster-chunk".
     #[wasm_bindgen(readonly)]
     pub kind: String,
     /// What it is about: a lottery, an order, a document; may be empty.
     #[wasm_bindgen(readonly)]
     pub subject: String,
-    /// The author, by name where the genesis has it.
+    /// The keys that signed it: the author's, and then those of all who approved it.
     #[wasm_bindgen(readonly)]
-    pub author: String,
-    /// Who approved it.
-    #[wasm_bindgen(readonly)]
-    pub approvals: Vec<String>,
+    pub signers: Vec<String>,
     /// The length of its body.
     #[wasm_bindgen(readonly)]
     pub bytes: f64,
     /// Whether anybody may read the body.
     #[wasm_bindgen(readonly)]
     pub public: bool,
+    /// The verified body, if it was presented.
+    #[wasm_bindgen(readonly)]
+    pub body: Option<Vec<u8>>,
+    /// By when it existed, by the members' clocks. The time of its block is only the leader's claim.
+    #[wasm_bindgen(readonly, js_name = recordedByMs)]
+    pub recorded_by_ms: f64,
+    /// The keys of what the proof does not show.
+    #[wasm_bindgen(readonly, js_name = notShown)]
+    pub not_shown: Vec<String>,
     /// The certificate under which the entry is proven.
     #[wasm_bindgen(readonly)]
     pub certificate: Certificate,
@@ -46,25 +53,32 @@ pub struct Entry {
 
 #[wasm_bindgen]
 impl Ledger {
-    /// The entry at `leaf`, by its receipt.
-    pub fn entry(&self, leaf: f64, response: &[u8]) -> Result<Entry, JsError> {
-        let entry = verify::receipt(&self.chain, &self.receipt(response)?, None)?;
-        if entry.leaf_index != leaf as u64 {
+    /// The entry in a node's receipt. `wanted` is the leaf or the id that was asked for.
+    pub fn entry(&self, wanted: &str, receipt: &[u8]) -> Result<Entry, JsError> {
+        let entry = self.verify_entry(&self.receipt(receipt)?, &[])?;
+        if wanted != entry.id && wanted != (entry.leaf as u64).to_string() {
             return Err(Rejected::new("the node proved another entry").into());
         }
-        Ok(self.to_entry(&entry))
+        Ok(entry)
     }
 
-    /// The file that proves an entry to anybody offline, of its receipt and of the entry as a node gives it: with its
-    /// body, where that is public.
-    #[wasm_bindgen(js_name = proofFile)]
-    pub fn proof_file(&self, receipt: &[u8], entry: &[u8]) -> Result<Vec<u8>, JsError> {
-        let receipt = self.receipt(receipt)?;
+    /// The entry of a receipt, with the body in the node's answer to `askEntry`.
+    #[wasm_bindgen(js_name = withBody)]
+    pub fn with_body(&self, receipt: &[u8], entry: &[u8]) -> Result<Entry, JsError> {
         let response = v1::GetEntryResponse::decode(entry).map_err(Rejected::new)?;
-        let entry = response.entry.unwrap_or_default().entry.unwrap_or_default();
-        let body = (!entry.body.is_empty()).then_some(&entry.body[..]);
-        verify::receipt(&self.chain, &receipt, body)?;
-        let file = verify::entry_file(&self.chain, receipt, entry.body);
+        let signed = response.entry.unwrap_or_default().entry.unwrap_or_default();
+        let entry = self.verify_entry(&self.receipt(receipt)?, &signed.body)?;
+        // Only restricted bodies can be erased.
+        if entry.public && entry.body.is_none() {
+            return Err(Rejected::new("the node left out a public body").into());
+        }
+        Ok(entry)
+    }
+
+    /// The file that proves an entry to anybody offline, with its body unless that is empty.
+    #[wasm_bindgen(js_name = proofFile)]
+    pub fn proof_file(&self, receipt: &[u8], body: Vec<u8>) -> Result<Vec<u8>, JsError> {
+        let file = verify::entry_file(&self.chain, self.receipt(receipt)?, body.into());
         Ok(verify::write_file(&file).to_vec())
     }
 }
@@ -78,23 +92,15 @@ impl Ledger {
         Ok(receipt)
     }
 
-    fn to_entry(&self, entry: &VerifiedEntry) -> Entry {
-        let envelope = &entry.envelope;
-        let kind = envelope.kind().as_str_name();
-        let kind = kind.strip_prefix("ENTRY_KIND_").unwrap_or(kind);
-        let approvals = entry.signers.iter();
-        let approvals = approvals.filter(|(_, purpose)| *purpose == SignaturePurpose::Approval);
-        Entry {
-            leaf: entry.leaf_index as f64,
-            id: entry.id.to_string(),
-            kind: kind.to_ascii_lowercase().replace('_', " "),
-            subject: hex::encode(&envelope.subject),
-            author: self.name(&envelope.author),
-            approvals: approvals.map(|(key, _)| self.name(key)).collect(),
-            bytes: envelope.body_len as f64,
-            public: envelope.visibility() == v1::Visibility::Public,
-            certificate: Certificate::of(&entry.checkpoint),
-        }
+    /// `body` is empty if it is not known.
+    pub(crate) fn verify_entry(
+        &self,
+        receipt: &v1::Receipt,
+        body: &[u8],
+    ) -> Result<Entry, Rejected> {
+        let shown = (!body.is_empty()).then_some(body);
+        let entry = verify::receipt(&self.chain, receipt, shown).map_err(Rejected::new)?;
+        Ok(Entry::of(&entry, body))
     }
 
     /// As the genesis names the author, or the key's first digits.
@@ -107,9 +113,54 @@ impl Ledger {
     }
 }
 
+impl Entry {
+    fn of(entry: &VerifiedEntry, body: &[u8]) -> Entry {
+        let envelope = &entry.envelope;
+        let kind = envelope.kind().as_str_name();
+        let kind = kind.strip_prefix("ENTRY_KIND_").unwrap_or(kind);
+        let approvals = entry.signers.iter();
+        let approvals = approvals.filter(|(_, purpose)| *purpose == SignaturePurpose::Approval);
+        let signers = std::iter::once(&envelope.author).chain(approvals.map(|(key, _)| key));
+        let has_body = body.len() as u64 == envelope.body_len;
+        let limits = not_shown::of_entry(has_body).into_iter();
+        Entry {
+            leaf: entry.leaf_index as f64,
+            id: entry.id.to_string(),
+            kind: kind.to_ascii_lowercase().replace('_', "-"),
+            subject: hex::encode(&envelope.subject),
+            signers: signers.map(hex::encode).collect(),
+            bytes: envelope.body_len as f64,
+            public: envelope.visibility() == v1::Visibility::Public,
+            body: has_body.then(|| body.to_vec()),
+            recorded_by_ms: entry.checkpoint.certified_by_ms() as f64,
+            not_shown: limits.map(|limit| limit.key().to_owned()).collect(),
+            certificate: Certificate::of(&entry.checkpoint),
+        }
+    }
+}
+
 /// The height of the block in which an entry is, as a node says: where to begin to read.
 #[wasm_bindgen(js_name = heightOf)]
 pub fn height_of(response: &[u8]) -> Result<f64, JsError> {
     let response = v1::GetEntryResponse::decode(response).map_err(Rejected::new)?;
     Ok(response.entry.unwrap_or_default().height as f64)
+}
+
+/// Hashes a document in pieces: a recording can be larger than a phone's memory.
+#[wasm_bindgen]
+#[derive(Debug, Default)]
+pub struct DocumentHash(blake3::Hasher);
+
+#[wasm_bindgen]
+impl DocumentHash {
+    /// Of no bytes so far.
+    #[wasm_bindgen(constructor)]
+    pub fn new() -> DocumentHash {
+        DocumentHash::default()
+    }
+
+    /// Adds the next piece, and returns the hash of all pieces so far.
+    pub fn add(&mut self, piece: &[u8]) -> String {
+        hex::encode(self.0.update(piece).finalize().as_bytes())
+    }
 }

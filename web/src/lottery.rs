@@ -6,10 +6,10 @@ use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::facts::not_shown;
-use cairn_ledger::hash::Hash;
+use cairn_ledger::hash::{Hash, plain};
 use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_ledger::lottery::others::OtherDraws;
-use cairn_ledger::lottery::places::objections_until;
+use cairn_ledger::lottery::places::{list_end, objections_until, reached};
 use cairn_ledger::lottery::recompute::seed_beacon;
 use cairn_ledger::lottery::rows::{number_of, serial_of, taking_part};
 use cairn_ledger::lottery::schedule::{self, Moment};
@@ -31,11 +31,13 @@ use crate::text::{escape, hash};
 pub struct Lottery {
     pub(crate) id: Hash,
     pub(crate) state: v1::LotteryState,
+    /// The hash of the state.
+    revision: Hash,
     rules: v1::LotteryOpen,
     beacon: Option<v1::BeaconChain>,
-    chain: Arc<Chain>,
+    pub(crate) chain: Arc<Chain>,
     /// As of when the state is proven.
-    moment: Moment,
+    pub(crate) moment: Moment,
     /// The notary's name.
     notary: String,
     certificate: Certificate,
@@ -70,6 +72,9 @@ pub struct Wait {
     /// While winners choose: how many had their turn.
     #[wasm_bindgen(readonly)]
     pub turns: Option<f64>,
+    /// Of how many.
+    #[wasm_bindgen(readonly)]
+    pub choosers: Option<f64>,
 }
 
 /// An institution that contributes to the seed.
@@ -106,6 +111,15 @@ pub struct Tier {
     /// How many of the winners are published.
     #[wasm_bindgen(readonly)]
     pub published: f64,
+    /// How many ranks have got a prize, by the draw or from the waiting list.
+    #[wasm_bindgen(readonly)]
+    pub reached: f64,
+    /// The first rank after the waiting list.
+    #[wasm_bindgen(readonly, js_name = listEnd)]
+    pub list_end: f64,
+    /// The ranks below this one had their turn to choose.
+    #[wasm_bindgen(readonly, js_name = chosenThrough)]
+    pub chosen_through: f64,
 }
 
 #[wasm_bindgen]
@@ -222,6 +236,37 @@ impl Lottery {
         (at > 0).then_some(at as f64)
     }
 
+    /// The ids of organiser, notary, registrar and institute.
+    #[wasm_bindgen(getter)]
+    pub fn offices(&self) -> Vec<String> {
+        let rules = &self.rules;
+        let all = [
+            &self.state.organiser,
+            &rules.notary,
+            &rules.registrar,
+            &rules.institute,
+        ];
+        all.iter().map(hex::encode).collect()
+    }
+
+    /// A text that changes whenever the state does.
+    #[wasm_bindgen(getter)]
+    pub fn revision(&self) -> String {
+        self.revision.to_string()
+    }
+
+    /// Whether every choice changes the state. Before edition 5, a late one does not.
+    #[wasm_bindgen(getter, js_name = countsChoices)]
+    pub fn counts_choices(&self) -> bool {
+        self.state.rules_version >= 5
+    }
+
+    /// Objections in this attempt.
+    #[wasm_bindgen(getter)]
+    pub fn objections(&self) -> u32 {
+        self.state.objections
+    }
+
     /// Objections without a ruling.
     #[wasm_bindgen(getter, js_name = objectionsOpen)]
     pub fn objections_open(&self) -> u32 {
@@ -305,12 +350,17 @@ impl Lottery {
             entrants: result.map_or(0.0, |r| r.entrants as f64),
             winners: result.map_or(0.0, |r| r.winners as f64),
             published: result.map_or(0.0, |r| published(r).min(r.winners) as f64),
+            reached: result.map_or(0.0, |r| reached(r) as f64),
+            list_end: terms(tier)
+                .zip(result)
+                .map_or(0.0, |(t, r)| list_end(t, r) as f64),
+            chosen_through: result.map_or(0.0, |r| r.chosen_through as f64),
         }
     }
 }
 
 impl Wait {
-    fn of(wait: &schedule::Wait<'_>) -> Wait {
+    pub(crate) fn of(wait: &schedule::Wait<'_>) -> Wait {
         use schedule::Wait as W;
         let (what, awaited) = match wait {
             W::Registration => ("registration", None),
@@ -338,6 +388,10 @@ impl Wait {
                 W::Choices { through, .. } => Some(*through as f64),
                 _ => None,
             },
+            choosers: match wait {
+                W::Choices { of, .. } => Some(*of as f64),
+                _ => None,
+            },
         }
     }
 }
@@ -358,7 +412,7 @@ impl Ledger {
 }
 
 impl Ledger {
-    fn to_lottery(
+    pub(crate) fn to_lottery(
         &self,
         id: Hash,
         value: &[u8],
@@ -369,6 +423,7 @@ impl Ledger {
         let rules = rules.ok_or_else(|| Rejected::new("the lottery has no rules"))?;
         let beacon = seed_beacon(&self.chain, &rules).map_err(Rejected::new)?;
         Ok(Lottery {
+            revision: plain(value),
             beacon: beacon.cloned(),
             chain: self.chain.clone(),
             moment: Moment::of(checkpoint, checkpoint.latest_as_of_ms()),

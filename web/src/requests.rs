@@ -57,11 +57,15 @@ pub fn blocks(first: f64) -> Vec<u8> {
     request.encode_to_vec()
 }
 
-/// An entry's receipt.
+/// The receipt of the entry with this id, or at this leaf.
 #[wasm_bindgen(js_name = askReceipt)]
-pub fn receipt(leaf: f64) -> Vec<u8> {
-    let key = v1::get_receipt_request::Key::LeafIndex(leaf as u64);
-    v1::GetReceiptRequest { key: Some(key) }.encode_to_vec()
+pub fn receipt(wanted: &str) -> Result<Vec<u8>, JsError> {
+    use v1::get_receipt_request::Key;
+    let key = match hash("the entry's id", wanted) {
+        Ok(id) => Key::EntryId(id.to_bytes()),
+        Err(error) => Key::LeafIndex(wanted.parse().map_err(|_| error)?),
+    };
+    Ok(v1::GetReceiptRequest { key: Some(key) }.encode_to_vec())
 }
 
 /// The next ranks of a tier. `Ledger.winners` verifies them.

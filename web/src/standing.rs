@@ -15,7 +15,7 @@ use cairn_ledger::lottery::journey::{self, Journey};
 use cairn_ledger::lottery::redemption_code::RedemptionCode;
 use cairn_ledger::lottery::roster;
 use cairn_ledger::lottery::rows::taking_part;
-use cairn_ledger::verify::{self, ProofFileError, VerifyError};
+use cairn_ledger::verify::{self, VerifyError};
 use cairn_proto::v1;
 use ed25519_dalek::SigningKey;
 use prost::Message as _;
@@ -226,15 +226,17 @@ const AS_PROVEN: f64 = 0.0;
 #[wasm_bindgen]
 impl Ledger {
     /// The result of the applicant with this receipt, from a node's answer. None where the row is
-    /// proven, and the receipt is not its receipt. Fails where the answer proves nothing.
+    /// proven, and the receipt is not its receipt. Fails where the answer proves nothing. `now_ms` is for
+    /// an answer that was stored.
     pub fn standing(
         &self,
         receipt: &Receipt,
         response: &[u8],
+        now_ms: Option<f64>,
     ) -> Result<Option<Standing>, JsError> {
         let response = v1::GetApplicantProofResponse::decode(response).map_err(Rejected::new)?;
         let proof = response.proof.unwrap_or_default();
-        Ok(self.applicant(proof, Some(receipt), AS_PROVEN)?)
+        Ok(self.applicant(proof, Some(receipt), now_ms.unwrap_or(AS_PROVEN))?)
     }
 
     /// The applicant's result from the proof in the receipt's file, in hex digits.
@@ -257,6 +259,7 @@ impl Ledger {
         lottery: &str,
         serial: u32,
         response: &[u8],
+        now_ms: Option<f64>,
     ) -> Result<Standing, JsError> {
         let response = v1::GetApplicantProofResponse::decode(response).map_err(Rejected::new)?;
         let proof = response.proof.unwrap_or_default();
@@ -265,13 +268,13 @@ impl Ledger {
         {
             return Err(Rejected::new("the node proved another number").into());
         }
-        let standing = self.applicant(proof, None, AS_PROVEN)?;
+        let standing = self.applicant(proof, None, now_ms.unwrap_or(AS_PROVEN))?;
         Ok(standing.ok_or_else(|| Rejected::new("the node did not prove the row"))?)
     }
 }
 
 impl Ledger {
-    fn applicant(
+    pub(crate) fn applicant(
         &self,
         mut proof: v1::ApplicantProof,
         receipt: Option<&Receipt>,
@@ -386,53 +389,6 @@ impl Choice {
     }
 }
 
-/// A proof's file, which brings its genesis: no node is asked.
-#[wasm_bindgen]
-#[derive(Debug)]
-pub struct ProofFile {
-    ledger: Ledger,
-    file: v1::ProofFile,
-}
-
-#[wasm_bindgen]
-impl ProofFile {
-    /// `pinned`: the chain id that the user knows; empty: the file's own is taken, and the page says so.
-    #[wasm_bindgen(constructor)]
-    pub fn new(bytes: &[u8], pinned: &str) -> Result<ProofFile, JsError> {
-        Ok(ProofFile::read(bytes, pinned)?)
-    }
-
-    /// The ledger's chain id: 64 hex digits.
-    #[wasm_bindgen(getter, js_name = chainId)]
-    pub fn chain_id(&self) -> String {
-        self.ledger.chain_id()
-    }
-
-    /// The result of the applicant whom it is about; none where it proves something else.
-    pub fn standing(&self, now_ms: f64) -> Result<Option<Standing>, JsError> {
-        let proof = self.file.applicant.clone();
-        let standing = proof.map(|proof| self.ledger.applicant(proof, None, now_ms));
-        Ok(standing.transpose()?.flatten())
-    }
-}
-
-impl ProofFile {
-    fn read(bytes: &[u8], pinned: &str) -> Result<ProofFile, Rejected> {
-        let pinned = match pinned {
-            "" => match verify::read_file(&Hash::ZERO, bytes) {
-                Err(ProofFileError::OtherChain { found, .. }) => found,
-                // No genesis has this hash.
-                Err(error) => return Err(Rejected::new(error)),
-                Ok(_) => Hash::ZERO,
-            },
-            pinned => hash("the chain id", pinned)?,
-        };
-        let (chain, file) = verify::read_file(&pinned, bytes).map_err(Rejected::new)?;
-        let ledger = Ledger::of(&chain.bytes, &pinned.to_string())?;
-        Ok(ProofFile { ledger, file })
-    }
-}
-
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
@@ -450,20 +406,6 @@ mod tests {
         assert_eq!(Round::of(&round).rank, Some(37.0));
         round.is_drawn = false;
         assert_eq!(Round::of(&round).rank, None);
-    }
-
-    /// Of an entry, and so of nobody's standing.
-    const RECEIPT: &[u8] = include_bytes!("../../ledger/vectors/receipt.proof");
-
-    #[test]
-    fn a_proofs_file_names_its_ledger_and_no_other_is_taken_for_it() {
-        let file = ProofFile::read(RECEIPT, "").unwrap();
-        let pinned = file.chain_id();
-        assert!(ProofFile::read(RECEIPT, &pinned).is_ok());
-        let other = ProofFile::read(RECEIPT, &"0".repeat(64)).unwrap_err();
-        assert!(other.to_string().contains(&pinned), "{other}");
-        assert!(ProofFile::read(b"a photo", "").is_err());
-        assert!(file.standing(0.0).is_ok_and(|standing| standing.is_none()));
     }
 
     #[test]

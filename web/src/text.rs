@@ -2,11 +2,13 @@
 
 use cairn_ledger::hash::Hash;
 use cairn_ledger::visible;
+use wasm_bindgen::prelude::*;
 
 use crate::error::Rejected;
 
 /// Text from the ledger, for a person.
-pub(crate) fn escape(text: &str) -> String {
+#[wasm_bindgen(js_name = visible)]
+pub fn escape(text: &str) -> String {
     visible::escape(text).into_owned()
 }
 

@@ -55,7 +55,7 @@ export function connection(world) {
     await shot(page, "phone-busy");
     await context.unroute("**/cairn.v1.LotteryService/GetApplicantProof");
     await unknown.getByRole("button", { name: "Try again" }).click();
-    await page.locator(".search").getByText("You won").waitFor();
+    await page.locator(".search").getByText("This number won").waitFor();
     await context.close();
   });
 
@@ -240,7 +240,7 @@ export function connection(world) {
     const id = await world.net.lottery({ title: "Unattended", contribution_window_ms: 1_000 }, "freeze");
     const context = await phone();
     const page = await open(context, `${first()}/#/lottery/${id}`);
-    await page.locator(".now").getByText("The public random number is out").waitFor();
+    await page.locator(".now").getByText("The private beacon's number is out").waitFor();
     assert.equal(await page.locator(".contributors .absent").count(), 4);
     await context.close();
   });
@@ -281,7 +281,7 @@ export function connection(world) {
     const first_drawn = (await number.locator(".winners li").first().textContent()).replaceAll(",", "");
     await number.fill("#serial", first_drawn);
     await number.keyboard.press("Enter");
-    await number.locator(".search").getByText("You were drawn; it is not final yet").waitFor();
+    await number.locator(".search").getByText("This number was drawn; it is not final yet").waitFor();
     await number.locator(".next").getByText(/Anybody can object .* until/).waitFor();
     await number.locator(".next").getByText("Lakeside Notary Office").waitFor();
     await shot(number, "phone-published");

@@ -5,7 +5,10 @@ import { after, before, test } from "./time-limit.mjs";
 import { pathToFileURL } from "node:url";
 import { HALL, PHONE, barriers, choose, closeAll, film, launch, open, scanned, shot } from "./browser.mjs";
 import { connection } from "./connection.mjs";
+import { explorer } from "./explorer.mjs";
+import { housingDay } from "./housing-day.mjs";
 import { housing } from "./housing.mjs";
+import { phone as applicantsPhone } from "./phone.mjs";
 import { liar } from "./servers.mjs";
 import { Testnet } from "./testnet.mjs";
 
@@ -41,12 +44,12 @@ async function picture(page, name) {
 }
 
 // A tenth of it are tables of Unicode, with which names in another spelling open their row.
-test("the first visit has less than 295 kB", () => {
+test("the first visit has less than 345 kB", () => {
   numbers.firstVisitBytes = ["index.html.br", "sw.js", "icon.svg", "app.webmanifest"].reduce(
     (sum, name) => sum + statSync(`dist/${name}`).size,
     0,
   );
-  assert.ok(numbers.firstVisitBytes < 295_000, `${numbers.firstVisitBytes} bytes`);
+  assert.ok(numbers.firstVisitBytes < 345_000, `${numbers.firstVisitBytes} bytes`);
 });
 
 test("the hall sees every stage as it happens, also when the node behind the screen dies", async () => {
@@ -125,7 +128,7 @@ test("a damaged receipt, another ledger's and another file are told apart", asyn
     ["salt.json", text.replace(salt, turned(salt)), "did not pass the check"],
     ["chain.json", text.replace(chain_id, turned(chain_id)), "of another ledger"],
     ["cut.json", text.slice(0, 100), "no receipt, or it is damaged"],
-    ["photo.jpg", Buffer.from([0xff, 0xd8, 0, 1]), "no receipt, or it is damaged"],
+    ["photo.jpg", Buffer.from([0xff, 0xd8, 0, 1]), "No QR code could be read"],
   ]) {
     await page.reload();
     await page.waitForSelector("html[data-ready]");
@@ -152,7 +155,7 @@ test("who knows a number and has no receipt finds it on the lottery's page", asy
   const page = await open(context, `${net.nodes()[0]}/#/lottery/${lottery}`);
   // Numbers begin with 1, serials with 0.
   for (const [number, said] of [
-    [winner + 1, "You won"],
+    [winner + 1, "This number won"],
     [loser + 1, "Not this time"],
     ["110101199001011237", "not that of an ID card"],
     [APPLICANTS + 1, "not on the list"],
@@ -261,18 +264,6 @@ test("a receipt with its proof is checked without a network, and a proof's file 
   await alone.close();
 });
 
-test("an auditor takes an entry's proof along, and checks it with another program", async () => {
-  const context = await browser.newContext({ ...HALL, locale: "en-GB" });
-  const page = await open(context, `${net.nodes()[0]}/#/log/0`);
-  const [download] = await Promise.all([
-    page.waitForEvent("download"),
-    page.getByLabel("Save the proof of entry 0").click(),
-  ]);
-  const { ok, proven } = await net.cairn("proof", "verify", await download.path());
-  assert.ok(ok && proven.some((fact) => fact.includes("leaf 0")), proven.join("\n"));
-  await context.close();
-});
-
 test("whoever watches the authorities sees all that they did, as another program does", async () => {
   await net.done;
   const context = await phone();
@@ -330,9 +321,13 @@ const world = {
     return loser;
   },
   numbers,
+  picture,
 };
+explorer(world);
+applicantsPhone(world);
 connection(world);
 housing(world, APPLICANTS);
+housingDay(world);
 
 for (const [name, size] of [
   ["a phone", PHONE],
@@ -342,12 +337,14 @@ for (const [name, size] of [
     let violations = 0;
     for (const locale of ["zh-CN", "en-GB"]) {
       const context = await browser.newContext({ ...size, locale });
-      for (const part of ["", "receipt", `lottery/${lottery}`, `draw/${lottery}`, "gate", "log", "orders"]) {
+      for (const part of ["", "receipt", `lottery/${lottery}`, `draw/${lottery}`, "gate", "log", "entry/0", "check", "orders"]) {
         const page = await open(context, `${net.nodes()[0]}/#/${part}`);
         if (part === "receipt") await choose(page, await net.receipt(lottery, winner));
         if (part === "") await page.waitForSelector(".list a");
         if (part === "log") await page.waitForSelector(".progress .shape");
+        if (part === "entry/0") await page.waitForSelector(".entry");
         if (part === "orders") await page.waitForSelector(".figure");
+        await shot(page, `${part.split("/")[0] || "home"}-${size === HALL ? "hall" : "phone"}-${locale}`, true);
         const found = await barriers(page);
         violations += found.length;
         assert.deepEqual(found, [], `${locale} ${part}`);

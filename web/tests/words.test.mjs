@@ -147,7 +147,7 @@ test("whoever chose, did not come to choose, gave up or was removed reads that, 
   const lost = { prize: undefined, choice: undefined };
   const renunciation = { history: { ...history, renunciation: { atMs: NOON, leaf: 61 } } };
   const renounced = await result(page, { ...family, ...lost, ...renunciation, verdict: "renounced" });
-  assert.match(renounced.verdict, /Two institutions recorded on 20 May 2026 .* that you gave up your place/);
+  assert.match(renounced.verdict, /Two institutions recorded on 20 May 2026 .* that you gave up the place/);
   assert.match(renounced.steps, /Two institutions recorded a renunciation.*entry 61/);
   const nothing = { rounds: [], choice: undefined };
   const removed = await result(page, { ...family, ...lost, ...nothing, verdict: "removed", removedAtMs: NOON });
@@ -157,8 +157,20 @@ test("whoever chose, did not come to choose, gave up or was removed reads that, 
   const waits = { verdict: "not-drawn-yet", stage: "frozen", prize: undefined };
   const notice = { preparation: { ...preparation, noticeUntilMs: NOON + DAY } };
   const early = await result(page, { ...family, ...nothing, ...waits, ...notice });
-  assert.match(early.verdict, /You are on the list, with the number 18/);
+  assert.match(early.verdict, /Number 18.*You are on the list.*Group: Everybody/);
   assert.match(early.next, /wrong, say so before 21 May 2026/);
+});
+
+test("a result leads with title, number and position of choice, and says you only to the holder of the receipt", async () => {
+  const page = await open("zh");
+  assert.match((await result(page, family)).verdict, /^Lakeside Homes编号 18您中签了选房顺序号 5/);
+  const lost = { prize: undefined, choice: undefined };
+  assert.doesNotMatch((await result(page, { ...family, ...lost, verdict: "struck" })).verdict, /选房顺序号/);
+  const verdicts = ["won", "promoted", "waiting", "not-won", "struck", "vacated", "renounced", "removed", "not-drawn-yet"];
+  const chosen = { history: { ...history, unit: "3-1201" } };
+  for (const other of [...verdicts.map((verdict) => ({ ...lost, verdict })), { prize: "uncertified" }, { prize: "lapsed" }, chosen]) {
+    assert.doesNotMatch((await result(page, { ...family, ...other, opened: false })).verdict, /您/);
+  }
 });
 
 test("a family reads of voided attempts, other draws, its absence, its replaced flat, and who could choose", async () => {
@@ -187,7 +199,7 @@ test("a family reads of voided attempts, other draws, its absence, its replaced 
       /You chose 1-2801\. Two institutions replaced it with 1-0103/,
       /This is attempt 2\.Attempt 1 was voided after its draw: A row was missing/,
       /another real draw that the notary has not confirmed\.Lakeside Homes, first try/,
-      /recorded you as absent19 May 2026 .* entry 40Chosen1-2801 · as number 96/,
+      /recorded an absence19 May 2026 .* entry 40Chosen1-2801 · as number 96/,
       /1-2801 → 1-0103 · after a hearing · 20 May 2026 .* entry 58/,
       /Together, Institute and the registrar could choose the result\. They may be one institution/,
     ],
@@ -216,16 +228,17 @@ test("a family reads of voided attempts, other draws, its absence, its replaced 
     history: { ...history, unit: "1-0103", isComplete: false },
   };
   const { all } = await result(page, old);
-  assert.match(all, /The flat that is recorded for you is 1-0103.*Attempt 1 was voided\./);
+  assert.match(all, /The flat that is recorded is 1-0103.*Attempt 1 was voided\./);
   assert.doesNotMatch(all, /You chose|Chosen/);
 });
 
 test("a result of a test draw is no result, in both languages, on a screen and on paper", async () => {
-  const tested = { ...family, stage: "complete", prize: undefined, preparation: { ...preparation, isTest: true } };
+  const tested = { ...family, title: `${TEST} · Homes`, stage: "complete", prize: undefined, preparation: { ...preparation, isTest: true } };
   for (const language of ["en", "zh"]) {
     const page = await open(language);
     const { verdict } = await result(page, tested);
     assert.ok(verdict.startsWith(TEST), verdict);
+    assert.equal(await page.locator(".verdict h2").textContent(), TEST);
     assert.doesNotMatch(await page.locator(".result").textContent(), /You won|您中签了|You were drawn|您摇中了/);
     await shot(page, `words-test-${language}`);
     // It stays in sight, also for whoever photographs the end of the page.
@@ -243,32 +256,45 @@ test("a result of a test draw is no result, in both languages, on a screen and o
 
 test("a hall reads what a housing lottery waits for", async () => {
   const page = await open("en", HALL);
-  const told = (wait, state = {}) =>
+  const told = (wait, state = {}, pending = undefined) =>
     page.evaluate(
-      ([wait, state]) => {
+      ([wait, state, pending]) => {
         const { said, steps } = globalThis.cairn;
-        const here = steps(state, wait).map((step) => [step.state, step.name, step.more].join(" "));
-        return [said(wait, state).join(" "), here.join("\n")];
+        const here = steps(state, wait, pending).map((step) => [step.state, step.name, step.more].join(" "));
+        return [said(wait, state, pending).join(" "), here.join("\n")];
       },
-      [wait, { ...lottery, ...state }],
+      [wait, { ...lottery, ...state }, pending],
     );
   const corrected = { ...preparation, corrections: [{ atMs: NOON, removed: 2, added: 0 }] };
-  for (const [wait, state, words, step] of [
+  for (const [wait, state, words, step, pending] of [
     [{ what: "notice", untilMs: NOON + 3 * DAY }, {}, /say so before 23 May 2026/, /^here The list is locked public until 23 May/m],
     [{ what: "registration" }, { stage: "open", preparation: corrected }, /being corrected/, /^done The list was corrected 20 May/m],
     [{ what: "dice" }, {}, /Applicants now call digits/, /^here The list is locked/m],
     [{ what: "notice", untilMs: NOON }, { stage: "contributing" }, /cannot begin earlier/, /^here The list is locked/m],
     [{ what: "void" }, { stage: "contributing" }, /cannot count any more/, /^here Institutions contribute/m],
-    [{ what: "choices", turns: 5 }, { stage: "certified" }, /5 of 96 have had their turn/, /^here Winners choose 5 of 96/m],
-    [{ what: "nothing" }, { stage: "certified" }, /notary confirmed/, /^done Winners choose/m],
+    [{ what: "choices", turns: 5, choosers: 96 }, { stage: "certified" }, /5 of 96 have had their turn/, /^here Winners choose 5 of 96/m],
+    [{ what: "nothing" }, { stage: "certified" }, /notary confirmed/, /^done Winners choose/m, { isFinal: true }],
+    // Without the prizes, it is not known whether a flat is left.
+    [{ what: "nothing" }, { stage: "certified" }, /notary confirmed/, /^here Winners choose/m],
+    [
+      { what: "nothing" },
+      { stage: "certified", objectionsOpen: 1 },
+      /not over.*waiting list: 2\. Open objections: 1/,
+      /^here Winners choose/m,
+      { isFinal: false, absent: [], promotable: [4, 9] },
+    ],
   ]) {
-    const [said, steps] = await told(wait, state);
+    const [said, steps] = await told(wait, state, pending);
     assert.match(said, words);
     assert.match(steps, step);
   }
   for (const seedSource of ["public-beacon", "private-beacon", "closed"]) {
     const [said] = await told({ what: "contributions" }, { stage: "contributing", facts: { ...facts, seedSource } });
     assert.equal(said.includes("None of them can choose"), seedSource === "public-beacon", said);
+  }
+  for (const what of ["close", "round", "draw"]) {
+    const words = await told({ what }, { stage: "contributing", facts: { ...facts, seedSource: "private-beacon" } });
+    assert.doesNotMatch(words.join(), /public random/);
   }
   const stage = (asOfMs) =>
     page.evaluate(

@@ -1,0 +1,142 @@
+// Verifies a proof file without a node, and says what it proves: an entry, a value of the map, an applicant's result, or
+// that members signed two ledgers.
+
+import { Equivocations, ProofFile, type Value } from "../../generated/cairn.js";
+import { type Names, names } from "../authors.js";
+import { type Child, h } from "../dom.js";
+import { attempts, influence, limits } from "../facts.js";
+import { hex, numbers, read } from "../message.js";
+import { compare, notice, refused, shows, signed, terms, verdict } from "../parts.js";
+import { type Session, unanswered } from "../session.js";
+import { type Words, told, written } from "../standing.js";
+import { status } from "../terms.js";
+import { count, moment, stageName, t, titled } from "../words.js";
+import { content, lotteryOf, message } from "./content.js";
+import { heading } from "./entry.js";
+import { detectOnly } from "./overview.js";
+
+/** Of a value that has no better form, so many bytes are shown. */
+const LONGEST = 512;
+
+/** What a file of `cairn proof get` proves. */
+export async function proof(session: Session | null, bytes: Uint8Array): Promise<Words> {
+  const pinned = session?.pinned ? session.ledger.chainId : "";
+  const began = performance.now();
+  try {
+    const file = new ProofFile(bytes, pinned);
+    const which = () => !pinned && compare(file.chainId);
+    const standing = file.standing(Date.now());
+    if (standing) {
+      const took = performance.now() - began;
+      return () => told({ standing, took, session: null, beside: () => h("div", { class: "cautions" }, written(), which()) });
+    }
+    const same = session?.ledger.chainId === file.chainId ? session : null;
+    const named: Names = same ? names(same) : async (key) => file.firstAuthor(key);
+    const [entry, value] = [file.entry(), file.value()];
+    const lottery = entry && same ? await lotteryOf(same, entry) : undefined;
+    const proven = () =>
+      entry ? [heading(entry), ...content(entry, { names: named, lottery })] : value ? stored(file, value, named) : [];
+    return () => h("div", { class: "result", "data-verdict": "verified" }, verified(), which(), ...proven());
+  } catch (error) {
+    return failed(error);
+  }
+}
+
+/** What a file of `cairn audit evidence` proves. */
+export function equivocations(session: Session | null, bytes: Uint8Array): Words {
+  const pinned = session?.pinned ? session.ledger.chainId : "";
+  try {
+    const { chainId, members, heights } = new Equivocations(bytes, pinned);
+    const one = (member: string, at: number) => {
+      const height = count(heights[at] ?? 0);
+      return h("p", null, t(`${member}签署了两个不同的 ${height} 号区块。`, `${member} signed two different blocks number ${height}.`));
+    };
+    return () =>
+      h(
+        "div",
+        { class: "result", "data-verdict": "equivocation" },
+        verdict("care", "red", t("已证实：有成员机构签署了互相矛盾的区块", "Proven: members signed conflicting blocks"), ...members.map(one)),
+        !pinned && compare(chainId),
+      );
+  } catch (error) {
+    return failed(error);
+  }
+}
+
+function failed(error: unknown): Words {
+  const { why, detail } = unanswered(error);
+  // The page failed, which says nothing about the file.
+  if (why === "fault") throw error;
+  return () =>
+    refused(
+      t(
+        "这个证明没有通过核对：它已损坏、被改动、属于另一个账本，或者格式比本页新。",
+        "This proof did not pass the check: it is damaged, edited, of another ledger, or newer than this page.",
+      ),
+      detail,
+    );
+}
+
+function verified(): HTMLElement {
+  const words = t("它证明的内容在下面。", "What it proves stands below.");
+  return verdict("yes", "green", t("证明通过了核对", "The proof is valid"), h("p", null, words));
+}
+
+/** A value of the map, as of the time of the proof. */
+function stored(file: ProofFile, value: Value, names: Names): Child[] {
+  const { certificate } = value;
+  const when = moment(certificate.asOfMs);
+  const facts = file.lottery()?.facts;
+  const what = value.bytes
+    ? t(`${when}，账本里有这一项。`, `The ledger had this on ${when}.`)
+    : t(`${when}，账本里没有这一项。`, `The ledger did not have this on ${when}.`);
+  return [
+    notice("care", h("p", null, h("strong", null, what), t("之后的变化不在这个文件里。", " Later changes are not in this file."))),
+    ...meaning(file, value, names),
+    ...(facts ? [attempts(facts), influence(facts)] : []),
+    detectOnly(certificate),
+    shows([what], limits([...value.notShown, ...(facts?.notShown ?? [])]), []),
+    signed(certificate),
+  ];
+}
+
+function meaning(file: ProofFile, { namespace, key, bytes, certificate }: Value, names: Names): Child[] {
+  const code = (text: string) => h("span", { class: "code" }, text);
+  const [lottery, shown] = [file.lottery(), file.codeStatus(Date.now())];
+  if (lottery) {
+    return [
+      terms([
+        [t("摇号", "Lottery"), h("a", { href: `#/lottery/${lottery.id}` }, lottery.title)],
+        [t("阶段", "Stage"), stageName(lottery.stage, lottery.preparation, certificate.asOfMs)],
+        [t("参加人数", "Took part"), count(lottery.people)],
+      ]),
+    ];
+  }
+  if (shown) {
+    return [
+      terms([
+        [t("健康码", "Health code"), code(key)],
+        [t("状态（如果之后没有变化）", "Status, unless it was changed since"), titled(status, shown)],
+      ]),
+    ];
+  }
+  if (namespace === "author" && bytes) return [message("Author", bytes, { names, lottery: undefined })];
+  if (namespace === "evidence") {
+    const [leaf = 0] = bytes ? numbers(read("EvidenceState", bytes), "leaf_index") : [];
+    const entry = h("a", { href: `#/entry/${leaf}` }, t(`第 ${count(leaf)} 条`, `number ${count(leaf)}`));
+    return [
+      terms([
+        [t("文件的指纹", "Document's hash"), code(key)],
+        [t("记录", "Entry"), bytes ? entry : "–"],
+      ]),
+    ];
+  }
+  const raw = bytes && (bytes.length > LONGEST ? `${hex(bytes.subarray(0, LONGEST))}…` : hex(bytes));
+  return [
+    terms([
+      [t("类别", "Namespace"), code(namespace)],
+      [t("键", "Key"), code(key || "–")],
+      [t("值", "Value"), code(raw ?? "–")],
+    ]),
+  ];
+}

@@ -1,0 +1,109 @@
+// The last result that was opened with a receipt or a message's link, kept for when there is no connection.
+//
+// The browser stores the node's proof, which is public, and no part of the receipt. It is verified again whenever it is
+// shown.
+
+import type { Standing } from "../generated/cairn.js";
+import { Unknown } from "./answer.js";
+import { type Child, h } from "./dom.js";
+import { notice } from "./parts.js";
+import type { Session } from "./session.js";
+import { Absent, ask } from "./standing.js";
+import { OLD_MS } from "./time.js";
+import { moment, t } from "./words.js";
+
+const KEPT = "cairn.result";
+
+type Last = { chain: string; lottery: string; serial: number; number: number; title: string; answer: string };
+
+/** Verifies a node's answer. The time is given for one that was stored. */
+export type Judge = (answer: Uint8Array, nowMs?: number) => Standing;
+
+/** A result from the nodes, or why there is none, with the stored one if it is of this row. */
+export type Outcome = { fresh: Standing } | { failed: Unknown; stored: Standing | undefined } | Absent;
+
+export function last(): Last | null {
+  try {
+    return JSON.parse(localStorage.getItem(KEPT) ?? "null") as Last | null;
+  } catch {
+    return null;
+  }
+}
+
+/** The stored result of this row. */
+export function stored(session: Session, lottery: string, serial: number, judge: Judge): Standing | undefined {
+  const kept = last();
+  if (kept?.chain !== session.ledger.chainId || kept.lottery !== lottery || kept.serial !== serial) return undefined;
+  try {
+    return judge(
+      Uint8Array.from(atob(kept.answer), (c) => c.charCodeAt(0)),
+      Date.now(),
+    );
+  } catch {
+    return undefined;
+  }
+}
+
+/** Asks for a row's result, and stores it. With `needsOpening`, only if a receipt opened the row. */
+export async function outcome(session: Session, lottery: string, serial: number, judge: Judge, needsOpening = false): Promise<Outcome> {
+  const found = await ask(session, lottery, serial, (answer) => {
+    const standing = judge(answer);
+    return { standing, answer, certificate: standing.certificate };
+  });
+  if (found instanceof Absent) return found;
+  const before = stored(session, lottery, serial, judge);
+  if (found instanceof Unknown) return { failed: found, stored: before };
+  if (before && before.certificate.asOfMs - found.certificate.asOfMs > OLD_MS) {
+    return { failed: new Unknown("behind", "the nodes know less than at the last visit"), stored: before };
+  }
+  const { standing, answer } = found;
+  if (standing.opened || !needsOpening) {
+    const text = Array.from(answer, (byte) => String.fromCharCode(byte)).join("");
+    keep({ chain: session.ledger.chainId, lottery, serial, number: standing.number, title: standing.title, answer: btoa(text) });
+  }
+  return { fresh: standing };
+}
+
+function keep(result: Last | null): void {
+  try {
+    if (result) localStorage.setItem(KEPT, JSON.stringify(result));
+    else localStorage.removeItem(KEPT);
+  } catch {
+    // Private windows keep nothing.
+  }
+}
+
+/** Stands with a stored result. */
+export function earlier({ certificate }: Standing): HTMLElement {
+  const when = moment(certificate.asOfMs);
+  return notice(
+    "care",
+    h(
+      "p",
+      null,
+      h("strong", null, t(`这是上次查到的结果，截至 ${when}。`, `This is the result from your last visit, as of ${when}. `)),
+      t("之后的变化还不知道。", "Later changes are not known."),
+    ),
+  );
+}
+
+/** The link to the stored result, and a button that removes it: a phone can be lent. */
+export function lastLink(): Child {
+  const kept = last();
+  if (!kept) return null;
+  const forget = () => {
+    keep(null);
+    element.remove();
+  };
+  const element = h(
+    "div",
+    { class: "list last" },
+    h(
+      "a",
+      { href: `#/n/${kept.chain}/${kept.lottery}/${kept.number}` },
+      h("span", null, h("strong", null, t(`上次查询：${kept.number} 号`, `Last result: number ${kept.number}`)), h("small", null, kept.title)),
+    ),
+    h("button", { class: "second small", on: { click: forget } }, t("清除", "Forget it")),
+  );
+  return element;
+}

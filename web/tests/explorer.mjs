@@ -1,0 +1,172 @@
+// Reading the ledger in a browser: the overview, the search, the page of an entry, and checking documents and proofs.
+// `world` has the testnet, the browser and a drawn lottery.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { pathToFileURL } from "node:url";
+import { test } from "./time-limit.mjs";
+import { HALL, PHONE, barriers, open, shot } from "./browser.mjs";
+import { files, liar } from "./servers.mjs";
+
+const DISK = `${pathToFileURL("dist/index.html")}#/check`;
+
+export function explorer(world) {
+  const first = () => world.net.nodes()[0];
+  const key = (name) => `${world.net.folder}/keys/${name}.key`;
+  const visit = async (t, address, locale = "en-GB", size = HALL) => {
+    const context = await world.browser.newContext({ ...size, locale });
+    t.after(() => context.close());
+    return open(context, address);
+  };
+  const ANSWER = ".entry, .result, .notice.no, .notice.unknown, form .notice";
+  /** The text of the page's next answer. */
+  const answer = async (page, act) => {
+    await page.locator(ANSWER).evaluateAll((before) => before.forEach((one) => one.remove()));
+    await act();
+    return (await page.waitForSelector(ANSWER)).textContent();
+  };
+  const check = (page, file) => answer(page, () => page.setInputFiles("#file", file));
+  const find = (page, wanted) =>
+    answer(page, async () => {
+      await page.fill("#leaf", wanted);
+      await page.press("#leaf", "Enter");
+    });
+
+  test("the overview names members and policy, and every entry of the ledger has a page in Chinese", async (t) => {
+    await world.net.done;
+    const page = await visit(t, `${first()}/#/log`, "zh-CN");
+    await page.waitForSelector(".progress .shape");
+    const newest = Number(await page.locator(".entries b").first().textContent());
+    await page.getByText("各服务器是否一致").click();
+    await page.getByText(`一致，到第 ${newest} 条`).first().waitFor();
+    const overview = await page.locator(".overview").textContent();
+    assert.match(overview, new RegExp(`${newest + 1}条记录.*Lakeside Notary Office公证处.*至少 3 家成员机构签名，且至少有 2 种不同角色`));
+    await shot(page, "log-hall-zh", true);
+
+    const kinds = new Map();
+    for (let last = newest; last >= 0; last -= 20) {
+      await page.goto(`${first()}/#/log/${last}`);
+      await page.waitForSelector(`.entries li:first-child a[href="#/entry/${last}"]`);
+      const rows = await page.locator(".entries a").evaluateAll((all) => all.map((one) => [one.querySelector("strong").textContent, one.href]));
+      for (const [kind, href] of rows) kinds.set(kind, href);
+    }
+    assert.ok(kinds.size >= 12, [...kinds.keys()].join());
+    for (const [kind, href] of kinds) {
+      await page.goto(href);
+      await page.locator(".entry h2", { hasText: kind }).waitFor();
+      const labels = await page.locator(".entry :is(h2, dt)").allTextContents();
+      assert.doesNotMatch(labels.join(), /[a-z]/, kind);
+      assert.match(await page.locator(".entry").textContent(), /最迟记入时间\d{4}年/);
+      assert.doesNotMatch(await page.locator(".entry").textContent(), /undefined|NaN|Invalid/, kind);
+      await shot(page, `entry-${href.split("/").at(-1)}-zh`, true);
+    }
+    await page.goto(kinds.get("发放健康码"));
+    await page.locator(".content", { hasText: "内容不公开" }).waitFor();
+    // People know numbers, which count from 1, and not the serials in the entry.
+    const { numbers } = await world.net.cairn("lottery", "results", world.lottery, "--tier", "0");
+    await page.goto(kinds.get("公布结果"));
+    await page.locator(".content", { hasText: `编号${numbers[0]} 号、${numbers[1]} 号` }).waitFor();
+    assert.deepEqual(page.errors, []);
+  });
+
+  test("an entry is found by its number, its id and its document, and its proof convinces another program", async (t) => {
+    const { net } = world;
+    // Its author is not in the genesis, and its length is no multiple of the pieces in which the page hashes.
+    const clerk = `${net.data}/archive.key`;
+    const { public_key } = await net.cairn("key", "new", "--purpose", "author", "--out", clerk);
+    const form = net.write("archive.toml", `entry = "author-register"\npublic_key = "${public_key}"\nname = "City Archive"\nrole = "registrar"\n`);
+    const draft = `${net.data}/archive.draft`;
+    await net.cairn("entry", "draft", form, "--key", key("author-1"), "--out", draft, "--yes");
+    for (const member of [2, 4]) await net.cairn("entry", "sign", draft, "--key", key(`author-${member}`), "--yes");
+    await net.cairn("entry", "submit", draft);
+    const bytes = Buffer.alloc(9_000_001, "A recording. ");
+    const recording = net.write("recording.bin", bytes);
+    const { entry_id, leaf_index } = await net.cairn("evidence", "record", "--key", clerk, "--file", recording, "--title", "<b>Hall</b>");
+
+    const page = await visit(t, `${first()}/#/log`, "en-GB", PHONE);
+    const sent = [];
+    page.on("request", (request) => sent.push(request.postDataBuffer() ?? Buffer.alloc(0)));
+    const isIt = new RegExp(`Entry ${leaf_index}: Record of a document.*${entry_id}.*Title<b>Hall</b>`);
+    assert.match(await check(page, recording), isIt);
+    await page.locator(".result", { hasText: /is on the ledger.*AuthorCity Archive/ }).waitFor();
+    assert.deepEqual(await barriers(page), []);
+    await shot(page, "document-phone-en", true);
+    const hash = await page.locator(".content a").textContent();
+    bytes[8_999_999] ^= 1;
+    assert.match(await check(page, net.write("edited.bin", bytes)), /not on the ledger“edited.bin” was not recorded/);
+    await shot(page, "no-document-phone-en");
+    const dropped = await page.evaluateHandle((text) => {
+      const transfer = new DataTransfer();
+      transfer.items.add(new File([text], "deed.txt"));
+      return transfer;
+    }, readFileSync(`${net.folder}/lottery/deed.txt`, "utf8"));
+    assert.match(await answer(page, () => page.dispatchEvent("h1", "drop", { dataTransfer: dropped })), /“deed.txt” existed by/);
+    assert.ok(sent.length > 0 && sent.every((body) => body.length < 100), "a document was sent");
+
+    assert.match(await find(page, "110101199001011237"), /Enter an entry's number/);
+    assert.match(await find(page, "99,999,999"), /no such entry yet/);
+    assert.match(await find(page, "0".repeat(64)), /no document has this hash.*cannot prove/);
+    assert.match(await find(page, world.lottery), /Opening of a lottery.*NotaryLakeside Notary Office/);
+    assert.deepEqual(await barriers(page), []);
+    await shot(page, "entry-phone-en", true);
+    for (const wanted of [String(leaf_index), ` ${entry_id.toUpperCase()}`, hash]) assert.match(await find(page, wanted), isIt);
+    const [download] = await Promise.all([page.waitForEvent("download"), page.getByText("Save the proof").click()]);
+    const { ok, proven } = await net.cairn("proof", "verify", await download.path());
+    assert.ok(ok && proven.some((fact) => fact.includes(`leaf ${leaf_index}`)), proven.join("\n"));
+
+    // Without an answer, a document is not called unrecorded.
+    await page.goto(`${first()}/#/check`);
+    await page.context().setOffline(true);
+    assert.match(await check(page, recording), /Not known yet: no connection/);
+  });
+
+  test("a body that a node has changed is not shown", async (t) => {
+    const page = await visit(t, `${first()}/#/log`);
+    await page.route("**/GetEntry", async (route) => {
+      const response = await route.fetch();
+      const body = await response.body();
+      body.write("Tasks", body.indexOf("Masks"));
+      await route.fulfill({ response, body });
+    });
+    await page.goto(`${first()}/#/entry/${world.lottery}`);
+    await page.waitForSelector('.content .notice[data-why="unproven"]');
+    assert.doesNotMatch(await page.locator("main").textContent(), /Tasks|content is what they signed/);
+    const lies = await liar(first());
+    const alone = await files(world.net.chain, [lies.address]);
+    t.after(() => [lies, alone].forEach((server) => server.stop()));
+    const other = await visit(t, `${alone.address}/#/entry/0`);
+    await other.waitForSelector('.notice[data-why="unproven"]');
+    assert.equal(await other.locator(".entry").count(), 0);
+  });
+
+  test("every kind of proof file is checked, also on a page from a disk, and no edited one passes", async (t) => {
+    const { net } = world;
+    const proof = (name) => `${net.folder}/proofs/${name}.proof`;
+    const [served, disk] = [await visit(t, `${first()}/#/check`), await visit(t, DISK, "en-GB", PHONE)];
+    for (const [name, said] of [
+      ["opening", /proof is valid.*Opening of a lottery.*TitleMasks for/],
+      ["evidence", /proof is valid/],
+      ["lottery", /proof is valid.*Masks for.*Certified by the notary/],
+      ["code-red", /proof is valid.*changed sinceRed/],
+      ["code-unknown", /did not have this.*Never issued/],
+      ["winner", /This number won/],
+    ]) {
+      assert.match(await check(served, proof(name)), said);
+      const told = await check(disk, proof(name));
+      assert.match(told, said);
+      assert.ok(told.includes(net.chain), "a page without a ledger names that of the file");
+      await shot(disk, `proof-${name}-en`, true);
+      const lines = readFileSync(proof(name), "utf8").split("\n");
+      lines[lines.length - 5] = lines.at(-5).replace(/^./, (letter) => (letter === "A" ? "B" : "A"));
+      assert.match(await check(served, net.write("edited.proof", lines.join("\n"))), /did not pass the check/, name);
+    }
+    await check(disk, proof("opening"));
+    assert.deepEqual(await barriers(disk), []);
+    assert.match(await check(served, "../ledger/vectors/receipt.proof"), /did not pass the check/);
+    const quoting = net.write("report.txt", `A forged report\n${readFileSync(proof("opening"))}`);
+    assert.match(await check(served, quoting), /not on the ledger/);
+    assert.match(await check(served, await net.receipt(world.lottery, world.winner)), /You won/);
+    const [{ given: { file } }] = JSON.parse(readFileSync("../ledger/vectors/files.json", "utf8")).equivocation;
+    assert.match(await check(disk, net.write("fork.evidence", file)), /signed two different blocks/);
+    assert.match(await check(served, net.write("fork.evidence", file)), /did not pass the check/);
+  });
+}
