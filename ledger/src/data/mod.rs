@@ -1,6 +1,7 @@
 //! The ledger's data structures. They know no rules and no applications.
 //!
-//! - Entries: `entry` signs them, `admission` checks them without the state.
+//! - Entries: `entry` signs them, `admission` checks them without the state. `inbox` signs the
+//!   messages in which drafts travel.
 //! - Blocks: `chain` has the immutable facts of a ledger, `header` parses headers, `checkpoint`
 //!   cosigns and certifies them, and `policy` defines the quorums. `address` parses where members'
 //!   nodes listen.
@@ -15,6 +16,7 @@ pub mod chain;
 pub mod checkpoint;
 pub mod entry;
 pub mod header;
+pub mod inbox;
 pub mod keyspace;
 pub mod log;
 pub mod map;

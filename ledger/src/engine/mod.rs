@@ -3,7 +3,9 @@
 //! - `genesis`: checks the configuration that precedes the first block.
 //! - `kinds`: the table of all kinds of entries, with the rule of each.
 //! - `apply`: computes the next block, and the restart after a lost quorum.
+//! - `inbox_access`: who may send and read messages about drafts; it asks the rules who has to sign.
 
 pub mod apply;
 pub mod genesis;
+pub mod inbox_access;
 pub mod kinds;

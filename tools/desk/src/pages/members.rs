@@ -17,6 +17,7 @@ use serde::Serialize;
 
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
+use crate::exchange;
 use crate::store::keys::{self, Author};
 use crate::store::{draft_store, folder};
 use crate::ui::form::Sent;
@@ -143,6 +144,7 @@ pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
             entry,
             &format!("{}.draft", desk.messages().change_members()),
         )?;
+        exchange::send(&desk, &session, &*signer).await;
         Ok::<_, DeskError>(Reply::Redirect(format!("/draft/{draft}")))
     };
     desk.respond(Tab::Settings, reply).await

@@ -7,13 +7,14 @@ use axum::extract::State;
 use axum::http::{HeaderMap, header};
 use axum::response::Response;
 use cairn_client::failure::Failure;
-use cairn_client::session::read_genesis;
+use cairn_client::session::{Session, read_genesis};
 use cairn_keys::Purpose;
 use cairn_office::{key_file, token};
 use maud::{Markup, html};
 
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
+use crate::exchange;
 use crate::store::offices::{CardFile, cards, own_card};
 use crate::store::{folder, keys};
 use crate::ui::form::Sent;
@@ -25,9 +26,15 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
     let reply = async {
         let msg = desk.messages();
         let settings = desk.settings();
-        let ledger = match desk.is_set_up() {
-            true => Some(ledger(&desk, msg).await),
+        // Once, so that a node that is down costs one timeout.
+        let session = match desk.is_set_up() {
+            true => Some(desk.session().await),
             false => None,
+        };
+        let offices = offices(&desk, session.iter().flatten().next().map(Arc::as_ref));
+        let ledger = match session {
+            Some(session) => Some(ledger(&desk, msg, session).await),
+            None => None,
         };
         let genesis = match desk.folder.genesis().exists() {
             true => Need::Optional,
@@ -58,7 +65,7 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
                     h2 { (msg.telephones()) }
                     (form("/settings", &html! {
                         input type="hidden" name="telephones" value="yes";
-                        @for name in offices(&desk).await {
+                        @for name in offices {
                             label.field {
                                 span { (untrusted(&name)) }
                                 input type="hidden" name="office" value=(name);
@@ -76,8 +83,8 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
 }
 
 /// The names of the offices that one may have to call.
-async fn offices(desk: &Desk) -> Vec<String> {
-    let Ok(session) = desk.session().await else {
+fn offices(desk: &Desk, session: Option<&Session>) -> Vec<String> {
+    let Some(session) = session else {
         return desk.settings().telephones.into_keys().collect();
     };
     let genesis = &session.chain.genesis;
@@ -96,11 +103,12 @@ async fn offices(desk: &Desk) -> Vec<String> {
 }
 
 /// Which ledger it is, and the office's keys.
-async fn ledger(desk: &Desk, msg: Messages) -> Markup {
+async fn ledger(desk: &Desk, msg: Messages, session: Result<Arc<Session>, Failure>) -> Markup {
     let own_keys = desk.keys();
     let found = async {
-        let session = desk.session().await?;
+        let session = session?;
         let authors = keys::authors(&session, &own_keys).await?;
+        exchange::refresh(desk, &session).await;
         Ok::<_, Failure>((session, authors))
     };
     let (session, authors) = match found.await {
@@ -171,14 +179,14 @@ async fn ledger(desk: &Desk, msg: Messages) -> Markup {
                 }
             }
         }
-        ul.list {
-            li { a href="/members" { (msg.members()) } }
-            li { a href="/health" { (msg.node_health()) } }
+        p.actions {
+            a.button.second href="/members" { (msg.members()) }
+            a.button.second href="/health" { (msg.node_health()) }
         }
         section #offices {
             h2 { (msg.cards()) }
             @if own_card(&own_keys, &authors).is_some() {
-                p { (msg.card_hint()) }
+                p { (msg.card_hint()) " " (msg.card_travels()) }
                 @if !has(Purpose::Tag) { (notice("care", &html! { p { (msg.card_without_tag()) } })) }
                 p.actions { a.button.second href="/settings/card" download { (msg.save_card()) } }
             }

@@ -34,7 +34,7 @@ pub struct StoredDraft {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct DraftMeta {
-    /// The name of the file in which it came, for the file that is forwarded.
+    /// The name of the file in which it came, for the file that is forwarded. Empty: it came through the nodes.
     pub file: String,
     /// When it came.
     pub at_ms: u64,
@@ -46,6 +46,40 @@ pub struct DraftMeta {
     pub title: (String, String),
     /// What the office should know about its own draft, in both languages.
     pub note: (String, String),
+    /// What the draft said when the office signed it or first saw it, in Chinese and in English.
+    pub description: Option<[Description; 2]>,
+    /// The id of the office's author who has refused it, in hex. It stays if the refusal is taken back.
+    pub refused_by: String,
+    /// The refusals of other offices.
+    pub refusals: Vec<Refusal>,
+    /// Whether it has travelled through the nodes.
+    pub is_shared: bool,
+    /// Why the office's last message about it was not sent, in both languages.
+    pub not_sent: Option<(String, String)>,
+    /// Whether its author has withdrawn it.
+    pub is_withdrawn: bool,
+    /// The id of the draft that has replaced it after it expired, in hex.
+    pub renewed_as: String,
+}
+
+/// A draft in plain words, as a page has shown it.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Description {
+    /// What it does.
+    pub title: String,
+    /// The particulars: a name, and HTML.
+    pub facts: Vec<(String, String)>,
+}
+
+/// Why another office does not sign a draft.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Refusal {
+    /// The office's id, in hex.
+    pub author: String,
+    /// Its registered name.
+    pub name: String,
+    /// What it wrote.
+    pub reason: String,
 }
 
 impl StoredDraft {
@@ -65,6 +99,12 @@ impl StoredDraft {
             entry,
             meta: read_meta(&meta_path(folder, id)),
         })
+    }
+
+    /// Whether this key has signed it.
+    pub fn is_signed_with(&self, key: &[u8]) -> bool {
+        let mut signatures = self.entry.signatures.iter();
+        signatures.any(|signature| signature.public_key == key)
     }
 }
 

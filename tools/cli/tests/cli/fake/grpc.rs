@@ -3,6 +3,7 @@
 
 use cairn_proto::v1;
 use cairn_proto::v1::code_status_service_server::{CodeStatusService, CodeStatusServiceServer};
+use cairn_proto::v1::inbox_service_server::{InboxService, InboxServiceServer};
 use cairn_proto::v1::ledger_service_server::{LedgerService, LedgerServiceServer};
 use cairn_proto::v1::lottery_service_server::{LotteryService, LotteryServiceServer};
 use futures::StreamExt as _;
@@ -16,6 +17,7 @@ impl Dispatcher {
     pub fn routes(&self) -> Routes {
         let services = Routes::new(LedgerServiceServer::new(self.clone()))
             .add_service(LotteryServiceServer::new(self.clone()))
+            .add_service(InboxServiceServer::new(self.clone()))
             .add_service(CodeStatusServiceServer::new(self.clone()));
         let pages = Pages(self.backend.clone());
         services.into_axum_router().fallback_service(pages).into()
@@ -99,4 +101,11 @@ service! {
     batch_get_status: BatchGetStatusRequest => v1::BatchGetStatusResponse,
     get_history: GetHistoryRequest => v1::GetHistoryResponse,
     list_orders: ListOrdersRequest => v1::ListOrdersResponse,
+}
+
+service! {
+    InboxService {}
+    send_message: SendMessageRequest => v1::SendMessageResponse,
+    list_messages: ListMessagesRequest => v1::ListMessagesResponse,
+    get_message: GetMessageRequest => v1::GetMessageResponse,
 }

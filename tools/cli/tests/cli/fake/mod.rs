@@ -4,7 +4,7 @@
 //! - `ledger`: [`Ledger`] applies blocks by the rules of `cairn-ledger`, and cosigns them at once.
 //! - `node`: [`Node`] serves a copy of a ledger. [`Node::hook`] replaces the answer to one kind of
 //!   request by a false or failing one, and [`Node::requests`] shows what the node was asked.
-//! - `ledger_service`, `app_services`, `pages`: the honest answers.
+//! - `ledger_service`, `app_services`, `inbox_service`, `pages`: the honest answers.
 //! - `grpc`: the table that connects them to the gRPC services.
 //!
 //! A new RPC needs a row in that table, and a method of [`node::Backend`] with the same name.
@@ -12,6 +12,7 @@
 mod app_services;
 pub mod genesis;
 mod grpc;
+mod inbox_service;
 mod ledger;
 mod ledger_service;
 mod node;

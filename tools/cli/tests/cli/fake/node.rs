@@ -22,6 +22,7 @@ use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
 use super::Ledger;
+use super::inbox_service::Messages;
 
 const ANY_PORT: (Ipv4Addr, u16) = (Ipv4Addr::LOCALHOST, 0);
 
@@ -42,6 +43,7 @@ pub struct Backend {
     pub ledger: Ledger,
     /// The bodies that clients may read.
     pub bodies: Bodies,
+    pub inbox: Messages,
     requests: Vec<Box<dyn Any + Send>>,
 }
 
@@ -109,6 +111,7 @@ impl Node {
             backend: Arc::new(Mutex::new(Backend {
                 ledger: ledger.clone(),
                 bodies,
+                inbox: Vec::new(),
                 requests: Vec::new(),
             })),
             hooks: Arc::default(),

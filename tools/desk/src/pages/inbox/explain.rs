@@ -10,7 +10,7 @@ use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::journey::is_test_draw;
 use cairn_ledger::lottery::rounds::next_tier;
-use cairn_ledger::lottery::rows::{number_of, taking_part};
+use cairn_ledger::lottery::rows::number_of;
 use cairn_ledger::{canonical, kinds};
 use cairn_office::lottery::state::Proven;
 use cairn_office::{beacon, evidence, terms};
@@ -22,7 +22,8 @@ use crate::error::DeskError;
 use crate::pages::entry::body_view::BodyView;
 use crate::pages::entry::fields::{help, kind_label};
 use crate::pages::entry::visibility;
-use crate::pages::lottery::files::Files;
+use crate::pages::lottery::files::{Comparison, Files};
+use crate::pages::lottery::own_rows;
 use crate::pages::lottery::rules::identity_rule;
 use crate::pages::members;
 use crate::store::{documents, keys};
@@ -33,7 +34,7 @@ use crate::ui::widgets::{time, untrusted, untrusted_str};
 const MAX_NAMED: usize = 1_000;
 
 /// A draft in plain words.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Explanation {
     /// What it does, in a few words.
     pub title: String,
@@ -45,14 +46,29 @@ pub struct Explanation {
     pub lottery: Option<Hash>,
     /// Why this office must not sign it.
     pub blocker: Option<String>,
+    /// Whether the office has compared the list that it locks, and found differences.
+    pub has_differences: bool,
+    /// Whether it is about a test draw.
+    pub is_test: bool,
 }
 
-/// Explains a draft.
+impl Explanation {
+    fn about(lottery: &Proven) -> Explanation {
+        Explanation {
+            lottery: Some(lottery.id),
+            is_test: is_test_draw(&lottery.state),
+            ..Explanation::default()
+        }
+    }
+}
+
+/// Explains a draft. `leaf` is its place in the log, if it is recorded.
 pub async fn explain(
     desk: &Desk,
     msg: Messages,
     session: &Session,
     entry: &v1::SignedEntry,
+    leaf: Option<u64>,
 ) -> Result<Explanation, DeskError> {
     let kind = drafts::envelope(entry)?.kind();
     let explainer = Explainer { desk, session, msg };
@@ -62,7 +78,7 @@ pub async fn explain(
                 .opening(&drafts::body_of(entry, kind)?, entry)
                 .await
         }
-        EntryKind::RosterFreeze => explainer.freeze(&drafts::body_of(entry, kind)?).await,
+        EntryKind::RosterFreeze => explainer.freeze(&drafts::body_of(entry, kind)?, leaf).await,
         EntryKind::RosterCorrection => explainer.correction(&drafts::body_of(entry, kind)?).await,
         EntryKind::Ruling => explainer.ruling(&drafts::body_of(entry, kind)?).await,
         EntryKind::UnitChoices => explainer.choices(&drafts::body_of(entry, kind)?).await,
@@ -197,8 +213,9 @@ impl Explainer<'_> {
             },
             facts,
             consequences,
-            lottery: None,
             blocker: self.lacks_tag_key(rules).await?,
+            is_test: rules.test_draw,
+            ..Explanation::default()
         })
     }
 
@@ -216,25 +233,41 @@ impl Explainer<'_> {
         Ok(lacks.then(|| self.msg.rules_name_other_tag_key()))
     }
 
-    async fn freeze(&self, freeze: &v1::RosterFreeze) -> Result<Explanation, DeskError> {
+    async fn freeze(
+        &self,
+        freeze: &v1::RosterFreeze,
+        leaf: Option<u64>,
+    ) -> Result<Explanation, DeskError> {
         let msg = self.msg;
         let (lottery, mut facts) = self.lottery(&freeze.lottery_id).await?;
-        // The ledger keeps the rows that corrections removed.
-        let state = &lottery.state;
-        let removed = state.rows.saturating_sub(taking_part(state));
+        // The count includes the rows that corrections removed before this lock.
+        let corrections = lottery.state.corrections.iter();
+        let earlier = corrections.filter(|it| leaf.is_none_or(|leaf| it.leaf_index < leaf));
+        let removed = earlier.map(|it| u64::from(it.removed)).sum();
         let people = count(freeze.count.saturating_sub(removed));
-        facts.push((msg.people(), html! { strong { (people) } }));
         let rules = lottery.rules()?;
+        let people = msg.counted(people, rules);
+        facts.push((msg.on_the_list(), html! { strong { (people) } }));
         let own = keys::authors(self.session, &self.desk.keys()).await?;
-        if own.iter().any(|author| author.id == rules.notary) {
-            let files = Files::of(self.desk, &lottery.id)?;
-            facts.push((msg.compare_rows(), html! {
-                @match files.is_compared(freeze.count) {
-                    true => { "✓ " (msg.all_rows_agree()) }
-                    false => { strong { (msg.not_compared()) } " " a href={ "/lottery/" (lottery.id) } { (msg.compare_first()) } }
-                }
-            }));
-        }
+        // A comparison is of the present list, which a correction may have changed since the lock.
+        let is_present = leaf.is_none_or(|leaf| {
+            lottery
+                .state
+                .corrections
+                .iter()
+                .all(|it| it.leaf_index < leaf)
+        });
+        let comparison = match is_present && own.iter().any(|author| author.id == rules.notary) {
+            true => Some(Files::of(self.desk, &lottery.id)?.comparison(&lottery)),
+            false => None,
+        };
+        facts.extend(comparison.as_ref().map(|comparison| (msg.compare_rows(), html! {
+            @match comparison {
+                Comparison::Agrees => { "✓ " (msg.all_rows_agree()) }
+                Comparison::Differs(differences) => { strong.red { "✕ " (msg.comparison_differs(count(*differences))) } }
+                Comparison::NotYet => { strong { (msg.not_compared()) } " " a href={ "/lottery/" (lottery.id) } { (msg.compare_first()) } }
+            }
+        })));
         let mut consequences = vec![msg.list_is_locked()];
         match rules.notice_ms {
             0 => consequences.push(msg.no_corrections()),
@@ -245,11 +278,11 @@ impl Explainer<'_> {
             consequences.push(msg.contributions_begin(period));
         }
         Ok(Explanation {
-            title: msg.locks_list(people),
+            title: msg.locks_list_of(people),
+            has_differences: matches!(comparison, Some(Comparison::Differs(_))),
             facts,
             consequences,
-            lottery: Some(lottery.id),
-            blocker: None,
+            ..Explanation::about(&lottery)
         })
     }
 
@@ -261,7 +294,7 @@ impl Explainer<'_> {
         let (lottery, mut facts) = self.lottery(&correction.lottery_id).await?;
         let removed = match correction.removed.is_empty() {
             true => html! { (msg.nobody()) },
-            false => html! { strong { (numbers(&lottery, &correction.removed)) } },
+            false => self.rows(&lottery, &correction.removed),
         };
         facts.push((msg.removed(), removed));
         facts.push((
@@ -271,12 +304,13 @@ impl Explainer<'_> {
         Ok(Explanation {
             title: match correction.removed.len() {
                 0 => msg.reopens_list(),
-                removed => msg.corrects_list(count(removed as u64)),
+                removed => {
+                    msg.removes_from_list(msg.counted(count(removed as u64), lottery.rules()?))
+                }
             },
             facts,
             consequences: vec![msg.list_is_open_again(), msg.notice_begins_again()],
-            lottery: Some(lottery.id),
-            blocker: None,
+            ..Explanation::about(&lottery)
         })
     }
 
@@ -290,7 +324,7 @@ impl Explainer<'_> {
         let objection = objection.await?.unwrap_or_default();
         let about = match objection.serials.is_empty() {
             true => html! { (msg.whole_draw()) },
-            false => html! { strong { (numbers(&lottery, &objection.serials)) } },
+            false => self.rows(&lottery, &objection.serials),
         };
         facts.push((msg.objection_about(), about));
         facts.push((msg.reasons(), self.document(&ruling.document_hash).await?));
@@ -303,8 +337,7 @@ impl Explainer<'_> {
             title,
             facts,
             consequences: vec![consequence],
-            lottery: Some(lottery.id),
-            blocker: None,
+            ..Explanation::about(&lottery)
         })
     }
 
@@ -333,11 +366,20 @@ impl Explainer<'_> {
             self.document(&choices.document_hash).await?,
         ));
         Ok(Explanation {
-            title: msg.records_choices(count(choices.choices.len() as u64)),
+            title: match &choices.choices[..] {
+                [one] => {
+                    let number = msg.number(count(number_of(&lottery.state, one.serial)));
+                    match one.result() {
+                        ChoiceResult::Chosen => msg.records_unit(number, untrusted_str(&one.unit)),
+                        other => msg
+                            .records_choice_result(number, terms::choice(other).in_language(msg.0)),
+                    }
+                }
+                all => msg.records_choices(count(all.len() as u64)),
+            },
             facts,
             consequences: vec![msg.units_are_taken()],
-            lottery: Some(lottery.id),
-            blocker: None,
+            ..Explanation::about(&lottery)
         })
     }
 
@@ -363,8 +405,7 @@ impl Explainer<'_> {
             title: msg.voids(count(void.attempt.into())),
             facts,
             consequences: vec![msg.nobody_won(), msg.attempts_left(count(left.into()))],
-            lottery: Some(lottery.id),
-            blocker: None,
+            ..Explanation::about(&lottery)
         })
     }
 
@@ -387,8 +428,7 @@ impl Explainer<'_> {
             consequences: warning
                 .chain(is_final.then(|| msg.new_members_certify()))
                 .collect(),
-            lottery: None,
-            blocker: None,
+            ..Explanation::default()
         })
     }
 
@@ -425,8 +465,7 @@ impl Explainer<'_> {
             title: kind_label(msg, kind),
             facts: view.rows(schema, &fields),
             consequences,
-            lottery: None,
-            blocker: None,
+            ..Explanation::default()
         })
     }
 
@@ -442,6 +481,17 @@ impl Explainer<'_> {
         };
         let facts = vec![(self.msg.lottery(), name)];
         Ok((lottery, facts))
+    }
+
+    /// Rows by their numbers, each with the office's own line if it has the list.
+    fn rows(&self, lottery: &Proven, serials: &[u64]) -> Markup {
+        let own = own_rows(self.desk, lottery, &serials[..serials.len().min(MAX_NAMED)]);
+        html! {
+            strong { (numbers(lottery, serials)) }
+            ul { @for (serial, row) in &own {
+                li { (self.msg.number(number_of(&lottery.state, *serial))) " · " (untrusted(row)) }
+            } }
+        }
     }
 
     /// A document by its name, or by who recorded it.

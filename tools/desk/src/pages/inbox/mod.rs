@@ -1,12 +1,37 @@
 //! The inbox: what other offices send, each draft in plain words, and what can be done about it.
 //!
-//! - `drafts`: the pages, and signing, refusing and submitting.
-//! - `explain`, `status`: what a draft does, and who still has to sign it.
+//! - `list`: the inbox itself, with the office's other tasks.
+//! - `draft`: the page of one draft. `card`: a draft within another page.
+//! - `act`: signing, refusing, withdrawing, renewing and submitting.
+//! - `explain`: what a draft does. `description` keeps that once the office has signed.
 //! - `warnings`: what an office has to know before it signs.
 //! - `uploads`: sorts the files that other offices send.
 
-pub mod drafts;
+mod act;
+mod card;
+mod description;
+mod draft;
 mod explain;
-mod status;
-pub mod uploads;
+mod list;
+mod uploads;
 mod warnings;
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::routing::{get, post};
+
+pub use card::card;
+
+use crate::desk::Desk;
+
+/// The addresses of the inbox.
+pub fn routes() -> Router<Arc<Desk>> {
+    Router::new()
+        .route("/", get(list::show).post(uploads::receive))
+        .route("/inbox/unlock", post(act::unlock))
+        .route("/draft/{id}", get(draft::show))
+        .route("/draft/{id}/file", get(draft::download))
+        .route("/draft/{id}/{action}", post(act::handle))
+        .route("/document/{hash}", get(uploads::document))
+}

@@ -5,46 +5,126 @@ use std::path::Path as FilePath;
 use std::sync::Arc;
 
 use axum::extract::{Path, State};
+use axum::http::{HeaderMap, header};
 use axum::response::Response;
 use cairn_client::drafts;
 use cairn_client::file::read_toml;
+use cairn_client::session::Session;
 use cairn_ledger::entry::read_draft;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::journey::is_test_draw;
+use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::tag_files;
 use cairn_platform::{own_file, text_file};
-use maud::html;
+use maud::{Markup, html};
 
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::pages::lottery;
+use crate::store::documents;
 use crate::store::draft_store::{add, all};
 use crate::store::folder::{self, Upload};
-use crate::store::{documents, offices};
+use crate::store::offices::{self, CardFile};
 use crate::ui::form::Sent;
-use crate::ui::widgets::{Tab, notice, untrusted};
+use crate::ui::widgets::{Tab, notice, untrusted, untrusted_str};
 
 /// No draft is longer, in bytes: the largest entry, as text.
 const MAX_DRAFT: u64 = 5 << 20;
 
-/// Files of any of these kinds.
-pub async fn receive(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
+/// What a file turned out to be.
+enum Added {
+    /// Tags for this lottery.
+    Tags(Hash),
+    /// The card of this author.
+    Card(Hash),
+    Draft(Hash),
+    Document(Hash),
+}
+
+/// Files of any of these kinds. One file leads to its page. The inbox confirms several files, cards, and tags that
+/// were dropped on the page of another lottery.
+pub async fn receive(State(desk): State<Arc<Desk>>, headers: HeaderMap, sent: Sent) -> Response {
     let reply = async {
         let form = desk.form(sent).await?;
-        let files = form.files("files");
-        let mut next = None;
-        for file in files {
-            next = Some(store_upload(&desk, file).await?);
+        let mut added = Vec::new();
+        for file in form.files("files") {
+            added.push(store_upload(&desk, file).await?);
         }
-        let next = next.ok_or_else(DeskError::no_file)?;
-        Ok(Reply::Redirect(match files {
-            [_] => next,
-            _ => "/".to_owned(),
+        let from = headers
+            .get(header::REFERER)
+            .and_then(|from| from.to_str().ok());
+        let open_lottery = from.and_then(|from| Some(from.split_once("/lottery/")?.1));
+        let is_other =
+            |id: &Hash| open_lottery.is_some_and(|open| !open.starts_with(&id.to_string()));
+        let name = |added: &Added| match added {
+            Added::Tags(id) if is_other(id) => format!("other-tags={id}"),
+            Added::Tags(id) => format!("tags={id}"),
+            Added::Card(id) => format!("card={id}"),
+            Added::Draft(id) => format!("draft={id}"),
+            Added::Document(hash) => format!("document={hash}"),
+        };
+        Ok(Reply::Redirect(match &added[..] {
+            [] => return Err(DeskError::no_file()),
+            [Added::Tags(id)] if !is_other(id) => format!("/lottery/{id}"),
+            [Added::Draft(id)] => format!("/draft/{id}"),
+            [Added::Document(hash)] => format!("/document/{hash}"),
+            all => format!("/?{}", all.iter().map(name).collect::<Vec<_>>().join("&")),
         }))
     };
     desk.respond(Tab::Inbox, reply).await
 }
 
-/// Puts a file where it belongs. Returns the address of the page that shows it.
-async fn store_upload(desk: &Desk, file: &Upload) -> Result<String, DeskError> {
+/// Confirms the files that [`receive`] has named in a query.
+pub async fn confirmations(
+    desk: &Desk,
+    session: &Session,
+    query: &str,
+) -> Result<Markup, DeskError> {
+    let msg = desk.messages();
+    let mut lines = Vec::new();
+    for (kind, id) in query.split('&').filter_map(|part| part.split_once('=')) {
+        let id = parse_id(id)?;
+        let (text, address) = match kind {
+            "tags" | "other-tags" => {
+                let lottery = Proven::read(session, &id).await?;
+                let mut text = msg.tags_have_arrived(untrusted_str(&lottery.rules()?.title));
+                if is_test_draw(&lottery.state) {
+                    text = format!("{text} ({})", msg.test_draw());
+                }
+                (text, format!("/lottery/{id}"))
+            }
+            "card" => {
+                let mut cards = offices::cards(&desk.folder).into_iter();
+                let card = cards.find(|card| card.author.eq_ignore_ascii_case(&id.to_string()));
+                let name = card.map(|card| card.name).unwrap_or_default();
+                (
+                    msg.card_has_arrived(untrusted_str(&name)),
+                    "/settings#offices".to_owned(),
+                )
+            }
+            "draft" => (msg.draft_has_arrived(), format!("/draft/{id}")),
+            _ => {
+                let name = documents::name(&desk.folder, id.as_bytes()).unwrap_or_default();
+                (
+                    msg.document_has_arrived(untrusted_str(&name)),
+                    format!("/document/{id}"),
+                )
+            }
+        };
+        let is_other = kind == "other-tags";
+        lines.push(notice(
+            if is_other { "care" } else { "yes" },
+            &html! {
+                p { a href=(address) { (text) } }
+                @if is_other { p { strong { (msg.tags_are_of_other_lottery()) } } }
+            },
+        ));
+    }
+    Ok(html! { @for line in &lines { (line) } })
+}
+
+/// Puts a file where it belongs.
+async fn store_upload(desk: &Desk, file: &Upload) -> Result<Added, DeskError> {
     if is_key(&file.path) {
         let _ = std::fs::remove_file(&file.path);
         let dir = desk.folder.keys();
@@ -58,12 +138,17 @@ async fn store_upload(desk: &Desk, file: &Upload) -> Result<String, DeskError> {
     }
     if let Some(tags) = tag_files::announced(&file.path) {
         lottery::receive_tags(desk, &tags, file)?;
-        return Ok(format!("/lottery/{}", tags.lottery_id));
-    }
-    if offices::receive_card(&desk.folder, file)? {
-        return Ok("/settings#offices".to_owned());
+        return Ok(Added::Tags(tags.lottery_id));
     }
     let is_short = std::fs::metadata(&file.path).is_ok_and(|meta| meta.len() <= MAX_DRAFT);
+    let card = is_short
+        .then(|| text_file::read_toml(&file.path).ok())
+        .flatten();
+    if let Some(Ok(card)) = card.map(|text| toml::from_str::<CardFile>(&text))
+        && offices::receive_card(&desk.folder, file)?
+    {
+        return Ok(Added::Card(parse_id(&card.lottery_office.author)?));
+    }
     // An editor or a mail program may have saved a draft in another encoding.
     let text = is_short.then(|| text_file::read(&file.path).ok()).flatten();
     if let Some(text) = text.filter(|text| read_draft(text.as_bytes()).is_ok()) {
@@ -73,7 +158,7 @@ async fn store_upload(desk: &Desk, file: &Upload) -> Result<String, DeskError> {
     if is_draft {
         let session = desk.session().await?;
         let id = add(&desk.folder, &session.chain.id, &file.path, &file.name)?;
-        return Ok(format!("/draft/{id}"));
+        return Ok(Added::Draft(id));
     }
     // Perhaps a damaged draft or card, which must not look like a document.
     if file.name.ends_with(".draft") {
@@ -87,7 +172,7 @@ async fn store_upload(desk: &Desk, file: &Upload) -> Result<String, DeskError> {
         ));
     }
     let hash = documents::save(&desk.folder, file)?.hash;
-    Ok(format!("/document/{hash}"))
+    Ok(Added::Document(hash))
 }
 
 /// Whether the file holds a key.

@@ -19,6 +19,7 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::roster::TagKey;
 use cairn_platform::own_file;
 use cairn_platform::text_file::{self, Charset};
+use cairn_proto::v1;
 
 use super::cohort::repeats;
 use crate::cores;
@@ -162,6 +163,40 @@ pub fn announced(path: &Path) -> Option<Announced> {
         lottery_id: parse_hash(lottery).ok()?,
         rows: rows.parse().ok()?,
     })
+}
+
+/// Reads either file as a message of the inbox. Every line must have the form of tags.
+pub(crate) fn read_message(
+    path: &Path,
+    chain_id: &Hash,
+    announced: &Announced,
+) -> Result<v1::TagsMessage, TagFileError> {
+    let of = Of {
+        chain_id: *chain_id,
+        lottery_id: announced.lottery_id,
+    };
+    let format = if announced.is_inner { INNER } else { OUTER };
+    let (inner_tags, tags) = Reader::open(path)?.read(format, &of)?;
+    Ok(v1::TagsMessage {
+        lottery_id: of.lottery_id.to_bytes(),
+        inner_tags: inner_tags.concat().into(),
+        tags: tags.concat().into(),
+    })
+}
+
+/// Writes the file that [`read_message`] has read.
+pub(crate) fn write_message(
+    path: &Path,
+    chain_id: &Hash,
+    message: &v1::TagsMessage,
+) -> Result<(), TagFileError> {
+    let of = Of {
+        chain_id: *chain_id,
+        lottery_id: Hash::from_slice(&message.lottery_id).unwrap_or_default(),
+    };
+    let (inner_tags, tags) = (message.inner_tags.as_chunks().0, message.tags.as_chunks().0);
+    let format = if tags.is_empty() { INNER } else { OUTER };
+    write(path, format, &of, inner_tags, tags)
 }
 
 fn write(

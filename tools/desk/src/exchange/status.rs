@@ -6,13 +6,91 @@ use bytes::Bytes;
 use cairn_client::session::Session;
 use cairn_client::submit::is_checked;
 use cairn_client::{authors, drafts, system};
-use cairn_proto::v1::{self, EntryState, RejectReason, Role};
+use cairn_keys::Purpose;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::inbox::LIFETIME_MS;
+use cairn_proto::v1::{self, EntryKind, EntryState, RejectReason, Role};
 
 use crate::desk::Desk;
 use crate::error::DeskError;
-use crate::store::draft_store::StoredDraft;
-use crate::store::keys::Author;
+use crate::store::draft_store::{self, DraftMeta, StoredDraft};
+use crate::store::keys::{self, Author, Key};
 use crate::ui::messages::Messages;
+use crate::ui::widgets::untrusted_str;
+
+/// A draft with its status.
+#[derive(Debug)]
+pub struct OpenDraft {
+    /// The id of the entry.
+    pub id: Hash,
+    /// Its kind.
+    pub kind: EntryKind,
+    /// The entry.
+    pub entry: v1::SignedEntry,
+    /// What the ledger and the other offices say about it.
+    pub status: DraftStatus,
+    /// What the office knows about it.
+    pub meta: DraftMeta,
+    /// The key that has drafted it, if that is one of the office's.
+    pub own_key: Option<Key>,
+}
+
+impl OpenDraft {
+    /// Asks the ledger about a draft.
+    pub async fn of(
+        desk: &Desk,
+        session: &Session,
+        own: &[Author],
+        item: StoredDraft,
+    ) -> Result<OpenDraft, DeskError> {
+        let envelope = drafts::envelope(&item.entry)?;
+        let status = DraftStatus::of(desk, session, own, &item).await?;
+        if matches!(status, DraftStatus::Recorded(_)) && !item.meta.is_recorded {
+            draft_store::update_meta(&desk.folder, &item.id, |meta| meta.is_recorded = true)?;
+        }
+        Ok(OpenDraft {
+            id: item.id,
+            kind: envelope.kind(),
+            own_key: desk.keys().with(Purpose::Author, &envelope.author).cloned(),
+            entry: item.entry,
+            status,
+            meta: item.meta,
+        })
+    }
+
+    /// Whether somebody still has to act. For a week, an expired draft waits for its author to renew it.
+    pub fn is_open(&self) -> bool {
+        let is_recent = system::now_ms() < self.meta.at_ms.saturating_add(LIFETIME_MS);
+        match self.status {
+            DraftStatus::Expired => {
+                self.own_key.is_some() && self.meta.renewed_as.is_empty() && is_recent
+            }
+            _ => !self.status.is_final(),
+        }
+    }
+}
+
+/// The open drafts about a lottery, the oldest first.
+pub async fn open_drafts(
+    desk: &Desk,
+    session: &Session,
+    lottery: &Hash,
+) -> Result<Vec<OpenDraft>, DeskError> {
+    let mut items = draft_store::all(&desk.folder);
+    items.retain(|item| {
+        let subject = drafts::envelope(&item.entry).map(|envelope| envelope.subject);
+        !item.meta.is_recorded && subject.is_ok_and(|subject| subject == lottery.0[..])
+    });
+    let mut open = Vec::new();
+    if !items.is_empty() {
+        let own = keys::authors(session, &desk.keys()).await?;
+        for item in items.into_iter().rev() {
+            open.push(OpenDraft::of(desk, session, &own, item).await?);
+        }
+    }
+    open.retain(OpenDraft::is_open);
+    Ok(open)
+}
 
 /// The status of a draft.
 #[derive(Debug)]
@@ -25,6 +103,10 @@ pub enum DraftStatus {
     Invalid(DeskError),
     /// This office refused it.
     Refused,
+    /// So many others have refused it that it cannot be completed. These are their names.
+    RefusedBy(Vec<String>),
+    /// Its author has withdrawn it.
+    Withdrawn,
     /// Nobody can submit it any more.
     Expired,
     /// The rules would reject it now, and perhaps not later.
@@ -66,6 +148,9 @@ impl DraftStatus {
             }
             _ => {}
         }
+        if item.meta.is_withdrawn {
+            return Ok(DraftStatus::Withdrawn);
+        }
         if !item.meta.refused.is_empty() {
             return Ok(DraftStatus::Refused);
         }
@@ -100,6 +185,15 @@ impl DraftStatus {
         let candidates =
             candidates.filter(|author| missing.iter().any(|one| can_give(one, author)));
         let ours = candidates.clone().next().cloned();
+        let refusals = &item.meta.refusals;
+        let has_refused = |id: &Bytes| refusals.iter().any(|it| it.author == hex::encode(id));
+        let is_hopeless = |missing: &v1::MissingApproval| {
+            ids(missing).filter(|id| !has_refused(id)).count() < missing.count.max(1) as usize
+        };
+        if ours.is_none() && !refusals.is_empty() && missing.iter().any(is_hopeless) {
+            let names = refusals.iter().map(|refusal| refusal.name.clone());
+            return Ok(DraftStatus::RefusedBy(names.collect()));
+        }
         let mut signers = Vec::new();
         for (missing, description) in missing.iter().zip(dry_run.awaited) {
             let by_us = ours.as_ref().filter(|author| can_give(missing, author));
@@ -135,6 +229,7 @@ impl DraftStatus {
                 | DraftStatus::Rejected(..)
                 | DraftStatus::Invalid(_)
                 | DraftStatus::Refused
+                | DraftStatus::Withdrawn
                 | DraftStatus::Expired
         )
     }
@@ -146,6 +241,10 @@ impl DraftStatus {
             DraftStatus::Rejected(..) => msg.is_rejected(),
             DraftStatus::Invalid(_) => msg.is_invalid(),
             DraftStatus::Refused => msg.is_refused(),
+            DraftStatus::RefusedBy(names) => {
+                msg.refused_by(untrusted_str(&names.join(&msg.comma())))
+            }
+            DraftStatus::Withdrawn => msg.is_withdrawn(),
             DraftStatus::Expired => msg.is_expired(),
             DraftStatus::Blocked(..) => msg.is_not_possible_now(),
             DraftStatus::AwaitsUs(..) => msg.waits_for_you(),

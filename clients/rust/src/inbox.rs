@@ -1,0 +1,241 @@
+//! The inbox: sends drafts and other messages through the nodes, and fetches those of others.
+//!
+//! A node can withhold a message, but not forge one. What [`fetch`] returns was signed by an author whom the
+//! certified map proves, and so was every draft in it. Who may read a message is decided by the nodes.
+
+use std::collections::BTreeSet;
+
+use cairn_ledger::entry::Signer;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::{admission, inbox, inbox_access, lottery};
+use cairn_proto::v1::inbox_service_client::InboxServiceClient;
+use cairn_proto::v1::{self, DraftAction, RejectReason};
+use ed25519_dalek::SigningKey;
+use tonic::transport::Channel;
+use tonic::{Code, Response, Status};
+
+pub use cairn_ledger::inbox::{Content, Credential};
+
+use crate::failure::Failure;
+use crate::session::Session;
+use crate::{authors, drafts, system};
+
+/// How long the credential of [`sign_in`] is valid.
+const SIGN_IN_MS: u64 = 3_600_000;
+
+/// A verified message.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Received {
+    /// The message's id.
+    pub id: Hash,
+    /// The id of the author who sent it.
+    pub sender: bytes::Bytes,
+    /// The sender's registered name.
+    pub sender_name: String,
+    /// When it was sent, by the sender's clock.
+    pub sent_ms: u64,
+    /// What it contains.
+    pub content: Content,
+}
+
+/// What a node has for an author.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Fetched {
+    /// The ids of all messages that were known or are now in `messages`.
+    pub ids: BTreeSet<Hash>,
+    /// The messages that were not known, the oldest first.
+    pub messages: Vec<Received>,
+    /// The ids of messages that were left out because they are forged, or their sender is no longer registered.
+    pub invalid: Vec<Hash>,
+}
+
+/// A credential for an hour, for which the author's key signs once. A token then asks for no further confirmation.
+pub fn sign_in(session: &Session, author: &dyn Signer) -> Result<Credential, Failure> {
+    let key = SigningKey::from_bytes(&system::random());
+    let end_ms = system::now_ms() + SIGN_IN_MS;
+    let delegation = inbox::delegate(&session.chain.id, author, &key.public_key(), end_ms)?;
+    let author_key = author.public_key().to_vec().into();
+    Ok(Credential::delegated(Box::new(key), author_key, delegation))
+}
+
+/// The content of a message about a draft. `reason` is for refusals.
+pub fn about_draft(entry: &v1::SignedEntry, action: DraftAction, reason: &str) -> Content {
+    Content::Draft(v1::DraftMessage {
+        entry: Some(entry.clone()),
+        action: action.into(),
+        reason: reason.to_owned(),
+    })
+}
+
+/// Sends a message. It replaces the author's earlier one about the same subject, so it can be sent again.
+pub async fn send(
+    session: &Session,
+    from: &Credential,
+    content: Content,
+) -> Result<v1::SendMessageResponse, Failure> {
+    let message = from.message(&session.chain.id, system::now_ms(), content)?;
+    inbox::open(&session.chain.id, &message).map_err(|error| {
+        let reason = inbox_access::Denied::from(error.clone()).reason();
+        Failure::Refused {
+            reason: reason.to_owned(),
+            message: format!("not sent: {error}; send it as a file instead ({reason})"),
+        }
+    })?;
+    let request = v1::SendMessageRequest {
+        message: Some(message),
+    };
+    call(session, "sending to the inbox", |mut client| {
+        let request = request.clone();
+        async move { client.send_message(request).await }
+    })
+    .await
+}
+
+/// Fetches and verifies the author's messages, except for the `known` ones.
+pub async fn fetch(
+    session: &Session,
+    of: &Credential,
+    known: &BTreeSet<Hash>,
+) -> Result<Fetched, Failure> {
+    let what = "reading the inbox";
+    let query = Some(of.query(&session.chain.id, system::now_ms())?);
+    let listed = call(session, what, |mut client| {
+        let query = query.clone();
+        async move {
+            client
+                .list_messages(v1::ListMessagesRequest { query })
+                .await
+        }
+    });
+    let mut fetched = Fetched::default();
+    let listed = listed.await?.ids;
+    for id in listed.iter().filter_map(|id| Hash::from_slice(id)) {
+        if known.contains(&id) {
+            fetched.ids.insert(id);
+            continue;
+        }
+        let request = v1::GetMessageRequest {
+            query: query.clone(),
+            id: id.to_bytes(),
+        };
+        let answer = call(session, what, |mut client| {
+            let request = request.clone();
+            async move { client.get_message(request).await }
+        });
+        // It may have been replaced since it was listed.
+        let Some(signed) = answer.await?.message else {
+            continue;
+        };
+        match verify(session, &signed).await?.filter(|it| it.id == id) {
+            Some(message) => {
+                fetched.ids.insert(id);
+                fetched.messages.push(message);
+            }
+            None => fetched.invalid.push(id),
+        }
+    }
+    fetched.messages.sort_by_key(|message| message.sent_ms);
+    Ok(fetched)
+}
+
+async fn verify(
+    session: &Session,
+    signed: &v1::SignedInboxMessage,
+) -> Result<Option<Received>, Failure> {
+    let Ok(message) = inbox::open(&session.chain.id, signed) else {
+        return Ok(None);
+    };
+    let Some(sender) = authors::of_key(session, &message.sender_key).await? else {
+        return Ok(None);
+    };
+    let is_valid = match &message.content {
+        Content::Draft(draft) => {
+            let entry = draft.entry.clone().unwrap_or_default();
+            admission::admit(&session.chain, entry).is_ok_and(|entry| {
+                draft.action() != DraftAction::Withdraw || entry.author_key() == message.sender_key
+            })
+        }
+        Content::Tags(tags) => {
+            let state = session.map_message(lottery::NAMESPACE, &tags.lottery_id);
+            let state: Option<v1::LotteryState> = state.await?;
+            let rules = state.and_then(|state| state.rules);
+            rules.is_some_and(|rules| *inbox_access::tags_sender(&rules, tags) == sender.id)
+        }
+        Content::Card(_) => true,
+    };
+    Ok(is_valid.then_some(Received {
+        id: message.id,
+        sender: sender.id,
+        sender_name: sender.author.name,
+        sent_ms: message.sent_ms,
+        content: message.content,
+    }))
+}
+
+/// A draft with those signatures of another copy that the rules accept. Two offices may each have given an
+/// approval of which the rules permit only one.
+pub async fn combine(
+    session: &Session,
+    mut draft: v1::SignedEntry,
+    other: &v1::SignedEntry,
+) -> Result<v1::SignedEntry, Failure> {
+    if draft.envelope != other.envelope {
+        return Ok(draft);
+    }
+    for signature in &other.signatures {
+        let has = |known: &v1::Signature| known.public_key == signature.public_key;
+        if draft.signatures.iter().any(has) {
+            continue;
+        }
+        let mut both = draft.clone();
+        both.signatures.push(signature.clone());
+        both.signatures
+            .sort_by_key(|one| (one.public_key.clone(), one.purpose));
+        match session.dry_run(&both).await {
+            Ok(answer) if answer.reason() == RejectReason::ApprovalUnexpected => {}
+            Ok(_) => draft = both,
+            Err(failure) if failure.refused_for().is_some() => {}
+            Err(failure) => return Err(failure),
+        }
+    }
+    Ok(draft)
+}
+
+/// Whether a draft can no longer be submitted, by this machine's clock.
+pub fn is_expired(draft: &v1::SignedEntry) -> Result<bool, Failure> {
+    Ok(drafts::envelope(draft)?.not_after_ms <= system::now_ms())
+}
+
+/// Calls a node that has an inbox. Replicas and nodes of older versions have none.
+async fn call<T, F>(
+    session: &Session,
+    what: &str,
+    call: impl Fn(InboxServiceClient<Channel>) -> F,
+) -> Result<T, Failure>
+where
+    F: Future<Output = Result<Response<T>, Status>>,
+{
+    let answer = session.retry(what, |channel| {
+        let answer = call(InboxServiceClient::new(channel));
+        async {
+            // After this code, the session asks its other nodes.
+            answer.await.map_err(|status| match status.code() {
+                Code::Unimplemented => Status::not_found(""),
+                _ => status,
+            })
+        }
+    });
+    match answer.await {
+        Ok(answer) => Ok(answer.into_inner()),
+        Err(Failure::NotFound(_)) => Err(Failure::Refused {
+            reason: "METHOD_UNKNOWN".to_owned(),
+            message: format!(
+                "{what}: no node that was named has an inbox; name a member's node of a current version, or \
+                 send files by mail (METHOD_UNKNOWN)"
+            ),
+        }),
+        Err(failure) => Err(failure),
+    }
+}

@@ -1,0 +1,219 @@
+//! What is in an author's inbox, and what each item waits for.
+
+use std::collections::BTreeSet;
+
+use cairn_client::inbox::{self, Content, Credential, Received};
+use cairn_client::session::Session;
+use cairn_client::submit::{entry_id, rejection_label};
+use cairn_client::{authors, drafts, form};
+use cairn_ledger::hash::Hash;
+use cairn_office::inbox::{SharedDraft, drafts_in};
+use cairn_proto::v1::{self, EntryState, RejectReason};
+use serde::Serialize;
+
+use crate::exit::Failure;
+use crate::output::{self, count, timestamp};
+
+/// The fewest digits that name an item.
+const SHORT_ID: usize = 8;
+/// The digits that the table shows.
+pub const LISTED_ID: usize = 16;
+
+/// A draft, or tags with the message that brought them.
+#[derive(Debug, Clone)]
+pub enum Item {
+    Draft(SharedDraft),
+    Tags(Box<Received>, v1::TagsMessage),
+}
+
+impl Item {
+    /// The entry's id, or that of the message with the tags.
+    pub fn id(&self) -> Hash {
+        match self {
+            Item::Draft(draft) => entry_id(&draft.entry),
+            Item::Tags(message, _) => message.id,
+        }
+    }
+
+    /// The draft, if it is one.
+    pub fn into_draft(self) -> Result<SharedDraft, Failure> {
+        match self {
+            Item::Draft(draft) => Ok(draft),
+            Item::Tags(..) => Err(Failure::Usage(
+                "these are tags, not a draft; save them with: cairn inbox get".to_owned(),
+            )),
+        }
+    }
+}
+
+/// All items: the drafts, then the tags, each the oldest first.
+pub async fn all(session: &Session, credential: &Credential) -> Result<Vec<Item>, Failure> {
+    let fetched = inbox::fetch(session, credential, &BTreeSet::new()).await?;
+    for id in &fetched.invalid {
+        output::note(format_args!(
+            "note: the message {id} is left out: it is forged, or its sender's key is no longer registered"
+        ));
+    }
+    let drafts = drafts_in(session, &fetched.messages).await?;
+    let tags = fetched
+        .messages
+        .into_iter()
+        .filter_map(|message| match message.content.clone() {
+            Content::Tags(tags) => Some(Item::Tags(Box::new(message), tags)),
+            _ => None,
+        });
+    Ok(drafts.into_iter().map(Item::Draft).chain(tags).collect())
+}
+
+/// Reads an id, or its beginning.
+pub fn parse_prefix(text: &str) -> Result<String, String> {
+    let is_hex = text.bytes().all(|byte| byte.is_ascii_hexdigit());
+    match is_hex && (SHORT_ID..=64).contains(&text.len()) {
+        true => Ok(text.to_ascii_lowercase()),
+        false => Err(format!("must be {SHORT_ID} to 64 hex digits")),
+    }
+}
+
+/// The only item whose id begins with `prefix`.
+pub fn find(mut items: Vec<Item>, prefix: &str) -> Result<Item, Failure> {
+    items.retain(|item| item.id().to_string().starts_with(prefix));
+    match (items.pop(), items.is_empty()) {
+        (Some(item), true) => Ok(item),
+        (Some(_), false) => Err(Failure::Usage(format!(
+            "several ids begin with {prefix}; take the complete one from: cairn inbox list -o json"
+        ))),
+        (None, _) => Err(Failure::NotFound(format!(
+            "this key's inbox has nothing with the id {prefix}; a draft is deleted when it is recorded, or after \
+             seven days. See: cairn inbox list"
+        ))),
+    }
+}
+
+/// An item, as it is printed.
+#[derive(Debug, Serialize)]
+pub struct ItemView {
+    id: String,
+    /// The kind of the entry, `inner-tags` or `outer-tags`.
+    kind: String,
+    from: String,
+    sent: String,
+    state: &'static str,
+    /// The missing approvals, the reason of a rejection, or the lottery of tags.
+    detail: String,
+    /// To compare a draft by telephone.
+    digits: Option<String>,
+    refusals: Vec<Refusal>,
+}
+
+#[derive(Debug, Serialize)]
+struct Refusal {
+    by: String,
+    reason: String,
+}
+
+impl ItemView {
+    /// The titles of [`ItemView::row`].
+    pub const HEADER: [&str; 6] = ["id", "kind", "from", "sent", "state", "detail"];
+
+    /// Describes an item to the author with the key `own`.
+    pub async fn of(session: &Session, own: &[u8], item: &Item) -> Result<ItemView, Failure> {
+        let id = item.id().to_string();
+        Ok(match item {
+            Item::Tags(message, tags) => ItemView {
+                id,
+                kind: if tags.tags.is_empty() {
+                    "inner-tags"
+                } else {
+                    "outer-tags"
+                }
+                .to_owned(),
+                from: message.sender_name.clone(),
+                sent: timestamp(message.sent_ms),
+                state: "sent",
+                detail: format!(
+                    "{} rows of the lottery {}",
+                    count(tags.inner_tags.len() as u64 / 32),
+                    hex::encode(&tags.lottery_id)
+                ),
+                digits: None,
+                refusals: Vec::new(),
+            },
+            Item::Draft(draft) => {
+                let envelope = drafts::envelope(&draft.entry)?;
+                let author = authors::of_key(session, &envelope.author).await?;
+                let (state, detail) = state(session, own, draft).await?;
+                let refusal = |(by, reason): (String, String)| Refusal { by, reason };
+                ItemView {
+                    id,
+                    kind: form::kind_word(envelope.kind()),
+                    from: author.map(|author| author.author.name).unwrap_or_default(),
+                    sent: timestamp(draft.sent_ms),
+                    state,
+                    detail,
+                    digits: Some(drafts::digits(&draft.entry)),
+                    refusals: draft.refusals.iter().cloned().map(refusal).collect(),
+                }
+            }
+        })
+    }
+
+    /// A line of the table.
+    pub fn row(&self) -> Vec<String> {
+        let refusals = self.refusals.iter();
+        let refusals = refusals.map(|it| format!("refused by {}: {}", it.by, it.reason));
+        let details = refusals.chain(Some(self.detail.clone()).filter(|it| !it.is_empty()));
+        vec![
+            self.id[..LISTED_ID].to_owned(),
+            self.kind.clone(),
+            self.from.clone(),
+            self.sent.clone(),
+            self.state.to_owned(),
+            details.collect::<Vec<_>>().join("; "),
+        ]
+    }
+}
+
+/// What a draft waits for, in a word and in detail.
+async fn state(
+    session: &Session,
+    own: &[u8],
+    draft: &SharedDraft,
+) -> Result<(&'static str, String), Failure> {
+    let status = session.entry_status(&entry_id(&draft.entry)).await?;
+    match status.state() {
+        EntryState::Committed | EntryState::Certified => {
+            return Ok(("recorded", format!("leaf {}", status.leaf_index)));
+        }
+        EntryState::Rejected => {
+            return Ok(("rejected", rejection_label(status.reason(), &status.detail)));
+        }
+        _ if draft.is_withdrawn => return Ok(("withdrawn", String::new())),
+        _ if inbox::is_expired(&draft.entry)? => {
+            return Ok((
+                "expired",
+                "its author can run: cairn inbox renew".to_owned(),
+            ));
+        }
+        _ => {}
+    }
+    let answer = match session.dry_run(&draft.entry).await {
+        // A signer's key was replaced or revoked since.
+        Err(failure) if failure.refused_for().is_some() => {
+            return Ok(("blocked", failure.to_string()));
+        }
+        answer => answer?,
+    };
+    if answer.reason() != RejectReason::Unspecified {
+        return Ok(("blocked", rejection_label(answer.reason(), &answer.detail)));
+    }
+    if answer.awaited.is_empty() {
+        return Ok(("complete", "record it with: cairn inbox sign".to_owned()));
+    }
+    let has_signed = draft.entry.signatures.iter().any(|it| it.public_key == own);
+    let state = if has_signed {
+        "awaits-others"
+    } else {
+        "awaits-you"
+    };
+    Ok((state, format!("awaits {}", answer.awaited.join("; "))))
+}

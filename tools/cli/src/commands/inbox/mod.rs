@@ -1,0 +1,341 @@
+//! `cairn inbox`: sends drafts and tags through the nodes, and signs, refuses and renews the drafts that have come.
+//!
+//! `items` finds what is in the inbox, and says what each item waits for.
+
+mod items;
+
+use std::path::PathBuf;
+
+use cairn_client::drafts;
+use cairn_client::inbox::{self, Content, Credential};
+use cairn_client::session::{self, Session};
+use cairn_client::submit::{entry_id, state_label};
+use cairn_ledger::entry::Signer;
+use cairn_office::inbox::{self as office, Signed};
+use cairn_office::key_file;
+use cairn_proto::v1::{self, DraftAction};
+use clap::{Args, Subcommand};
+use serde::Serialize;
+
+use super::entry;
+use crate::exit::Failure;
+use crate::global::Global;
+use crate::output::{self, line, timestamp};
+use items::{Item, ItemView};
+
+/// `cairn inbox …`
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    /// Send a draft to those who have to sign it, or a file with tags to the lottery's other office
+    #[command(after_help = "\
+Examples:
+  cairn inbox send change.draft --key office.key --genesis genesis.bin
+  cairn inbox send inner.tags --key registrar.key --genesis genesis.bin
+
+The rules decide who gets it. Operators of nodes can read it, too. Other files, such as lists of people, are refused.")]
+    Send {
+        /// A draft, or the file of cairn lottery tag
+        #[arg(value_name = "FILE")]
+        file: PathBuf,
+        #[command(flatten)]
+        key: Key,
+    },
+    /// List your drafts and tags, and those that others have sent to you
+    #[command(after_help = "Example:\n  cairn inbox list --key notary.key --genesis genesis.bin")]
+    List(Key),
+    /// Show what a draft says, and who has signed it
+    #[command(
+        after_help = "Example:\n  cairn inbox show 7be104c2 --key notary.key --genesis genesis.bin"
+    )]
+    Show(Chosen),
+    /// Save a draft with all its signatures, or tags, as a file
+    #[command(
+        after_help = "Example:\n  cairn inbox get 7be104c2 --out inner.tags --key notary.key --genesis genesis.bin"
+    )]
+    Get {
+        #[command(flatten)]
+        item: Chosen,
+        /// The file
+        #[arg(long, value_name = "FILE")]
+        out: PathBuf,
+    },
+    /// Sign a draft, after showing it. The last signature records it; any other is sent on
+    #[command(
+        after_help = "Example:\n  cairn inbox sign 7be104c2 --key notary.key --genesis genesis.bin"
+    )]
+    Sign {
+        #[command(flatten)]
+        item: Chosen,
+        /// Sign without a confirmation; required in scripts, and then with 16 digits of the id
+        #[arg(long)]
+        yes: bool,
+    },
+    /// Tell the others why you do not sign a draft; you can still sign it later
+    #[command(
+        after_help = "Example:\n  cairn inbox refuse 7be104c2 --reason \"wrong date\" --key notary.key --genesis genesis.bin"
+    )]
+    Refuse {
+        #[command(flatten)]
+        item: Chosen,
+        /// Why, in at most 2,000 bytes
+        #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+        reason: String,
+    },
+    /// Ask the others not to sign your draft. Your signature stays valid until the draft expires
+    #[command(
+        after_help = "Example:\n  cairn inbox withdraw 7be104c2 --key office.key --genesis genesis.bin"
+    )]
+    Withdraw(Chosen),
+    /// Write your expired draft anew with the same content, and send it; the others sign again
+    #[command(
+        after_help = "Example:\n  cairn inbox renew 7be104c2 --key office.key --genesis genesis.bin"
+    )]
+    Renew(Chosen),
+}
+
+/// Whose inbox it is.
+#[derive(Debug, Args)]
+pub struct Key {
+    /// Your author key
+    #[arg(long, value_name = "FILE")]
+    key: PathBuf,
+}
+
+/// One item of the inbox.
+#[derive(Debug, Args)]
+pub struct Chosen {
+    /// Its id from cairn inbox list, or at least the first 8 digits
+    #[arg(value_name = "ID", value_parser = items::parse_prefix)]
+    id: String,
+    #[command(flatten)]
+    key: Key,
+}
+
+/// An author's connection to its inbox.
+struct Mailbox {
+    session: Session,
+    key: Box<dyn Signer>,
+    credential: Credential,
+}
+
+/// A message that the nodes have accepted.
+#[derive(Debug, Serialize)]
+struct SentView {
+    /// The draft's id, or for tags the lottery's.
+    subject: String,
+    copies: u32,
+    kept_until: String,
+}
+
+/// What a signature has led to.
+#[derive(Debug, Serialize)]
+struct SignedView {
+    entry_id: String,
+    /// `sent` or `certified`.
+    state: &'static str,
+    awaits: Vec<String>,
+    leaf_index: Option<u64>,
+}
+
+/// Runs a command.
+pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
+    match command {
+        Command::Send { file, key } => {
+            let mailbox = Mailbox::open(global, &key).await?;
+            let content = office::read_file(&mailbox.session.chain.id, &file)?;
+            mailbox.send(global, content).await
+        }
+        Command::List(key) => list(global, &Mailbox::open(global, &key).await?).await,
+        Command::Show(item) => {
+            let (mailbox, draft) = Mailbox::draft(global, &item).await?;
+            for (name, reason) in &draft.refusals {
+                output::note(format_args!("note: {name} has refused it: {reason}"));
+            }
+            if draft.is_withdrawn {
+                output::note("note: its author has withdrawn it");
+            }
+            entry::show_draft(global, &mailbox.session, &draft.entry).await
+        }
+        Command::Get { item, out } => get(global, &item, out).await,
+        Command::Sign { item, yes } => sign(global, &item, yes).await,
+        Command::Refuse { item, reason } => {
+            let (mailbox, draft) = Mailbox::draft(global, &item).await?;
+            let public = mailbox.key.public_key();
+            if draft
+                .entry
+                .signatures
+                .iter()
+                .any(|it| it.public_key == public[..])
+            {
+                let message = "you have signed this draft, and a signature cannot be taken back; its author can \
+                               withdraw it with: cairn inbox withdraw";
+                return Err(Failure::Failed(message.to_owned()));
+            }
+            let content = inbox::about_draft(&draft.entry, DraftAction::Refuse, &reason);
+            mailbox.send(global, content).await
+        }
+        Command::Withdraw(item) => {
+            let (mailbox, draft) = Mailbox::draft(global, &item).await?;
+            let content = inbox::about_draft(&draft.entry, DraftAction::Withdraw, "");
+            mailbox.send(global, content).await
+        }
+        Command::Renew(item) => renew(global, &item).await,
+    }
+}
+
+impl Mailbox {
+    async fn open(global: &Global, key: &Key) -> Result<Mailbox, Failure> {
+        let key = key_file::author(&key.key)?;
+        let session = session::connect(&global.settings()?).await?;
+        Ok(Mailbox {
+            credential: inbox::sign_in(&session, &*key)?,
+            session,
+            key,
+        })
+    }
+
+    async fn items(&self) -> Result<Vec<Item>, Failure> {
+        items::all(&self.session, &self.credential).await
+    }
+
+    /// Opens the inbox, and finds a draft in it.
+    async fn draft(
+        global: &Global,
+        item: &Chosen,
+    ) -> Result<(Mailbox, office::SharedDraft), Failure> {
+        let mailbox = Mailbox::open(global, &item.key).await?;
+        let draft = items::find(mailbox.items().await?, &item.id)?.into_draft()?;
+        Ok((mailbox, draft))
+    }
+
+    async fn send(&self, global: &Global, content: Content) -> Result<(), Failure> {
+        let subject = content.subject().to_string();
+        let sent = inbox::send(&self.session, &self.credential, content).await?;
+        if sent.copies < 2 {
+            output::note(
+                "note: only one node has it so far; the others fetch it once they reach that node",
+            );
+        }
+        let view = SentView {
+            subject,
+            copies: sent.copies,
+            kept_until: timestamp(sent.kept_until_ms),
+        };
+        output::print(global, &view, |view| {
+            vec![
+                line("sent", &view.subject),
+                line("nodes that have it", view.copies),
+                line("kept until", &view.kept_until),
+            ]
+        });
+        Ok(())
+    }
+}
+
+async fn list(global: &Global, mailbox: &Mailbox) -> Result<(), Failure> {
+    let mut views = Vec::new();
+    for item in mailbox.items().await? {
+        views.push(ItemView::of(&mailbox.session, &mailbox.key.public_key(), &item).await?);
+    }
+    if views.is_empty() {
+        output::note("note: the inbox is empty");
+    }
+    output::rows(global, &views, &ItemView::HEADER, ItemView::row);
+    Ok(())
+}
+
+async fn get(global: &Global, item: &Chosen, out: PathBuf) -> Result<(), Failure> {
+    let mailbox = Mailbox::open(global, &item.key).await?;
+    let found = items::find(mailbox.items().await?, &item.id)?;
+    let id = found.id().to_string();
+    match found {
+        Item::Draft(draft) => {
+            // Another draft that others have signed is not overwritten.
+            match drafts::read(&out).is_ok_and(|old| old.envelope == draft.entry.envelope) {
+                true => drafts::merge(&out, draft.entry).map(drop)?,
+                false => drafts::write_new(&out, &draft.entry)?,
+            }
+        }
+        Item::Tags(_, tags) => {
+            if out.exists() && cairn_office::lottery::tag_files::announced(&out).is_none() {
+                let message = format!(
+                    "{} exists, and has no tags; choose another file",
+                    out.display()
+                );
+                return Err(Failure::Failed(message));
+            }
+            office::write_tags(&mailbox.session.chain.id, &tags, &out)?;
+        }
+    }
+    let view = serde_json::json!({ "id": id, "file": out.display().to_string() });
+    output::print(global, &view, |_| vec![line("saved", out.display())]);
+    Ok(())
+}
+
+async fn sign(global: &Global, item: &Chosen, yes: bool) -> Result<(), Failure> {
+    // Another author could make a draft whose id begins with the same few digits.
+    if yes && item.id.len() < items::LISTED_ID {
+        let message = "--yes needs at least the 16 digits of the id that cairn inbox list prints";
+        return Err(Failure::Usage(message.to_owned()));
+    }
+    let (mailbox, draft) = Mailbox::draft(global, item).await?;
+    if draft.is_withdrawn {
+        let message = "not signed: its author has withdrawn this draft";
+        return Err(Failure::Failed(message.to_owned()));
+    }
+    let (session, id) = (&mailbox.session, entry_id(&draft.entry));
+    entry::confirm_draft(global, session, &draft.entry, yes).await?;
+    let signed = office::sign(session, &mailbox.credential, draft.entry, &*mailbox.key).await?;
+    let (state, awaits, leaf_index) = match signed {
+        Signed::Recorded(status) => (
+            state_label(status.state()),
+            Vec::new(),
+            Some(status.leaf_index),
+        ),
+        Signed::Awaits(awaits) => ("sent", awaits, None),
+    };
+    let view = SignedView {
+        entry_id: id.to_string(),
+        state,
+        awaits,
+        leaf_index,
+    };
+    output::print(global, &view, |view| {
+        let mut lines = vec![line("entry", &view.entry_id), line("state", view.state)];
+        lines.extend(view.leaf_index.map(|leaf| line("leaf", leaf)));
+        lines.extend(view.awaits.iter().map(|whose| line("awaits", whose)));
+        lines
+    });
+    Ok(())
+}
+
+async fn renew(global: &Global, item: &Chosen) -> Result<(), Failure> {
+    let mailbox = Mailbox::open(global, &item.key).await?;
+    let all = mailbox.items().await?;
+    let expired = items::find(all.clone(), &item.id)?.into_draft()?;
+    if expired.is_withdrawn {
+        let message = "this draft was withdrawn; make a new one";
+        return Err(Failure::Failed(message.to_owned()));
+    }
+    let content = |entry: &v1::SignedEntry| {
+        let envelope = drafts::envelope(entry).ok()?;
+        Some((envelope.author, envelope.kind, envelope.body_hash))
+    };
+    for other in all.into_iter().filter_map(|item| item.into_draft().ok()) {
+        let is_open = !other.is_withdrawn && !inbox::is_expired(&other.entry)?;
+        let is_other = other.entry.envelope != expired.entry.envelope;
+        if is_open && is_other && content(&other.entry) == content(&expired.entry) {
+            let id = entry_id(&other.entry);
+            return Err(Failure::Failed(format!(
+                "this draft was renewed already, as {id}"
+            )));
+        }
+    }
+    let entry = office::renew(&mailbox.session, &expired.entry, &*mailbox.key).await?;
+    let content = inbox::about_draft(&entry, DraftAction::Share, "");
+    mailbox.send(global, content).await?;
+    // So that it is not renewed a second time after the new one is recorded and gone.
+    let replaced = inbox::about_draft(&expired.entry, DraftAction::Withdraw, "");
+    inbox::send(&mailbox.session, &mailbox.credential, replaced).await?;
+    Ok(())
+}
