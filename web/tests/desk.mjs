@@ -63,7 +63,7 @@ export class Office {
   /** Drops a file from another office into the inbox, and waits for the page that shows it. */
   async receive(file) {
     await this.go("/");
-    await Promise.all([this.page.waitForURL((url) => url.pathname !== "/"), this.page.setInputFiles("[name=files]", file)]);
+    await Promise.all([this.page.waitForURL((url) => url.pathname !== "/" || url.search !== ""), this.page.setInputFiles("[name=files]", file)]);
   }
 
   /** Presses a button that takes a step, and waits until the step has ended. */

@@ -25,7 +25,7 @@ export function housing(world, people) {
   const find = async (page, number) => {
     await page.fill("#serial", String(number));
     await page.keyboard.press("Enter");
-    const result = page.locator(".search .result", { hasText: `result of the number ${number.toLocaleString("en")}.` });
+    const result = page.locator(".search .result", { hasText: `result of the number ${number}.` });
     await result.waitFor();
     return result;
   };
@@ -49,7 +49,7 @@ export function housing(world, people) {
     assert.deepEqual(late, results.numbers.slice(0, 4));
 
     const family = await find(page, late[1]);
-    assert.match(await family.locator(".verdict").textContent(), /You were drawn; it is not final yet/);
+    assert.match(await family.locator(".verdict").textContent(), /This number was drawn; it is not final yet/);
     const steps = await family.locator(".steps li").allTextContents();
     assert.match(steps.at(-3), /No home yet3 places · not drawn/);
     assert.match(steps.at(-2), /Everybody4 places · drawn as number 2/);
@@ -84,7 +84,7 @@ export function housing(world, people) {
     const [winner] = await numbers(page.locator(".winners li").first());
     const result = await find(page, winner);
     assert.equal(await result.locator(".verdict h2").textContent(), TEST);
-    assert.doesNotMatch(await page.locator("main").textContent(), /You won|You were drawn|not final|notary confirms/);
+    assert.doesNotMatch(await page.locator("main").textContent(), /number won|was drawn|not final|notary confirms/);
     assert.deepEqual(await barriers(page), []);
     await page.goto(`${first()}/#/draw/${id}`);
     await page.locator(".test").getByText(TEST).waitFor();

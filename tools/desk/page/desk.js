@@ -4,8 +4,12 @@
 const BUSY_MS = 700;
 const IDLE_MS = 5000;
 const main = document.getElementById("main");
-/** Whether somebody has begun to fill in a form, which an update would empty. */
-let touched = false;
+/** The HTML of each form as the desk sent it, which tells whether a newer page still has that form. */
+const pristine = new WeakMap();
+/** The forms that somebody has begun to fill in. */
+const touched = new WeakSet();
+/** The form that was sent last. If its step fails later, it comes back with its content. */
+let lastSent = null;
 
 /** The part of a page that is the desk's, from its HTML. */
 const read = (text) => new DOMParser().parseFromString(text, "text/html");
@@ -20,16 +24,25 @@ function localise(part) {
   }
 }
 
+/** Prepares a page that has just come from the desk. */
+function adopt(part) {
+  for (const form of part.querySelectorAll("form")) pristine.set(form, form.outerHTML);
+  localise(part);
+}
+
 /** What the desk sent last. The page itself differs from it where somebody has opened a part. */
 let shown = main.innerHTML;
 
-/** Shows another version of the page, or of its live parts only. */
+/** Shows another version of the page. Forms that it still has keep what was typed into them. */
 function show(next) {
   const fresh = next.getElementById("main");
   if (!fresh || fresh.innerHTML === shown) return;
   const html = fresh.innerHTML;
-  localise(fresh);
-  if (touched || main.contains(document.activeElement) && document.activeElement.matches("input, select, textarea")) {
+  adopt(fresh);
+  const twin = (form) => form && [...fresh.querySelectorAll("form")].find((one) => pristine.get(one) === pristine.get(form));
+  const focused = document.activeElement;
+  // Moving a field would interrupt whoever types or picks in it.
+  if (focused?.matches("input:not([type=file]), select, textarea") && twin(focused.form)) {
     for (const part of main.querySelectorAll("[data-live]")) {
       const newer = fresh.querySelector(`#${part.id}`);
       if (newer && newer.outerHTML !== part.outerHTML) part.replaceWith(newer);
@@ -37,21 +50,33 @@ function show(next) {
     return;
   }
   shown = html;
-  const open = [...main.querySelectorAll("details")].map((one) => one.open);
+  const name = (details) => details.querySelector("summary").textContent;
+  const open = [...main.querySelectorAll("details[open]")].map(name);
+  const kept = [...main.querySelectorAll("form")].filter((form) => touched.has(form) || form.contains(focused));
+  if (lastSent && fresh.querySelector("[data-failed]")) kept.push(lastSent);
+  for (const form of kept) {
+    const place = twin(form);
+    if (!place || place === form) continue;
+    place.replaceWith(form);
+    if (form === lastSent && fresh.querySelector("[data-failed]")) form.closest("details")?.setAttribute("open", "");
+  }
   main.replaceChildren(...fresh.childNodes);
-  main.querySelectorAll("details").forEach((one, at) => {
-    one.open ||= open[at] ?? false;
-  });
+  for (const details of main.querySelectorAll("details")) details.open ||= open.includes(name(details));
+  if (main.contains(focused)) focused.focus({ preventScroll: true });
   document.title = next.title;
 }
 
 /** How many forms were sent, and how many of them wait for an answer. */
 let [sent, waiting] = [0, 0];
+/** Ends the pause between two updates. */
+let wake = () => undefined;
 
 async function follow() {
   for (;;) {
-    const busy = main.querySelector("[data-busy]");
-    await new Promise((resume) => setTimeout(resume, busy ? BUSY_MS : IDLE_MS));
+    await new Promise((resume) => {
+      wake = resume;
+      setTimeout(resume, main.querySelector("[data-busy], [data-soon]") ? BUSY_MS : IDLE_MS);
+    });
     const before = sent;
     try {
       const answer = await fetch(location.href);
@@ -59,25 +84,26 @@ async function follow() {
       if (answer.status === 403) throw new Error("the desk was started anew");
       // A form that is being sent stays, so that its answer finds it.
       if (answer.ok && !waiting && before === sent) show(next);
-      gone(false);
+      // A page that cannot be updated must not look current.
+      gone(answer.ok ? "" : (next.querySelector("#main .notice strong")?.textContent ?? ""));
     } catch {
-      gone(true);
+      gone(document.body.dataset.gone);
     }
   }
 }
 
-function gone(is) {
+/** Says above the page why it may be out of date. */
+function gone(text) {
   const place = document.getElementById("gone") ?? document.createElement("div");
   place.id = "gone";
-  place.className = is ? "notice unknown" : "";
+  place.className = text ? "notice unknown" : "";
   place.setAttribute("role", "status");
-  const text = is ? document.body.dataset.gone : "";
   if (place.textContent !== text) place.textContent = text;
   if (!place.isConnected) main.before(place);
 }
 
-async function send(form) {
-  const data = new FormData(form);
+async function send(form, clicked) {
+  const data = new FormData(form, clicked);
   for (const { name, value } of form.querySelectorAll('[type="datetime-local"]')) if (value) data.set(name, new Date(value).toISOString());
   sent += 1;
   waiting += 1;
@@ -85,27 +111,37 @@ async function send(form) {
   const labels = buttons.map((button) => button.textContent);
   for (const button of buttons) {
     button.disabled = true;
-    button.textContent = document.body.dataset.working;
+    if (button === (clicked ?? buttons[0])) button.textContent = document.body.dataset.working;
   }
+  form.querySelector(":scope > .notice[data-refusal]")?.remove();
   try {
     const answer = await fetch(form.action, { method: "POST", body: data });
     const next = read(await answer.text());
     if (answer.redirected && answer.ok) {
-      touched = false;
-      if (new URL(answer.url).pathname !== location.pathname) return location.assign(answer.url);
+      touched.delete(form);
+      lastSent = form;
+      if (!form.closest("#outputs")) form.closest("details")?.removeAttribute("open");
+      const to = new URL(answer.url);
+      if (to.pathname !== location.pathname || to.search !== location.search) return location.assign(answer.url);
       document.activeElement?.blur();
+      // Files appear beside their form, and all else at the top.
+      const stays = form.closest("#outputs");
       show(next);
-      main.querySelector("h1")?.scrollIntoView();
+      if (!stays) scrollTo(0, 0);
+      main.querySelector("[data-failed]")?.scrollIntoView({ block: "nearest" });
+      wake();
       return;
     }
     // What went wrong stands above the form, which keeps its content.
-    const why = next.querySelector(".notice");
-    form.querySelector(":scope > .notice")?.remove();
+    const why = next.querySelector(".page .notice");
+    touched.add(form);
+    why?.setAttribute("data-refusal", "");
     if (why) form.prepend(why);
     why?.scrollIntoView({ block: "center" });
   } catch {
-    gone(true);
+    gone(document.body.dataset.gone);
   } finally {
+    sent += 1;
     waiting -= 1;
     buttons.forEach((button, at) => {
       button.disabled = false;
@@ -130,13 +166,21 @@ function addItem(items) {
   item.querySelector("[name]")?.focus();
 }
 
-document.addEventListener("input", () => {
-  touched = true;
+/** Names the files that were chosen, and sends a form that needs nothing else. */
+function filesChosen(field) {
+  field.parentElement.querySelector(".pick bdi").textContent = [...field.files].map((file) => file.name).join(", ");
+  const isAuto = field.name === "files" || field.form.matches("[data-auto]");
+  if (isAuto && field.files.length && field.form.checkValidity()) field.form.requestSubmit();
+}
+
+document.addEventListener("input", (event) => {
+  if (event.target.form) touched.add(event.target.form);
 });
+addEventListener("focus", () => wake());
 document.addEventListener("submit", (event) => {
   if (!event.target.matches("form.step")) return;
   event.preventDefault();
-  void send(event.target);
+  void send(event.target, event.submitter);
 });
 document.addEventListener("click", (event) => {
   const more = event.target.closest("[data-more]");
@@ -159,13 +203,13 @@ document.addEventListener("drop", (event) => {
   event.preventDefault();
   if (!field || !event.dataTransfer?.files.length) return;
   field.files = event.dataTransfer.files;
-  touched = true;
-  if (field.name === "files") field.form.requestSubmit();
+  touched.add(field.form);
+  filesChosen(field);
 });
 document.addEventListener("change", (event) => {
-  // Files from other offices need no further question.
-  if (event.target.name === "files" && event.target.files.length) event.target.form.requestSubmit();
+  if (event.target.type === "file") filesChosen(event.target);
 });
 
-localise(main);
+document.body.classList.add("scripted");
+adopt(main);
 void follow();

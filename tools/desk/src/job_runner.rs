@@ -4,7 +4,7 @@
 //! Each job has a thread of its own, because long lists occupy all cores for seconds. At most one job
 //! runs for each key, which names a draft, a lottery or a task.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
@@ -26,6 +26,8 @@ pub struct Job {
     total: AtomicU64,
     notes: Mutex<Vec<String>>,
     outcome: Mutex<Option<Result<Both, DeskError>>>,
+    /// The digest of the state that the outcome is about.
+    basis: Mutex<Option<String>>,
     ended: Notify,
     may_stop: AtomicBool,
     stop: Notify,
@@ -51,6 +53,11 @@ impl Job {
     /// Reads the outcome, if it has ended: what was achieved, or the failure.
     pub fn with_outcome<T>(&self, read: impl FnOnce(&Result<Both, DeskError>) -> T) -> Option<T> {
         lock(&self.outcome).as_ref().map(read)
+    }
+
+    /// Notes the state that the outcome is about, as a digest. See [`JobRunner::current`].
+    pub fn stamp(&self, basis: String) {
+        *lock(&self.basis) = Some(basis);
     }
 
     /// Lets people stop the job from now on, because it only waits for something.
@@ -93,6 +100,21 @@ impl JobRunner {
         lock(&self.0).get(key).cloned()
     }
 
+    /// The last job with this key, unless it has ended and its outcome is about another state than `basis`. An
+    /// outcome without a stamp is about the state with which it is first shown.
+    pub fn current(&self, key: &str, basis: &str) -> Option<Arc<Job>> {
+        self.get(key).filter(|job| {
+            job.is_running() || lock(&job.basis).get_or_insert_with(|| basis.to_owned()) == basis
+        })
+    }
+
+    /// The keys of the jobs that run.
+    pub fn running(&self) -> BTreeSet<String> {
+        let jobs = lock(&self.0);
+        let running = jobs.iter().filter(|(_, job)| job.is_running());
+        running.map(|(key, _)| key.clone()).collect()
+    }
+
     /// Whether any job runs.
     pub fn is_busy(&self) -> bool {
         lock(&self.0).values().any(|job| job.is_running())
@@ -133,6 +155,7 @@ impl JobRunner {
             total: AtomicU64::new(0),
             notes: Mutex::default(),
             outcome: Mutex::default(),
+            basis: Mutex::default(),
             ended: Notify::new(),
             may_stop: AtomicBool::new(false),
             stop: Notify::new(),
@@ -204,6 +227,10 @@ mod tests {
         job.wait_briefly().await;
         assert_eq!(job.progress(), (1, 2));
         assert!(job.with_outcome(Result::is_ok).unwrap());
+        let is_shown = |basis| runner.current("a", basis).is_some();
+        assert_eq!(["first", "second"].map(is_shown), [true, false]);
+        job.stamp("second".to_owned());
+        assert_eq!(["first", "second"].map(is_shown), [false, true]);
         runner.clear_outcome("a");
         assert!(runner.get("a").is_none() && runner.get("b").is_some());
     }

@@ -14,6 +14,7 @@
 //! - `server`: the routes, and who may use them.
 //! - `pages`: a handler for each address: inbox, entries, lotteries, health codes and settings. The forms of a
 //!   lottery, and when they are offered, are in `pages::lottery`.
+//! - `exchange`: drafts, tags and cards that travel through the nodes, and the status of a draft.
 //! - `desk`: the state that handlers share, and how their replies become responses.
 //! - `ui`: texts in both languages, pieces of HTML, submitted forms, and questions about their workbooks.
 //! - `job_runner`: threads for work that outlasts a request.
@@ -24,6 +25,7 @@
 
 mod desk;
 mod error;
+mod exchange;
 mod job_runner;
 mod options;
 mod pages;

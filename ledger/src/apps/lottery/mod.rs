@@ -27,7 +27,8 @@
 //!   applicants' proofs.
 //! - Verification: [`check`] verifies an applicant's proof, [`recompute`] repeats the draw, and
 //!   [`replay`] applies the rules again to the [`recorded`] entries.
-//! - Status: [`schedule`] says what a lottery waits for, [`standing`] what an applicant has, and
+//! - Status: [`schedule`] says which step a lottery waits for, [`pending`] what else is open,
+//!   [`standing`] what an applicant has, and
 //!   [`journey`] how it came to that.
 //! - What people are told: [`facts`], with [`influence`] for who could have chosen the result,
 //!   [`others`] for the organiser's other draws, and [`caveat`] for what is not proven.
@@ -52,6 +53,7 @@ pub mod influence;
 pub mod journey;
 mod notice;
 pub mod others;
+pub mod pending;
 pub mod periods;
 pub mod places;
 pub mod prove;

@@ -4,6 +4,7 @@
 //! - `inbox`: drafts that wait for signatures, and files from other offices.
 //! - `entry`: a form for every kind of entry.
 //! - `lottery`: the steps of a lottery, and the jobs that take them.
+//! - `lottery_page`: a lottery together with the drafts about it.
 //! - `codes`: health codes, orders and appeals.
 //! - `question`: what a workbook hides.
 //! - `settings`, `members`, `health`: nodes and keys, the ledger's members, and the office's own node.
@@ -13,6 +14,7 @@ pub mod entry;
 pub mod health;
 pub mod inbox;
 pub mod lottery;
+pub mod lottery_page;
 pub mod members;
 pub mod question;
 pub mod settings;

@@ -15,7 +15,9 @@ use axum::response::{Html, IntoResponse as _, Response};
 use axum::routing::{get, post};
 
 use crate::desk::Desk;
-use crate::pages::{codes, entry, health, inbox, lottery, members, question, settings};
+use crate::pages::{
+    codes, entry, health, inbox, lottery, lottery_page, members, question, settings,
+};
 use access::{Access, Refused};
 
 /// What the browser loads from elsewhere: nothing.
@@ -25,11 +27,7 @@ const CSP: &str = "default-src 'none'; style-src 'self'; script-src 'self'; conn
 /// All routes. Only `/enter` can be used without the secret.
 pub fn router(desk: Arc<Desk>, access: Arc<Access>) -> Router {
     let routes = Router::new()
-        .route("/", get(inbox::drafts::list).post(inbox::uploads::receive))
-        .route("/draft/{id}", get(inbox::drafts::read))
-        .route("/draft/{id}/file", get(inbox::drafts::download))
-        .route("/draft/{id}/{action}", post(inbox::drafts::act))
-        .route("/document/{hash}", get(inbox::uploads::document))
+        .merge(inbox::routes())
         .route("/entries", get(entry::list))
         .route("/entry/{kind}", get(entry::new_form).post(entry::draft))
         .route("/lotteries", get(lottery::overview::list))
@@ -37,13 +35,12 @@ pub fn router(desk: Arc<Desk>, access: Arc<Access>) -> Router {
             "/lotteries/new",
             get(lottery::rules::new_form).post(lottery::rules::draft),
         )
-        .route("/lottery/{id}", get(lottery::overview::show))
+        .route("/lottery/{id}", get(lottery_page::show))
         .route("/lottery/{id}/choices", get(lottery::choices::show))
         .route("/lottery/{id}/file/{name}", get(lottery::overview::file))
+        .merge(lottery::outputs::routes())
         .route("/lottery/{id}/{step}", post(lottery::steps::handle_step))
-        .route("/codes", get(codes::show))
-        .route("/codes/{step}", post(codes::handle_step))
-        .route("/codes/file/{id}", get(codes::file))
+        .merge(codes::routes())
         .route("/question/{id}", get(question::show))
         .route("/members", get(members::show).post(members::draft))
         .route("/health", get(health::show).post(health::save))

@@ -78,7 +78,9 @@ pub fn cards(folder: &Folder) -> Vec<Card> {
 
 /// The card of this office. None if the ledger does not know its key.
 pub fn own_card(keys: &Keys, authors: &[Author]) -> Option<Card> {
-    let author = authors.first()?;
+    // An office can have several keys, and cards are for these two parts.
+    let has_part = |author: &&Author| matches!(author.role, Role::Notary | Role::Registrar);
+    let author = authors.iter().find(has_part).or(authors.first())?;
     let tag = keys.of(Purpose::Tag).next();
     Some(Card {
         name: author.name.clone(),

@@ -2,8 +2,6 @@
 //!
 //! The compiler rejects a text that lacks a language or a placeholder, and warns of one that is not used.
 
-use std::fmt::Display;
-
 use cairn_keys::Purpose;
 use cairn_office::language::Language;
 use cairn_office::terms;
@@ -13,23 +11,27 @@ use cairn_proto::v1::{LotteryStage, Role};
 #[derive(Debug, Clone, Copy)]
 pub struct Messages(pub Language);
 
+/// Adds texts to [`Messages`]. A group of pages can have a file of its own for them.
 macro_rules! messages {
     ($($name:ident($($value:ident),*) $zh:literal $en:literal;)*) => {
-        impl Messages {
+        impl $crate::ui::messages::Messages {
             $(
-                pub fn $name(self, $($value: impl Display),*) -> String {
+                pub fn $name(self, $($value: impl std::fmt::Display),*) -> String {
                     match self.0 {
-                        Language::Chinese => format!($zh),
-                        Language::English => format!($en),
+                        cairn_office::language::Language::Chinese => format!($zh),
+                        cairn_office::language::Language::English => format!($en),
                     }
                 }
             )*
         }
 
-        #[cfg(test)]
-        const ALL: &[(&str, &str, &str)] = &[$((stringify!($name), $zh, $en)),*];
+        #[test]
+        fn every_text_is_in_its_language() {
+            $($crate::ui::messages::check(stringify!($name), $zh, $en);)*
+        }
     };
 }
+pub(crate) use messages;
 
 impl Messages {
     /// The Chinese texts.
@@ -113,9 +115,11 @@ messages! {
     not_done() "没有完成" "Not done";
     desk_has_ended() "办事台已关闭。请从菜单重新打开。" "The desk has ended. Open it again from the menu.";
     comma() "、" ", ";
+    colon() "：" ": ";
     full_stop() "。" ". ";
     or() " 或 " " or ";
-    drop_here() "点击选择，或把文件拖到这里。" "Choose a file, or drop it here.";
+    choose_file() "选择文件" "Choose a file";
+    drop_here() "也可以把文件拖到这里。" "Or drop it here.";
 
     // Workbooks that hide something.
     workbook_question() "请确认表格的内容" "A question about the workbook";
@@ -125,7 +129,6 @@ messages! {
     // The inbox.
     add_files() "其他单位发来的文件" "Files from other offices";
     files_hint() "草稿、登记文件、名片，或草稿所依据的文件。" "Drafts, registration files, cards, or documents that a draft refers to.";
-    nothing_waits() "没有待处理的草稿。" "No drafts are waiting.";
     done_drafts() "已处理" "Done";
     document_fits() "这正是草稿所依据的文件。" "This is the document that a draft refers to.";
     document_unknown() "已保存。目前没有草稿依据这份文件。" "It was kept. No draft refers to this document.";
@@ -160,17 +163,13 @@ messages! {
     keypad_hint() "如果令牌自带键盘，这里留空。" "Leave it empty if the token has its own keypad.";
     refuse() "不签，写明原因" "Refuse, with a reason";
     refusal() "不签说明" "refusal";
-    refusal_hint() "保存后可以发给起草单位。" "You can send it to the office that drafted this.";
     save_refusal() "保存不签说明" "Save the refusal";
     you_refused() "您没有签，原因：" "You refused to sign:";
     reconsider() "重新考虑" "Reconsider";
-    forward_draft() "交给下一家单位" "Hand it on";
-    send_draft_to() "请把草稿发给" "Send the draft to";
     save_draft() "保存草稿" "Save the draft";
     try_again_later() "草稿没有失效，条件具备后可以继续。" "The draft stays valid, and you can go on when this has changed.";
     remove_invalid() "请从收件箱移除这份草稿，再向起草单位索取一份。" "Remove this draft, and ask the office that drafted it for another one.";
     remove_draft() "移除草稿" "Remove the draft";
-    expired_draft_again() "草稿已过期。请起草单位重新起草。" "The draft has expired. Ask for a new one.";
     recorded_as(entry) "已记入账本，第 {entry} 条。" "Recorded as entry {entry}.";
     open_lottery() "打开这次摇号" "Open the lottery";
     telephone() "电话" "telephone";
@@ -196,16 +195,14 @@ messages! {
     tier(name) "组别：{name}" "Tier: {name}";
     prizes(number) "{number} 个名额" "{number} prizes";
     then_takes_part(tier) "未中签者参加“{tier}”" "Whoever is not drawn takes part in \"{tier}\"";
-    waiting_list(number) "候补 {number} 人" "Waiting list of {number}";
+    waiting_list(number) "候补名额 {number} 个" "Waiting list of {number}";
     opens(title) "开设摇号“{title}”" "Open the lottery \"{title}\"";
     opens_test(title) "开设测试摇号“{title}”" "Open the test draw \"{title}\"";
     rules_are_final() "规则记入账本后，谁也不能再改。" "Once recorded, nobody can change these rules.";
-    winners_choose() "中签者按摇出的顺序选择。" "Winners choose in an order that is drawn.";
+    winners_choose() "中签者按摇出的顺序选房。" "Winners choose in an order that is drawn.";
     test_gives_nothing() "测试摇号：结果无效，没有人因此获得名额。" "Test draw: the result does not count, and nobody gets a prize.";
     test_draw() "测试摇号" "Test draw";
     lottery() "摇号" "Lottery";
-    people() "人数" "People";
-    locks_list(number) "锁定名单，共 {number} 人" "Lock the list of {number} people";
     list_is_locked() "名单锁定，不能再加人。" "The list is locked, and nobody can be added.";
     no_corrections() "之后不能更正。" "It cannot be corrected afterwards.";
     list_is_public(period) "名单公示 {period}，其间可以更正。之后才能摇号。" "The list is public for {period} and can be corrected. The draw comes after that.";
@@ -216,14 +213,13 @@ messages! {
     all_rows_agree() "名单与账本一致" "the list and the ledger agree";
     not_compared() "尚未核对。" "Not compared yet.";
     compare_first() "先核对" "Compare them first";
-    contributions_begin(period) "各单位随即开始参与，{period}后截止。" "Contributions begin at once, and close after {period}.";
+    contributions_begin(period) "各单位随即开始提交随机数，{period}后截止。" "Contributions begin at once, and close after {period}.";
     ranking_is_public() "公布全部名次，不只公布中签者。" "The complete ranking is published, not only the winners.";
     dropped() "不再参与的单位" "No longer contribute";
     removed() "移除" "Removed";
     nobody() "无" "nobody";
     reasons() "依据" "Document with the reasons";
     reason() "原因" "Reason";
-    corrects_list(number) "更正名单，移除 {number} 人" "Correct the list: {number} people are removed";
     reopens_list() "重新打开名单，以便补登" "Open the list again, to add people";
     list_is_open_again() "名单重新打开，可以补登。其他人的编号和凭证不变。" "The list is open again, and people can be added. All others keep their numbers and receipts.";
     notice_begins_again() "再次锁定后，公示期重新开始。" "After the next lock, the whole notice period begins again.";
@@ -256,7 +252,7 @@ messages! {
     becomes_public() "注意：任何人都能看到内容，而且无法收回。这种记录可能含有健康码或个人信息；知道健康码的人可以跟踪持码人的状态，并生成通行码。" "Warning: anybody can read the content, and that cannot be undone. Such entries can contain health codes or personal data. Whoever knows a code can follow its holder's status, and make a pass.";
     draft_entry() "起草" "Draft it";
     same_document() "本机有这份文件，内容一致" "you have this document, and it is the same";
-    ask_for_document() "请向起草单位索取文件，拖到收件箱即可核对" "ask for the document, and drop it into the inbox to compare it";
+    ask_for_document() "文件在起草单位。需要核对时，请向它索取，再拖到收件箱" "ask for the document, and drop it into the inbox to compare it";
     recorded_by(name) "由{name}记入账本：" "Recorded by {name},";
 
     // Lotteries.
@@ -278,9 +274,8 @@ messages! {
     step_void() "作废" "Void";
     step_over() "已结束" "It is over";
     now_it_is_up_to() "现在由这家单位办理：" "This is up to";
-    received_file() "收到它发来的文件" "A file that you received from it";
+    received_file() "对方发来的文件" "A file from the other office";
     more() "其他" "More";
-    files() "文件" "Files";
 
     // The list.
     choose_list() "选择名单" "Choose the list";
@@ -309,23 +304,20 @@ messages! {
     confirm_lines(lines) "第 {lines} 行没有错，是另外的人" "Lines {lines} are right: these are other people";
     tag_key_missing() "规则中写的标签密钥不在本机，请把它放到密钥文件夹。" "The tag key that the rules name is not here. Put it into the folder with the keys.";
     prepare_for_notary() "准备交给公证处的文件" "Prepare the file for the notary";
-    make_file() "生成文件" "Make the file";
+    make_file() "生成并发送" "Make and send it";
     hand_to_notary() "交给公证处" "Hand it to the notary";
     send_file_to() "请把这个文件发给" "Send this file to";
     save_file() "保存文件" "Save the file";
-    then_returned() "文件里没有姓名和证件号。公证处会发回一个文件，请放到这里：" "It contains no names or identities. The notary returns another file, which you add here:";
     register() "登记" "Register";
-    register_people(number) "登记 {number} 人" "Register {number} people";
-    registered_people(number) "已登记 {number} 人。" "{number} people are registered.";
+    register_people(number) "登记 {number}" "Register {number}";
+    registered_people(number) "已登记 {number}。" "{number} are registered.";
     lock_list() "锁定名单" "Lock the list";
     draft_lock() "起草锁定" "Draft the lock";
-    not_locked_yet() "已登记的名单还没有锁定。这份名单如有改动，请继续登记；否则直接锁定。" "The registered list is not locked yet. If this list has changes, register them. Otherwise, lock it.";
     list_was_reopened() "名单已重新打开。如有改动，请选择改好的名单；否则直接锁定。" "The list was opened again. If lines have changed, choose the corrected list. Otherwise, lock it.";
     lock_without_changes() "没有改动，起草锁定" "Nothing has changed: draft the lock";
-    registrar_prepares(name) "登记单位正在准备名单。它会给{name}发来一个文件，请放到这里：" "The registrar prepares the list, and sends a file to {name}, which you add here:";
     registrars_file_is_here() "登记单位的文件已收到。" "The registrar's file is here.";
-    add_notarys_part() "加上公证处的部分" "Add the notary's part";
-    add_part() "处理文件" "Make the file";
+    add_notarys_part() "处理登记单位的文件" "Process the registrar's file";
+    add_part() "处理并发回" "Process and return it";
     compare_rows() "逐行核对名单" "Compare every row";
     compare_rows_hint() "登记完成后、签名锁定前，用登记单位的名单和凭证副本逐行核对。" "After the registration, before you sign the lock: with the registrar's list and its copy of the receipts.";
     compare_now() "开始核对" "Compare";
@@ -333,23 +325,10 @@ messages! {
     open_receipts() "凭证副本" "Copy of the receipts";
     notary_compares() "公证处可以用名单和这个文件逐行核对：" "With the list and this file, the notary can compare every row:";
     return_to_registrar() "交回登记单位" "Return it to the registrar";
-    return_file() "请把这个文件发回登记单位。" "Send this file back to the registrar.";
-    then_sign_lock() "登记完成后，登记单位会发来锁定名单的草稿，请放到这里：" "After the registration, the registrar sends the draft of the lock, which you add here:";
 
     // Notice period, digits, contributions and draw.
     list_is_public_until() "名单公示到" "The list is public until";
     then_seed() "其间可以更正，之后才能摇号。" "Until then, it can be corrected, and the draw cannot begin.";
-    public_list() "公示名单" "List for the public";
-    columns_to_publish() "公示哪些列" "Columns for the public";
-    columns_to_publish_hint() "名单上总有编号。其他列只有选了才公示。姓名、证件号码和电话号码会打码，例如 张*三、3205****5492。" "The list always has the numbers. Other columns are published only if you choose them. Names, document numbers and telephone numbers are masked, such as 3205****5492.";
-    not_published() "不公示" "Not published";
-    published_masked() "打码后公示" "Published masked";
-    published_whole() "完整公示" "Published in full";
-    show_preview() "预览" "Show a preview";
-    public_preview() "公示名单预览" "Preview of the list for the public";
-    preview_lines(lines, people) "共 {people} 人，这里是前 {lines} 行。请确认这些内容都可以公开。" "These are the first {lines} of {people} lines. Check that everybody may read all of this.";
-    masked_anyway() "这些列看起来含有姓名、证件号码或电话号码，所以仍然打码：" "These columns seem to have names, document numbers or telephone numbers, and are masked all the same:";
-    make_public_list() "生成公示名单" "Make the list for the public";
     correct_list() "更正名单" "Correct the list";
     numbers_to_remove() "要移除的编号" "Numbers to remove";
     remove_hint() "例如 18, 44。只补登时留空。" "For example 18, 44. Leave it empty to only add people.";
@@ -362,39 +341,33 @@ messages! {
     callers_hint() "按同样的顺序填编号，例如 18, 44, 7。" "Their numbers in the same order, for example 18, 44, 7.";
     recording() "现场录像" "Recording of the event";
     record_digits() "记入账本" "Record the digits";
-    contributions_until() "参与截止时间：" "Contributions close at";
+    contributions_until() "提交随机数的截止时间：" "Contributions close at";
     contribute_hint() "本单位提供一部分随机数。" "Your office adds its part of the random number.";
     seed_key_missing() "规则规定本单位参与，但参与摇号的密钥不在本机。请把它放到密钥文件夹。" "Your office has to contribute, but its key for contributions is not here. Put it into the folder with the keys.";
-    contribute() "参与" "Contribute";
+    contribute() "提交随机数" "Contribute";
     stop_waiting() "停止等待" "Stop waiting";
-    still_awaited() "还没有参与的单位：" "Still awaited:";
-    draw_hint() "程序等待随机数公布，然后摇号。账本使用第 5 版或更新的规则时，不必守着：随机数公布之后，任何单位都可以随时摇号，结果相同。" "This waits for the random number, and then draws. From edition 5 of the ledger on, nobody has to wait: once the number is out, any office can draw at any time, with the same result.";
+    still_awaited() "还没有提交的单位：" "Still awaited:";
+    draw_hint() "办事台等待随机数公布，然后摇号。哪家单位摇号，结果都相同。" "The desk waits for the random number, and then draws. The result is the same whichever office does it.";
     draw_is_due() "随机数已经公布，还没有单位摇号。任何单位都可以现在摇号，结果相同。" "The random number is out, and no office has drawn yet. Any office can do so now, with the same result.";
     draw_now() "现在摇号" "Draw now";
     round_file() "这一期随机数的文件" "File with the round";
     round_file_hint() "只在这台电脑连不上随机数来源时需要。" "It is needed only if this machine cannot reach the source.";
-    round_at() "公共随机数公布时间：" "The random number comes at";
+    round_at() "这一期随机数的公布时间：" "The random number comes at";
     draw() "等待并摇号" "Wait and draw";
 
     // Results and afterwards.
     publish() "公布结果" "Publish the results";
     objections_until() "任何人可以提出异议，直到" "Anybody can object until";
-    open_objections(number) "还有 {number} 项异议没有处理。" "{number} objections have no ruling yet.";
     deed() "公证书" "The deed";
     certify() "确认结果" "Certify the result";
-    must_be_voided() "这一次不能作数，须由成员机构作废。" "This attempt cannot count. The members have to void it.";
-    turns(done, all) "已轮到 {done} 位，共 {all} 位。" "{done} of {all} have had their turn.";
+    must_be_voided() "这一次摇号无效，须由成员机构作废。" "This attempt cannot count. The members have to void it.";
+    turns(done, all) "已轮到 {done} 户，共 {all} 户。" "{done} of {all} have had their turn.";
     choices_list() "选房结果表" "List of choices";
     choices_hint() "列名：编号、房号、结果。" "Columns: number, unit, result.";
     draft_choices() "起草记录" "Draft the record";
     lottery_is_over() "所有步骤都已完成。" "All steps are done.";
     test_is_over() "测试摇号已结束。规则合适的话，现在可以开设正式摇号。" "The test draw is over. If its rules were right, open the real lottery.";
     open_real_one() "用同样的规则开设正式摇号" "Open the real one with the same rules";
-    make_receipts() "生成全部凭证" "Write everybody's receipt";
-    find_winners() "对照本单位名单找出中签者" "Find the winners in your list";
-    winners_list() "中签者名单" "List of winners";
-    make_report() "生成报告" "Write the report";
-    report() "报告（中英文，可打印）" "Report in Chinese and English, to print";
 
     // What to know about a lottery.
     about_lottery() "这次摇号" "About this lottery";
@@ -407,8 +380,8 @@ messages! {
     no_unit_list() "没有房源清单：不存在的房号也会被记录。" "There is no list of flats, so one that does not exist would be recorded, too.";
 
     // The choice of flats.
-    open_choices() "选房情况和剩余房源" "Turns and free flats";
-    or_a_sheet() "也可以用表格一次记录多户：" "Or record several choices from a sheet:";
+    open_choices() "全部选房情况" "All turns and choices";
+    or_a_sheet() "用表格一次记录多户" "Record several choices from a sheet";
     turn_of(number) "现在轮到 {number} 号" "It is the turn of number {number}";
     late_choice() "未到场者补选" "A late choice of somebody who did not come";
     position() "顺序" "Position";
@@ -422,14 +395,11 @@ messages! {
     turn_lost() "名额已失效" "Lost the prize";
     free_units(number) "剩余房源：{number} 套" "Free flats: {number}";
     take_unit() "更换或收回房源" "Replace a flat, or take it back";
-    take_unit_hint() "后面已有人选房的，须先记录异议，申辩期满后才能更换或收回。每次变动都会留在这一户的查询结果和报告里。" "Once somebody else has chosen, the holder is heard first: record an objection, and wait until the time for an answer is over. Every change stays in the winner's proof and in the report.";
+    take_unit_hint() "后面已有人选房的，须先记录异议，申辩期满后才能更换或收回，然后在摇号页面驳回这项异议。每次变动都会留在这一户的查询结果和报告里。" "Once somebody else has chosen, the holder is heard first: record an objection, and wait until the time for an answer is over. After the change, dismiss the objection on the lottery's page. Every change stays in the winner's proof and in the report.";
     begin_hearing() "开始申辩期" "Begin a hearing";
     record_objection() "记录异议" "Record the objection";
     change_unit() "更换房源，或记录书面放弃" "Replace a flat, or record a renunciation";
     draft_change() "起草变动" "Draft the change";
-    end_hearing(numbers) "了结针对 {numbers} 号的异议" "Close the objection against number {numbers}";
-    end_hearing_hint() "驳回异议，名额不变。要更换房源的，请先更换，再了结。" "This dismisses it, and the prize stays. If a flat is to be replaced, do that first.";
-    draft_dismissal() "起草异议处理决定" "Draft the ruling";
     replaces_unit(number, old, new) "注意：这会把 {number} 号已选的 {old} 换成 {new}。" "Warning: this replaces {old}, which number {number} has chosen, by {new}.";
     takes_unit(number, old) "注意：这会收回 {number} 号已选的 {old}。" "Warning: this takes {old} from number {number}, who has chosen it.";
 
@@ -447,7 +417,7 @@ messages! {
     order_of_choice() "没有清单，但中签者按摇出的顺序选择" "there is no list, but winners choose in an order that is drawn";
     units_need_upgrade() "这个账本的规则还不支持房源清单。成员机构升级规则后才能使用。" "The rules of this ledger do not know lists of flats yet. Its members have to change to a later edition first.";
     same_units(number) "不另选文件时，沿用原来的 {number} 套房源" "without another file, offer the same {number} flats";
-    waiting() "候补人数" "Waiting list";
+    waiting() "候补名额" "Waiting list";
     identities() "用什么识别申请人" "What identifies people";
     by_resident_id() "居民身份证号" "resident ID number";
     by_document() "各种证件号码" "number of any identity document";
@@ -464,7 +434,7 @@ messages! {
     unit_hours() "小时" "hours";
     unit_days() "天" "days";
     offices() "各单位" "Offices";
-    cards_are_missing() "请先向公证处和登记单位索取名片，并放到收件箱。" "First ask the notary and the registrar for their cards, and add them to the inbox.";
+    cards_are_missing() "还没有收到公证处和登记单位的名片。请它们生成标签密钥并打开办事台，名片会自动送到；也可以把名片文件放到收件箱。" "The cards of the notary and the registrar have not arrived. They come by themselves once these offices have made their tag keys and opened their desks. You can also add them to the inbox as files.";
     rules() "规则" "rules";
     open_similar() "用同样的规则另开一场摇号" "Open another lottery with the same rules";
     draft_rules() "起草规则" "Draft the rules";
@@ -597,22 +567,16 @@ messages! {
     telephones() "其他单位的电话" "Telephone numbers of other offices";
 }
 
+/// Checks that each version of a text is in its language.
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn every_text_is_in_its_language() {
-        let is_chinese = |c: char| ('\u{4e00}'..='\u{9fff}').contains(&c);
-        for (name, zh, en) in ALL {
-            // Names of languages and punctuation.
-            if matches!(*name, "other_language" | "comma" | "full_stop") {
-                continue;
-            }
-            assert!(zh.contains(is_chinese), "{name} is not in Chinese: {zh}");
-            assert!(!en.contains(is_chinese), "{name} is not in English: {en}");
-            let placeholders = |text: &str| text.matches('{').count();
-            assert_eq!(placeholders(zh), placeholders(en), "{name}");
-        }
+pub fn check(name: &str, zh: &str, en: &str) {
+    // Names of languages and punctuation.
+    if matches!(name, "other_language" | "comma" | "colon" | "full_stop") {
+        return;
     }
+    let is_chinese = |c: char| ('\u{4e00}'..='\u{9fff}').contains(&c);
+    assert!(zh.contains(is_chinese), "{name} is not in Chinese: {zh}");
+    assert!(!en.contains(is_chinese), "{name} is not in English: {en}");
+    let placeholders = |text: &str| text.matches('{').count();
+    assert_eq!(placeholders(zh), placeholders(en), "{name}");
 }

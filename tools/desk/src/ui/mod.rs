@@ -2,10 +2,12 @@
 //!
 //! - `messages`: the texts, in Chinese and in English.
 //! - `widgets`: the frame of a page, and shared pieces of HTML.
+//! - `task`: a step that the inbox lists.
 //! - `form`: the fields and files of a submitted form.
 //! - `questions`: forms that wait for a decision about a workbook.
 
 pub mod form;
 pub mod messages;
 pub mod questions;
+pub mod task;
 pub mod widgets;

@@ -187,6 +187,11 @@ pub fn form(action: &str, body: &Markup) -> Markup {
     html! { form.step method="post" enctype="multipart/form-data" action=(action) { (body) } }
 }
 
+/// A form that is sent as soon as its files are chosen, unless another field is missing.
+pub fn auto_form(action: &str, body: &Markup) -> Markup {
+    html! { form.step data-auto method="post" enctype="multipart/form-data" action=(action) { (body) } }
+}
+
 /// A labelled field with a hint.
 pub fn field(label: &str, hint: &str, input: &Markup) -> Markup {
     html! {
@@ -237,7 +242,7 @@ pub enum Need {
     Optional,
 }
 
-/// A field for a file that is no list, onto which one can be dropped.
+/// A field for a file that is no list, onto which one can be dropped. The field `files` takes several.
 pub fn file(msg: Messages, name: &str, label: &str, hint: &str, need: Need) -> Markup {
     drop_area(msg, name, label, hint, need, None)
 }
@@ -258,7 +263,9 @@ fn drop_area(
     html! {
         label.field.drop {
             span { (label) }
-            input name=(name) type="file" accept=[accept] required[need == Need::Required];
+            input name=(name) type="file" multiple[name == "files"] accept=[accept] required[need == Need::Required];
+            // The browser's own button may be in another language. The script shows these instead.
+            span.pick aria-hidden="true" { span.button.second { (msg.choose_file()) } bdi {} }
             small { (msg.drop_here()) @if !hint.is_empty() { " " (hint) } }
         }
     }
@@ -288,11 +295,12 @@ pub fn job(msg: Messages, id: &str, job: Option<&Job>) -> Markup {
         Err(error) => error_notice(msg, error),
     });
     html! {
-        div id=(id) data-live data-busy[job.is_running()] {
+        div id=(id) data-live data-busy[job.is_running()] data-failed[job.with_outcome(Result::is_err) == Some(true)] {
             @if let Some(ended) = ended { (ended) } @else {
                 (notice("wait", &html! {
                     p { strong { (job.title.told(msg.0)) } }
-                    @if total > 0 {
+                    // At the end of a count, the job waits for something else.
+                    @if done < total {
                         progress max=(total) value=(done) aria-label=(job.title.told(msg.0)) {}
                         p { (text::count(done)) " / " (text::count(total)) }
                     } @else { progress aria-label=(job.title.told(msg.0)) {} }

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `steps` | what institutions and winners do: open, register, freeze, draw, publish, redeem |
 //! | [`report`] | the report that the notary seals |
+//! | [`announce`] | titled lists for the public, and the file for an SMS service |
 //! | `queries` | reading and checking: results, one applicant, the roster, the public record |
 //! | `files` | rules, lists of applicants, tags, receipts |
 //! | [`told`] | the ledger's facts about a lottery, as sentences in Chinese and English |
@@ -14,6 +15,7 @@
 //! A module uses only those below it. The folders `steps`, `queries` and `files` are private: their
 //! public modules are exported here.
 
+pub mod announce;
 mod files;
 mod likeness;
 mod queries;
@@ -30,7 +32,7 @@ pub use files::{
 };
 pub use queries::{
     applicant, audit_roster, check, choices, compare_roster, counter, export, fetch, history,
-    ledger_rows, list, listed, public_list, results, units, watch, winners,
+    ledger_rows, list, listed, pending, public_list, results, units, watch, winners,
 };
 pub use steps::{
     certify, choose, close, contribute, correct, dice, draw, freeze, issue, objections, open,

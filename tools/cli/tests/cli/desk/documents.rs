@@ -47,7 +47,7 @@ fn the_desk_certifies_the_deed_that_was_chosen_though_a_power_loss_emptied_it() 
     let desk = Desk::start(&live, &format!("http://{}", silent.local_addr().unwrap()));
     let deed = [("document", "deed.pdf", "a deed")];
     desk.post(&format!("{page}/certify"), &[], &deed).unwrap();
-    let running = folder.join(format!("lotteries/{id}/running.json"));
+    let running = folder.join(format!("lotteries/{id}/waiting.json"));
     wait_until("the step's file", || running.exists());
     drop(desk);
     fs::write(folder.join(format!("documents/{chosen}/deed.pdf")), "").unwrap();

@@ -6,6 +6,7 @@ use cairn_ledger::lottery::beacon;
 use cairn_ledger::lottery::roster::tag_key_commitment;
 use cairn_proto::v1::{self, ChoiceResult, EntryKind};
 
+use super::html::forms;
 use super::{Desk, facts};
 use crate::fake::Ledger;
 use crate::fake::genesis::{BEACON, OFFICES, REGISTRAR, chain, public, seed_key};
@@ -18,7 +19,7 @@ pub const FLATS: [&str; 4] = ["1-101", "1-102", "2-201", "2-202"];
 pub const MINUTES: [(&str, &str, &str); 1] = [("document", "minutes.pdf", "minutes")];
 
 /// A ledger that began so long ago that its periods can be over now.
-fn ledger_since(ago_ms: u64) -> Ledger {
+pub fn ledger_since(ago_ms: u64) -> Ledger {
     Ledger::of(chain("flats", NEWEST_RULES, now_ms() - ago_ms))
 }
 
@@ -109,12 +110,16 @@ pub fn choose(
     desk.post(&format!("{page}/choice"), &fields, &MINUTES)
 }
 
-/// Signs a draft as the registrar, whose key the desk has, which submits it.
-fn countersign(desk: &Desk, draft: &str) {
+/// Signs the draft on a lottery's page as the registrar, whose key the desk has, which submits it.
+fn countersign(desk: &Desk, page: &str) {
+    let sign = forms(&desk.get(page))
+        .into_iter()
+        .find(|form| form.step() == "sign");
+    let draft = sign.unwrap().action.replace("/sign", "");
     let key = hex::encode(public(REGISTRAR));
     desk.post(&format!("{draft}/sign"), &[("key", &key)], &[])
         .unwrap();
-    let page = desk.settled(draft);
+    let page = desk.settled(&draft);
     assert!(page.contains("Recorded as entry"), "{page}");
 }
 
@@ -182,7 +187,8 @@ fn a_flat_is_taken_from_the_list_and_replaced_only_after_a_hearing() {
         ["chosen", "absent", "now"],
         "{shown}"
     );
-    let is_offered = |flat: &&str| shown.contains(&format!("<option value=\"{flat}\">"));
+    let turn = desk.get(&page);
+    let is_offered = |flat: &&str| turn.contains(&format!("name=\"unit\" value=\"{flat}\""));
     assert_eq!(
         FLATS.map(|flat| is_offered(&flat)),
         [false, true, true, true]
@@ -201,9 +207,9 @@ fn a_flat_is_taken_from_the_list_and_replaced_only_after_a_hearing() {
     choose(&desk, &page, replacement).unwrap_err();
     let number = (order[0] + 1).to_string();
     let reasons = [("document", "reasons.pdf", "the wrong door")];
-    desk.post(&format!("{page}/hear"), &[("number", &number)], &reasons)
+    desk.post(&format!("{page}/object"), &[("numbers", &number)], &reasons)
         .unwrap();
-    assert!(desk.settled(&board).contains("the hearing has begun"));
+    assert!(desk.settled(&page).contains("The objection is recorded"));
     assert_eq!(live.kinds().last(), Some(&EntryKind::Objection));
     choose(&desk, &page, replacement).unwrap_err();
 
@@ -219,9 +225,10 @@ fn a_flat_is_taken_from_the_list_and_replaced_only_after_a_hearing() {
     assert_eq!(facts(&shown, "unit"), [FLATS[2], FLATS[1]]);
     assert_eq!(facts(&shown, "replaced_unit"), [FLATS[0]]);
 
+    let shown = desk.get(&page);
     let (_, objection) = shown.split_once("name=\"objection\" value=\"").unwrap();
-    let objection = [("objection", &objection[..64])];
-    let draft = desk.post(&format!("{page}/dismiss"), &objection, &MINUTES);
+    let objection = [("objection", &objection[..64]), ("decision", "dismissed")];
+    let draft = desk.post(&format!("{page}/rule"), &objection, &MINUTES);
     countersign(&desk, &draft.unwrap());
-    assert!(!desk.get(&board).contains("name=\"objection\""));
+    assert_eq!(facts(&desk.get(&page), "ruling"), ["dismissed"]);
 }

@@ -1,8 +1,14 @@
 //! `cairn desk` as a process, with the requests that a browser sends. `web/tests` uses a real browser.
 
+mod beacons;
+mod codes;
 mod documents;
+mod html;
+mod inbox;
 mod lotteries;
+mod model;
 mod nodes;
+mod outputs;
 mod refusals;
 mod uploads;
 mod visibility;
@@ -65,8 +71,13 @@ pub fn wait_until(what: &str, mut is_so: impl FnMut() -> bool) {
 impl Desk {
     /// Starts the desk in the scene's [`folder`], with this node and the scene's soft tokens.
     pub fn start(scene: &Scene, node: &str) -> Desk {
+        Desk::start_with(scene, node, &[])
+    }
+
+    /// Like [`Desk::start`], with these variables in its environment.
+    fn start_with(scene: &Scene, node: &str, variables: &[(&str, &str)]) -> Desk {
         let mut command = Command::new(env!("CARGO_BIN_EXE_cairn"));
-        command.env_clear();
+        command.env_clear().envs(variables.iter().copied());
         command.env("SOFTHSM2_CONF", scene.path("softhsm2.conf"));
         command.args(["desk", "--no-browser", "--folder", &scene.path("desk")]);
         command.args(["--node", node, "--genesis", &scene.path("genesis.bin")]);

@@ -21,10 +21,10 @@ fn when_its_node_is_down_the_desk_offers_others_and_goes_on_with_them() {
     let page = desk.get("/lotteries");
     assert!(page.contains(&format!("/lottery/{id}")), "{page}");
     // Steps have connections of their own.
-    desk.post(&format!("/lottery/{id}/report"), &[], &[])
+    desk.post(&format!("/lottery/{id}/output/report"), &[], &[])
         .unwrap();
     let page = desk.settled(&format!("/lottery/{id}"));
-    assert!(page.contains("The report is ready."), "{page}");
+    assert!(page.contains("output/report.html"), "{page}");
     let settings = std::fs::read_to_string(folder.join("desk.toml")).unwrap();
     let settings: toml::Table = settings.parse().unwrap();
     let nodes: Vec<String> = settings["nodes"].clone().try_into().unwrap();

@@ -63,7 +63,8 @@ fn mistakes_with_files_rules_and_callers() {
     lottery.fill();
     lottery.freeze();
     let (page, live) = (format!("/lottery/{}", lottery.id), Live::of(lottery.ledger));
-    let desk = Desk::of(&live, "zh", &["notary"]);
+    // The rules are drafted with the key that fits.
+    let desk = Desk::of(&live, "zh", &["notary", "organiser"]);
     let pdf = [(
         "list",
         "名单.pdf",
@@ -80,9 +81,8 @@ fn mistakes_with_files_rules_and_callers() {
         ("3", "2, 4", "数字"),
     ] {
         let fields = [("digits", digits), ("callers", callers)];
-        desk.post(&format!("{page}/dice"), &fields, &MINUTES)
-            .unwrap();
-        says(&desk.settled(&page), words);
+        let refused = desk.post(&format!("{page}/digits"), &fields, &MINUTES);
+        says(&refused.unwrap_err(), words);
     }
     desk.post(&format!("{page}/certify"), &[], &MINUTES)
         .unwrap();

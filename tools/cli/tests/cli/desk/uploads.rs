@@ -9,6 +9,7 @@ use cairn_office::card::{self, KeyFiles};
 use cairn_office::key_file;
 use cairn_proto::v1::{ChoiceResult, CodeStatus};
 
+use super::html::forms;
 use super::lotteries::{self, FLATS, borrowed, choose, flats, rules_form, undrawn};
 use super::{Desk, facts};
 use crate::fake::Ledger;
@@ -20,18 +21,18 @@ use crate::scene::lottery::Lottery;
 
 /// The fields for files that the tests below fill, by the source of their form.
 const WALKED: &[(&str, &str)] = &[
-    ("codes/tasks.rs", "ListField::Codes"),
-    ("codes/tasks.rs", "ListField::Holders"),
-    ("inbox/drafts.rs", "\"files\""),
-    // The same form, on the page of a lottery.
-    ("lottery/panels.rs", "\"files\""),
-    ("lottery/panels.rs", "\"receipts\""),
-    ("lottery/panels.rs", "\"round\""),
+    ("codes/forms.rs", "ListField::Codes"),
+    ("codes/forms.rs", "ListField::Holders"),
+    ("inbox/list.rs", "\"files\""),
+    ("lottery/choices.rs", "ListField::Choices"),
+    // The same form as in the inbox.
+    ("lottery/registration.rs", "\"files\""),
+    ("lottery/registration.rs", "\"receipts\""),
     // The registrar's list, and the notary's copy of it.
-    ("lottery/panels.rs", "ListField::Applicants"),
-    ("lottery/panels.rs", "ListField::Applicants"),
-    ("lottery/panels.rs", "ListField::Choices"),
+    ("lottery/registration.rs", "ListField::Applicants"),
+    ("lottery/registration.rs", "ListField::Applicants"),
     ("lottery/rules.rs", "ListField::Units"),
+    ("lottery/seed.rs", "\"round\""),
     ("members.rs", "\"card\""),
 ];
 /// Fields for files that are no text, and that are kept byte for byte. `path` is a document of any entry.
@@ -209,7 +210,7 @@ fn the_list_of_flats_and_cards() {
 
     let card = lotteries::card("登记处", REGISTRAR, 0);
     Upload::at(&desk, "/", "files").texts("office.card", &card, |how, address| {
-        assert_eq!(address, "/settings#offices", "{how}");
+        shows(&desk.get(address), "The card of 登记处 was added", how);
         shows(&desk.get("/settings"), "登记处", how);
     });
 }
@@ -232,7 +233,11 @@ fn choices_and_drafts() {
         shows(&page, ">2-202<", how);
     });
 
-    let draft = choose(&desk, &page, (order[0], ChoiceResult::Chosen, FLATS[1])).unwrap();
+    choose(&desk, &page, (order[0], ChoiceResult::Chosen, FLATS[1])).unwrap();
+    let last = forms(&desk.get(&page))
+        .into_iter()
+        .rfind(|form| form.step() == "remove");
+    let draft = last.unwrap().action.replace("/remove", "");
     let file = live.path(&format!("desk/inbox/{}.draft", &draft["/draft/".len()..]));
     let text = fs::read_to_string(file).unwrap();
     Upload::at(&desk, "/", "files").texts("a.draft", &text, |how, address| {

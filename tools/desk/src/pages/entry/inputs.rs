@@ -15,7 +15,7 @@ use crate::store::folder::Folder;
 use crate::store::offices::Office;
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, Need, untrusted};
+use crate::ui::widgets::{self, Need};
 
 /// The names of all inputs for a body begin with this.
 pub const BODY: &str = "body";
@@ -100,7 +100,7 @@ impl Inputs<'_> {
                     select name=(path) {
                         option value="" { (msg.not_chosen()) }
                         @for lottery in self.lotteries {
-                            option value=(lottery.id) { (untrusted(lottery.rules().map_or("", |rules| &rules.title))) }
+                            option value=(lottery.id) { @if let Ok(rules) = lottery.rules() { (msg.lottery_title(rules)) } }
                         }
                     }
                 },

@@ -20,10 +20,12 @@ use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds;
 use cairn_office::{entries, evidence};
+use cairn_proto::v1::EntryKind;
 use maud::html;
 
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
+use crate::exchange;
 use crate::store::offices::{Office, cards, own_card};
 use crate::store::{draft_store, folder, keys};
 use crate::ui::form::Sent;
@@ -31,7 +33,18 @@ use crate::ui::widgets::{self, Tab, field, passphrase};
 use fields::{Referent, help, kind_label};
 use inputs::{BODY, Inputs};
 
-/// All kinds.
+/// Kinds whose general forms would ask for serials and ids. A lottery's page has forms that take numbers.
+const ON_LOTTERY_PAGE: [EntryKind; 7] = [
+    EntryKind::RosterCorrection,
+    EntryKind::DiceRoll,
+    EntryKind::Objection,
+    EntryKind::Ruling,
+    EntryKind::UnitChoices,
+    EntryKind::Promotion,
+    EntryKind::LotteryVoid,
+];
+
+/// All kinds that have no better place.
 pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
     let reply = async {
         let msg = desk.messages();
@@ -39,8 +52,9 @@ pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
             div.page {
                 h1 { (msg.any_entry()) }
                 p { (msg.any_entry_hint()) }
+                p { a href="/lotteries" { (msg.steps_are_on_lottery()) } }
                 ul.list {
-                    @for kind in kinds::all() {
+                    @for kind in kinds::all().filter(|kind| !ON_LOTTERY_PAGE.contains(&kind.kind)) {
                         @let schema = (kind.body)();
                         li { a href={ "/entry/" (forms::kind_word(kind.kind)) } { span {
                             strong { (kind_label(msg, kind)) }
@@ -147,6 +161,7 @@ pub async fn draft(
             folder::file_name(&kind_label(desk.messages(), kind))
         );
         let draft = draft_store::save(&desk.folder, &session.chain.id, entry, &name)?;
+        exchange::send(&desk, &session, &*signer).await;
         Ok(Reply::Redirect(format!("/draft/{draft}")))
     };
     desk.respond(Tab::Inbox, reply).await

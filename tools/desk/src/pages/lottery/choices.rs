@@ -1,4 +1,4 @@
-//! The page of the choice of flats: whose turn it is, which flats are free, and what was recorded for each winner.
+//! The table of all winners with what was recorded for each, choices from a sheet, and changes of flats.
 //!
 //! Once another winner has chosen, a flat is taken from its holder only after a hearing. The notary records an
 //! objection against the holder, the period for an answer passes, and a ruling closes the objection afterwards.
@@ -7,24 +7,23 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::response::Response;
-use cairn_client::system;
-use cairn_client::text::count;
 use cairn_ledger::lottery::choices::{ChoiceHistory, Hearing, hearing};
 use cairn_ledger::lottery::rows::number_of;
-use cairn_ledger::lottery::schedule::Moment;
-use cairn_office::lottery::choices::{Turn, order_of_choice};
-use cairn_office::lottery::objections::{self, Objection};
+use cairn_ledger::lottery::schedule::Wait;
+use cairn_office::lottery::choices::Turn;
 use cairn_office::lottery::state::Proven;
-use cairn_office::lottery::{told, units};
+use cairn_office::lottery::told;
 use cairn_office::terms;
-use cairn_proto::v1::{ChoiceResult, LotteryStage, RulingDecision};
+use cairn_proto::v1::{ChoiceResult, LotteryStage};
 use maud::{Markup, html};
 
 use super::about::sentence;
-use super::jobs::job_key;
-use super::roles::Roles;
+use super::hall;
+use super::view::View;
 use crate::desk::{Desk, Reply, parse_id};
-use crate::store::keys::{self, Author};
+use crate::error::DeskError;
+use crate::store::keys::Author;
+use crate::ui::form::ListField;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, Need, Tab, fact, field, file, form, passphrase, untrusted};
 
@@ -50,43 +49,41 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
     let reply = async {
         let (msg, id) = (desk.messages(), parse_id(&name)?);
         let session = desk.session().await?;
-        let (lottery, choosers) = order_of_choice(&session, &id, &()).await?;
-        let (state, rules) = (&lottery.state, lottery.rules()?);
-        let listed = units::listed(&session, &lottery).await?;
-        let now_ms = system::now_ms();
-        let now_ms = lottery.old_since_ms(now_ms).unwrap_or(now_ms);
-        let now_ms = Moment::of(&lottery.checkpoint, now_ms).next_block_ms();
+        let lottery = Proven::read(&session, &id).await?;
+        let (view, state) = (View::of(&desk, &session, &lottery).await?, &lottery.state);
+        let choosers = view.prizes.choosers.as_ref().ok_or_else(|| {
+            DeskError::message(
+                "这次摇号现在没有选房顺序。",
+                "This lottery has no order of choice now.",
+            )
+        })?;
         let winners = choosers.rows.iter().zip(choosers.turns(state));
         let winners = winners.map(|(row, turn)| Winner {
             number: number_of(state, row.serial),
             turn,
-            history: row.history(state),
-            hearing: hearing(state, &row.place, now_ms),
+            history: without_hashes(row.history(state)),
+            hearing: hearing(state, &row.place, view.now_ms),
         });
         let board = Board {
             msg,
             lottery: &lottery,
             winners: winners.collect(),
-            free: (!listed.is_empty()).then(|| choosers.free(&listed)),
+            free: view.prizes.free_units(),
         };
-        let roles = Roles::new(desk.keys(), keys::authors(&session, &desk.keys()).await?);
-        let notary = roles.is(&rules.notary);
-        let notary = notary.filter(|_| state.stage() == LotteryStage::Certified);
-        let mut open = match notary.is_some() && state.objections_open > 0 {
-            true => objections::list(&session, &id).await?.objections,
-            false => Vec::new(),
-        };
-        open.retain(|objection| objection.state.decision() == RulingDecision::Unspecified);
-        let job = desk.jobs.get(&job_key(&id));
+        let notary = view
+            .notary()
+            .filter(|_| state.stage() == LotteryStage::Certified);
+        let has_turns = matches!(view.pending.wait, Wait::Choices { .. });
         let body = html! {
             div.page {
-                h1 { (msg.step_choices()) }
-                p { a href={ "/lottery/" (id) } { (untrusted(&rules.title)) } }
-                (widgets::job(msg, "job", job.as_deref()))
-                @if let Some(notary) = notary { (board.next_choice(notary)) }
-                (board.free_units())
+                h1 { (msg.open_choices()) }
+                p { a href=(view.page()) { (untrusted(&view.rules.title)) } }
                 (board.table())
-                @if let Some(notary) = notary { (board.changes(notary, &open)) }
+                section { (hall::free_units(&view)) }
+                @if let Some(notary) = notary {
+                    @if has_turns { (board.sheet(notary)) }
+                    (board.changes(notary))
+                }
             }
         };
         Ok(Reply::Page(msg.step_choices(), body))
@@ -95,34 +92,24 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
 }
 
 impl Board<'_> {
-    /// The form for the winner whose turn it is, and for those who come late.
-    fn next_choice(&self, notary: &Author) -> Markup {
+    /// The form for several choices at once.
+    fn sheet(&self, notary: &Author) -> Markup {
         let msg = self.msg;
-        let with = |turn| self.winners.iter().filter(move |one| one.turn == turn);
-        let winners: Vec<&Winner> = with(Turn::Now).chain(with(Turn::Absent)).collect();
-        let results = [
-            ChoiceResult::Chosen,
-            ChoiceResult::Absent,
-            ChoiceResult::Renounced,
-        ];
         html! {
-            @if let Some(first) = winners.first() {
-                section.next {
-                    h2 { @if first.turn == Turn::Now { (msg.turn_of(first.number)) } @else { (msg.late_choice()) } }
-                    (form(&self.address("choice"), &html! {
-                        (self.select(&winners))
-                        (self.result(&results))
-                        (file(msg, "document", &msg.minutes_of_choice(), &msg.only_hash(), Need::Required))
-                        (passphrase(msg, &[&notary.key]))
-                        button { (msg.draft_choices()) }
-                    }))
-                }
+            section {
+                h2 { (msg.or_a_sheet()) }
+                (form(&self.address("choose"), &html! {
+                    (widgets::list(msg, ListField::Choices, &msg.choices_list(), &msg.choices_hint(), Need::Required))
+                    (file(msg, "document", &msg.minutes_of_choice(), &msg.only_hash(), Need::Required))
+                    (passphrase(msg, &[&notary.key]))
+                    button.second { (msg.draft_choices()) }
+                }))
             }
         }
     }
 
-    /// The forms that take a flat from its holder, with the hearing before and its end after.
-    fn changes(&self, notary: &Author, open: &[Objection]) -> Markup {
+    /// The forms that take a flat from its holder, with the hearing before.
+    fn changes(&self, notary: &Author) -> Markup {
         let msg = self.msg;
         let holders = self.winners.iter().filter(|one| one.turn == Turn::Chosen);
         let unheard = holders
@@ -137,7 +124,6 @@ impl Board<'_> {
                 button.second { (button) }
             }
         };
-        let named = open.iter().filter(|one| !one.state.serials.is_empty());
         html! {
             @if self.winners.iter().any(|one| one.history.first_unit.is_some()) {
                 section {
@@ -146,8 +132,8 @@ impl Board<'_> {
                     @if !unheard.is_empty() {
                         details #hear {
                             summary { (msg.begin_hearing()) }
-                            (form(&self.address("hear"), &html! {
-                                (self.select(&unheard))
+                            (form(&self.address("object"), &html! {
+                                (self.select("numbers", &unheard))
                                 (signed(msg.reasons(), msg.record_objection()))
                             }))
                         }
@@ -156,20 +142,9 @@ impl Board<'_> {
                         details #change {
                             summary { (msg.change_unit()) }
                             (form(&self.address("choice"), &html! {
-                                (self.select(&heard))
+                                (self.select("number", &heard))
                                 (self.result(&[ChoiceResult::Chosen, ChoiceResult::Renounced]))
                                 (signed(msg.reasons(), msg.draft_change()))
-                            }))
-                        }
-                    }
-                    @for objection in named {
-                        @let numbers = objection.state.serials.iter().map(|serial| number_of(&self.lottery.state, *serial).to_string());
-                        details {
-                            summary { (msg.end_hearing(numbers.collect::<Vec<_>>().join(&msg.comma()))) }
-                            p { (msg.end_hearing_hint()) }
-                            (form(&self.address("dismiss"), &html! {
-                                input type="hidden" name="objection" value=(objection.id);
-                                (signed(msg.reasons(), msg.draft_dismissal()))
                             }))
                         }
                     }
@@ -179,10 +154,10 @@ impl Board<'_> {
     }
 
     /// The field that names one of these winners.
-    fn select(&self, winners: &[&Winner]) -> Markup {
+    fn select(&self, name: &str, winners: &[&Winner]) -> Markup {
         let msg = self.msg;
         let options = html! {
-            select name="number" required {
+            select name=(name) required {
                 @for winner in winners {
                     option value=(winner.number) {
                         (msg.number(winner.number)) " · "
@@ -217,24 +192,12 @@ impl Board<'_> {
         }
     }
 
-    fn free_units(&self) -> Markup {
-        let msg = self.msg;
-        html! {
-            @if let Some(free) = &self.free {
-                section #free {
-                    h2 { (msg.free_units(count(free.len() as u64))) }
-                    ul.choices { @for unit in free { li { (untrusted(unit)) } } }
-                }
-            } @else { (widgets::notice("care", &html! { p { (msg.no_unit_list()) } })) }
-        }
-    }
-
     /// All winners in their order, with absences, replacements and hearings.
     fn table(&self) -> Markup {
         let msg = self.msg;
         html! {
             div.wide tabindex="0" {
-                table {
+                table.turns {
                     thead { tr { th { (msg.position()) } th { (msg.winner()) } th { (msg.result()) } th { (msg.flat()) } th { (msg.remarks()) } } }
                     tbody { @for (position, winner) in (1u64..).zip(&self.winners) {
                         @let (key, label) = turn(msg, winner.turn);
@@ -264,6 +227,18 @@ impl Board<'_> {
     fn address(&self, step: &str) -> String {
         format!("/lottery/{}/{step}", self.lottery.id)
     }
+}
+
+/// The history without the hashes of its documents, which are for the report.
+fn without_hashes(mut history: ChoiceHistory) -> ChoiceHistory {
+    let replacements = history.replacements.iter_mut().map(|one| &mut one.act);
+    for source in replacements
+        .chain(&mut history.absence)
+        .chain(&mut history.renunciation)
+    {
+        source.document_hash = None;
+    }
+    history
 }
 
 /// The key of a turn, and its name.

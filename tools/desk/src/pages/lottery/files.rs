@@ -4,8 +4,11 @@ use std::path::PathBuf;
 
 use cairn_client::failure::Failure;
 use cairn_ledger::hash::Hash;
+use cairn_office::lottery::state::Proven;
 use cairn_platform::own_file;
+use cairn_proto::v1;
 
+use super::basis::Basis;
 use crate::desk::Desk;
 use crate::store::folder::{self, Upload};
 
@@ -17,24 +20,27 @@ pub const RECEIVED: &str = "received.tags";
 pub const OUTER: &str = "outer.tags";
 /// The complete tags, as they came back to the registrar.
 pub const RETURNED: &str = "returned.tags";
-/// How many rows the notary has compared.
-const AGREED: &str = "agreed";
+/// How many differences the notary's comparison has found.
+const DIFFERENCES: &str = "differences";
 /// The applicants' receipts.
 pub const RECEIPTS: &str = "receipts.csv";
 /// The receipts without secrets, with which the notary compares every row.
 pub const OPEN_RECEIPTS: &str = "open-receipts.csv";
-/// What the registrar publishes.
-pub const PUBLIC: &str = "public-list.csv";
-/// Its first lines, until the file is made.
-pub const PREVIEW: &str = "public-preview.json";
 /// The beacon's round, if somebody brought it as a file.
 pub const ROUND: &str = "round.json";
-/// The winners, with their lines of the office's list.
-pub const WINNERS: &str = "winners.csv";
-/// The report to print and seal.
-pub const REPORT: &str = "report.html";
-/// The folder with everybody's receipt.
-pub const SHEETS: &str = "receipts";
+/// The address of the relay that somebody entered for this lottery.
+pub const RELAY: &str = "relay";
+
+/// What the notary's comparison of every row has found.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Comparison {
+    /// The roster as it is now was not compared.
+    NotYet,
+    /// It agrees with the registrar's list.
+    Agrees,
+    /// It has so many differences.
+    Differs(u64),
+}
 
 /// The files of a lottery.
 #[derive(Debug, Clone)]
@@ -46,15 +52,38 @@ impl Files {
         Files(self.path("compared"))
     }
 
-    /// Whether the notary has compared a roster of so many rows with the registrar's list.
-    pub fn is_compared(&self, rows: u64) -> bool {
-        let compared = own_file::read_to_string(self.compared().path(AGREED));
-        compared.is_ok_and(|agreed| agreed == rows.to_string())
+    /// The outcome of the notary's comparison of this roster with the registrar's list.
+    pub fn comparison(&self, lottery: &Proven) -> Comparison {
+        let files = self.compared();
+        let found = own_file::read_to_string(files.path(DIFFERENCES)).ok();
+        let found = found.filter(|_| files.is_current(DIFFERENCES, Basis::Roster, &lottery.state));
+        match found.and_then(|found| found.parse().ok()) {
+            None => Comparison::NotYet,
+            Some(0) => Comparison::Agrees,
+            Some(differences) => Comparison::Differs(differences),
+        }
     }
 
-    /// Records that a roster of so many rows agrees with the list.
-    pub fn mark_compared(&self, rows: u64) -> Result<(), Failure> {
-        folder::write(&self.compared().path(AGREED), rows.to_string().as_bytes())
+    /// Keeps the number of differences that a comparison of this roster has found.
+    pub fn mark_compared(&self, state: &v1::LotteryState, differences: u64) -> Result<(), Failure> {
+        let files = self.compared();
+        folder::write(&files.path(DIFFERENCES), differences.to_string().as_bytes())?;
+        files.stamp(DIFFERENCES, Basis::Roster, state)
+    }
+
+    /// Notes that the file or folder with this name was made from this state.
+    pub fn stamp(&self, name: &str, basis: Basis, state: &v1::LotteryState) -> Result<(), Failure> {
+        folder::write(&self.stamp_path(name), basis.of(state).as_bytes())
+    }
+
+    /// Whether the file or folder is there, and was made from a state that agrees with this one.
+    pub fn is_current(&self, name: &str, basis: Basis, state: &v1::LotteryState) -> bool {
+        let stamp = own_file::read_to_string(self.stamp_path(name));
+        self.has(name) && stamp.is_ok_and(|stamp| stamp == basis.of(state))
+    }
+
+    fn stamp_path(&self, name: &str) -> PathBuf {
+        self.path(&format!("{name}.basis"))
     }
 
     /// Creates the folder.

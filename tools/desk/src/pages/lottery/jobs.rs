@@ -3,51 +3,60 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 
 use cairn_client::failure::Failure;
 use cairn_client::session::{Session, connect, parse_hash};
+use cairn_client::system;
 use cairn_client::text::count;
 use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::rows::taking_part;
+use cairn_ledger::lottery::rows::{RowName, number_of};
+use cairn_ledger::lottery::schedule::Wait;
 use cairn_office::language::Both;
 use cairn_office::lottery::audit_roster::{Inner, Registrations, audit};
 use cairn_office::lottery::certify::{certify_hash, wait_for_objections};
+use cairn_office::lottery::contribute::contribute;
+use cairn_office::lottery::dice::record_dice;
 use cairn_office::lottery::draw::draw;
 use cairn_office::lottery::fetch::fetch;
 use cairn_office::lottery::history::History;
-use cairn_office::lottery::issue::{Issuer, issue_all};
-use cairn_office::lottery::public_list::{self, PublicList};
+use cairn_office::lottery::promote::{Promotion, Vacate, promote};
 use cairn_office::lottery::publish::publish;
-use cairn_office::lottery::receipt_sheet::{Sheets, Stack, cells};
-use cairn_office::lottery::receipts::{self, Lines, ReceiptsError};
+use cairn_office::lottery::receipts::{self, ReceiptsError};
 use cairn_office::lottery::record::Record;
 use cairn_office::lottery::register::{Registrar, Registration, Tags, register};
 use cairn_office::lottery::round::Source;
 use cairn_office::lottery::state::Proven;
-use cairn_office::lottery::{report, tag, winners};
+use cairn_office::lottery::{close, objections, tag};
 use cairn_platform::own_file;
+use cairn_proto::v1::LotteryStage;
 use serde::{Deserialize, Serialize};
 
-use super::files::{
-    Files, INNER, OPEN_RECEIPTS, OUTER, PREVIEW, PUBLIC, RECEIPTS, RECEIVED, REPORT, RETURNED,
-    ROUND, SHEETS, WINNERS,
-};
+use super::basis::Basis;
+use super::beacon::{Origin, unknown_origin};
+use super::digits::Entered;
+use super::files::{Files, INNER, OPEN_RECEIPTS, OUTER, RECEIPTS, RECEIVED, RETURNED, ROUND};
 use super::list::List;
-use super::public_list::{Choice, Preview};
 use super::roles::Roles;
 use crate::desk::Desk;
 use crate::error::DeskError;
+use crate::exchange;
 use crate::job_runner::Job;
 use crate::store::documents::Document;
 use crate::store::folder::{self, file_error};
-use crate::store::keys::{self, Key, Passphrases, no_key};
+use crate::store::keys::{Key, Passphrases, no_key};
+use crate::ui::messages::Messages;
 
-/// The files that name the running job and the running export.
-const RUNNING: [&str; 2] = ["running.json", "writing.json"];
+/// The files that name the running job, and the one that waits.
+const RUNNING: [&str; 2] = ["running.json", "waiting.json"];
+/// How often a waiting job looks whether it has become pointless.
+const WATCH_INTERVAL: Duration = Duration::from_secs(1);
+/// How long a relay is asked for a round that is already public, while somebody sits in front of the page.
+const RELAY_PATIENCE: Duration = Duration::from_secs(3);
 
 /// What a job does. It is stored in one of the files [`RUNNING`], so the names of its variants must stay.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum JobKind {
     /// Checks the office's list.
@@ -60,37 +69,26 @@ pub enum JobKind {
     Register,
     /// The notary compares every row with the registrar's list.
     Compare,
-    /// The registrar writes everybody's receipt.
-    Receipts,
-    /// The registrar reads how the list for the public begins with these columns.
-    PublicPreview(Choice),
-    /// The registrar writes that list. A stored `public-list` names the columns to leave out, and is not
-    /// continued.
-    #[serde(rename = "chosen-public-list")]
-    PublicList(Choice),
+    /// The notary records the digits.
+    Dice(Entered),
+    /// The office contributes to the seed, and then waits for the round.
+    Contribute,
+    /// The notary records an objection against these numbers, with this saved document.
+    Object(Vec<u64>, PathBuf),
+    /// Any office gives the free prizes to the waiting list of this tier.
+    Promote(usize),
     /// Any office fetches the beacon's round, which draws the lottery.
     Draw,
     /// The institute publishes the results.
     Publish,
     /// The notary certifies the result with this saved document, once that is possible.
     Certify(PathBuf),
-    /// The registrar finds out who the winners are.
-    Winners,
-    /// Anybody writes the report.
-    Report,
 }
 
 impl JobKind {
-    /// Whether it only writes files for people, so that it can run beside a step of the lottery.
-    fn is_export(&self) -> bool {
-        matches!(
-            self,
-            JobKind::Receipts
-                | JobKind::PublicPreview(_)
-                | JobKind::PublicList(_)
-                | JobKind::Winners
-                | JobKind::Report
-        )
+    /// Whether it may wait for hours, so that other steps have to run beside it.
+    fn waits(&self) -> bool {
+        matches!(self, JobKind::Draw | JobKind::Certify(_))
     }
 
     /// What people read while it runs.
@@ -101,13 +99,12 @@ impl JobKind {
             JobKind::Blind => Both::of("正在处理登记单位的文件", "Working on the registrar's file"),
             JobKind::Register => Both::of("正在登记名单", "Registering the list"),
             JobKind::Compare => Both::of("正在逐行核对", "Comparing every row"),
-            JobKind::Receipts => Both::of("正在生成凭证", "Writing the receipts"),
-            JobKind::PublicPreview(_) => Both::of("正在生成预览", "Making the preview"),
-            JobKind::PublicList(_) => {
-                Both::of("正在生成公示名单", "Writing the list for the public")
-            }
+            JobKind::Dice(_) => Both::of("正在记录数字", "Recording the digits"),
+            JobKind::Contribute => Both::of("正在提交随机数", "Contributing to the seed"),
+            JobKind::Object(..) => Both::of("正在记录异议", "Recording the objection"),
+            JobKind::Promote(_) => Both::of("正在递补", "Promoting from the waiting list"),
             JobKind::Draw => Both::of(
-                "正在等待公共随机数，然后摇号",
+                "正在等待这一期随机数，然后摇号",
                 "Waiting for the random number, then drawing",
             ),
             JobKind::Publish => Both::of("正在公布结果", "Publishing the results"),
@@ -115,8 +112,6 @@ impl JobKind {
                 "异议期结束后确认结果",
                 "Certifying the result after the period for objections",
             ),
-            JobKind::Winners => Both::of("正在对照本单位名单", "Finding the winners in your list"),
-            JobKind::Report => Both::of("正在生成报告", "Writing the report"),
         }
     }
 }
@@ -130,9 +125,9 @@ pub fn start(
 ) -> Result<Arc<Job>, DeskError> {
     let files = Files::of(desk, &id)?;
     let title = kind.title();
-    let path = files.path(RUNNING[usize::from(kind.is_export())]);
-    let key = if kind.is_export() {
-        export_job_key(&id)
+    let path = files.path(RUNNING[usize::from(kind.waits())]);
+    let key = if kind.waits() {
+        waiting_job_key(&id)
     } else {
         job_key(&id)
     };
@@ -142,8 +137,12 @@ pub fn start(
         folder::write(&path, &text)?;
         // Also if somebody stops the job.
         let _marker = RemoveOnDrop(&path);
-        let done = Context::new(&ours, id, files, &passphrases, &job).await;
-        done?.run(kind).await
+        let context = Context::new(&ours, id, files, &passphrases, &job).await?;
+        let outcome = context.run(kind).await;
+        if let Ok(after) = Proven::read(&context.session, &id).await {
+            job.stamp(Basis::State.of(&after.state));
+        }
+        outcome
     })
 }
 
@@ -170,8 +169,14 @@ pub fn resume_all(desk: &Arc<Desk>) {
 /// Continues the interrupted jobs of one lottery.
 fn resume(desk: &Arc<Desk>, id: &Hash) {
     let interrupted = |name| -> Option<JobKind> {
-        let text = own_file::read(Files::of(desk, id).ok()?.path(name)).ok()?;
-        serde_json::from_slice(&text).ok()
+        let files = Files::of(desk, id).ok()?;
+        let text = own_file::read(files.path(name)).ok()?;
+        let kind: JobKind = serde_json::from_slice(&text).ok()?;
+        // Earlier versions named waiting jobs in the other file.
+        if name != RUNNING[usize::from(kind.waits())] {
+            files.remove(&[name]);
+        }
+        Some(kind)
     };
     for kind in RUNNING.into_iter().filter_map(interrupted) {
         // If a key has a passphrase, the job ends by asking for it, and the page offers it again.
@@ -184,6 +189,11 @@ pub fn job_key(id: &Hash) -> String {
     format!("lottery/{id}")
 }
 
+/// The key for the job that waits for the round, or for the end of a period.
+pub fn waiting_job_key(id: &Hash) -> String {
+    format!("lottery/{id}/waiting")
+}
+
 /// The key for jobs that only write files.
 pub fn export_job_key(id: &Hash) -> String {
     format!("lottery/{id}/files")
@@ -191,7 +201,7 @@ pub fn export_job_key(id: &Hash) -> String {
 
 /// What a job works with.
 struct Context<'a> {
-    desk: &'a Desk,
+    desk: &'a Arc<Desk>,
     id: Hash,
     files: Files,
     session: Session,
@@ -202,27 +212,26 @@ struct Context<'a> {
 
 impl<'a> Context<'a> {
     async fn new(
-        desk: &'a Desk,
+        desk: &'a Arc<Desk>,
         id: Hash,
         files: Files,
         passphrases: &'a Passphrases,
         job: &'a Job,
     ) -> Result<Context<'a>, DeskError> {
         let session = connect(&desk.connection()?).await?;
-        let own_keys = desk.keys();
-        let authors = keys::authors(&session, &own_keys).await?;
+        let roles = Roles::read(desk, &session).await?;
         Ok(Context {
             desk,
             id,
             files,
             session,
-            roles: Roles::new(own_keys, authors),
+            roles,
             passphrases,
             job,
         })
     }
 
-    async fn run(self, kind: JobKind) -> Result<Both, DeskError> {
+    async fn run(&self, kind: JobKind) -> Result<Both, DeskError> {
         let lottery = Proven::read(&self.session, &self.id).await?;
         match kind {
             JobKind::Check => self.list()?.check(&self.files, &lottery),
@@ -230,14 +239,16 @@ impl<'a> Context<'a> {
             JobKind::Blind => self.blind(&lottery).await,
             JobKind::Register => self.register(&lottery).await,
             JobKind::Compare => self.compare(&lottery).await,
-            JobKind::Receipts => self.receipts(&lottery).await,
-            JobKind::PublicPreview(choice) => self.public_preview(choice).await,
-            JobKind::PublicList(choice) => self.public_list(&choice).await,
-            JobKind::Draw => self.draw(&lottery).await,
+            JobKind::Dice(entered) => self.dice(&lottery, &entered).await,
+            JobKind::Contribute => self.contribute(&lottery).await,
+            JobKind::Object(numbers, document) => self.object(&lottery, &numbers, &document).await,
+            JobKind::Promote(tier) => self.promote(&lottery, tier).await,
+            JobKind::Draw => self.while_needed(&lottery, self.draw(&lottery)).await,
             JobKind::Publish => self.publish(&lottery).await,
-            JobKind::Certify(document) => self.certify(&lottery, &document).await,
-            JobKind::Winners => self.winners().await,
-            JobKind::Report => self.report().await,
+            JobKind::Certify(deed) => {
+                self.while_needed(&lottery, self.certify(&lottery, &deed))
+                    .await
+            }
         }
     }
 
@@ -259,11 +270,10 @@ impl<'a> Context<'a> {
             &out,
             self.job,
         );
-        let people = count(people.await? as u64);
-        Ok(Both::of(
-            format!("文件已生成，共 {people} 人。"),
-            format!("The file is ready: {people} people."),
-        ))
+        people.await?;
+        exchange::send_tags(self.desk, &self.session, &out).await;
+        // The page says where it is.
+        Ok(Both::of("", ""))
     }
 
     async fn blind(&self, lottery: &Proven) -> Result<Both, DeskError> {
@@ -271,10 +281,12 @@ impl<'a> Context<'a> {
         let secret = key.secret(self.passphrases)?;
         let (inner, out) = (self.files.path(RECEIVED), self.files.path(OUTER));
         let people = tag::outer(&self.session, &self.id, &inner, &secret, &out).await?;
-        let people = count(people as u64);
+        self.files.stamp(OUTER, Basis::Roster, &lottery.state)?;
+        exchange::send_tags(self.desk, &self.session, &out).await;
+        let Both { zh, en } = counted(lottery, people as u64)?;
         Ok(Both::of(
-            format!("已处理 {people} 人。"),
-            format!("Done for {people} people."),
+            format!("已处理 {zh}。"),
+            format!("Done for {en}."),
         ))
     }
 
@@ -301,11 +313,8 @@ impl<'a> Context<'a> {
         list.registered = Some(done.lottery.state.corrections.len());
         list.is_new = false;
         list.write(&self.files)?;
-        let people = count(taking_part(&done.lottery.state));
-        Ok(Both::of(
-            format!("已登记 {people} 人。"),
-            format!("{people} people are registered."),
-        ))
+        // The page says how many they are.
+        Ok(Both::of("", ""))
     }
 
     async fn compare(&self, lottery: &Proven) -> Result<Both, DeskError> {
@@ -322,14 +331,14 @@ impl<'a> Context<'a> {
         let record = Record::of(chain, fetch(&self.session, &self.id, self.job).await?)?;
         History::of(chain, &record)?;
         let audited = audit(chain, &record, &with, self.job)?;
-        let people = count(audited.people as u64);
-        if audited.findings.count == 0 {
-            self.files.mark_compared(lottery.state.rows)?;
-        }
+        let Both { zh, en } = counted(lottery, audited.people as u64)?;
+        let differences = audited.findings.count as u64;
+        self.files
+            .mark_compared(&record.lottery.state, differences)?;
         match audited.findings.count {
             0 => Ok(Both::of(
-                format!("逐行核对一致：名单上的 {people} 人都已登记，没有其他人。"),
-                format!("Every row agrees: all {people} people are registered, and nobody else."),
+                format!("逐行核对一致：名单上的 {zh}都已登记，没有多出的。"),
+                format!("Every row agrees: all {en} are registered, and nobody else."),
             )),
             _ => Err(Failure::Failed(audited.findings.told())
                 .during("the registered rows differ from the list")
@@ -342,99 +351,123 @@ impl<'a> Context<'a> {
         }
     }
 
-    async fn receipts(&self, lottery: &Proven) -> Result<Both, DeskError> {
-        let (receipts, folder) = (self.files.path(RECEIPTS), self.files.path(SHEETS));
-        let about = Lines::open(&receipts, &self.id).map(|lines| lines.about);
-        let about = about.map_err(ReceiptsError::failure)?;
-        let settings = self.desk.settings();
-        let state = &lottery.state;
-        let sheets = match settings.page.is_empty() {
-            true => None,
-            false => {
-                let of = (&self.id, state);
-                Some(Sheets {
-                    node: &settings.page,
-                    about: &about,
-                    lottery: Some(state),
-                    cells: cells(&self.session, of, &receipts, None, self.job).await?,
-                    stack: Some(Stack::new(&folder)),
-                })
+    async fn dice(&self, lottery: &Proven, entered: &Entered) -> Result<Both, DeskError> {
+        let notary = self
+            .author(&lottery.rules()?.notary)?
+            .signer(self.passphrases)?;
+        let (given, recording) = (entered.given(), &entered.recording);
+        record_dice(&self.session, &self.id, &notary, &given, recording).await?;
+        Ok(Both::of("数字已记入账本。", "The digits are recorded."))
+    }
+
+    async fn contribute(&self, lottery: &Proven) -> Result<Both, DeskError> {
+        let named = self.roles.contributes(&lottery.rules()?.contributors);
+        let (key, _) = named.ok_or_else(|| no_key(Purpose::Seed))?;
+        let seed = key.seed(self.passphrases)?;
+        let author = self.any()?.signer(self.passphrases)?;
+        contribute(&self.session, &self.id, &seed, &author).await?;
+        // A token has one session at a time.
+        drop(author);
+        let can_draw = lottery.beacon().is_ok_and(|beacon| {
+            !matches!(self.origin(beacon), Origin::Unknown) || proves_close(lottery)
+        });
+        if can_draw {
+            self.files.remove(&[ROUND]);
+            // It fails only if the desk waits already.
+            let _ = start(self.desk, self.id, JobKind::Draw, self.passphrases.clone());
+        }
+        Ok(Both::of(
+            "本单位的随机数已提交。",
+            "Your office has contributed.",
+        ))
+    }
+
+    async fn object(
+        &self,
+        lottery: &Proven,
+        numbers: &[u64],
+        document: &Path,
+    ) -> Result<Both, DeskError> {
+        let notary = self
+            .author(&lottery.rules()?.notary)?
+            .signer(self.passphrases)?;
+        let rows: Vec<RowName> = numbers.iter().copied().map(RowName::Number).collect();
+        objections::object(&self.session, &self.id, &notary, &rows, document).await?;
+        Ok(Both::of(
+            "异议已记入账本。请通知当事人申辩。",
+            "The objection is recorded. Tell those concerned that they can answer.",
+        ))
+    }
+
+    async fn promote(&self, lottery: &Proven, tier: usize) -> Result<Both, DeskError> {
+        let rules = lottery.rules()?;
+        let author = self.author(&rules.notary).or_else(|_| self.any())?;
+        let what = Promotion {
+            lottery_id: self.id,
+            tier: rules.tiers.get(tier).map(|tier| tier.name.clone()),
+            vacate: Vacate::All,
+        };
+        let author = author.signer(self.passphrases)?;
+        let done = promote(&self.session, &author, &what, self.job).await?;
+        let number = |serial: &u64| number_of(&lottery.state, *serial).to_string();
+        let numbers: Vec<String> = done.promoted.iter().map(number).collect();
+        Ok(Both::of(
+            format!("{} 号已递补。请通知他们。", numbers.join("、")),
+            format!("Promoted: {}. Tell them.", numbers.join(", ")),
+        ))
+    }
+
+    /// Does `work`, which waits, unless a void or a correction makes it pointless first.
+    async fn while_needed(
+        &self,
+        before: &Proven,
+        work: impl Future<Output = Result<Both, DeskError>>,
+    ) -> Result<Both, DeskError> {
+        let version = |it: &Proven| (it.state.voids.len(), it.state.corrections.len());
+        let superseded = async {
+            loop {
+                tokio::time::sleep(WATCH_INTERVAL).await;
+                let now = Proven::read(&self.session, &self.id).await;
+                if now.is_ok_and(|now| version(&now) > version(before)) {
+                    // The page shows the new step.
+                    return Ok(Both::of("", ""));
+                }
             }
         };
-        let issuer = Issuer {
-            chain_id: self.session.chain.id,
-            lottery_id: self.id,
-            lottery: Some(state),
-            proofs: None,
-            written: &|file, path| match &sheets {
-                Some(sheets) => sheets.write(file, path),
-                None => Ok(()),
-            },
-        };
-        let issued = issue_all(&issuer, &receipts, &folder, self.job).await?;
-        if let Some(stack) = sheets.as_ref().and_then(|sheets| sheets.stack.as_ref()) {
-            stack
-                .finish()
-                .map_err(|error| file_error(&folder, &error))?;
+        tokio::select! {
+            outcome = work => outcome,
+            outcome = superseded => outcome,
         }
-        let (written, folder) = (count(issued.receipts), folder.display());
-        Ok(match sheets {
-            Some(_) => Both::of(
-                format!(
-                    "{written} 份凭证在文件夹 {folder}。打印 sheets-*.html，每个文件有 100 份。"
-                ),
-                format!(
-                    "{written} receipts are in {folder}. Print sheets-*.html, which have 100 each."
-                ),
-            ),
-            None => Both::of(
-                format!(
-                    "{written} 份凭证在文件夹 {folder}。要打印二维码，请先在设置中填写查询网址。"
-                ),
-                format!(
-                    "{written} receipts are in {folder}. To print them with QR codes, enter the address of the page for applicants in the settings."
-                ),
-            ),
-        })
-    }
-
-    async fn prepare_public(&self, choice: &Choice) -> Result<PublicList, DeskError> {
-        let list = self.list()?.applicants(&self.files);
-        let (receipts, columns) = (self.files.path(RECEIPTS), choice.columns());
-        let session = &self.session;
-        Ok(public_list::prepare(session, &self.id, &receipts, &list, &columns, self.job).await?)
-    }
-
-    async fn public_preview(&self, choice: Choice) -> Result<Both, DeskError> {
-        self.files.remove(&[PREVIEW]);
-        let list = self.prepare_public(&choice).await?;
-        Preview::write(&self.files, choice, &list)?;
-        // The page shows it.
-        Ok(Both::of("", ""))
-    }
-
-    async fn public_list(&self, choice: &Choice) -> Result<Both, DeskError> {
-        let list = self.prepare_public(choice).await?;
-        list.write(&self.files.path(PUBLIC))?;
-        self.files.remove(&[PREVIEW]);
-        let people = count(list.summary().people as u64);
-        Ok(Both::of(
-            format!("名单已生成，共 {people} 人。"),
-            format!("The list is ready: {people} people."),
-        ))
     }
 
     async fn draw(&self, lottery: &Proven) -> Result<Both, DeskError> {
         let author = self.any()?.signer(self.passphrases)?;
-        let beacon = lottery.beacon()?;
-        let source = match self.roles.beacon(beacon) {
-            Some(key) => Source::Own(key.seed(self.passphrases)?),
-            None if self.files.has(ROUND) => Source::file(&self.files.path(ROUND))?,
-            None => Source::Relay(relay(&self.desk.settings().relay, beacon)?),
-        };
         self.job.allow_stop();
-        draw(&self.session, &self.id, &author, &source, false, self.job).await?;
+        let source = match self.origin(lottery.beacon()?) {
+            Origin::Key(key) => Source::Own(key.seed(self.passphrases)?),
+            _ if self.files.has(ROUND) => Source::file(&self.files.path(ROUND))?,
+            Origin::Relay(relay) => Source::Relay(relay),
+            Origin::Unknown => {
+                if proves_close(lottery) {
+                    close::close(&self.session, &self.id, &author, self.job).await?;
+                }
+                return Err(unknown_origin());
+            }
+        };
+        if lottery.waits_for(&self.session.chain, system::now_ms())? == Wait::Draw {
+            source.signature(lottery, RELAY_PATIENCE).await?;
+        }
+        let drawn = draw(&self.session, &self.id, &author, &source, false, self.job).await;
+        if let Err(failure) = drawn {
+            // Every contributor waits, and the first one draws.
+            let now = Proven::read_from(&self.session, &self.id, LotteryStage::Drawing).await;
+            now.map_err(|_| failure)?;
+        }
         Ok(Both::of("摇号完成。", "The lottery is drawn."))
+    }
+
+    fn origin(&self, beacon: &cairn_proto::v1::BeaconChain) -> Origin<'_> {
+        Origin::of(&self.files, &self.desk.settings(), &self.roles, beacon)
     }
 
     async fn publish(&self, lottery: &Proven) -> Result<Both, DeskError> {
@@ -449,6 +482,12 @@ impl<'a> Context<'a> {
     }
 
     async fn certify(&self, lottery: &Proven, deed: &Path) -> Result<Both, DeskError> {
+        if lottery.state.objections_open > 0 {
+            return Err(DeskError::message(
+                "还有异议没有处理，不能确认结果。请先作出处理决定。",
+                "An objection has no ruling yet. Rule on it before you certify.",
+            ));
+        }
         let deed = Document::at(deed)?;
         let notary = self
             .author(&lottery.rules()?.notary)?
@@ -464,38 +503,6 @@ impl<'a> Context<'a> {
                  or lost since: keep your original, and drop it into the inbox again.",
             ),
         })
-    }
-
-    async fn winners(&self) -> Result<Both, DeskError> {
-        let list = self.list()?.applicants(&self.files);
-        let (receipts, out) = (self.files.path(RECEIPTS), self.files.path(WINNERS));
-        let found = winners::winners(&self.session, &self.id, &receipts, &list, &out, self.job);
-        let found = found.await?;
-        let (winners, missing) = (count(found.winners as u64), found.missing.len());
-        Ok(match missing {
-            0 => Both::of(
-                format!("{winners} 位中签者都在名单中找到了。"),
-                format!("All {winners} winners are in your list."),
-            ),
-            _ => Both::of(
-                format!("找到 {winners} 位中签者，另有 {missing} 位不在名单中：名单可能改过。"),
-                format!(
-                    "{winners} winners are in your list, and {missing} are not: it may have changed."
-                ),
-            ),
-        })
-    }
-
-    async fn report(&self) -> Result<Both, DeskError> {
-        let file = fetch(&self.session, &self.id, self.job).await?;
-        let chain = &self.session.chain;
-        let record = Record::of(chain, file)?;
-        let history = History::of(chain, &record)?;
-        let page = self.desk.settings().page;
-        let page = Some(page.as_str()).filter(|page| !page.is_empty());
-        let text = report::html(chain, &record, &history, page)?;
-        folder::write(&self.files.path(REPORT), text.as_bytes())?;
-        Ok(Both::of("报告已生成。", "The report is ready."))
     }
 
     fn tag_key(&self, commitment: &[u8]) -> Result<&Key, DeskError> {
@@ -517,18 +524,15 @@ impl<'a> Context<'a> {
     }
 }
 
-/// Where the rounds of a beacon are fetched from.
-fn relay(set: &str, beacon: &cairn_proto::v1::BeaconChain) -> Result<String, DeskError> {
-    match set {
-        "" if beacon.private => Err(DeskError::message(
-            "这次摇号的随机数来源是非公共的，它的密钥不在本机。请由持有密钥的单位摇号，或在随机数公布后向它索取这一期的文件。",
-            "This lottery's beacon is private, and its key is not on this machine. Let the office that has the key \
-             draw, or ask it for the file with the round once that is due.",
-        )),
-        "" => {
-            let chain = hex::encode(cairn_ledger::lottery::beacon::chain_hash(beacon));
-            Ok(format!("https://api.drand.sh/{chain}"))
-        }
-        set => Ok(set.to_owned()),
-    }
+/// Whether an office has to wait at the close of contributions, to prove it. From edition 5 on, the nodes do that.
+fn proves_close(lottery: &Proven) -> bool {
+    lottery.checkpoint.header().rules_version < 5 && !lottery.state.close_certified
+}
+
+/// So many applicants of a lottery, in both languages.
+fn counted(lottery: &Proven, applicants: u64) -> Result<Both, Failure> {
+    let rules = lottery.rules()?;
+    let [zh, en] =
+        [Messages::CHINESE, Messages::ENGLISH].map(|msg| msg.counted(count(applicants), rules));
+    Ok(Both::of(zh, en))
 }

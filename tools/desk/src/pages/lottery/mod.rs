@@ -4,39 +4,42 @@
 //! continue it after a restart.
 //!
 //! - `rules`: the form that opens a lottery.
-//! - `overview`, `panels`: the pages, and the forms that they offer at each stage.
-//! - `about`: who could have chosen the result, attempts, and other draws.
-//! - `choices`: the page of the choice of flats, and of hearings.
+//! - `overview`, `about`, `choices`: the list of lotteries and a lottery's page; who could have chosen the result;
+//!   the table of all choices, with hearings.
+//! - `next`: the panels about what happens now, which come from `registration`, `seed`, `disputes` and `hall`.
+//!   `tasks` lists those that wait for the office.
+//! - `view`, `prizes`: what all of these are made from. `messages` has their texts.
 //! - `steps`, `drafts`, `jobs`: what a submitted form does, at once or in the background. `typed` reads its fields.
-//! - `files`, `list`, `roles`: the office's files of a lottery, its list of applicants, and its keys.
-//! - `public_list`: the columns that the public reads, and their preview.
+//! - `outputs`: lists, receipts and reports for people.
+//! - `files`, `list`, `own_rows`, `digits`, `beacon`, `roles`: the office's files of a lottery, its list of
+//!   applicants and single lines of it, digits before they are recorded, its source of the round, and its keys.
+//! - `basis`: the state from which a file or a banner was made.
 
 pub mod about;
+pub mod basis;
+mod beacon;
 pub mod choices;
+mod digits;
+mod disputes;
 mod drafts;
 pub mod files;
+mod hall;
 pub mod jobs;
 mod list;
+mod messages;
+mod next;
+pub mod outputs;
 pub mod overview;
-mod panels;
-mod public_list;
+mod own_rows;
+mod prizes;
+mod registration;
 mod roles;
 pub mod rules;
+mod seed;
 pub mod steps;
+mod tasks;
 mod typed;
+pub mod view;
 
-use cairn_office::lottery::tag_files::Announced;
-
-use crate::desk::Desk;
-use crate::error::DeskError;
-use crate::store::folder::Upload;
-use files::{Files, OUTER, RECEIVED, RETURNED};
-
-/// Files the tags that another office made.
-pub fn receive_tags(desk: &Desk, tags: &Announced, file: &Upload) -> Result<(), DeskError> {
-    desk.jobs.ensure_idle(&jobs::job_key(&tags.lottery_id))?;
-    let files = Files::of(desk, &tags.lottery_id)?;
-    let name = if tags.is_inner { RECEIVED } else { RETURNED };
-    files.remove(if tags.is_inner { &[OUTER] } else { &[] });
-    Ok(files.move_in(file, name)?)
-}
+pub use own_rows::own_rows;
+pub use tasks::{adopt_tags, receive_tags, tasks};

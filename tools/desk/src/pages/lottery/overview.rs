@@ -5,51 +5,43 @@ use std::sync::Arc;
 use axum::extract::{Path, State};
 use axum::response::Response;
 use cairn_client::failure::Failure;
-use cairn_client::system;
 use cairn_client::text::count;
-use cairn_ledger::lottery::journey::is_test_draw;
 use cairn_ledger::lottery::rows::taking_part;
-use cairn_ledger::lottery::schedule::Wait;
+use cairn_ledger::lottery::schedule::{Wait, is_correctable};
 use cairn_office::lottery::list::{facts, list as lotteries};
 use cairn_office::lottery::state::Proven;
 use cairn_platform::own_file;
-use cairn_proto::v1::{self, LotteryStage};
+use cairn_proto::v1::{EntryKind, LotteryStage};
 use maud::{Markup, html};
 
-use super::files::{Files, INNER, OPEN_RECEIPTS, OUTER, PUBLIC, REPORT, WINNERS};
-use super::jobs::{export_job_key, job_key};
-use super::panels::Panels;
+use super::basis::Basis;
+use super::files::{Files, INNER, OPEN_RECEIPTS, OUTER};
+use super::jobs::{job_key, waiting_job_key};
 use super::roles::Roles;
-use super::{about, list};
+use super::view::View;
+use super::{about, disputes, hall, list, next, outputs, seed};
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::store::folder::{file_error, file_name};
-use crate::store::keys;
-use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, Tab, untrusted};
+use crate::ui::widgets::{self, Need, Tab, field, form, passphrase, untrusted};
 
 /// All lotteries: first those in which the office takes part.
 pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
     let reply = async {
         let msg = desk.messages();
         let session = desk.session().await?;
-        let own = keys::authors(&session, &desk.keys()).await?;
-        let roles = Roles::new(desk.keys(), own);
+        let roles = Roles::read(&desk, &session).await?;
         let (mut ours, mut others) = (Vec::new(), Vec::new());
         for lottery in lotteries(&session).await?.iter().rev() {
             let rules = lottery.rules()?;
-            let offices = [&rules.notary, &rules.registrar, &rules.institute];
-            let is_ours = offices.iter().any(|id| roles.is(id).is_some())
-                || roles.is(&lottery.state.organiser).is_some()
-                || roles.contributes(&rules.contributors).is_some();
             let row = html! {
                 li { a href={ "/lottery/" (lottery.id) } { span {
                     strong { (untrusted(&rules.title)) }
                     @if rules.test_draw { " " strong.red { (msg.test_draw()) } }
-                    small { (msg.stage(lottery.state.stage())) " · " (msg.people_count(count(taking_part(&lottery.state)))) }
+                    small { (msg.stage(lottery.state.stage())) " · " (msg.counted(count(taking_part(&lottery.state)), rules)) }
                 } } }
             };
-            match is_ours {
+            match roles.takes_part(lottery) {
                 true => ours.push(row),
                 false => others.push(row),
             }
@@ -70,68 +62,88 @@ pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
     desk.respond(Tab::Lotteries, reply).await
 }
 
-/// One lottery.
-pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Response {
-    let reply = async {
-        let msg = desk.messages();
-        let id = parse_id(&name)?;
-        let session = desk.session().await?;
-        let lottery = Proven::read(&session, &id).await?;
-        let own = keys::authors(&session, &desk.keys()).await?;
-        let panels = Panels {
-            msg,
-            files: Files::of(&desk, &id)?,
-            settings: desk.settings(),
-            roles: Roles::new(desk.keys(), own),
-            session: &session,
-            lottery: &lottery,
-        };
-        let wait = lottery.waits_for(&session.chain, system::now_ms())?;
-        let job = desk.jobs.get(&job_key(&id));
-        let writing = desk.jobs.get(&export_job_key(&id));
-        let may_stop = job.as_ref().is_some_and(|job| job.may_stop());
-        let is_busy = job.as_ref().is_some_and(|job| job.is_running());
-        let facts = facts(&session, &lottery).await?;
-        let title = lottery.rules()?.title.clone();
-        let body = html! {
-            div.page {
-                h1 { (untrusted(&title)) }
-                @if is_test_draw(&lottery.state) { p.test-mark { (msg.test_gives_nothing()) } }
-                (about::warnings(msg, &facts))
-                (widgets::job(msg, "job", job.as_deref()))
-                @if may_stop { (widgets::form(&format!("/lottery/{id}/stop"), &html! { button.second { (msg.stop_waiting()) } })) }
-                (panels.public_preview())
-                @if !is_busy { (panels.next(&wait).await?) }
-                (about::section(msg, &lottery, &facts))
-                (progress_list(msg, &lottery.state, &wait))
-                (widgets::job(msg, "writing", writing.as_deref()))
-                (panels.files_to_save())
-                (panels.more(&wait)?)
+/// One lottery, with these cards of the drafts about it.
+pub async fn page(view: &View<'_>, cards: &[Markup]) -> Result<Markup, DeskError> {
+    let (msg, lottery) = (view.msg, view.lottery);
+    let basis = Basis::State.of(&lottery.state);
+    let keys = [job_key(&lottery.id), waiting_job_key(&lottery.id)];
+    let [job, waiting] = keys.map(|key| view.desk.jobs.current(&key, &basis));
+    let facts = facts(view.session, lottery).await?;
+    // In the hall, the other office's click should show at once.
+    let is_live = !view.drafts.is_empty() || matches!(view.pending.wait, Wait::Choices { .. });
+    let awaits_round = lottery.state.stage() == LotteryStage::Contributing;
+    Ok(html! {
+        div.page data-soon[is_live] data-until=[view.pending.wait.until_ms()] {
+            h1 { (untrusted(&view.rules.title)) }
+            @if view.rules.test_draw { p.test-mark { (msg.test_gives_nothing()) } }
+            (progress_list(view))
+            (widgets::job(msg, "job", job.as_deref()))
+            (widgets::job(msg, "waiting", waiting.as_deref()))
+            @if waiting.as_ref().is_some_and(|job| job.may_stop()) {
+                section {
+                    @if awaits_round { (seed::source(view)) }
+                    (form(&view.address("stop"), &html! { button.second { (msg.stop_waiting()) } }))
+                }
             }
-        };
-        Ok(Reply::Page(title, body))
+            @for card in cards { (card) }
+            @for panel in next::panels(view).await? { (panel) }
+            (about::warnings(msg, &facts))
+            @if view.prizes.choosers.is_some() {
+                p { a href=(view.address("choices")) { (msg.open_choices()) } }
+            }
+            (hall::waiting_lists(view))
+            (disputes::rulings(view).await?)
+            (more(view))
+            (outputs::section(view.desk, lottery)?)
+            (about::section(msg, lottery, &facts))
+        }
+    })
+}
+
+/// What else the office can do, but does not have to.
+fn more(view: &View<'_>) -> Markup {
+    let (msg, state) = (view.msg, &view.lottery.state);
+    let may_correct = state.stage() != LotteryStage::Open
+        && is_correctable(state, view.now_ms)
+        && !view.is_drafted(EntryKind::RosterCorrection);
+    let steps = html! {
+        @if let Some(notary) = view.notary().filter(|_| may_correct) {
+            details #correct {
+                summary { (msg.correct_list()) }
+                (form(&view.address("correct"), &html! {
+                    (field(&msg.numbers_to_remove(), &msg.remove_hint(), &html! { input name="remove" autocomplete="off"; }))
+                    (widgets::file(msg, "document", &msg.minutes(), &msg.only_hash(), Need::Required))
+                    (passphrase(msg, &[&notary.key]))
+                    button { (msg.draft_correction()) }
+                }))
+            }
+        }
+        (disputes::object(view))
+        (disputes::void(view))
+        @if view.roles.is(&state.organiser).is_some() {
+            p { a href={ "/lotteries/new?like=" (view.lottery.id) } { (msg.open_similar()) } }
+        }
     };
-    desk.respond(Tab::Lotteries, reply).await
+    html! { @if !steps.0.is_empty() { section.more-steps { h2 { (msg.more()) } (steps) } } }
 }
 
 /// All steps, with the present one marked.
-fn progress_list(msg: Messages, state: &v1::LotteryState, wait: &Wait<'_>) -> Markup {
-    let rules = state.rules.as_ref();
-    let has = |of: fn(&v1::LotteryOpen) -> bool| rules.is_some_and(of);
+fn progress_list(view: &View<'_>) -> Markup {
+    let (msg, rules) = (view.msg, view.rules);
     let steps = [
         (msg.step_list(), true),
-        (msg.step_notice(), has(|rules| rules.notice_ms > 0)),
-        (msg.step_digits(), has(|rules| rules.with_dice)),
+        (msg.step_notice(), rules.notice_ms > 0),
+        (msg.step_digits(), rules.with_dice),
         (msg.step_contributions(), true),
         (msg.step_draw(), true),
         (msg.step_results(), true),
-        (msg.step_certificate(), !is_test_draw(state)),
+        (msg.step_certificate(), !rules.test_draw),
         (
             msg.step_choices(),
-            has(|rules| rules.order_of_choice && !rules.test_draw),
+            rules.order_of_choice && !rules.test_draw,
         ),
     ];
-    let here = match wait {
+    let here = match view.pending.wait {
         Wait::Registration => 0,
         Wait::Notice { .. } => 1,
         Wait::Dice => 2,
@@ -140,15 +152,15 @@ fn progress_list(msg: Messages, state: &v1::LotteryState, wait: &Wait<'_>) -> Ma
         Wait::Results { .. } => 5,
         Wait::Objections { .. } | Wait::Rulings { .. } | Wait::Certificate => 6,
         Wait::Choices { .. } => 7,
-        Wait::Nothing => steps.len(),
+        Wait::Nothing if view.pending.is_final() => steps.len(),
+        Wait::Nothing => 6 + usize::from(rules.order_of_choice),
     };
-    if state.stage() == LotteryStage::Voided {
+    if view.lottery.state.stage() == LotteryStage::Voided {
         return html! {};
     }
     html! {
-        section {
-            h2 { (msg.all_steps()) }
-            ol.steps {
+        div {
+            ol.steps aria-label=(msg.all_steps()) {
                 @for (at, (name, applies)) in steps.iter().enumerate() {
                     @if *applies {
                         li.done[at < here].here[at == here].later[at > here] aria-current=[(at == here).then_some("step")] {
@@ -169,24 +181,21 @@ pub async fn file(
 ) -> Response {
     let reply = async {
         let id = parse_id(&name)?;
-        let kind = match file.as_str() {
-            REPORT => "text/html; charset=utf-8",
-            INNER | OUTER | OPEN_RECEIPTS | PUBLIC | WINNERS | list::PROBLEMS => {
-                "application/octet-stream"
-            }
-            _ => {
-                return Err(DeskError::message(
-                    "没有这个文件。",
-                    "There is no such file.",
-                ));
-            }
-        };
+        if ![INNER, OUTER, OPEN_RECEIPTS, list::PROBLEMS].contains(&file.as_str()) {
+            return Err(DeskError::message(
+                "没有这个文件。",
+                "There is no such file.",
+            ));
+        }
         let path = Files::of(&desk, &id)?.path(&file);
         let content = own_file::read(&path);
         let content = content.map_err(|error| -> Failure { file_error(&path, &error) })?;
         let lottery = Proven::read(&*desk.session().await?, &id).await?;
-        let title = file_name(&lottery.rules()?.title);
-        Ok(Reply::File(format!("{title}-{file}"), kind, content))
+        // The files of a test draw, and those from before a correction, must not pass for these.
+        let title = file_name(&desk.messages().lottery_title(lottery.rules()?));
+        let version = lottery.state.corrections.len() + 1;
+        let name = format!("{title}-{version}-{file}");
+        Ok(Reply::File(name, "application/octet-stream", content))
     };
     desk.respond(Tab::Lotteries, reply).await
 }

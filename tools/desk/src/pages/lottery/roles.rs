@@ -1,10 +1,13 @@
 //! Which parts the office has in a lottery, and the keys for them.
 
+use cairn_client::session::Session;
 use cairn_keys::Purpose;
+use cairn_office::lottery::state::Proven;
 use cairn_proto::v1;
 
+use crate::desk::Desk;
 use crate::error::DeskError;
-use crate::store::keys::{Author, Key, Keys};
+use crate::store::keys::{self, Author, Key, Keys};
 
 /// Who the office is in a lottery.
 #[derive(Debug)]
@@ -14,9 +17,31 @@ pub struct Roles {
 }
 
 impl Roles {
-    /// The office with these keys, which the ledger knows as `authors`.
-    pub fn new(keys: Keys, authors: Vec<Author>) -> Roles {
-        Roles { keys, authors }
+    /// Asks the ledger who the office is.
+    pub async fn read(desk: &Desk, session: &Session) -> Result<Roles, DeskError> {
+        let keys = desk.keys();
+        let authors = keys::authors(session, &keys).await?;
+        Ok(Roles { keys, authors })
+    }
+
+    /// Whether the rules of a lottery name the office, or it is the organiser.
+    pub fn takes_part(&self, lottery: &Proven) -> bool {
+        lottery.rules().is_ok_and(|rules| {
+            let organiser = &lottery.state.organiser;
+            let offices = [&rules.notary, &rules.registrar, &rules.institute, organiser];
+            offices.iter().any(|id| self.is(id).is_some())
+                || self.contributes(&rules.contributors).is_some()
+        })
+    }
+
+    /// The office's key as one of the members who certified this state of a lottery.
+    pub fn member(&self, session: &Session, lottery: &Proven) -> Option<&Author> {
+        let members = session
+            .members_of(lottery.checkpoint.header().epoch)?
+            .members;
+        members
+            .iter()
+            .find_map(|member| self.is(&member.office_key))
     }
 
     /// The office's key, if it is the author with this id.

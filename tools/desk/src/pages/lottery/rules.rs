@@ -13,7 +13,7 @@ use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::beacon::chain_hash;
 use cairn_ledger::lottery::rounds::most_rankings;
-use cairn_ledger::lottery::rules::MAX_LOTTERY_ROWS;
+use cairn_ledger::lottery::rules::{MAX_LOTTERY_ROWS, MAX_TIERS};
 use cairn_office::entries;
 use cairn_office::lottery::choices_file::Offer;
 use cairn_office::lottery::open::{read_rules, review};
@@ -27,14 +27,16 @@ use serde::Serialize;
 use super::list::in_its_encoding;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
+use crate::exchange;
+use crate::store::keys::Author;
 use crate::store::offices::{Card, Office, cards, own_card};
 use crate::store::{draft_store, folder, keys};
 use crate::ui::form::{Form, ListField, Sent};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, Need, Tab, field, notice, passphrase, untrusted};
 
-/// Rows of tiers in the form.
-const TIERS: usize = 4;
+/// Rows of tiers that the form shows at first, and in all.
+const TIERS: (usize, usize) = (3, MAX_TIERS);
 /// Numbers of rows in a batch of results.
 const ROWS_PER_BATCH: u32 = 1_000;
 /// The most people if the form does not say it.
@@ -53,9 +55,8 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) 
         let session = desk.session().await?;
         let own_keys = desk.keys();
         let own = keys::authors(&session, &own_keys).await?;
-        let Some(organiser) = own.first() else {
-            return Err(keys::no_key(cairn_keys::Purpose::Author));
-        };
+        let organiser = organiser(&own)?;
+        exchange::refresh(&desk, &session).await;
         let like = query
             .as_deref()
             .and_then(|query| query.strip_prefix("like="));
@@ -91,6 +92,17 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) 
         Ok(Reply::Page(msg.new_lottery(), body))
     };
     desk.respond(Tab::Lotteries, reply).await
+}
+
+/// The office's key that can open a lottery. It may have others, for example as a member.
+fn organiser(own: &[Author]) -> Result<&Author, DeskError> {
+    let organiser = own.iter().find(|author| author.role == Role::Organiser);
+    organiser.ok_or_else(|| {
+        DeskError::message(
+            Messages::CHINESE.only_organisers(),
+            Messages::ENGLISH.only_organisers(),
+        )
+    })
 }
 
 /// The rules of the lottery with this id, with its list of flats.
@@ -133,7 +145,23 @@ fn fields(
     let takes_units = known.any(|field| field.name == "units" && field.since <= edition);
     let is_new_form = before.title.is_empty();
     // Short for a test draw; for the real one at least as long as usual.
-    let usual = |ms: u64, test: u64, real: u64| if is_new_form { test } else { ms.max(real) };
+    let period = |name: &str, label: String, hint: String, ms: u64, (test, real): (u64, u64)| {
+        let usual = if is_new_form { test } else { ms.max(real) };
+        html! {
+            (field(&label, &hint, &widgets::period(msg, name, usual)))
+            @if !is_new_form && usual != ms { (notice("care", &html! { p { (msg.period_was_raised(msg.duration(ms))) } })) }
+        }
+    };
+    let tier = |at: usize| {
+        let tier = before.tiers.get(at);
+        html! {
+            div.pair {
+                input name="tier" aria-label=(msg.tier_name(at + 1)) placeholder=(msg.tier_name(at + 1)) value=(tier.map_or("", |tier| tier.name.as_str())) required[at == 0];
+                input name="prizes" type="number" min="1" aria-label=(msg.tier_prizes(at + 1)) placeholder=(msg.tier_prizes(at + 1)) value=[tier.map(|tier| tier.quota)] required[at == 0];
+            }
+        }
+    };
+    let shown = TIERS.0.max(before.tiers.len());
     html! {
         fieldset {
             legend { (msg.test_first()) }
@@ -144,13 +172,8 @@ fn fields(
         (field(&msg.contact(), &msg.contact_hint(), &html! { input name="contact" value=(before.contact); }))
         fieldset {
             legend { (msg.tiers_and_prizes()) }
-            @for at in 0..TIERS.max(before.tiers.len()) {
-                @let tier = before.tiers.get(at);
-                div.pair {
-                    input name="tier" aria-label=(msg.tier_name(at + 1)) placeholder=(msg.tier_name(at + 1)) value=(tier.map_or("", |tier| tier.name.as_str())) required[at == 0];
-                    input name="prizes" type="number" min="1" aria-label=(msg.tier_prizes(at + 1)) placeholder=(msg.tier_prizes(at + 1)) value=[tier.map(|tier| tier.quota)] required[at == 0];
-                }
-            }
+            @for at in 0..shown { (tier(at)) }
+            @if shown < TIERS.1 { details { summary { (msg.more_tiers()) } @for at in shown..TIERS.1 { (tier(at)) } } }
             label.box { input type="checkbox" name="rounds" checked[before.tiers.iter().any(|tier| tier.then > 0)]; " " (msg.rounds()) }
             (field(&msg.waiting(), "", &number("waiting", before.tiers.last().map_or(0, |tier| tier.waiting_list.into()), 0)))
         }
@@ -169,10 +192,10 @@ fn fields(
                 @for (rule, label) in &identity_rules(msg) { option value=(rule) selected[before.identity_rule.starts_with(rule)] { (label) } }
             }
         }))
-        (field(&msg.notice_period(), &msg.notice_period_hint(), &widgets::period(msg, "notice", usual(before.notice_ms, 0, 3 * DAY))))
+        (period("notice", msg.notice_period(), msg.notice_period_hint(), before.notice_ms, (0, 3 * DAY)))
         (field(&msg.digits_from_applicants(), &msg.digits_from_applicants_hint(), &number("callers", before.representatives.into(), 0)))
-        (field(&msg.contribution_period(), "", &widgets::period(msg, "contributions", usual(before.contribution_window_ms, HOUR / 6, HOUR))))
-        (field(&msg.objection_period(), "", &widgets::period(msg, "objections", usual(before.objection_window_ms, HOUR / 6, 3 * DAY))))
+        (period("contributions", msg.contribution_period(), msg.contribution_period_hint(), before.contribution_window_ms, (HOUR / 6, HOUR / 6)))
+        (period("objections", msg.objection_period(), String::new(), before.objection_window_ms, (HOUR / 6, 3 * DAY)))
         fieldset {
             legend { (msg.offices()) }
             (field(&msg.notary(), "", &office("notary", &before.notary, Role::Notary, true)))
@@ -185,7 +208,7 @@ fn fields(
                 label.box { input type="checkbox" name="contributor" value=(hex::encode(&member.seed_key)) checked[is_in(member)]; " " (untrusted(&member.institution)) }
             }
         }
-        (field(&msg.randomness(), "", &html! {
+        (field(&msg.randomness(), &msg.randomness_hint(), &html! {
             select name="beacon" {
                 @for beacon in &session.chain.genesis.beacons {
                     option value=(beacon.id) selected[before.beacon == chain_hash(beacon)[..]] { (untrusted(&beacon.id)) " · " @if beacon.private { (msg.private_beacon()) } @else { (msg.public_beacon()) } }
@@ -401,9 +424,7 @@ pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
         let session = connect(&desk.connection()?).await?;
         let own_keys = desk.keys();
         let own = keys::authors(&session, &own_keys).await?;
-        let organiser = own
-            .first()
-            .ok_or_else(|| keys::no_key(cairn_keys::Purpose::Author))?;
+        let organiser = organiser(&own)?;
         let mut cards = cards(&desk.folder);
         cards.extend(own_card(&own_keys, &own));
         let before = match form.text("like") {
@@ -413,6 +434,7 @@ pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
         let rules = Rules::of(&form, &cards, &session.chain.members.members, &before)?;
         let signer = organiser.key.signer(&form.passphrases())?;
         let draft = sign(&desk, &session, &rules, &signer).await?;
+        exchange::send(&desk, &session, &*signer).await;
         Ok(Reply::Redirect(format!("/draft/{draft}")))
     };
     desk.respond(Tab::Lotteries, reply).await

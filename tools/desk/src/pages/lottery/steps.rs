@@ -5,27 +5,23 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::response::Response;
-use cairn_client::session::{Session, connect};
-use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
-use cairn_office::language::Both;
-use cairn_office::lottery::contribute::contribute;
-use cairn_office::lottery::dice::{Digits, record_dice};
+use cairn_ledger::lottery::rows::RowName;
 use cairn_office::lottery::round::Source;
 use cairn_office::lottery::state::Proven;
-use cairn_office::lottery::{objections, tag_files};
+use cairn_office::lottery::tag_files;
 
+use super::basis::Basis;
+use super::beacon::save_relay;
+use super::digits::Entered;
 use super::drafts::{DraftStep, draft};
 use super::files::{Files, OPEN_RECEIPTS, ROUND};
-use super::jobs::{self, JobKind, export_job_key, job_key};
+use super::jobs::{self, JobKind, export_job_key, job_key, waiting_job_key};
 use super::list::List;
-use super::public_list::Choice;
-use super::roles::Roles;
-use super::typed::{digits, numbers, winner};
+use super::typed::numbers;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::store::documents;
-use crate::store::keys::{self, no_key};
 use crate::ui::form::{Form, ListField, Sent};
 use crate::ui::widgets::Tab;
 
@@ -33,20 +29,12 @@ use crate::ui::widgets::Tab;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Step {
     Draft(DraftStep),
-    Entry(EntryStep),
     List(ListStep),
     Job(JobStep),
+    /// Keeps digits for their review.
+    Digits,
     /// Stops a job that only waits.
     Stop,
-}
-
-/// Steps in which one office records one entry.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum EntryStep {
-    Dice,
-    Contribute,
-    /// The objection with which a hearing begins.
-    Hear,
 }
 
 /// Steps that change a list of applicants, or how it is read.
@@ -70,14 +58,13 @@ enum JobStep {
     Tags,
     Blind,
     Register,
-    Receipts,
-    PublicPreview,
-    PublicList,
+    Dice,
+    Contribute,
+    Object,
+    Promote,
     Draw,
     Publish,
     Certify,
-    Winners,
-    Report,
 }
 
 impl FromStr for Step {
@@ -89,10 +76,9 @@ impl FromStr for Step {
             "correct" => Step::Draft(DraftStep::Correct),
             "choose" => Step::Draft(DraftStep::Choose),
             "choice" => Step::Draft(DraftStep::Choice),
-            "dismiss" => Step::Draft(DraftStep::Dismiss),
-            "hear" => Step::Entry(EntryStep::Hear),
-            "dice" => Step::Entry(EntryStep::Dice),
-            "contribute" => Step::Entry(EntryStep::Contribute),
+            "rule" => Step::Draft(DraftStep::Rule),
+            "void" => Step::Draft(DraftStep::Void),
+            "digits" => Step::Digits,
             "list" => Step::List(ListStep::Upload),
             "columns" => Step::List(ListStep::Columns),
             "confirm" => Step::List(ListStep::Confirm),
@@ -101,14 +87,13 @@ impl FromStr for Step {
             "tags" => Step::Job(JobStep::Tags),
             "blind" => Step::Job(JobStep::Blind),
             "register" => Step::Job(JobStep::Register),
-            "receipts" => Step::Job(JobStep::Receipts),
-            "public-preview" => Step::Job(JobStep::PublicPreview),
-            "public-list" => Step::Job(JobStep::PublicList),
+            "dice" => Step::Job(JobStep::Dice),
+            "contribute" => Step::Job(JobStep::Contribute),
+            "object" => Step::Job(JobStep::Object),
+            "promote" => Step::Job(JobStep::Promote),
             "draw" => Step::Job(JobStep::Draw),
             "publish" => Step::Job(JobStep::Publish),
             "certify" => Step::Job(JobStep::Certify),
-            "winners" => Step::Job(JobStep::Winners),
-            "report" => Step::Job(JobStep::Report),
             "stop" => Step::Stop,
             _ => return Err(DeskError::unknown_step()),
         })
@@ -124,27 +109,29 @@ pub async fn handle_step(
     let reply = async {
         let id = parse_id(&name)?;
         let form = desk.form(sent).await?;
-        let step: Step = step.parse()?;
-        match step {
+        match step.parse()? {
             Step::Draft(step) => {
-                let draft = draft(&desk, &id, step, &form).await?;
-                return Ok(Reply::Redirect(format!("/draft/{draft}")));
+                draft(&desk, &id, step, &form).await?;
+                desk.jobs.clear_outcome(&job_key(&id));
             }
-            Step::Entry(step) => record(&desk, id, step, form).await?,
+            Step::Digits => {
+                let lottery = read(&desk, &id).await?;
+                Entered::of(&desk, &lottery, &form)?
+                    .write(&Files::of(&desk, &id)?, &lottery.state)?;
+                desk.jobs.clear_outcome(&job_key(&id));
+            }
             Step::List(step) => {
                 if let Some(kind) = update_list(&desk, &id, step, &form).await? {
                     start_job(&desk, id, kind, &form).await?;
                 }
             }
             Step::Job(step) => {
-                start_job(&desk, id, job_kind(&desk, &id, step, &form)?, &form).await?;
+                let kind = job_kind(&desk, &id, step, &form).await?;
+                start_job(&desk, id, kind, &form).await?;
             }
-            Step::Stop => desk.jobs.stop(&job_key(&id)),
+            Step::Stop => desk.jobs.stop(&waiting_job_key(&id)),
         }
-        Ok(Reply::Redirect(match step {
-            Step::Entry(EntryStep::Hear) => format!("/lottery/{id}/choices"),
-            _ => format!("/lottery/{id}"),
-        }))
+        Ok(Reply::Redirect(format!("/lottery/{id}")))
     };
     desk.respond(Tab::Lotteries, reply).await
 }
@@ -161,17 +148,39 @@ async fn start_job(
 }
 
 /// The job of a step, with what it needs from the form.
-fn job_kind(desk: &Desk, id: &Hash, step: JobStep, form: &Form) -> Result<JobKind, DeskError> {
+async fn job_kind(
+    desk: &Desk,
+    id: &Hash,
+    step: JobStep,
+    form: &Form,
+) -> Result<JobKind, DeskError> {
     Ok(match step {
         JobStep::Tags => JobKind::Tags,
         JobStep::Blind => JobKind::Blind,
         JobStep::Register => JobKind::Register,
-        JobStep::Receipts => JobKind::Receipts,
-        JobStep::PublicPreview => JobKind::PublicPreview(Choice::of(form)),
-        JobStep::PublicList => JobKind::PublicList(Choice::previewed(&Files::of(desk, id)?, form)?),
+        JobStep::Dice => JobKind::Dice(Entered::of(desk, &read(desk, id).await?, form)?),
+        JobStep::Contribute => JobKind::Contribute,
+        JobStep::Object => {
+            let rows = numbers(form.text("numbers"))?;
+            // An empty field alone must not contest the whole draw.
+            if rows.is_empty() != form.is_set("whole") {
+                return Err(DeskError::message(
+                    "请填写异议针对的编号；针对整次摇号的，请不填编号并勾选。",
+                    "Enter the numbers that the objection is against, or leave them out and tick the whole draw.",
+                ));
+            }
+            let document = documents::save(&desk.folder, form.file("document")?)?.path;
+            JobKind::Object(rows.into_iter().map(RowName::value).collect(), document)
+        }
+        JobStep::Promote => {
+            JobKind::Promote(form.number("tier").ok_or_else(DeskError::unknown_step)?)
+        }
         JobStep::Draw => {
-            desk.jobs.ensure_idle(&job_key(id))?;
+            desk.jobs.ensure_idle(&waiting_job_key(id))?;
             let files = Files::of(desk, id)?;
+            if form.is_set("relay") {
+                save_relay(&files, read(desk, id).await?.beacon()?, form.text("relay"))?;
+            }
             files.remove(&[ROUND]);
             if let Some(round) = form.files("round").first() {
                 // Here, so that a message names the file as the person knows it.
@@ -184,8 +193,6 @@ fn job_kind(desk: &Desk, id: &Hash, step: JobStep, form: &Form) -> Result<JobKin
         JobStep::Certify => {
             JobKind::Certify(documents::save(&desk.folder, form.file("document")?)?.path)
         }
-        JobStep::Winners => JobKind::Winners,
-        JobStep::Report => JobKind::Report,
     })
 }
 
@@ -207,7 +214,7 @@ async fn update_list(
     // Running jobs read the list, too.
     desk.jobs.ensure_idle(&job_key(id))?;
     desk.jobs.ensure_idle(&export_job_key(id))?;
-    let lottery = Proven::read(&*desk.session().await?, id).await?;
+    let lottery = read(desk, id).await?;
     let tiers = &lottery.rules()?.tiers;
     desk.jobs.clear_outcome(&job_key(id));
     let (files, next) = match step {
@@ -218,14 +225,30 @@ async fn update_list(
     match step {
         ListStep::Upload => {
             List::replace(&files, upload.ok_or_else(DeskError::no_file)?, tiers.len())?;
-            Ok(None)
+            // Whoever has chosen these columns before is not asked again.
+            let columns = |it: &List| [&it.identity, &it.tier, &it.tickets].map(String::clone);
+            let is_known = List::read(&files).is_some_and(|new| {
+                !list.by_tier.is_empty()
+                    && columns(&new) == columns(&list)
+                    && new.unclear(tiers).is_empty()
+            });
+            Ok(Some(next).filter(|_| is_known))
         }
         ListStep::UploadCompared => {
             let receipts = form.file("receipts")?;
             files.create()?;
             List::replace(&files, upload.ok_or_else(DeskError::no_file)?, tiers.len())?;
             files.move_in(receipts, OPEN_RECEIPTS)?;
-            Ok(None)
+            let state = &lottery.state;
+            files.stamp(OPEN_RECEIPTS, Basis::Roster, state)?;
+            // A wrong guess cannot pass unnoticed: the comparison would fail.
+            let is_clear = List::read(&files).is_some_and(|new| {
+                let has_tiers =
+                    tiers.len() == 1 || !new.tier.is_empty() && new.unclear(tiers).is_empty();
+                let has_tickets = !new.tickets.is_empty() || state.tickets <= state.rows;
+                !new.identity.is_empty() && has_tiers && has_tickets
+            });
+            Ok(Some(next).filter(|_| is_clear))
         }
         ListStep::Confirm => {
             list.confirmed.append(&mut list.doubtful);
@@ -240,67 +263,8 @@ async fn update_list(
     }
 }
 
-/// Records the entry of a step.
-async fn record(desk: &Arc<Desk>, id: Hash, step: EntryStep, form: Form) -> Result<(), DeskError> {
-    let connection = desk.connection()?;
-    let (ours, passphrases) = (desk.clone(), form.passphrases());
-    let job = match step {
-        EntryStep::Dice => {
-            let digits = Digits {
-                digits: digits(form.text("digits"))?,
-                callers: numbers(form.text("callers"))?,
-            };
-            let recording = documents::save(&desk.folder, form.file("document")?)?.path;
-            let title = Both::of("正在记录数字", "Recording the digits");
-            desk.jobs.start(&job_key(&id), title, async move |_| {
-                let session = connect(&connection).await?;
-                let notary = Proven::read(&session, &id).await?.rules()?.notary.clone();
-                let roles = roles(&ours, &session).await?;
-                let notary = roles.office(&notary)?.key.signer(&passphrases)?;
-                record_dice(&session, &id, &notary, &digits, &recording).await?;
-                Ok(Both::of("数字已记入账本。", "The digits are recorded."))
-            })?
-        }
-        EntryStep::Hear => {
-            let winner = winner(&form)?;
-            let reasons = documents::save(&desk.folder, form.file("document")?)?.path;
-            let title = Both::of("正在记录异议", "Recording the objection");
-            desk.jobs.start(&job_key(&id), title, async move |_| {
-                let session = connect(&connection).await?;
-                let notary = Proven::read(&session, &id).await?.rules()?.notary.clone();
-                let roles = roles(&ours, &session).await?;
-                let notary = roles.office(&notary)?.key.signer(&passphrases)?;
-                objections::object(&session, &id, &notary, &[winner], &reasons).await?;
-                Ok(Both::of(
-                    "异议已记入账本，申辩期开始。请通知这一户。",
-                    "The objection is recorded, and the hearing has begun. Tell the winner.",
-                ))
-            })?
-        }
-        EntryStep::Contribute => {
-            let title = Both::of("正在提供随机数", "Contributing to the seed");
-            desk.jobs.start(&job_key(&id), title, async move |_| {
-                let session = connect(&connection).await?;
-                let lottery = Proven::read(&session, &id).await?;
-                let roles = roles(&ours, &session).await?;
-                let named = roles.contributes(&lottery.rules()?.contributors);
-                let (key, _) = named.ok_or_else(|| no_key(Purpose::Seed))?;
-                let seed = key.seed(&passphrases)?;
-                let author = roles.any().ok_or_else(|| no_key(Purpose::Author))?;
-                let author = author.key.signer(&passphrases)?;
-                contribute(&session, &id, &seed, &author).await?;
-                Ok(Both::of("已参与。", "Your office has contributed."))
-            })?
-        }
-    };
-    job.wait_briefly().await;
-    Ok(())
-}
-
-async fn roles(desk: &Desk, session: &Session) -> Result<Roles, DeskError> {
-    let own_keys = desk.keys();
-    let authors = keys::authors(session, &own_keys).await?;
-    Ok(Roles::new(own_keys, authors))
+async fn read(desk: &Desk, id: &Hash) -> Result<Proven, DeskError> {
+    Ok(Proven::read(&*desk.session().await?, id).await?)
 }
 
 #[cfg(test)]

@@ -11,7 +11,8 @@ use crate::ui::form::Form;
 pub fn choice(form: &Form) -> Result<Choice, DeskError> {
     let result = form.number::<i32>("result");
     let result = result.and_then(|result| ChoiceResult::try_from(result).ok());
-    let (result, unit) = (result.unwrap_or_default(), form.text("unit"));
+    // The button of a flat sends only its name.
+    let (result, unit) = (result.unwrap_or(ChoiceResult::Chosen), form.text("unit"));
     match (result, unit.is_empty()) {
         (ChoiceResult::Chosen, false) | (ChoiceResult::Absent | ChoiceResult::Renounced, true) => {
             Ok(Choice::checked(winner(form)?, result, unit)?)
@@ -24,7 +25,7 @@ pub fn choice(form: &Form) -> Result<Choice, DeskError> {
 }
 
 /// The winner that a form names.
-pub fn winner(form: &Form) -> Result<RowName, DeskError> {
+fn winner(form: &Form) -> Result<RowName, DeskError> {
     let number = form.number("number").map(RowName::Number);
     number.ok_or_else(|| DeskError::message("请先选择编号。", "Choose a number first."))
 }

@@ -75,6 +75,22 @@ pub async fn record_dice(
     })
 }
 
+/// Checks what needs no node, so that a form can be corrected before it is confirmed: that each digit has a
+/// caller who takes part, where applicants call them.
+pub fn check(lottery: &Proven, given: &Digits) -> Result<(), Failure> {
+    check_callers(&lottery.state, &serials_in(lottery, &given.callers)?)?;
+    let (rules, people) = (lottery.rules()?, taking_part(&lottery.state));
+    let callers = people.min(rules.representatives.into());
+    let counts = [given.digits.len(), given.callers.len()];
+    if callers == 0 || counts.iter().all(|count| *count as u64 == callers) {
+        return Ok(());
+    }
+    Err(Failure::Usage(wanted(rules, people)).in_chinese(format!(
+        "要有 {callers} 个数字和 {callers} 个报数字的编号，现在是 {} 个和 {} 个。",
+        counts[0], counts[1]
+    )))
+}
+
 /// Fails if somebody is named twice, or takes no part. Nodes would only say that one of them is wrong.
 fn check_callers(lottery: &v1::LotteryState, callers: &[u64]) -> Result<(), Failure> {
     for (at, serial) in callers.iter().enumerate() {

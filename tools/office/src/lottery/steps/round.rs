@@ -92,7 +92,7 @@ impl Source {
                         Err(what) if !backoff.pause().await => {
                             return Err(Failure::Failed(format!(
                                 "{what}; try another relay, or read the round from a file"
-                            )).in_chinese("没有从随机数来源取得这一期的随机数。请再试一次，或者选择这一期随机数的文件。"));
+                            )).in_chinese(format!("没有从 {url} 取得这一期的随机数。请再试一次，换一个中继地址，或者选择这一期随机数的文件。")));
                         }
                         Err(_) => {}
                     }
@@ -117,7 +117,13 @@ impl Round {
     }
 }
 
-/// Fetches a round from a relay, without verifying it.
+/// Host and port of the system's proxy, if requests to the relay at this address go through one.
+pub fn proxy_for(relay: &str) -> Option<String> {
+    let (proxy, relay) = (ureq::Proxy::try_from_env()?, relay.parse().ok()?);
+    (!proxy.is_no_proxy(&relay)).then(|| format!("{}:{}", proxy.host(), proxy.port()))
+}
+
+/// Fetches a round from a relay, through the system's proxy, without verifying it.
 async fn fetch(url: &str, round: u64) -> Result<Round, String> {
     let address = format!("{}/public/{round}", url.trim_end_matches('/'));
     let asked = address.clone();

@@ -1,0 +1,79 @@
+//! Reads the forms and the text of the desk's pages, as far as tests need them. The desk's HTML is regular: every
+//! value is in double quotes, and forms are not nested.
+
+/// A form on a page.
+#[derive(Debug, Clone)]
+pub struct Form {
+    pub action: String,
+    /// Whether it is in a panel that is marked as the office's task, and not folded away.
+    pub is_task: bool,
+    /// What a browser would send untouched: hidden fields, and what each list has selected.
+    pub fields: Vec<(String, String)>,
+    /// The names and values of its buttons that have them.
+    pub buttons: Vec<(String, String)>,
+    /// The names of its fields for files that it cannot be sent without.
+    pub files: Vec<String>,
+}
+
+impl Form {
+    /// The last part of its address.
+    pub fn step(&self) -> &str {
+        self.action.rsplit('/').next().unwrap()
+    }
+}
+
+/// All forms of steps on a page.
+pub fn forms(page: &str) -> Vec<Form> {
+    let starts = page.match_indices("<form class=\"step\"");
+    let form = |(at, _): (usize, &str)| {
+        let (before, html) = (&page[..at], page[at..].split("</form>").next().unwrap());
+        let panel = &before[before.rfind("<section").unwrap_or(0)..];
+        let is_folded = panel.matches("<details").count() > panel.matches("</details>").count();
+        let pair = |tag: &str| Some((attribute(tag, "name")?, attribute(tag, "value")?));
+        let inputs = |mark: &'static str| tags(html, "input").filter(move |tag| tag.contains(mark));
+        let selected = html.split("<select").skip(1).filter_map(|select| {
+            let select = select.split("</select>").next()?;
+            let chosen = tags(select, "option").find(|option| option.contains(" selected"));
+            let chosen = chosen.or_else(|| tags(select, "option").next())?;
+            Some((attribute(select, "name")?, attribute(chosen, "value")?))
+        });
+        let files = inputs("type=\"file\"").filter(|tag| tag.contains(" required"));
+        Form {
+            action: attribute(html, "action").unwrap(),
+            is_task: panel.starts_with("<section class=\"next\" data-task")
+                && !panel.contains("</section>")
+                && !is_folded,
+            fields: inputs("type=\"hidden\"")
+                .filter_map(pair)
+                .chain(selected)
+                .collect(),
+            buttons: tags(html, "button").filter_map(pair).collect(),
+            files: files.filter_map(|tag| attribute(tag, "name")).collect(),
+        }
+    };
+    starts.map(form).collect()
+}
+
+/// What people read on a page.
+pub fn text(page: &str) -> String {
+    let main = page.split_once("<main").map_or(page, |(_, main)| main);
+    let parts = main.split('<').filter_map(|part| part.split_once('>'));
+    let parts: Vec<&str> = parts
+        .map(|(_, text)| text)
+        .filter(|text| !text.is_empty())
+        .collect();
+    parts.join(" ")
+}
+
+/// The attributes of each element with this name.
+fn tags<'a>(html: &'a str, name: &'a str) -> impl Iterator<Item = &'a str> {
+    let tags = html
+        .split('<')
+        .filter_map(move |tag| tag.strip_prefix(name));
+    tags.filter_map(|tag| tag.split('>').next())
+}
+
+fn attribute(tag: &str, name: &str) -> Option<String> {
+    let (_, rest) = tag.split_once(&format!(" {name}=\""))?;
+    rest.split('"').next().map(str::to_owned)
+}

@@ -1,0 +1,380 @@
+//! Four desks take random branches of a lottery, using only the forms on their pages. In every state that is not
+//! final, one of them offers a step that leads on, or the lottery waits for a time.
+//!
+//! The model is the ledger in memory: whether a lottery is over is decided from its state, not by the desk's code.
+//! The ledger's clock is ahead, and moves only when the test moves it, so a seed always takes the same path.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use cairn_client::system::now_ms;
+use cairn_keys::{Purpose, Secret};
+use cairn_ledger::chain::NEWEST_RULES;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::{PLACE_NAMESPACE, place_key};
+use cairn_ledger::map;
+use cairn_proto::v1::{self, LotteryStage, PlaceStatus};
+use prost::Message as _;
+
+use super::html::{Form, forms, text};
+use super::{Desk, folder_in};
+use crate::fake::genesis::{MEMBERS, OFFICES, REGISTRAR, chain, seed_key};
+use crate::fake::{Ledger, Node};
+use crate::scene::Scene;
+use crate::scene::lottery::{Lottery, TAG_KEYS};
+
+/// The length of all periods.
+const PERIOD_MS: u64 = 4_000;
+/// How far the ledger's clock is ahead at first. With all jumps, it stays within the lifetime of an entry.
+const AHEAD_MS: u64 = 240_000;
+/// How many branches a walk takes at most, before it only does what is due.
+const BRANCHES: usize = 5;
+/// A walk with more steps than this goes round in circles.
+const MAX_STEPS: usize = 250;
+/// The walks that always run. `CAIRN_TEST_SEED` names another one.
+const SEEDS: [u64; 6] = [1, 2, 3, 4, 5, 6];
+
+/// Random numbers from a seed (SplitMix64).
+struct Dice(u64);
+
+impl Dice {
+    fn below(&mut self, bound: usize) -> usize {
+        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+        usize::try_from((mixed ^ (mixed >> 31)) % bound as u64).unwrap()
+    }
+
+    fn pick<T: Clone>(&mut self, among: &[T]) -> T {
+        among[self.below(among.len())].clone()
+    }
+}
+
+/// A housing draw with two flats, a waiting list of two, and three attempts.
+fn housing(rules: &mut v1::LotteryOpen) {
+    rules.seed_profile = v1::SeedProfile::Closed.into();
+    rules.contributors.remove(2);
+    (rules.tiers[0].quota, rules.tiers[0].waiting_list) = (2, 2);
+    rules.units = ["1-101", "1-102"].map(str::to_owned).into();
+    (rules.notice_ms, rules.objection_window_ms) = (PERIOD_MS, PERIOD_MS);
+    (
+        rules.order_of_choice,
+        rules.first_number,
+        rules.max_attempts,
+    ) = (true, 1, 3);
+}
+
+const RULES: [fn(&mut v1::LotteryOpen); 3] = [
+    housing,
+    |rules| {
+        housing(rules);
+        (rules.with_dice, rules.representatives) = (true, 1);
+    },
+    |rules| {
+        housing(rules);
+        (rules.order_of_choice, rules.units, rules.max_attempts) = (false, Vec::new(), 1);
+    },
+];
+
+struct Walk {
+    dice: Dice,
+    id: Hash,
+    node: Node,
+    /// By how much the node is to move the ledger's clock.
+    jump_ms: Arc<AtomicU64>,
+    /// Notary, registrar, institute, and another member.
+    desks: Vec<(Desk, Scene)>,
+    /// Who is on the registrar's list; each had the number of their place in `ever`, from 1.
+    people: Vec<usize>,
+    ever: usize,
+    /// The steps so far.
+    taken: Vec<String>,
+}
+
+impl Walk {
+    fn start(seed: u64) -> Walk {
+        let mut ledger = Ledger::of(chain("model", NEWEST_RULES, now_ms()));
+        ledger.block_at(now_ms() + AHEAD_MS, Vec::new());
+        let lottery = Lottery::opened(ledger, RULES[usize::try_from(seed % 3).unwrap()]);
+        let (node, jump_ms) = (Node::start(&lottery.ledger), Arc::new(AtomicU64::new(0)));
+        let jump = jump_ms.clone();
+        node.hook(move |backend, request: v1::GetMapProofRequest| {
+            let (ledger, by_ms) = (&mut backend.ledger, jump.swap(0, Ordering::SeqCst));
+            if by_ms > 0 {
+                // A period counts once a later block has the certificate of its first one.
+                ledger.block(Vec::new());
+                ledger.block_at(ledger.now + by_ms, Vec::new());
+            }
+            backend.get_map_proof(request)
+        });
+        let author = |n: u8| (Purpose::Author, [n; 32]);
+        let member = |at: usize| {
+            vec![
+                author(OFFICES[at]),
+                (Purpose::Seed, *seed_key(MEMBERS[at]).to_bytes()),
+            ]
+        };
+        let keys = [
+            [member(0), vec![(Purpose::Tag, TAG_KEYS[1])]].concat(),
+            vec![author(REGISTRAR), (Purpose::Tag, TAG_KEYS[0])],
+            member(3),
+            member(1),
+        ];
+        let desks = keys.map(|keys| {
+            let scene = Scene::of(lottery.ledger.clone());
+            let folder = folder_in("zh", &scene, &[]);
+            for (purpose, secret) in keys {
+                let path = folder.join(format!("keys/{purpose}.key"));
+                cairn_keys::create(&path, purpose, &Secret::new(secret.into())).unwrap();
+            }
+            (Desk::start(&scene, &node.url), scene)
+        });
+        Walk {
+            dice: Dice(seed),
+            id: lottery.id,
+            node,
+            jump_ms,
+            desks: desks.into(),
+            people: (1..=7).collect(),
+            ever: 7,
+            taken: vec![format!("seed {seed}")],
+        }
+    }
+
+    fn lottery(&self) -> Lottery {
+        Lottery {
+            ledger: self.node.ledger(),
+            id: self.id,
+            entries: Vec::new(),
+            people: Vec::new(),
+        }
+    }
+
+    /// Whether nothing is left to do: every objection has a ruling, no prize is free while somebody waits, and every
+    /// holder has a flat.
+    fn is_over(&self) -> bool {
+        let lottery = self.lottery();
+        let state = lottery.state();
+        if state.stage() != LotteryStage::Certified {
+            return state.stage() == LotteryStage::Voided;
+        }
+        let place = |serial: &u64| {
+            let key = map::map_key(
+                PLACE_NAMESPACE,
+                &place_key(&self.id, state.attempt, *serial),
+            );
+            let value = map::get(&lottery.ledger.state, &key).unwrap();
+            v1::PlaceState::decode(value.unwrap_or_default()).unwrap()
+        };
+        let places: Vec<v1::PlaceState> = lottery.ranking().iter().take(4).map(place).collect();
+        let reached = usize::try_from(state.results[0].promoted_through.max(2)).unwrap();
+        let (holders, behind) = places.split_at(reached.min(places.len()));
+        let is = |statuses: [PlaceStatus; 2]| {
+            move |place: &&v1::PlaceState| statuses.contains(&place.status())
+        };
+        let is_free = holders
+            .iter()
+            .any(|it| is([PlaceStatus::Struck, PlaceStatus::Renounced])(&it));
+        let waits = behind
+            .iter()
+            .any(|it| it.status() == PlaceStatus::Unspecified);
+        let mut holders = holders
+            .iter()
+            .filter(is([PlaceStatus::Unspecified, PlaceStatus::Promoted]));
+        let lacks_flat = state.listed_units > 0 && holders.any(|it| it.unit.is_empty());
+        state.objections_open == 0 && !(is_free && waits) && !lacks_flat
+    }
+
+    /// Takes one step, perhaps a branch. Returns whether it was one; `None` if the lottery is over.
+    fn step(&mut self, may_branch: bool) -> Option<bool> {
+        let address = format!("/lottery/{}", self.id);
+        let pages: Vec<String> = self
+            .desks
+            .iter()
+            .map(|(desk, _)| desk.settled(&address))
+            .collect();
+        let (mut due, mut branches) = (Vec::new(), Vec::new());
+        for (office, page) in pages.iter().enumerate() {
+            let words = text(page);
+            let context = format!("desk {office} after {:?}: {words}", self.taken);
+            assert!(
+                page.starts_with("HTTP/1.1 200") && !page.contains("data-failed"),
+                "{context}"
+            );
+            let mut runs = words.split(|c: char| !c.is_ascii_hexdigit());
+            assert!(runs.all(|run| run.len() < 16), "hex on {context}");
+            assert_eq!(page.contains("data-final"), self.is_over(), "{context}");
+            for form in forms(page) {
+                match form.step() {
+                    // Comparing changes nothing, and the browser's test does it.
+                    "compared" | "compare" | "" => {}
+                    "sign" | "submit" => due.push((office, form)),
+                    _ if form.is_task => due.push((office, form)),
+                    "correct" | "object" | "void" | "remove" | "choice" | "promote" => {
+                        branches.push((office, form))
+                    }
+                    _ => {}
+                }
+            }
+        }
+        // Most states have a way to a void, which would otherwise end most walks early.
+        let is_rare = |form: &Form| form.step() == "void" || form.step() == "remove";
+        let skips_rare = self.dice.below(3) > 0;
+        branches.retain(|(_, form)| !(skips_rare && is_rare(form)));
+        let is_quiet = !pages.iter().any(|page| page.contains("/remove\"")) || !skips_rare;
+        if may_branch && is_quiet && !branches.is_empty() && self.dice.below(5) == 0 {
+            let (office, form) = self.dice.pick(&branches);
+            self.send(office, &form);
+            return Some(true);
+        }
+        let is_over = self.is_over();
+        let waits_for_time = pages[0].contains("data-until");
+        let lets_time_pass = may_branch && self.dice.below(6) == 0;
+        if is_over {
+            assert!(due.iter().all(|(_, form)| !form.is_task), "{due:?}");
+            return None;
+        } else if due.is_empty() || lets_time_pass {
+            let texts: Vec<String> = pages.iter().map(|page| text(page)).collect();
+            assert!(
+                waits_for_time || !due.is_empty(),
+                "a dead end after {:?}: {texts:#?}",
+                self.taken
+            );
+            self.jump_ms.store(2 * PERIOD_MS, Ordering::SeqCst);
+            self.taken.push("time".to_owned());
+        } else {
+            let (office, form) = self.dice.pick(&due);
+            if form.is_task {
+                let inbox = self.desks[office].0.get("/");
+                assert!(
+                    inbox.contains(&format!("href=\"{address}\"")),
+                    "no task for {form:?}: {}",
+                    text(&inbox)
+                );
+            }
+            self.send(office, &form);
+        }
+        Some(false)
+    }
+
+    /// Fills in a form as a clerk would, and sends it. No form that a page offers may be refused.
+    fn send(&mut self, office: usize, form: &Form) {
+        let (mut fields, mut name) = (form.fields.clone(), form.step().to_owned());
+        if !form.buttons.is_empty() {
+            let button = self.dice.pick(&form.buttons);
+            name = format!(
+                "{name} {}",
+                if button.0 == "unit" {
+                    "unit"
+                } else {
+                    &button.1
+                }
+            );
+            fields.push(button);
+        }
+        let (lottery, listed) = (self.lottery(), self.people.clone());
+        let state = lottery.state();
+        let taking_part: Vec<u64> = (1..=state.rows)
+            .filter(|n| !state.removed.contains(&(n - 1)))
+            .collect();
+        let mut set = |name: &str, value: String| fields.push((name.to_owned(), value));
+        match form.step() {
+            "digits" => {
+                set("digits", "7".to_owned());
+                set("callers", taking_part[0].to_string());
+            }
+            // Once a ranking could be computed, nobody can be removed.
+            "correct" if state.seen_rows == 0 && !state.seen => {
+                set("remove", self.dice.pick(&taking_part).to_string())
+            }
+            "object" if state.stage() != LotteryStage::Certified && self.dice.below(4) == 0 => {
+                name.push_str(" whole");
+                set("whole", "on".to_owned());
+            }
+            "object" if state.seed.is_empty() => {
+                set("numbers", self.dice.pick(&taking_part).to_string())
+            }
+            "object" => set(
+                "numbers",
+                (self.dice.pick(&lottery.ranking()[..3]) + 1).to_string(),
+            ),
+            "void" => set("reason", "现场停电".to_owned()),
+            // One leaves for each who was removed, and one comes.
+            "list" if state.rows > 0 => {
+                self.ever += 1;
+                let stays = |person: &usize| !state.removed.contains(&(*person as u64 - 1));
+                self.people = listed
+                    .into_iter()
+                    .filter(stays)
+                    .chain([self.ever])
+                    .collect();
+            }
+            _ => {}
+        }
+        let lines = self
+            .people
+            .iter()
+            .map(|person| format!("{}\n", 1_000 + person));
+        let list: String = ["证件号\n".to_owned()].into_iter().chain(lines).collect();
+        let document = format!("document {}", self.taken.len());
+        let files = form.files.iter().map(|field| match field.as_str() {
+            "list" => ("list", "名单.csv", list.as_str()),
+            field => (field, "材料.pdf", document.as_str()),
+        });
+        let fields: Vec<(&str, &str)> = fields
+            .iter()
+            .map(|(name, value)| (&**name, &**value))
+            .collect();
+        let (desk, _) = &self.desks[office];
+        let sent = desk.post(&form.action, &fields, &files.collect::<Vec<_>>());
+        self.taken.push(name);
+        let next =
+            sent.unwrap_or_else(|page| panic!("{:?} was refused: {}", self.taken, text(&page)));
+        desk.settled(&next);
+        if let Some(draft) = form.action.strip_suffix("/sign") {
+            desk.settled(draft);
+        }
+    }
+}
+
+/// Walks to the end of a lottery, and returns the steps.
+fn walk(seed: u64) -> Vec<String> {
+    let (mut walk, mut branches) = (Walk::start(seed), 0);
+    while let Some(was_branch) = walk.step(branches < BRANCHES) {
+        branches += usize::from(was_branch);
+        assert!(
+            walk.taken.len() < MAX_STEPS,
+            "no end after {:?}",
+            walk.taken
+        );
+    }
+    walk.taken
+}
+
+#[test]
+fn in_every_state_that_is_not_final_a_desk_offers_a_step_that_leads_on() {
+    if let Ok(seed) = std::env::var("CAIRN_TEST_SEED") {
+        println!("{:?}", walk(seed.parse().unwrap()));
+        return;
+    }
+    let taken: BTreeSet<String> = SEEDS.into_iter().flat_map(walk).collect();
+    let branches = [
+        "correct",
+        "object",
+        "object whole",
+        "rule upheld",
+        "rule dismissed",
+        "void",
+        "promote",
+        "remove",
+        "choice unit",
+        "choice 2",
+        "choice 3",
+    ];
+    let missed: Vec<&str> = branches
+        .into_iter()
+        .filter(|it| !taken.contains(*it))
+        .collect();
+    assert!(missed.is_empty(), "no seed takes {missed:?}");
+}

@@ -1,0 +1,108 @@
+//! The texts of a lottery's page about its draw, its disputes and the day of choice.
+
+use std::fmt::Display;
+
+use cairn_proto::v1;
+
+use crate::ui::messages::{Messages, messages};
+use crate::ui::widgets::untrusted_str;
+
+impl Messages {
+    /// So many applicants. Those who choose flats are families.
+    pub fn counted(self, number: impl Display, rules: &v1::LotteryOpen) -> String {
+        match rules.order_of_choice {
+            true => self.families_count(number),
+            false => self.people_count(number),
+        }
+    }
+
+    /// A lottery's title. A test draw often has that of the real one, so it is marked.
+    pub fn lottery_title(self, rules: &v1::LotteryOpen) -> String {
+        let title = untrusted_str(&rules.title);
+        match rules.test_draw {
+            true => self.marked_as_test(title),
+            false => title,
+        }
+    }
+}
+
+messages! {
+    families_count(number) "{number} 户" "{number} families";
+    marked_as_test(title) "【测试】{title}" "[Test] {title}";
+    steps_are_on_lottery() "异议、异议处理决定、更正、选房、递补和作废，在所涉摇号的页面上办理。" "Objections, rulings, corrections, choices, promotions and voids are on the page of their lottery.";
+
+    // The rules.
+    more_tiers() "更多组别" "More tiers";
+    period_was_raised(before) "注意：已从原来的 {before} 延长到正式摇号常用的时长。可以再改。" "Note: this was {before}, and is raised to what is usual for a real draw. You can change it.";
+    contribution_period_hint() "使用随机数来源时，现场要等这么久，再等同样长的时间（最多 10 分钟），才能摇出结果。" "With a beacon, the hall waits this long, and as long again (at most 10 minutes), before the draw.";
+    randomness_hint() "不使用随机数来源时，最后提交随机数的单位会先知道结果，并且可以拒不提交。" "Without a beacon, the office that contributes last knows the result first, and can withhold its part.";
+    only_organisers() "只有登记为主办方的单位能开设摇号。本机没有这样的签名密钥，请看设置。" "Only an office that is registered as an organiser can open a lottery. This machine has no such signing key: see the settings.";
+
+    // The list.
+    tags_were_sent() "文件里没有姓名和证件号，已通过节点发给" "The file has no names or identities, and has gone through the nodes to";
+    then_comes_back() "对方处理后，下一步会出现在这里。" "Once that office has taken its step, yours appears here.";
+    by_file() "改用文件传递" "Use files instead";
+    registrar_is_next() "登记单位正在准备或登记名单。它的文件到达后，下一步会出现在这里。" "The registrar prepares or registers the list. Once its file has arrived, your step appears here.";
+    lock_is_drafted() "锁定名单的草稿在等公证处签名。" "The draft of the lock waits for the notary's signature.";
+    comparison_agrees() "逐行核对一致。可以签名锁定。" "Every row agrees. You can sign the lock.";
+    publish_list_below() "生成公示名单和凭证" "Make the list for the public, and the receipts";
+
+    // The draw.
+    review_digits() "核对" "Review";
+    read_digits_aloud() "还没有记入账本。请当众宣读一遍：记入后不能再改。" "Nothing is recorded yet. Read this aloud: it cannot be changed afterwards.";
+    change_digits() "有错，修改" "Change it";
+    hall_waits_for_close() "即使各单位都已提交，也要等到截止，再等这一期随机数公布。" "Even if all have contributed, the draw waits for the close, and then for the beacon's round.";
+    round_of(beacon, round, kind) "随机数来源：{beacon} 第 {round} 期（{kind}）。" "The random number is round {round} of {beacon} ({kind}).";
+    round_from_key() "本机有它的密钥，不必联网获取。" "Its key is on this machine, so no relay is asked.";
+    round_from_relay(relay) "本机向中继 {relay} 获取。" "This desk asks the relay {relay}.";
+    through_proxy(proxy) "经系统代理 {proxy}。" " It uses the system's proxy {proxy}.";
+    round_from_nowhere() "它的密钥不在本机，公共中继也没有它。请由持有密钥的单位摇号，或向该单位索取中继地址或这一期的文件。" "Its key is not on this machine, and public relays do not have it. Let the office with the key draw, or ask it for its relay or for the file with the round.";
+    other_source() "换一个中继，或使用文件" "Use another relay, or a file";
+    relay() "中继地址" "Address of a relay";
+    relay_hint() "可以不填。取到的随机数都会用账本里的公钥验证。" "Optional. Whatever it answers is verified with the beacon's key in the genesis.";
+    winners_to_publish(winners) "已摇出中签者 {winners}，还没有全部公布。" "The draw has {winners} as winners, and they are not all published yet.";
+    certified_after_period() "现在提交的话，办事台会等到异议期满再确认。" "If you submit it now, the desk certifies when the period for objections has ended.";
+
+    // Objections and voids.
+    new_objection() "有人提出异议" "Somebody objects";
+    objected_numbers() "异议针对的编号" "Numbers that the objection is against";
+    objected_numbers_hint() "公示名单上的编号，例如 107。" "As on the public list, for example 107.";
+    against_whole_draw() "不针对某个编号，针对整次摇号" "it is against the whole draw, not against numbers";
+    objection_document() "异议材料" "The written objection";
+    objection_against(numbers) "针对 {numbers} 号的异议" "Objection against number {numbers}";
+    objection_against_draw() "针对整次摇号的异议" "Objection against the whole draw";
+    objected_at() "记录时间：" "Recorded at";
+    upheld_after() "当事人可以申辩。认定异议成立，最早要到" "Those concerned can answer. It can be upheld from";
+    upheld_after_results() "结果公布、申辩期满后，才能认定异议成立。公示期内，可以直接更正名单。" "It can be upheld once the results are published and the time for an answer is over. In the notice period, correct the list instead.";
+    ruling_is_awaited() "还没有处理决定。决定由公证处起草，登记单位或公布单位签名。" "It has no ruling yet. The notary drafts one, and the registrar or the institute signs it.";
+    rulings() "已处理的异议" "Rulings on objections";
+    was_upheld() "成立" "upheld";
+    was_dismissed() "驳回" "dismissed";
+    void_attempt() "作废这一次摇号" "Void this attempt";
+    void_reason_hint() "所有人都能看到，不要写姓名。" "Everybody can read it, so name nobody.";
+    void_for_ruling() "针对整次摇号的异议已认定成立。" "An objection against the whole draw was upheld.";
+    void_for_close() "账本不能证明提交随机数在这一期随机数公布之前已经截止。" "The ledger does not prove that contributions closed before the beacon's round was public.";
+    void_from() "最早可以作废的时间：" "They can do so from";
+    void_for_absence() "有单位逾期没有提交随机数。它仍然可以补交；否则可以作废这一次。" "A contribution is late. It still counts if it comes. Otherwise, members can void this attempt.";
+    go_on_without() "以后不再等待：" "go on without ";
+    draft_void() "起草作废" "Draft the void";
+    no_attempt_left() "作废后不能再摇。" "No attempt is left after this void.";
+
+    // The day of choice.
+    then_come(numbers) "请 {numbers} 号准备。" "Next: {numbers}.";
+    click_unit(number) "点击所选的房源（剩余 {number} 套）" "Click the flat that was chosen ({number} are free)";
+    record_choice() "记录房号" "Record the flat";
+    is_absent() "未到场" "Did not come";
+    renounces() "书面放弃" "Renounces in writing";
+    attach_document() "附上签字的文件" "Attach a signed document";
+    desk_writes_minutes() "不附文件时，办事台自己写一条现场记录，存在本机。" "Without one, the desk writes a line of minutes, and keeps it.";
+    did_not_come(numbers) "{numbers} 号未到场，名额仍然保留：可以补选或书面放弃。要取消名额，须先记录异议。" "Did not come: {numbers}. They keep their prizes, and can choose later or renounce. To take a prize away, record an objection first.";
+    record_late_choice() "现在补选" "Record it now";
+    step_promotion() "递补" "Promotion";
+    prizes_are_free(numbers) "{numbers} 号的名额已空出。" "Free prizes: those of {numbers}.";
+    would_move_up(numbers) "按候补顺序，由 {numbers} 号递补。" "Next on the waiting list: {numbers}.";
+    promote() "递补" "Promote";
+    waiting_now(number) "候补名单：{number}" "Waiting list: {number}";
+    waiting_list_has_ended(number) "有 {number} 个名额空出，但候补名单已经用完。" "Free prizes for which nobody is left on the waiting list: {number}.";
+    too_many_prizes() "中签者太多，办事台没有查看是否有名额空出。递补请由运维人员用命令办理。" "This lottery has so many winners that the desk has not looked for free prizes. The command cairn lottery promote passes them on.";
+}

@@ -1,0 +1,79 @@
+//! The winners and waiting lists of a lottery, with what became of their prizes.
+//!
+//! Each row takes a proof, and an open page asks every second. So the rows are read again only when the
+//! lottery's state has changed, or after a while where prizes can change without it.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use cairn_client::failure::Failure;
+use cairn_client::session::Session;
+use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::pending::Ranked;
+use cairn_office::lottery::choices::{Choosers, order_of_choice};
+use cairn_office::lottery::pending::{self, MAX_ROWS_UNASKED};
+use cairn_office::lottery::state::Proven;
+use cairn_office::lottery::units;
+
+use super::basis::Basis;
+
+/// How long rows are kept that can change without the lottery's state: by a redemption or, before edition 5, by
+/// a late choice.
+const UNVERSIONED_LIFETIME: Duration = Duration::from_secs(3);
+
+/// The rows that were read last for each lottery.
+static LAST: Mutex<BTreeMap<Hash, Arc<Prizes>>> = Mutex::new(BTreeMap::new());
+
+/// What the ledger says about the prizes of a lottery.
+#[derive(Debug)]
+pub struct Prizes {
+    /// The winners and the waiting list of each tier. None if there are too many to read.
+    pub rows: Option<Vec<Ranked>>,
+    /// The winners in their order of choice, if they choose.
+    pub choosers: Option<Choosers>,
+    /// The flats in the rules, once winners are known.
+    pub units: Vec<String>,
+    basis: String,
+    read_at: Instant,
+}
+
+impl Prizes {
+    /// The prizes in this state of a lottery.
+    pub async fn of(session: &Session, lottery: &Proven) -> Result<Arc<Prizes>, Failure> {
+        let (rules, basis) = (lottery.rules()?, Basis::State.of(&lottery.state));
+        let is_versioned = lottery.state.rules_version >= 5 && rules.redemption_window_ms == 0;
+        let last = || LAST.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = last().get(&lottery.id).cloned().filter(|known| {
+            known.basis == basis && (is_versioned || known.read_at.elapsed() < UNVERSIONED_LIFETIME)
+        });
+        if let Some(known) = known {
+            return Ok(known);
+        }
+        let count = pending::row_count(lottery);
+        let rows = match count <= MAX_ROWS_UNASKED {
+            true => Some(pending::rows(session, lottery, &()).await?),
+            false => None,
+        };
+        let (mut choosers, mut listed) = (None, Vec::new());
+        if count > 0 && rules.order_of_choice {
+            choosers = Some(order_of_choice(session, &lottery.id, &()).await?.1);
+            listed = units::listed(session, lottery).await?;
+        }
+        let prizes = Arc::new(Prizes {
+            rows,
+            choosers,
+            units: listed,
+            basis,
+            read_at: Instant::now(),
+        });
+        last().insert(lottery.id, prizes.clone());
+        Ok(prizes)
+    }
+
+    /// The flats that nobody has. None if the lottery has no list.
+    pub fn free_units(&self) -> Option<Vec<&str>> {
+        let choosers = self.choosers.as_ref().filter(|_| !self.units.is_empty())?;
+        Some(choosers.free(&self.units))
+    }
+}

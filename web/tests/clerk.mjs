@@ -1,0 +1,93 @@
+// A clerk who reads only Chinese and has only the desk's page: no address bar, no terminal. Every click, field and chosen
+// file is counted, and every screen is searched for what such a clerk cannot use.
+import assert from "node:assert/strict";
+import { barriers, shot } from "./browser.mjs";
+
+/** Latin letters that Chinese offices read: the switch of the language, names of programs, files and beacons, and examples of addresses. */
+const KNOWN = /English|Excel|WPS|CSV|quicknet|testnet|\.(xlsx|pdf|mp4|txt)|https:\/\/\S+\.example/g;
+const PATIENCE_MS = 60_000;
+
+export class Clerk {
+  /** `tally` is shared by all clerks of a draw. */
+  constructor(office, tally) {
+    this.office = office;
+    this.page = office.page;
+    this.tally = tally;
+  }
+
+  /** Waits until the page shows a text or an element, and returns it. The page updates at once when it gets the focus. */
+  async sees(wanted) {
+    const found = (wanted.waitFor ? wanted : this.page.getByText(wanted)).filter({ visible: true }).first();
+    for (const until = Date.now() + PATIENCE_MS; !(await found.isVisible()); await this.page.waitForTimeout(200)) {
+      if (Date.now() > until) assert.fail(`${this.office.name} does not see ${wanted} in:\n${await this.text()}`);
+      await this.page.evaluate(() => dispatchEvent(new Event("focus"))).catch(() => undefined);
+    }
+    return found;
+  }
+
+  text() {
+    return this.page.locator("body").innerText();
+  }
+
+  /** Notes English, hex digits and paths on the screen. With a name, also takes its picture and looks for barriers. */
+  async reads(name) {
+    const foreign = (await this.text()).replace(KNOWN, "").match(/.{0,20}([A-Za-z]{2,}|\b(?=\d*[a-f])[0-9a-f]{8,}\b|\/\w+\/).{0,20}/g);
+    for (const words of foreign ?? []) this.tally.unusable.add(words);
+    if (!name) return;
+    await shot(this.page, `desk-${name}`, true);
+    for (const barrier of await barriers(this.page)) this.tally.unusable.add(`${name}: ${barrier}`);
+  }
+
+  /** Takes one action on an element, once it is there. */
+  async act(element, action) {
+    const found = await this.sees(element);
+    await this.reads();
+    this.tally.actions += 1;
+    await action(found);
+    await this.page.waitForFunction(() => !document.querySelector("form.step button:disabled"));
+  }
+
+  press(name, within = this.page) {
+    return this.act(within.getByRole("button", { name, exact: true }), (button) => button.click());
+  }
+
+  /** Follows a link. */
+  open(name) {
+    const from = this.page.url();
+    return this.act(this.page.getByRole("link", { name }), (link) => Promise.all([this.page.waitForURL((url) => url.href !== from), link.click()]));
+  }
+
+  /** Unfolds a part of the page, and returns it. */
+  async unfold(name) {
+    const summary = this.page.locator("summary", { hasText: name });
+    await this.act(summary, (found) => found.click());
+    return this.page.locator("details", { has: summary });
+  }
+
+  type(label, value, within = this.page) {
+    return this.act(within.getByLabel(label), (field) => field.fill(String(value)));
+  }
+
+  tick(label, within = this.page) {
+    return this.act(within.getByLabel(label), (box) => box.click());
+  }
+
+  attach(label, file, within = this.page) {
+    return this.act(within.getByLabel(label), (field) => field.setInputFiles(file));
+  }
+
+  /** Saves a file for another office, and returns where it is. */
+  async mails(name) {
+    let file;
+    await this.act(this.page.getByRole("link", { name, exact: true }), async () => (file = await this.office.save(name)));
+    this.tally.mailed.push(name);
+    return file;
+  }
+
+  /** Signs the draft with this title, which has come by itself, and waits until it has left the page. */
+  async signs(title, button = "签名并提交") {
+    const card = this.page.locator("section.draft", { has: this.page.getByRole("heading", { name: `您将签名：${title}` }) });
+    await this.press(button, card);
+    await card.waitFor({ state: "detached" });
+  }
+}
