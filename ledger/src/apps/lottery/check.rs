@@ -459,7 +459,9 @@ fn drawn(
     })
 }
 
-fn verdict(
+/// What the row at this rank of the last tier that it entered has, in a draw that counts. Fails if the state of
+/// its prize contradicts the rank.
+pub fn verdict(
     rules: &v1::LotteryOpen,
     terms: &v1::Tier,
     result: &v1::TierResult,

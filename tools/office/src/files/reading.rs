@@ -1,9 +1,10 @@
 //! What a person has decided about a workbook: which sheet is the list, and whether what it hides counts.
+//! In any list, lines that name nobody can be skipped.
 //!
 //! Released functions and types name a list by its path only. So the decisions are appended to the path, as
 //! a last component that no file has, and thereby reach every function that reads a list.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
@@ -15,6 +16,7 @@ const PREFIX: &str = "#read,";
 const INCLUDE: &str = "include";
 const LEAVE_OUT: &str = "leave-out";
 const SHEET: &str = "sheet";
+const SKIP: &str = "skip";
 
 /// A part of a workbook about which a person decides.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -75,13 +77,14 @@ impl Part {
 }
 
 /// How a workbook is read. By default nothing is decided, and a workbook that hides something is refused.
-/// Other files are not affected.
+/// Other files are affected only by the lines that are skipped.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct Reading {
     sheet: Option<String>,
     /// Whether each part is included.
     parts: BTreeMap<Part, bool>,
+    skipped: BTreeSet<u64>,
 }
 
 impl Reading {
@@ -105,6 +108,18 @@ impl Reading {
     pub fn leave_out(mut self, part: Part) -> Reading {
         self.parts.insert(part, false);
         self
+    }
+
+    /// These lines below the header are not read, instead of those that were named before.
+    #[must_use]
+    pub fn skipping(mut self, lines: impl IntoIterator<Item = u64>) -> Reading {
+        self.skipped = lines.into_iter().collect();
+        self
+    }
+
+    /// The lines that are not read.
+    pub fn skipped(&self) -> &BTreeSet<u64> {
+        &self.skipped
     }
 
     /// The path under which functions read the list in `file` in this way.
@@ -148,7 +163,9 @@ impl fmt::Display for Reading {
         });
         let sheet = self.sheet.iter();
         let sheet = sheet.map(|name| format!("{SHEET}={}", hex::encode(name)));
-        f.write_str(&parts.chain(sheet).collect::<Vec<_>>().join(","))
+        let skipped = self.skipped.iter().map(|line| format!("{SKIP}={line}"));
+        let all: Vec<String> = parts.chain(sheet).chain(skipped).collect();
+        f.write_str(&all.join(","))
     }
 }
 
@@ -162,6 +179,11 @@ impl FromStr for Reading {
                 (INCLUDE, key) => reading.include(Part::named(key)?),
                 (LEAVE_OUT, key) => reading.leave_out(Part::named(key)?),
                 (SHEET, name) => reading.sheet(String::from_utf8(hex::decode(name).ok()?).ok()?),
+                (SKIP, line) => {
+                    let mut reading = reading;
+                    reading.skipped.insert(line.parse().ok()?);
+                    reading
+                }
                 _ => return None,
             })
         });
@@ -189,7 +211,9 @@ mod tests {
 
     #[test]
     fn decisions_come_back_from_a_path() {
-        let decided = Reading::default().include(Part::StruckRows);
+        let decided = Reading::default()
+            .include(Part::StruckRows)
+            .skipping([7, 9]);
         let decided = decided.leave_out(Part::Formulas).sheet("名单, a/b=#");
         for file in ["list.xlsx", "/a/#read,b.xlsx", "-"].map(Path::new) {
             for reading in [Reading::default(), decided.clone()] {

@@ -10,6 +10,7 @@ use std::path::Path;
 use cairn_client::json::scanned;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::redemption_code::TEXT_LEN;
+use cairn_ledger::pass::link::HolderLink;
 use cairn_ledger::pass::{PREFIX, Pass};
 use cairn_ledger::visible::is_hidden;
 use cairn_platform::own_file;
@@ -127,7 +128,7 @@ pub fn redemption_code(text: &str) -> String {
     }
 }
 
-/// The health code in a scanned or typed text: 64 hex digits, or the holder's pass.
+/// The health code in a scanned or typed text: 64 hex digits, or the holder's pass or link.
 pub fn health_code(text: &str) -> Result<Hash, String> {
     let text = pass_in(&text_in(text.as_bytes()));
     if text.starts_with(PREFIX) {
@@ -135,6 +136,9 @@ pub fn health_code(text: &str) -> Result<Hash, String> {
         return pass
             .map(|pass| pass.code)
             .map_err(|error| error.to_string());
+    }
+    if let Some(link) = HolderLink::parse(&text) {
+        return Ok(link.code);
     }
     let mut code = [0; 32];
     let digits: String = text.chars().filter(|c| !c.is_whitespace()).collect();

@@ -56,8 +56,13 @@ const COUNTED: [char; 5] = ['人', '名', '户', '家', '位'];
 const MAX_FIELD: usize = 200;
 
 /// Whether the row is probably a total or a note: the field `identity` begins like one, or another
-/// field consists of the word only.
+/// field consists of the word only. Without an identity, the row's first value counts as one.
 pub fn is_total(row: &StringRecord, identity: usize) -> bool {
+    let has_value = |field: &str| !field.trim().is_empty();
+    let identity = match row.get(identity).is_some_and(has_value) {
+        true => identity,
+        false => row.iter().position(has_value).unwrap_or(identity),
+    };
     row.iter().enumerate().any(|(at, field)| {
         let likely = !field.is_empty() && field.len() <= MAX_FIELD;
         likely
@@ -190,6 +195,7 @@ mod tests {
             ["total: 6", ""],
             ["Grand total", ""],
             ["", "合计"],
+            ["", "制表人：甲一"],
             ["6", "合计："],
             ["6", "Total"],
         ] {

@@ -246,8 +246,24 @@ impl Proven {
         Err(none.as_of(&self.checkpoint))
     }
 
+    /// Like [`Proven::expect_winners`], but also fails if an objection against the whole draw was upheld.
+    pub fn expect_result(&self) -> Result<(), Failure> {
+        self.expect_winners()?;
+        if !self.state.tainted {
+            return Ok(());
+        }
+        let id = self.id;
+        let message =
+            format!("lottery {id} has no winners: an objection against the whole draw was upheld");
+        let none = Failure::NotFound(message)
+            .in_chinese("对整次摇号的异议成立，这次摇号无效，没有中签者。");
+        Err(none.as_of(&self.checkpoint))
+    }
+
     /// Fails if the notice period goes on in `stage`, whose step would begin the seed.
     pub fn expect_notice_over(&self, stage: LotteryStage, now_ms: u64) -> Result<(), Failure> {
+        // As in `waits_for`, so that no step is refused that a front end offers.
+        let now_ms = Moment::of(&self.checkpoint, now_ms).next_block_ms();
         let until = schedule::notice_until(&self.state).filter(|until_ms| now_ms < *until_ms);
         let Some(until_ms) = until.filter(|_| self.state.stage() == stage) else {
             return Ok(());

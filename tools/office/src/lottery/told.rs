@@ -187,9 +187,24 @@ pub fn choice(history: &ChoiceHistory) -> Vec<Both> {
     events
 }
 
+/// In a few words for a table: why a winner's unit is not one that it chose at its turn.
+pub(super) fn choice_remarks(history: &ChoiceHistory) -> Vec<Both> {
+    let is_late = history.absence.is_some() && history.first_unit.is_some();
+    let late = is_late.then(|| Both::of("未到场，后来补选", "absent, and chose later"));
+    let first = history.replacements.first().map(|first| {
+        let unit = &first.from;
+        Both::of(
+            format!("原选 {unit}，被两家单位更换"),
+            format!("chose {unit}, which two institutions replaced"),
+        )
+    });
+    let lost = lost_unit(history);
+    late.into_iter().chain(first).chain(lost).collect()
+}
+
 /// The unit that a row lost with its prize, other than by a renunciation. None before edition 5, where
 /// the last unit may be unknown.
-pub(super) fn lost_unit(history: &ChoiceHistory) -> Option<Both> {
+fn lost_unit(history: &ChoiceHistory) -> Option<Both> {
     if !history.is_complete || history.unit.is_some() || history.renunciation.is_some() {
         return None;
     }

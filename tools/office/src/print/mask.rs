@@ -54,6 +54,11 @@ const PEOPLE: [&str; 6] = [
 ];
 
 impl Personal {
+    /// What a column looks like by its name.
+    pub fn of_column(name: &str) -> Option<Personal> {
+        by_name(name)
+    }
+
     /// What a column looks like, by any of its values or else by its name.
     pub(crate) fn of<'a>(
         column: &str,

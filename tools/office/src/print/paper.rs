@@ -7,6 +7,7 @@ use cairn_client::text::timestamp;
 use cairn_ledger::visible;
 
 use crate::print::qr::Qr;
+use crate::text::language;
 
 /// Beijing's offset from UTC in milliseconds.
 const BEIJING_MS: u64 = 8 * 3_600_000;
@@ -115,12 +116,18 @@ pub fn document(title: Both<'_>, sheets: &[String]) -> String {
 
 /// Formats a time in Beijing and in UTC, to the minute.
 pub fn time(ms: u64) -> String {
+    let language::Both { zh, en } = minute(ms);
+    format!("{zh} ({en})")
+}
+
+/// A time to the minute: in Beijing for Chinese readers, and otherwise in UTC.
+pub(crate) fn minute(ms: u64) -> language::Both {
     let minute = |ms: u64| {
         let whole = timestamp(ms).replace('T', " ");
         whole.chars().take(16).collect::<String>()
     };
     let beijing = minute(ms.saturating_add(BEIJING_MS));
-    format!("北京时间 {beijing} ({} UTC)", minute(ms))
+    language::Both::of(format!("北京时间 {beijing}"), format!("{} UTC", minute(ms)))
 }
 
 fn both((zh, en): Both<'_>) -> String {
@@ -128,7 +135,7 @@ fn both((zh, en): Both<'_>) -> String {
     format!("{zh} <span class=\"en\" lang=\"en\">{en}</span>")
 }
 
-fn escaped(text: &str) -> String {
+pub(super) fn escaped(text: &str) -> String {
     let text = visible::escape(text);
     text.replace('&', "&amp;").replace('<', "&lt;")
 }

@@ -31,6 +31,7 @@ mod roster;
 mod rows;
 mod ruling;
 mod show;
+mod sms;
 mod standing;
 mod steps;
 mod tag;
@@ -39,6 +40,7 @@ mod void;
 mod waits;
 mod watch;
 mod winners;
+mod workbook;
 
 use clap::Subcommand;
 
@@ -173,9 +175,11 @@ lottery correct), and the seed cannot begin.")]
     Freeze(steps::Freeze),
     /// Write the office's own list with everybody's number, to publish it
     #[command(after_help = "\
-Example:
+Examples:
   cairn lottery roster ID --csv applicants.csv --identity-column id --tier-column tier \\
     --receipts receipts.csv --columns tier --mask name,id --out list.csv
+  cairn lottery roster ID --csv applicants.csv --identity-column id --tier-column tier \\
+    --receipts receipts.csv --columns name --mask name --workbook winners --out winners.xlsx
 
 The ledger has no names. This command finds everybody's number on this machine, and sends no names. The
 file has all who take part, in the order of their numbers. If a line says another tier than the ledger, or
@@ -358,6 +362,25 @@ Example:
 The ledger knows winners by serial only. This command finds out who they are on this machine, and sends
 nothing. Winners whose prize was struck, renounced or passed on are left out.")]
     Winners(winners::Winners),
+    /// Write the winners, the waiting list or the choices as a titled workbook for the public
+    #[command(after_help = "\
+Examples:
+  cairn lottery workbook ID winners --out winners.xlsx
+  cairn lottery workbook ID waiting --language en --out waiting-list.xlsx
+
+Anybody can write these lists, which name people by their numbers. The registrar can add columns of its own
+list, such as masked names: cairn lottery roster --workbook.")]
+    Workbook(workbook::Workbook),
+    /// Write a file for the office's SMS service: telephone number, result, and a link that verifies it
+    #[command(after_help = "\
+Example:
+  cairn lottery sms ID --csv applicants.csv --identity-column id --telephone-column phone \\
+    --receipts receipts.csv --page https://notary.example:7401 --out sms.csv
+
+Nothing is sent: give the file to the office's own SMS service, and to nobody else. Each link has only the
+ledger, the lottery and the person's number, and no secret of the receipt. The command names those who have
+no mobile number in the list.")]
+    Sms(sms::Sms),
     /// List all lotteries, oldest first
     #[command(after_help = "\
 Example:
@@ -393,11 +416,13 @@ Examples:
   cairn lottery recompute ID --chain-id HEX
   cairn lottery recompute --from masks.record --genesis genesis.bin")]
     Recompute(recompute::Recompute),
-    /// Write a report on a lottery as one HTML file to print, in Chinese and English
+    /// Write a report on a lottery as an HTML file to print
     #[command(after_help = "\
 Examples:
   cairn lottery report ID --out report.html --genesis genesis.bin
   cairn lottery report --from masks.record --out report.html --genesis genesis.bin
+  cairn lottery report --from masks.record --form 3 --out report.html --genesis genesis.bin
+  cairn lottery report --from masks.record --form 3 --part appendix --out appendix.html --genesis genesis.bin
   cairn lottery report --from masks.record --form 1 --out copy.html --genesis genesis.bin
 
 The same record, form and --page give the same bytes, so keep the record with a sealed report. The last
@@ -439,6 +464,8 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
         Command::Watch(args) => watch::run(global, args).await,
         Command::Results(args) => results::run(global, args).await,
         Command::Winners(args) => winners::run(global, args).await,
+        Command::Workbook(args) => workbook::run(global, args).await,
+        Command::Sms(args) => sms::run(global, args).await,
         Command::List => show::list(global).await,
         Command::Check(args) => check::run(global, args).await,
         Command::Present(args) => present::run(global, args).await,

@@ -38,6 +38,9 @@ pub struct Applicants {
     /// commas
     #[arg(long, value_name = "LINES", value_delimiter = ',')]
     confirm_lines: Vec<u64>,
+    /// Lines that name nobody and are not read, such as a total, separated by commas
+    #[arg(long, value_name = "LINES", value_delimiter = ',')]
+    skip_lines: Vec<u64>,
     #[command(flatten)]
     workbook: Workbook,
 }
@@ -117,8 +120,9 @@ impl Applicants {
 
     /// The list, with further columns.
     pub fn with(&self, others: ColumnNames) -> applicants::Applicants {
+        let reading = self.workbook.reading();
         applicants::Applicants {
-            csv: self.workbook.of(&self.csv),
+            csv: reading.skipping(self.skip_lines.clone()).of(&self.csv),
             columns: ColumnNames {
                 identity: self.identity_column.clone(),
                 tier_values: self.tier_value.iter().cloned().collect(),

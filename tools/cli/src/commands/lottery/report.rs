@@ -1,4 +1,4 @@
-//! `cairn lottery report`: writes a report on a lottery as one HTML file, in Chinese and English,
+//! `cairn lottery report`: writes a report on a lottery as an HTML file,
 //! which can be attached to a notarial certificate.
 
 use std::path::PathBuf;
@@ -7,9 +7,9 @@ use cairn_client::file;
 use cairn_ledger::hash;
 use cairn_ledger::lottery::journey::is_test_draw;
 use cairn_office::lottery::history::History;
-use cairn_office::lottery::report::{Form, html_in};
+use cairn_office::lottery::report::{self, Form, html_in};
 use cairn_office::lottery::state::stage_label;
-use clap::Args;
+use clap::{Args, ValueEnum};
 
 use super::assurance;
 use super::facts::Facts;
@@ -30,23 +30,55 @@ pub struct Report {
     /// there
     #[arg(long, value_name = "URL")]
     page: Option<String>,
-    /// Write the report in an earlier form, to compare it with a sealed one; a report states its form in
-    /// the appendix, and one that does not has form 1 (default: the newest)
+    /// The form: 2 is one file in Chinese and English, and 3 is in Chinese only, with the appendix apart. A
+    /// report states its form, and one that does not has form 1 (default: 2)
     #[arg(long, value_name = "N", value_parser = parse_form)]
     form: Option<Form>,
+    /// Which file of form 3 to write (default: main)
+    #[arg(long, value_name = "PART")]
+    part: Option<Part>,
+}
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+enum Part {
+    /// What the notary signs
+    Main,
+    /// Rules, entries, hashes and keys
+    Appendix,
+    /// A draft of the words that the notary reads out in the hall
+    Statement,
+}
+
+impl From<Part> for report::Part {
+    fn from(part: Part) -> report::Part {
+        match part {
+            Part::Main => report::Part::Main,
+            Part::Appendix => report::Part::Appendix,
+            Part::Statement => report::Part::Statement,
+        }
+    }
 }
 
 fn parse_form(text: &str) -> Result<Form, String> {
     let form = text.parse().ok().and_then(Form::numbered);
-    form.ok_or_else(|| format!("must be a number from 1 to {}", Form::default().number()))
+    form.ok_or_else(|| format!("must be a number from 1 to {}", Form::Third.number()))
 }
 
 /// Writes the report. If the record is not consistent, no report is written.
 pub async fn run(global: &Global, args: Report) -> Result<(), Failure> {
+    let form = args.form.unwrap_or_default();
+    if args.part.is_some() && form != Form::Third {
+        return Err(Failure::Usage(
+            "only form 3 has parts; add --form 3".to_owned(),
+        ));
+    }
     let (chain, record, _) = args.source.read(global).await?;
     let history = History::of(&chain, &record)?;
-    let form = args.form.unwrap_or_default();
-    let text = html_in(form, &chain, &record, &history, args.page.as_deref())?;
+    let page = args.page.as_deref();
+    let text = match args.part {
+        Some(part) => report::part(part.into(), &chain, &record, &history, page)?,
+        None => html_in(form, &chain, &record, &history, page)?,
+    };
     file::write(&args.out, text.as_bytes())?;
     assurance::warn(&record.facts(&chain));
     if form == Form::First {

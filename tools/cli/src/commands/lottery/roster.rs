@@ -4,13 +4,16 @@ use std::path::PathBuf;
 
 use cairn_client::session::{self, parse_hash};
 use cairn_ledger::hash::Hash;
+use cairn_office::lottery::announce::lists::{Lists, write_workbook};
 use cairn_office::lottery::cohort::ColumnNames;
 use cairn_office::lottery::public_list::{self, Columns, Personal, PublicList};
-use clap::Args;
+use cairn_office::lottery::state::Proven;
+use clap::{Args, ValueEnum};
 use serde::Serialize;
 
 use super::facts::Facts;
 use super::register::Applicants;
+use super::workbook::{Language, Results};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::{self, List};
@@ -52,10 +55,40 @@ pub struct Roster {
     /// Show the first lines, and write nothing
     #[arg(long)]
     preview: bool,
+    /// Write this list as a titled workbook (.xlsx) with the chosen columns, instead of a CSV file
+    #[arg(long, value_name = "LIST", conflicts_with = "preview")]
+    workbook: Option<Titled>,
+    /// Language of the workbook (default: zh)
+    #[arg(long, value_name = "LANGUAGE", requires = "workbook")]
+    language: Option<Language>,
     /// CSV file for the list: the number, the other columns of the office's list and, if the roster was
     /// corrected, which correction added a line
     #[arg(long, value_name = "FILE", required_unless_present = "preview")]
     out: Option<PathBuf>,
+}
+
+/// A list that can have the office's columns.
+#[derive(Debug, Clone, Copy, ValueEnum)]
+enum Titled {
+    /// Everybody who takes part
+    Applicants,
+    /// Everybody who has a prize now
+    Winners,
+    /// The waiting list, with who has moved up
+    Waiting,
+    /// The order of choice, with what each winner did
+    Choices,
+}
+
+impl Titled {
+    fn results(self) -> Option<Results> {
+        match self {
+            Titled::Applicants => None,
+            Titled::Winners => Some(Results::Winners),
+            Titled::Waiting => Some(Results::Waiting),
+            Titled::Choices => Some(Results::Choices),
+        }
+    }
 }
 
 fn columns(typed: &str) -> Result<List<String>, String> {
@@ -84,8 +117,23 @@ pub async fn run(global: &Global, args: Roster) -> Result<(), Failure> {
     let public = public_list::prepare(&session, id, receipts, &list, &choice, &bar).await?;
     bar.finish();
     let out = args.out.filter(|_| !args.preview);
-    if let Some(out) = &out {
-        public.write(out)?;
+    let mut lines = None;
+    match (&out, args.workbook) {
+        (None, _) => {}
+        (Some(out), None) => public.write(out)?,
+        (Some(out), Some(titled)) => {
+            let lottery = Proven::read(&session, id).await?;
+            let lists = Lists::of(&lottery, args.language.unwrap_or_default().into())?;
+            let lists = lists.with_columns_of(&public);
+            let bar = progress::bar(global, 0, "prizes");
+            let list = match titled.results() {
+                None => lists.applicants(&public),
+                Some(kind) => lists.results(&session, kind.into(), &bar).await?,
+            };
+            bar.finish();
+            write_workbook(&list, out)?;
+            lines = Some(list.lines());
+        }
     }
     warn(&public);
     output::note_age("this list is", session.ledger_time_ms().await);
@@ -101,6 +149,10 @@ pub async fn run(global: &Global, args: Roster) -> Result<(), Failure> {
     let facts = match written.left_out {
         0 => facts,
         _ => facts.with("who_was_left_out", written.who_was_left_out.as_str()),
+    };
+    let facts = match lines {
+        None => facts,
+        Some(lines) => facts.with("lines", lines),
     };
     facts.with("file", out.display().to_string()).print(global);
     Ok(())

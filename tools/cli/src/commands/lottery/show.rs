@@ -13,6 +13,7 @@ use cairn_ledger::lottery::rounds::{choice_tier, next_tier};
 use cairn_ledger::lottery::rows::RowName;
 use cairn_office::beacon::Beacon;
 use cairn_office::lottery::list;
+use cairn_office::lottery::pending;
 use cairn_office::lottery::state::{Proven, ranking_label, stage_label};
 use cairn_proto::v1::{self, SeedProfile};
 use clap::Args;
@@ -22,7 +23,7 @@ use super::assurance;
 use super::opening::hearing_label;
 use super::preparation::{PreparationView, TEST_DRAW};
 use super::rows::removed_label;
-use super::waits::what_comes_next;
+use super::waits::{what_comes_next, what_is_left};
 use crate::age::{OTHER_NODE, as_of};
 use crate::certificate::Certificate;
 use crate::exit::Failure;
@@ -41,7 +42,13 @@ pub struct Show {
 pub async fn show(global: &Global, args: Show) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let lottery = Proven::read(&session, &args.id).await?;
-    let view = LotteryView::of(&session.chain, &lottery)?;
+    let mut view = LotteryView::of(&session.chain, &lottery)?;
+    let is_certified = lottery.state.stage() == v1::LotteryStage::Certified;
+    if is_certified && pending::row_count(&lottery) <= pending::MAX_ROWS_UNASKED {
+        let rows = pending::rows(&session, &lottery, &()).await?;
+        let pending = pending::of(&session.chain, &lottery, &rows, system::now_ms())?;
+        view.what_comes_next = what_is_left(&pending, &lottery.state);
+    }
     let facts = list::facts(&session, &lottery).await?;
     let view = WithFacts::new(view, json::lottery::facts(&facts));
     output::print(global, &view, |view| view.table(&facts));

@@ -1,10 +1,27 @@
 //! What a lottery waits for, in words.
 
 use cairn_ledger::lottery::journey::is_test_draw;
+use cairn_ledger::lottery::pending::Pending;
 use cairn_ledger::lottery::schedule::Wait;
 use cairn_proto::v1::{self, LotteryStage, SeedProfile};
 
-/// Says who does what next.
+/// Like [`what_comes_next`], if the states of the prizes are known, too.
+pub fn what_is_left(pending: &Pending<'_>, lottery: &v1::LotteryState) -> &'static str {
+    match &pending.wait {
+        Wait::Choices { .. } if pending.may_promote() => {
+            "winners choose in the drawn order, and a promotion can give free prizes to the waiting list"
+        }
+        Wait::Nothing if pending.may_promote() => {
+            "prizes are free; a promotion gives them to the waiting list"
+        }
+        Wait::Nothing if pending.open_objections == 0 && !pending.absent.is_empty() => {
+            "winners who did not come can still choose, unless a ruling ends their right"
+        }
+        wait => what_comes_next(wait, lottery),
+    }
+}
+
+/// Says who does what next, as far as the lottery's own state shows it.
 pub fn what_comes_next(wait: &Wait<'_>, lottery: &v1::LotteryState) -> &'static str {
     let rules = lottery.rules.as_ref();
     match wait {
@@ -51,6 +68,9 @@ pub fn what_comes_next(wait: &Wait<'_>, lottery: &v1::LotteryState) -> &'static 
         }
         Wait::Nothing if is_test_draw(lottery) => {
             "finished; this was a test draw, which is never certified"
+        }
+        Wait::Nothing if lottery.objections_open > 0 => {
+            "objections are open; the notary decides them with a second institution"
         }
         Wait::Nothing => "finished; promotions give free prizes to the waiting list",
     }

@@ -6,9 +6,10 @@ use cairn_ledger::hash;
 use cairn_office::terms::REPLACED;
 
 use super::{report_on, with, written};
-use crate::command::{fails, json};
+use crate::command::{cairn, fails, json};
 use crate::fake::Ledger;
 use crate::scene::lottery::Lottery;
+use crate::scene::lottery::housing::SECOND;
 
 /// Lotteries that together have all sections of a report, with the hashes of the reports that release
 /// 428b0821 writes on them.
@@ -82,4 +83,45 @@ fn a_new_report_has_no_word_that_the_table_of_terms_replaces() {
         }
     }
     assert!(report_on(&Lottery::housed()).contains("9 户"));
+}
+
+/// A part of the report in the third form, or why there is none.
+fn third_form(lottery: &Lottery, part: &str) -> Result<String, String> {
+    let folder = tempfile::tempdir().unwrap();
+    let out = folder.path().join("report.html");
+    let args = written(folder.path(), lottery, &lottery.record());
+    let mut command = vec!["lottery", "report", "--form", "3", "--part", part];
+    command.extend(["--out", out.to_str().unwrap()]);
+    let output = cairn(&with(&command, &args)).output().unwrap();
+    fs::read_to_string(&out).map_err(|_| String::from_utf8(output.stderr).unwrap())
+}
+
+#[test]
+fn the_third_form_is_chinese_says_what_happened_and_names_its_appendix() {
+    let lottery = Lottery::housed();
+    let [main, appendix, statement] =
+        ["main", "appendix", "statement"].map(|part| third_form(&lottery, part).unwrap());
+    let (cover, rest) = main.split_once("</section>").unwrap();
+    for words in [
+        "公证书编号",
+        "共 1 项，其中成立 1 项",
+        "已选房 3 户，未到场 1 户，放弃 1 户，资格取消 1 户，递补 2 户",
+    ] {
+        assert!(cover.contains(words), "{words}: {cover}");
+    }
+    for (position, serial) in (1..).zip(&lottery.ranks(SECOND)[3..5]) {
+        assert!(rest.contains(&format!("<li>({position}) {}</li>", serial + 1)));
+    }
+    assert!(rest.contains(&hash::plain(appendix.as_bytes()).to_string()));
+    assert!(appendix.contains("名单根") && !main.contains("名单根"));
+    assert!(statement.contains("共 9 户参加摇号"), "{statement}");
+    for page in [main, appendix, statement] {
+        assert!(!page.contains("lang=\"en\"") && !page.contains("Lottery"));
+        assert!(REPLACED.iter().all(|(word, _)| !page.contains(word)));
+    }
+
+    let undrawn = Lottery::corrected(Ledger::current());
+    third_form(&undrawn, "main").unwrap();
+    let refused = third_form(&undrawn, "statement").unwrap_err();
+    assert!(refused.contains("no winners"), "{refused}");
 }

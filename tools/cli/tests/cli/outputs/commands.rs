@@ -40,6 +40,17 @@ pub const RUNS: &[Run] = &[
     run("entry get", "unknown", "100000"),
     run("entry list", "", ""),
     run("entry list", "all", "--limit 1000"),
+    run(
+        "entry list",
+        "rejected",
+        "--kind evidence --to 2023-11-16 --rejected",
+    ),
+    run(
+        "entry list",
+        "csv",
+        "--subject {order} --with-body --format csv",
+    ),
+    run("author list", "", ""),
     run("entry new", "evidence", "evidence"),
     run("entry new", "lottery-void", "lottery-void"),
     run("entry new", "status-order", "status-order"),
@@ -166,12 +177,28 @@ pub const RUNS: &[Run] = &[
         "{certified} --csv applicants.csv --identity-column id --receipts receipts.csv --omit id --out \
          list.csv",
     ),
+    run(
+        "lottery workbook",
+        "",
+        "{certified} waiting --out waiting.xlsx",
+    ),
+    run(
+        "lottery sms",
+        "",
+        "{certified} --csv telephones.csv --identity-column id --telephone-column phone --receipts \
+         receipts.csv --page https://notary.example --to all --language en --out sms.csv",
+    ),
     run("lottery export", "", "{certified} --out lottery.record"),
     run("lottery recompute", "offline", "--from lottery.record"),
     run(
         "lottery report",
         "certified",
         "--from lottery.record --out certified.html",
+    ),
+    run(
+        "lottery report",
+        "chinese",
+        "--from lottery.record --form 3 --out chinese.html",
     ),
     run("lottery report", "drawn", "{drawn} --out drawn.html"),
     run(
@@ -329,6 +356,16 @@ pub const RUNS: &[Run] = &[
     run("audit code", "corrected", "{corrected} --node {auditors}"),
     run("audit code", "released", "{released} --node {auditors}"),
     run("audit spikes", "", "{authority} --times 2 --least 1"),
+    run(
+        "audit report",
+        "document",
+        "--hash {document-hash} --language en --out document.html",
+    ),
+    run(
+        "audit report",
+        "code",
+        "--code {released} --node {auditors} --out code.html",
+    ),
     run("audit evidence", "", "--out case.evidence"),
     run("audit evidence verify", "", "case.evidence"),
 ];
@@ -336,11 +373,15 @@ pub const RUNS: &[Run] = &[
 /// Text files that these commands write.
 pub const WRITTEN: &[&str] = &[
     "certified.html",
+    "code.html",
+    "document.html",
+    "chinese.html",
     "drawn.html",
     "list.csv",
     "loser.html",
     "open-receipts.csv",
     "pass.html",
+    "sms.csv",
     "winner.json",
     "winners.csv",
 ];

@@ -45,6 +45,9 @@ pub fn write(folder: &Path, ledger: &mut Ledger, names: &Names) {
     for row in people {
         writeln!(applicants, "{},{}", identity(row), row + 1).unwrap();
     }
+    let telephones = (1..ROWS).map(|row| format!("{},1381234567{row}\n", identity(row)));
+    let telephones = format!("id,phone\n{}", telephones.collect::<String>());
+    put("telephones.csv", telephones.as_bytes());
     put("applicants.csv", applicants.as_bytes());
     put("receipts.csv", receipts.as_bytes());
     for other in ["open", "objected", "ruled"] {

@@ -128,3 +128,15 @@ pub fn workbooks(rows: &[Vec<String>]) -> Vec<Book> {
     }
     books
 }
+
+/// A workbook as offices make them: a title, and a header of two rows whose outer columns are merged.
+pub fn with_merged_header(rows: &[[&'static str; 4]]) -> Vec<u8> {
+    let head = [
+        ["申请家庭名单", "", "", ""],
+        ["序号", "申请人", "", "家庭类别"],
+        ["", "姓名", "身份证号", ""],
+    ];
+    let mut sheet = Sheet::of("名单", &[&head[..], rows].concat());
+    sheet.merged = vec![[0, 0, 0, 3], [1, 2, 0, 0], [1, 1, 1, 2], [1, 2, 3, 3]];
+    xml::xlsx(&[sheet])
+}

@@ -204,11 +204,12 @@ fn applicants(people: u8) -> String {
 /// The beginnings of the commands that each test below walks.
 const REGISTERING: [&str; 2] = ["lottery tag", "lottery register"];
 const COMPARING: [&str; 2] = ["lottery audit-roster", "lottery roster"];
-const CHOOSING: [&str; 2] = ["lottery winners", "lottery choose"];
+const CHOOSING: [&str; 3] = ["lottery winners", "lottery sms", "lottery choose"];
 const CODES: [&str; 1] = ["code"];
 const DRAWING: [&str; 1] = ["lottery beacon"];
 const WINNING: [&str; 3] = ["lottery check", "lottery present", "lottery redeem"];
-const SETTINGS: [&str; 7] = [
+const SETTINGS: [&str; 8] = [
+    "audit",
     "*",
     "key",
     "genesis",
@@ -326,6 +327,13 @@ fn winners_and_their_flats_are_found_however_the_lists_were_saved() {
         &applicants(10),
         &["winners"],
     );
+    let line = format!(
+        "lottery sms ID {LIST} --telephone-column 手机 --receipts receipts.csv --page https://a.example \
+         --out NEW"
+    );
+    let people = (0..10).map(|n| format!("甲{n},{},1381234567{n}\n", identity(n)));
+    let list = format!("姓名,id,手机\n{}", people.collect::<String>());
+    walk.list("lottery sms --csv", &line, &list, &["messages"]);
     let [first, second] = [0, 1].map(|rank| lottery.ranks(ORDER)[rank] + 1);
     let (choices, flats) = (
         format!("编号,房号\n{first},3-1201\n{second},3-1202\n"),
@@ -509,6 +517,8 @@ fn rules_plans_forms_policies_and_settings_are_read_however_they_were_saved() {
         &["reason"],
     );
 
+    let line = "audit follow --copy copy --once --quiet --config input";
+    walk.toml("audit follow --config", line, "events = []\n", &[]);
     walk.toml(
         "* --profile",
         "key show notary.key --profile input",

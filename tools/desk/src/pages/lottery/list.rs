@@ -10,19 +10,21 @@ use cairn_office::encoding::Encoding;
 use cairn_office::language::Both;
 use cairn_office::lottery::applicants::Applicants;
 use cairn_office::lottery::cohort::ColumnNames;
+use cairn_office::lottery::public_list::Personal;
 use cairn_office::lottery::state::Proven;
 use cairn_office::table::{Reading, Table, TableError};
+use cairn_office::totals::is_total;
 use cairn_platform::own_file;
 use cairn_proto::v1;
 use csv::StringRecord;
 use maud::{Markup, html};
 use serde::{Deserialize, Serialize};
 
-use super::files::{Files, INNER, PREVIEW, RETURNED};
+use super::files::{Files, INNER, RETURNED};
 use crate::error::DeskError;
 use crate::store::folder::{self, Upload, file_error};
 use crate::ui::form::Form;
-use crate::ui::messages::Messages;
+use crate::ui::messages::{Messages, messages};
 use crate::ui::widgets::untrusted;
 
 /// The list, whatever its format.
@@ -31,6 +33,10 @@ const LIST: &str = "list";
 const ABOUT: &str = "list.json";
 /// The invalid lines, to be sent back.
 pub const PROBLEMS: &str = "problems.csv";
+/// The first lines of the list for the public, until that is made.
+pub const PREVIEW: &str = "public-preview.json";
+/// Most lines that are offered to be skipped.
+const MAX_TOTALS: usize = 200;
 /// Most invalid lines that are kept.
 const MAX_PROBLEMS: usize = 10_000;
 /// Most values of the tier column that are assigned one by one.
@@ -50,6 +56,23 @@ const IDENTITIES: [&str; 9] = [
 ];
 /// Names that columns with tiers often have.
 const TIERS: [&str; 6] = ["组别", "类别", "分组", "家庭类别", "tier", "group"];
+
+/// Parts of the names of columns that are about somebody else than the applicant.
+const OTHERS: [&str; 7] = [
+    "配偶",
+    "共同",
+    "紧急",
+    "代理",
+    "经办",
+    "spouse",
+    "emergency",
+];
+
+messages! {
+    totals_to_skip() "这些行像是合计或备注，勾选的不算申请人" "These lines look like totals or notes. Those that are ticked are skipped";
+    line_reads(line) "第 {line} 行：" "Line {line}: ";
+    line_is_skipped(line) "已跳过第 {line} 行：" "Line {line} is skipped: ";
+}
 
 /// The office's list.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -93,6 +116,8 @@ pub struct List {
     pub invalid_lines: u64,
     /// Lines that only have to be confirmed.
     pub doubtful: Vec<u64>,
+    /// Lines that look like totals or notes, each with its text. `reading` says which are skipped.
+    totals: Vec<(u64, String)>,
 }
 
 /// The first lines of a list, for the choice of columns.
@@ -176,6 +201,7 @@ impl List {
         drop(table);
         files.move_in(upload, LIST)?;
         files.remove(&[INNER, RETURNED, PROBLEMS, PREVIEW]);
+        list.find_totals(files);
         list.values = list.distinct_values(files);
         list.write(files)
     }
@@ -188,7 +214,14 @@ impl List {
     /// Takes the choice of columns. Returns whether somebody has to say first what the values in another
     /// column with tiers mean.
     pub fn choose(&mut self, files: &Files, form: &Form, tiers: &[v1::Tier]) -> bool {
-        form.text("identity").clone_into(&mut self.identity);
+        if self.identity == form.text("identity") {
+            let offered = self.totals.iter().map(|(line, _)| *line);
+            let ticked = offered.filter(|line| form.all("skip").contains(&line.to_string()));
+            self.reading = self.reading.clone().skipping(ticked);
+        } else {
+            form.text("identity").clone_into(&mut self.identity);
+            self.find_totals(files);
+        }
         form.text("tickets").clone_into(&mut self.tickets);
         let meant = form.all("value").iter().zip(form.all("means"));
         let meant = meant.filter(|(_, means)| !means.is_empty());
@@ -208,9 +241,92 @@ impl List {
         values.filter(|value| !is_known(value)).collect()
     }
 
-    /// What is left out of the workbook.
+    /// What is left out of the list.
     pub fn notes(&self, msg: Messages) -> Markup {
+        html! {
+            (self.hidden_parts(msg))
+            @for (line, text) in self.totals.iter().filter(|(line, _)| self.is_skipped(line)) {
+                p.hint { (msg.line_is_skipped(line)) (untrusted(text)) }
+            }
+        }
+    }
+
+    /// The same for the form that chooses the columns, where people decide which lines are skipped.
+    pub fn decisions(&self, msg: Messages) -> Markup {
+        html! {
+            (self.hidden_parts(msg))
+            @if !self.totals.is_empty() {
+                fieldset {
+                    legend { (msg.totals_to_skip()) }
+                    @for (line, text) in &self.totals {
+                        label.box {
+                            input type="checkbox" name="skip" value=(line) checked[self.is_skipped(line)];
+                            span { (msg.line_reads(line)) (untrusted(text)) }
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    /// The first column whose name says that it has this about the applicants.
+    pub fn column_like(&self, wanted: Personal) -> Option<&String> {
+        self.preview.columns.iter().find(|name| {
+            let is_others = OTHERS.iter().any(|it| name.to_lowercase().contains(it));
+            !is_others && Personal::of_column(name) == Some(wanted)
+        })
+    }
+
+    fn hidden_parts(&self, msg: Messages) -> Markup {
         html! { @for (zh, en) in &self.left_out { p.hint { (untrusted(msg.pick(zh, en))) } } }
+    }
+
+    fn is_skipped(&self, line: &u64) -> bool {
+        self.reading.skipped().contains(line)
+    }
+
+    /// Finds the lines that look like totals or notes. Those without anything that could be an identity are
+    /// skipped from the start; pages show them. The check reports a list that cannot be read.
+    fn find_totals(&mut self, files: &Files) {
+        self.reading = self.reading.clone().skipping([]);
+        let read = || {
+            let table = self.table(files)?;
+            let column = table.column(&self.identity).ok()?;
+            let (mut rows, mut row) = (table.body().ok()?, StringRecord::new());
+            let (mut totals, mut skipped) = (Vec::new(), Vec::new());
+            while totals.len() < MAX_TOTALS
+                && let Some(line) = rows.next_row(&mut row).ok()?
+            {
+                if !is_total(&row, column) {
+                    continue;
+                }
+                let identity = row.get(column).unwrap_or_default().trim();
+                let is_count = identity.parse::<u64>().is_ok_and(|count| count < line);
+                let is_word = is_total(&StringRecord::from(vec![identity]), 0);
+                if identity.is_empty() || is_count || is_word {
+                    skipped.push(line);
+                }
+                let mut cells: Vec<&str> = row.iter().filter(|cell| !cell.is_empty()).collect();
+                // A merged cell counts for each of its columns.
+                cells.dedup();
+                totals.push((line, cells.join(" ")));
+            }
+            Some((totals, skipped))
+        };
+        let (totals, skipped) = read().unwrap_or_default();
+        (self.totals, self.reading) = (totals, self.reading.clone().skipping(skipped));
+    }
+
+    /// The list below its header.
+    fn table(&self, files: &Files) -> Option<Table> {
+        let encoding = self.is_gb18030.then_some(Encoding::Gb18030);
+        let table = Table::read(&self.path(files), encoding).ok()?;
+        let wanted = [&self.identity, &self.tier].into_iter();
+        let wanted: Vec<&str> = wanted
+            .filter(|it| !it.is_empty())
+            .map(String::as_str)
+            .collect();
+        Some(table.headed(&wanted))
     }
 
     /// The path under which the office's steps read it.
@@ -222,10 +338,8 @@ impl List {
         if self.tier.is_empty() {
             return Vec::new();
         }
-        let encoding = self.is_gb18030.then_some(Encoding::Gb18030);
         let read = || {
-            let table = Table::read(&self.path(files), encoding).ok()?;
-            let table = table.headed(&[&self.identity, &self.tier]);
+            let table = self.table(files)?;
             let column = table.column(&self.tier).ok()?;
             let (mut rows, mut row) = (table.body().ok()?, StringRecord::new());
             let mut values = Vec::<String>::new();

@@ -18,6 +18,7 @@ mod sheet;
 mod tests;
 mod text;
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use cairn_client::progress::Progress;
@@ -51,6 +52,8 @@ pub struct Table {
     /// Whether somebody was told the notes.
     is_noted: bool,
     max_rows: usize,
+    /// Lines that somebody decided to skip.
+    skipped: BTreeSet<u64>,
 }
 
 #[derive(Debug)]
@@ -73,6 +76,7 @@ impl Table {
     }
 
     fn new(bytes: Vec<u8>, named: Option<Encoding>, reading: Reading) -> Result<Table, TableError> {
+        let skipped = reading.skipped().clone();
         let source = match workbook::is_workbook(&bytes) {
             true => Source::Sheet(Box::new(open(&bytes, reading)?)),
             false => Source::Text(Text::new(bytes, named)?),
@@ -82,6 +86,7 @@ impl Table {
             header: Header::default(),
             is_noted: false,
             max_rows: MAX_ROWS,
+            skipped,
         };
         let first = table.first_rows()?;
         if first.is_empty() {
@@ -199,10 +204,18 @@ impl Table {
 
     /// Which sheets of a workbook are not read, and what was included or left out by a decision.
     pub fn notes(&self) -> Vec<Both> {
-        match &self.source {
+        let mut notes = match &self.source {
             Source::Text(_) => Vec::new(),
             Source::Sheet(workbook) => hidden::notes(workbook),
+        };
+        if !self.skipped.is_empty() {
+            let lines: Vec<String> = self.skipped.iter().map(u64::to_string).collect();
+            notes.push(Both::of(
+                format!("已跳过第 {} 行。", lines.join("、")),
+                format!("skipped as decided: line {}", lines.join(", ")),
+            ));
         }
+        notes
     }
 
     /// Tells `progress` the notes about the list with this path, once the header is found. Then a sheet with
@@ -297,7 +310,7 @@ impl Table {
                 .next_row(&mut StringRecord::new())?
                 .map_or(Ok(()), |_| Err(TableError::too_large()))?;
         }
-        self.rows_after(self.header.rows)
+        Ok(self.rows_after(self.header.rows)?.skipping(&self.skipped))
     }
 
     fn rows_after(&self, skipped: usize) -> Result<Rows<'_>, TableError> {

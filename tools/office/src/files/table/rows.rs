@@ -1,5 +1,7 @@
 //! The rows of a list, from a text file or a sheet.
 
+use std::collections::BTreeSet;
+
 use csv::StringRecord;
 
 use super::error::TableError;
@@ -26,6 +28,7 @@ pub struct Rows<'a> {
     /// Those of the last row. Empty in a text file.
     pub(super) marks: Vec<Marks>,
     pub(super) empty: u64,
+    skipped: Option<&'a BTreeSet<u64>>,
 }
 
 impl<'a> Rows<'a> {
@@ -36,14 +39,27 @@ impl<'a> Rows<'a> {
             has_several: header.named() > 1,
             marks: Vec::new(),
             empty: 0,
+            skipped: None,
         }
+    }
+
+    /// Leaves out these lines from here on.
+    pub(super) fn skipping(mut self, lines: &'a BTreeSet<u64>) -> Rows<'a> {
+        self.skipped = Some(lines);
+        self
     }
 
     /// Reads the next non-empty row, and returns its first line number, starting from 1.
     pub fn next_row(&mut self, row: &mut StringRecord) -> Result<Option<u64>, TableError> {
-        match &mut self.origin {
-            Origin::Text(rows) => Ok(rows.next_row(row, &mut self.empty)?),
-            Origin::Sheet(rows) => Ok(rows.next_row(row, &mut self.marks, &mut self.empty)),
+        loop {
+            let line = match &mut self.origin {
+                Origin::Text(rows) => rows.next_row(row, &mut self.empty)?,
+                Origin::Sheet(rows) => rows.next_row(row, &mut self.marks, &mut self.empty),
+            };
+            let skipped = line.zip(self.skipped);
+            if !skipped.is_some_and(|(line, skipped)| skipped.contains(&line)) {
+                return Ok(line);
+            }
         }
     }
 

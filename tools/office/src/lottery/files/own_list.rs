@@ -8,13 +8,18 @@ use std::collections::HashMap;
 use std::io::Write as _;
 use std::path::Path;
 
+use cairn_client::failure::Failure;
+use cairn_client::progress::Progress;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::identity::IdentityRule;
+use cairn_ledger::lottery::rows::takes_part;
 use csv::{ByteRecord, StringRecord};
 
+use super::applicants::Applicants;
 use super::receipts::{Lines, ReceiptsError};
 use crate::files::table::{Table, TableError};
 use crate::files::{beside, private_file};
+use crate::lottery::state::Proven;
 
 /// A line of the list.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -90,6 +95,35 @@ pub(crate) fn join<T>(
         missing: people.into_values().collect(),
         others,
     })
+}
+
+/// What one column of the list says about those who take part, by serial. People without a line are left out.
+pub(crate) fn column(
+    lottery: &Proven,
+    receipts: &Path,
+    list: &Applicants,
+    name: &str,
+    progress: &dyn Progress,
+) -> Result<HashMap<u64, String>, Failure> {
+    let table = list.table(progress)?;
+    let at = table.column(name);
+    let at = at.map_err(|error| list.read_error(&error))?;
+    let rows = (0..lottery.state.rows).filter(|serial| takes_part(&lottery.state, *serial));
+    let people = by_identity(receipts, &lottery.id, rows.map(|row| (row, row)).collect());
+    let people = people.map_err(ReceiptsError::failure)?;
+    let rule = lottery.identity_rule()?;
+    let joined = join(&table, &list.columns.identity, rule, people);
+    let lines = joined.map_err(|error| list.read_error(&error))?.lines;
+    let value = |line: &Line| line.fields.get(at).unwrap_or_default().trim().to_owned();
+    Ok(lines
+        .iter()
+        .map(|(row, line)| (*row, value(line)))
+        .collect())
+}
+
+/// Writes a file with lines of the list, which only its owner can read.
+pub(crate) fn write_bytes(out: &Path, bytes: &[u8]) -> std::io::Result<()> {
+    private_file::write(out, |file| file.write_all(bytes))
 }
 
 /// Writes a CSV file for spreadsheet programs, which only its owner can read. `fill` turns a line into

@@ -11,12 +11,9 @@ use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::identity::IdentityRule;
-use cairn_ledger::lottery::places::reached;
 use cairn_ledger::lottery::rows::RowName;
-use cairn_proto::v1::{LotteryStage, PlaceStatus};
 
-use super::choices::serials_in_order;
-use super::results::certified_ranking;
+use super::standings::{self, Reach, Standing};
 use crate::files::beside;
 use crate::files::spreadsheet::push_text;
 use crate::files::table::{Table, TableError};
@@ -105,41 +102,17 @@ async fn drawn(
     lottery: &Proven,
     progress: &dyn Progress,
 ) -> Result<Vec<Winner>, Failure> {
-    lottery.expect_winners()?;
-    let (rules, state) = (lottery.rules()?, &lottery.state);
-    let order = serials_in_order(session, lottery).await?;
-    let positions: HashMap<u64, u64> = order.into_iter().zip(1..).collect();
-    let mut winners = Vec::new();
-    for (number, (tier, result)) in (0..).zip(rules.tiers.iter().zip(&state.results)) {
-        let serials = certified_ranking(session, lottery, number, result).await?;
-        let winner = |(rank, serial)| Winner {
-            tier: tier.name.clone(),
-            rank,
-            serial,
-            name: RowName::of(state, serial),
-            choice_position: positions.get(&serial).copied(),
-        };
-        let reached = usize::try_from(reached(result)).unwrap_or(usize::MAX);
-        winners.extend((1..).zip(serials).take(reached).map(winner));
-    }
-    // Before the certificate, prizes change hands only after an objection. After it, winners can
-    // also miss the period for redemption and, from edition 4 on, renounce. The lottery's state
-    // does not show who did.
-    let promoted = state
-        .results
-        .iter()
-        .any(|result| result.promoted_through > 0);
-    let renounceable = state.stage() == LotteryStage::Certified && state.rules_version >= 4;
-    if state.objections == 0 && !promoted && !renounceable {
-        return Ok(winners);
-    }
-    let serials: Vec<u64> = winners.iter().map(|winner| winner.serial).collect();
-    let places = lottery.places(session, &serials, progress).await?;
-    let left = winners.into_iter().zip(places).filter(|(_, place)| {
-        use PlaceStatus::{Renounced, Struck, Vacated};
-        !matches!(place.status(), Struck | Vacated | Renounced)
+    let tiers = &lottery.rules()?.tiers;
+    let standings = standings::read(session, lottery, Reach::Prizes, progress).await?;
+    let holders = standings.into_iter().filter(Standing::has_prize);
+    let winners = holders.map(|row| Winner {
+        tier: tiers[row.tier].name.clone(),
+        rank: row.rank + 1,
+        serial: row.serial,
+        name: RowName::of(&lottery.state, row.serial),
+        choice_position: row.choice_position,
     });
-    Ok(left.map(|(winner, _)| winner).collect())
+    Ok(winners.collect())
 }
 
 /// The winners by identity, as the receipts name them.

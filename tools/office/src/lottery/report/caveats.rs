@@ -26,14 +26,19 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
              which may be behind, except for the times of cosignatures.",
         ),
     ]);
-    page.section(Both::of("本报告不能证明", "What this does not show"));
-    page.list(&match subject.form {
-        Form::First => of_first_form(subject),
-        Form::Second => of_record(subject),
-    });
+    unproven(page, subject);
     if is_whole {
         page.markup("</div>\n");
     }
+}
+
+/// Writes the second section.
+pub fn unproven(page: &mut Html, subject: &Subject<'_>) {
+    page.section(Both::of("本报告不能证明", "What this does not show"));
+    page.list(&match subject.form {
+        Form::First => of_first_form(subject),
+        _ => of_record(subject),
+    });
 }
 
 /// What the ledger's rules say that this record does not prove.

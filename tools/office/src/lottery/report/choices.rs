@@ -44,7 +44,16 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
             &choosers(subject.history, attempt, tier, &last),
         );
     }
-    entries(page, subject, &attempt.choices);
+    if subject.form != Form::Third {
+        recorded(page, subject);
+    }
+}
+
+/// Writes where the choices are recorded. The third form has this in its appendix.
+pub fn recorded(page: &mut Html, subject: &Subject<'_>) {
+    if let Some(attempt) = subject.history.attempts.last() {
+        entries(page, subject, &attempt.choices);
+    }
 }
 
 /// The index of the order of choice among the results, once some of it is published. The section then has a
@@ -81,7 +90,7 @@ fn changes(
     let promoted = promotions.flat_map(|(_, body)| body.serials.iter().copied());
     let (zh, en) = match subject.form {
         Form::First => ("书面放弃", "Gave up in writing"),
-        Form::Second => ("被记为放弃", "Recorded as having given up"),
+        _ => ("被记为放弃", "Recorded as having given up"),
     };
     let mut facts = Vec::new();
     for (zh, en, serials) in [
@@ -132,7 +141,7 @@ fn choosers<'a>(
 
 /// The rows against which an objection was upheld. Lotteries with an order of choice were opened in
 /// edition 4 or later, where this also holds in later attempts.
-fn struck(history: &History<'_>) -> BTreeSet<u64> {
+pub fn struck(history: &History<'_>) -> BTreeSet<u64> {
     let objections = history.attempts.iter().flat_map(|a| &a.objections);
     let upheld = objections.filter(|o| o.decision() == RulingDecision::Upheld);
     let serials = upheld.flat_map(|o| &o.objection.1.serials);
@@ -142,7 +151,7 @@ fn struck(history: &History<'_>) -> BTreeSet<u64> {
 /// Writes what each winner chose.
 fn chosen(page: &mut Html, subject: &Subject<'_>, choosers: &[Chooser<'_>]) {
     let stage = subject.record.lottery.state.stage();
-    let is_remarkable = |history: &ChoiceHistory| !remarks_on(history).is_empty();
+    let is_remarkable = |history: &ChoiceHistory| !told::choice_remarks(history).is_empty();
     let has_remarks = subject.form != Form::First && subject.choices.values().any(is_remarkable);
     let row = |chooser: &Chooser<'_>| {
         let mut cells = vec![
@@ -176,22 +185,8 @@ fn chosen(page: &mut Html, subject: &Subject<'_>, choosers: &[Chooser<'_>]) {
 
 /// Why the unit beside it is not one that the winner chose at its turn.
 fn remarks(history: Option<&ChoiceHistory>) -> Cell {
-    let remarks = history.map(remarks_on).unwrap_or_default();
+    let remarks = history.map(told::choice_remarks).unwrap_or_default();
     Cell::Bilingual(told::joined(remarks, "；", "; "))
-}
-
-fn remarks_on(history: &ChoiceHistory) -> Vec<Both> {
-    let is_late = history.absence.is_some() && history.first_unit.is_some();
-    let late = is_late.then(|| Both::of("未到场，后来补选", "absent, and chose later"));
-    let first = history.replacements.first().map(|first| {
-        let unit = &first.from;
-        Both::of(
-            format!("原选 {unit}，被两家单位更换"),
-            format!("chose {unit}, which two institutions replaced"),
-        )
-    });
-    let lost = told::lost_unit(history);
-    late.into_iter().chain(first).chain(lost).collect()
 }
 
 /// Says that a table does not contain everything.
@@ -221,7 +216,7 @@ impl Chooser<'_> {
             (choice, ChoiceResult::Chosen) => Cell::Text(choice.unit.clone()),
             (_, ChoiceResult::Renounced) => Cell::Bilingual(match form {
                 Form::First => Both::of("书面放弃", "gave up the prize in writing"),
-                Form::Second => Both::of("被记为放弃", "recorded as having given up the prize"),
+                _ => Both::of("被记为放弃", "recorded as having given up the prize"),
             }),
             (_, ChoiceResult::Absent) => Cell::Bilingual(Both::of("未到场", "did not come")),
         })

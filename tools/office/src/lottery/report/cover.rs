@@ -8,10 +8,11 @@ use cairn_ledger::lottery::rows::taking_part;
 use cairn_ledger::lottery::{beacon, journey};
 use cairn_proto::v1::{self, ChoiceResult, LotteryStage, RulingDecision};
 
+use super::form::Form;
 use super::html::{self, Cell, Html};
 use super::subject::{Subject, fact, number};
 use super::words::Both;
-use super::{attempt, choices, notes};
+use super::{attempt, choices, notes, summary};
 use crate::lottery::queries::history::Attempt;
 use crate::lottery::state;
 use crate::print::qr::Qr;
@@ -31,8 +32,16 @@ pub fn page(page: &mut Html, subject: &Subject<'_>, link: Option<&str>) {
         .text(&subject.rules.title)
         .markup("</bdi></p>\n");
     let attempt = subject.history.attempts.last();
-    let mut facts = summary(subject);
+    let is_third = subject.form == Form::Third;
+    let mut facts = Vec::new();
+    if is_third && !subject.rules.test_draw {
+        facts.extend(summary::blanks());
+    }
+    facts.extend(summary(subject));
     facts.extend(preparation(subject));
+    if is_third {
+        facts.extend(summary::on_cover(subject));
+    }
     facts.extend(notes::on_cover(subject));
     page.facts(&facts);
     if let Some(attempt) = attempt {
@@ -98,13 +107,19 @@ fn summary(subject: &Subject<'_>) -> Vec<(Both, Cell)> {
         let shown = count(number);
         Cell::Bilingual(Both::of(format!("{shown} {zh}"), format!("{shown} {en}")))
     };
+    let winners = match subject.form {
+        Form::Third => subject.counting("人"),
+        _ => "名".to_owned(),
+    };
     let drawn = match (state.stage(), state.seed.is_empty()) {
         (LotteryStage::Voided, _) => Cell::Bilingual(Both::of("无：已作废", "nobody: voided")),
         (_, true) => Cell::Bilingual(Both::of("尚未摇号", "not drawn yet")),
-        (_, false) if rules.order_of_choice && state.completed_at_ms > 0 => {
-            number("名，名单见后页", "winners: see the next pages", won)
-        }
-        (_, false) => number("名", "winners", won),
+        (_, false) if rules.order_of_choice && state.completed_at_ms > 0 => number(
+            &format!("{winners}，名单见后页"),
+            "winners: see the next pages",
+            won,
+        ),
+        (_, false) => number(&winners, "winners", won),
     };
     vec![
         fact(

@@ -1,4 +1,4 @@
-//! The forms of a report: today's, and the earlier one that notaries have sealed.
+//! The forms of a report, and the parts of the third one.
 
 use cairn_proto::v1::{LotteryStage, Role, RulingDecision};
 
@@ -16,12 +16,26 @@ pub enum Form {
     /// With everything that the record shows, in the terms of the desk.
     #[default]
     Second,
+    /// In Chinese only, and in [parts](Part).
+    Third,
+}
+
+/// A file of a report in the third form.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Part {
+    /// What the notary signs: the facts in words and numbers. It names the appendix by its hash.
+    Main,
+    /// Rules, entries, hashes and keys.
+    Appendix,
+    /// A draft of the words that the notary reads out in the hall.
+    Statement,
 }
 
 impl Form {
     /// The form with this number, which a report states in its appendix.
     pub fn numbered(number: u32) -> Option<Form> {
-        let mut all = [Form::First, Form::Second].into_iter();
+        let mut all = [Form::First, Form::Second, Form::Third].into_iter();
         all.find(|form| form.number() == number)
     }
 
@@ -30,6 +44,7 @@ impl Form {
         match self {
             Form::First => 1,
             Form::Second => 2,
+            Form::Third => 3,
         }
     }
 
@@ -37,7 +52,7 @@ impl Form {
     pub(super) fn chinese(self, text: &str) -> String {
         match self {
             Form::First => first_form::chinese(text),
-            Form::Second => text.to_owned(),
+            _ => text.to_owned(),
         }
     }
 
@@ -45,28 +60,28 @@ impl Form {
     pub(super) fn winners_on_cover(self) -> usize {
         match self {
             Form::First => 54,
-            Form::Second => 27,
+            Form::Second | Form::Third => 27,
         }
     }
 
     pub(super) fn stage(self, stage: LotteryStage) -> Both {
         match self {
             Form::First => first_form::stage(stage),
-            Form::Second => words::stage(stage),
+            _ => words::stage(stage),
         }
     }
 
     pub(super) fn role(self, role: Role) -> Both {
         match self {
             Form::First => first_form::role(role),
-            Form::Second => words::role(role),
+            _ => words::role(role),
         }
     }
 
     pub(super) fn decision(self, decision: RulingDecision) -> Both {
         match self {
             Form::First => first_form::decision(decision),
-            Form::Second => words::decision(decision),
+            _ => words::decision(decision),
         }
     }
 }

@@ -95,6 +95,20 @@ const DENSE: &str = r"<style>
 </style>
 ";
 
+/// What the third form adds: its first page has more rows, and its statement is read aloud.
+const THIRD: &str = r"<style>
+.cover { font-size: 10pt; }
+.cover th, .cover td { padding: 0.7mm 1.8mm; }
+.cover table.facts th { width: 30%; }
+.cover td:has(bdi:empty) { height: 9mm; }
+.waiting { grid-template-columns: repeat(auto-fill, minmax(26mm, 1fr)); }
+.statement { font-size: 12.5pt; line-height: 1.9; }
+.statement h1 { text-align: center; margin-bottom: 6mm; }
+.statement p { text-indent: 2em; overflow-wrap: anywhere; }
+.statement .box { height: 40mm; border-color: #999; }
+</style>
+";
+
 /// A page that is being written.
 #[derive(Debug)]
 pub struct Html {
@@ -131,15 +145,20 @@ impl Html {
             end: "</body>\n</html>\n",
         };
         page.markup(HEAD);
-        if form != Form::First {
-            page.markup(DENSE);
-        }
+        page.markup(match form {
+            Form::First => "",
+            Form::Second => DENSE,
+            Form::Third => THIRD,
+        });
         if mark.is_some() {
             page.markup(MARK);
         }
         if let Some(id) = id {
             page.markup("<style>\n@page { @bottom-left { content: \"")
-                .chinese("摇号 ID Lottery ")
+                .chinese(match form {
+                    Form::Third => "摇号 ID ",
+                    _ => "摇号 ID Lottery ",
+                })
                 .text(&id.to_string())
                 .markup(FOOT);
         }
@@ -192,19 +211,23 @@ impl Html {
         self.text(&text)
     }
 
-    /// Adds a text in both languages.
+    /// Adds a text in the languages of the form.
     pub fn bilingual(&mut self, both: Both) -> &mut Html {
         self.markup("<span lang=\"zh-Hans\">").chinese(&both.zh);
-        self.markup("</span> <span class=\"en\" lang=\"en\">")
-            .text(&both.en);
+        if self.form != Form::Third {
+            self.markup("</span> <span class=\"en\" lang=\"en\">")
+                .text(&both.en);
+        }
         self.markup("</span>")
     }
 
-    /// Adds a paragraph in each language.
+    /// Adds a paragraph in each language of the form.
     pub fn paragraph(&mut self, both: Both) -> &mut Html {
         self.markup("<p lang=\"zh-Hans\">").chinese(&both.zh);
-        self.markup("</p>\n<p class=\"en\" lang=\"en\">")
-            .text(&both.en);
+        if self.form != Form::Third {
+            self.markup("</p>\n<p class=\"en\" lang=\"en\">")
+                .text(&both.en);
+        }
         self.markup("</p>\n")
     }
 

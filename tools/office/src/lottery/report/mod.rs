@@ -1,5 +1,5 @@
-//! A report on a lottery as one HTML page, in Chinese and English, which can be attached to a notarial
-//! certificate.
+//! A report on a lottery as HTML, which can be attached to a notarial certificate: one page in Chinese and
+//! English, or [parts](Part) in Chinese.
 //!
 //! All figures are from certified states and from entries that are proven to be in the log, never
 //! from what the rules allow. The lottery is recomputed first ([`History`]). The report cannot contain
@@ -15,14 +15,16 @@ mod html;
 mod notes;
 mod page;
 mod roster;
+mod statement;
 mod subject;
+mod summary;
 #[doc(alias = "labels")]
 pub mod words;
 
 use cairn_client::failure::Failure;
 use cairn_ledger::chain::Chain;
 
-pub use self::form::Form;
+pub use self::form::{Form, Part};
 use crate::lottery::files::record::Record;
 use crate::lottery::queries::history::History;
 
@@ -37,7 +39,7 @@ pub fn html(
     html_in(Form::default(), chain, record, history, node)
 }
 
-/// Like [`html`], in any form. Fails for a lottery that is newer than the form.
+/// Like [`html`], in any form; of the third, this is the main part. Fails for a lottery that is newer than the form.
 pub fn html_in(
     form: Form,
     chain: &Chain,
@@ -53,5 +55,19 @@ pub fn html_in(
              in form 1, which would leave out facts; use the present form"
         )));
     }
-    page::of(form, chain, record, history, node)
+    match form {
+        Form::Third => part(Part::Main, chain, record, history, node),
+        form => page::of(form, chain, record, history, node),
+    }
+}
+
+/// Writes a part of the report in the third form. The statement needs a result that counts.
+pub fn part(
+    part: Part,
+    chain: &Chain,
+    record: &Record,
+    history: &History<'_>,
+    node: Option<&str>,
+) -> Result<String, Failure> {
+    page::part(part, chain, record, history, node)
 }

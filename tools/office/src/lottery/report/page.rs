@@ -3,19 +3,18 @@
 use cairn_client::failure::Failure;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::lottery::beacon::round_time_ms;
-use cairn_ledger::lottery::choices::of_record;
 use cairn_ledger::lottery::recorded::Act;
 use cairn_ledger::lottery::rounds;
 use cairn_proto::v1::{self, LotteryStage};
 
-use super::form::Form;
+use super::form::{Form, Part};
 use super::html::{Cell, Html};
 use super::subject::{Subject, fact, hash, number, place};
+use super::summary::chinese;
 use super::words::{self, Both};
-use super::{attempt, caveats, choices, cover, notes, roster};
+use super::{attempt, caveats, choices, cover, notes, roster, statement, summary};
 use crate::lottery::files::record::Record;
 use crate::lottery::queries::history::History;
-use crate::text::beacon::completing;
 
 /// Writes the report on a lottery that was recomputed. `node` is the URL of the page for browsers.
 pub fn of(
@@ -25,47 +24,99 @@ pub fn of(
     history: &History<'_>,
     node: Option<&str>,
 ) -> Result<String, Failure> {
-    let opened = record.lottery.rules()?;
-    let subject = Subject {
-        form,
-        record,
-        history,
-        rules: opened,
-        beacon: completing(chain, opened)?,
-        facts: record.facts(chain),
-        choices: of_record(&record.lottery.state, &record.entries),
-    };
-    let title = &opened.title;
-    let id = record.lottery.id;
-    let foot = subject.has_full_layout().then_some(id);
-    let (name, mark) = match opened.test_draw {
-        false => ("摇号事实报告", None),
-        true => (
-            "测试摇号 Test draw: 摇号事实报告",
-            Some(Both::of(
-                "测试摇号，结果无效",
-                "Test draw: the result has no effect",
-            )),
-        ),
-    };
-    let name = form.chinese(name);
-    let mut page = Html::new(form, &format!("{name} {title}"), mark, foot);
-    let link = node.map(|node| format!("{}/#/lottery/{id}", node.trim_end_matches('/')));
-    cover::page(&mut page, &subject, link.as_deref());
+    let subject = Subject::of(form, chain, record, history)?;
+    let mut page = begin(&subject, "摇号事实报告");
+    cover::page(&mut page, &subject, link(&subject, node).as_deref());
     notes::section(&mut page, &subject);
     choices::section(&mut page, &subject);
-    head(&mut page, chain, &subject);
-    rules(&mut page, &subject);
-    tiers(&mut page, &subject);
-    units(&mut page, &subject);
-    roster::section(&mut page, &subject);
-    for attempt in &history.attempts {
-        attempt::section(&mut page, &subject, attempt);
-    }
+    grounds(&mut page, chain, &subject);
     cover::winners(&mut page, &subject);
     cosigners(&mut page, &subject);
     caveats::section(&mut page, &subject);
     Ok(page.finish())
+}
+
+/// Writes a part of the third form.
+pub fn part(
+    part: Part,
+    chain: &Chain,
+    record: &Record,
+    history: &History<'_>,
+    node: Option<&str>,
+) -> Result<String, Failure> {
+    let subject = &Subject::of(Form::Third, chain, record, history)?;
+    match part {
+        Part::Appendix => Ok(appendix(chain, subject)),
+        Part::Statement => {
+            let mut page = begin(subject, "现场公证词");
+            statement::page(&mut page, subject)?;
+            Ok(page.finish())
+        }
+        Part::Main => {
+            let mut page = begin(subject, "摇号事实报告");
+            cover::page(&mut page, subject, link(subject, node).as_deref());
+            notes::section(&mut page, subject);
+            summary::objections_section(&mut page, subject);
+            choices::section(&mut page, subject);
+            summary::promotions(&mut page, subject);
+            cover::winners(&mut page, subject);
+            summary::waiting_lists(&mut page, chain, subject)?;
+            caveats::unproven(&mut page, subject);
+            // The seal then covers the appendix, too.
+            let appendix = cairn_ledger::hash::plain(appendix(chain, subject).as_bytes());
+            page.section(chinese("附录（另册）")).facts(&[
+                (chinese("附录文件的指纹"), Cell::Hash(appendix.to_string())),
+                (chinese("报告格式"), number(Form::Third.number())),
+            ]);
+            Ok(page.finish())
+        }
+    }
+}
+
+fn appendix(chain: &Chain, subject: &Subject<'_>) -> String {
+    let mut page = begin(subject, "摇号事实报告附录");
+    page.markup("<p class=\"title\"><bdi>");
+    page.text(&subject.rules.title).markup("</bdi></p>\n");
+    grounds(&mut page, chain, subject);
+    choices::recorded(&mut page, subject);
+    cosigners(&mut page, subject);
+    caveats::section(&mut page, subject);
+    page.finish()
+}
+
+/// Begins a page with this name, which is marked if it is that of a test draw.
+fn begin(subject: &Subject<'_>, name: &str) -> Html {
+    let (form, rules) = (subject.form, subject.rules);
+    let id = subject.record.lottery.id;
+    let foot = subject.has_full_layout().then_some(id);
+    let mark = rules
+        .test_draw
+        .then(|| Both::of("测试摇号，结果无效", "Test draw: the result has no effect"));
+    let test = match (rules.test_draw, form) {
+        (false, _) => "",
+        (true, Form::Third) => "测试",
+        (true, _) => "测试摇号 Test draw: ",
+    };
+    let name = form.chinese(&format!("{test}{name}"));
+    Html::new(form, &format!("{name} {}", rules.title), mark, foot)
+}
+
+/// The address at which anybody can check the lottery with a browser.
+fn link(subject: &Subject<'_>, node: Option<&str>) -> Option<String> {
+    let id = subject.record.lottery.id;
+    node.map(|node| format!("{}/#/lottery/{id}", node.trim_end_matches('/')))
+}
+
+/// The sections with the entries and hashes on which the first pages rest.
+fn grounds(page: &mut Html, chain: &Chain, subject: &Subject<'_>) {
+    head(page, chain, subject);
+    rules(page, subject);
+    tiers(page, subject);
+    units(page, subject);
+    roster::section(page, subject);
+    for attempt in &subject.history.attempts {
+        attempt::section(page, subject, attempt);
+    }
 }
 
 fn head(page: &mut Html, chain: &Chain, subject: &Subject<'_>) {

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use cairn_client::failure::Failure;
 use cairn_client::text::count;
-use cairn_ledger::lottery::choices::ChoiceHistory;
+use cairn_ledger::chain::Chain;
+use cairn_ledger::lottery::choices::{ChoiceHistory, of_record};
 use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_ledger::lottery::recorded::Recorded;
 use cairn_ledger::lottery::rounds;
@@ -16,6 +18,7 @@ use super::html::Cell;
 use super::words::Both;
 use crate::lottery::files::record::Record;
 use crate::lottery::queries::history::{Attempt, History};
+use crate::text::beacon::completing;
 
 /// Data that the sections share.
 pub struct Subject<'a> {
@@ -30,7 +33,25 @@ pub struct Subject<'a> {
     pub choices: BTreeMap<u64, ChoiceHistory>,
 }
 
-impl Subject<'_> {
+impl<'a> Subject<'a> {
+    pub fn of(
+        form: Form,
+        chain: &'a Chain,
+        record: &'a Record,
+        history: &'a History<'a>,
+    ) -> Result<Subject<'a>, Failure> {
+        let rules = record.lottery.rules()?;
+        Ok(Subject {
+            form,
+            record,
+            history,
+            rules,
+            beacon: completing(chain, rules)?,
+            facts: record.facts(chain),
+            choices: of_record(&record.lottery.state, &record.entries),
+        })
+    }
+
     /// The ledger time of the report.
     pub fn now_ms(&self) -> u64 {
         self.record.lottery.checkpoint.header().timestamp_ms

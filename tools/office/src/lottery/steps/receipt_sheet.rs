@@ -8,7 +8,9 @@
 
 use std::collections::HashMap;
 use std::io::{self, Write as _};
-use std::path::Path;
+use std::ops::RangeInclusive;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use base64::Engine as _;
@@ -26,11 +28,14 @@ use cairn_ledger::lottery::schedule::{is_correctable, notice_until};
 use cairn_proto::v1;
 
 use crate::files::private_file;
+use crate::lottery::files::applicants::Applicants;
+use crate::lottery::files::own_list;
 use crate::lottery::files::receipt_file::ReceiptFile;
 use crate::lottery::files::receipts::About;
 use crate::lottery::queries::check::Asked;
 use crate::lottery::queries::ledger_rows::LedgerRows;
 use crate::lottery::queries::listed::Listed;
+use crate::lottery::state::Proven;
 use crate::print::mask::end_of_number;
 use crate::print::paper::{self, Both, Sheet};
 use crate::print::qr::Qr;
@@ -89,13 +94,18 @@ pub struct Sheets<'a> {
 impl Sheets<'_> {
     /// Writes the sheet to print beside the receipt at `path`, and adds it to the stack.
     pub fn write(&self, file: &ReceiptFile, path: &Path) -> Result<(), Failure> {
+        self.write_for("", file, path)
+    }
+
+    /// Like [`Sheets::write`], with the applicant's name, by which the office hands the sheet out.
+    pub fn write_for(&self, name: &str, file: &ReceiptFile, path: &Path) -> Result<(), Failure> {
         let path = path.with_extension("html");
         let failed =
             |why: &dyn std::fmt::Display| Failure::Failed(format!("{}: {why}", path.display()));
         let serial = file.receipt.serial;
         let cell = self.lottery.zip(self.cells.get(&serial));
         let listed = cell.and_then(|(lottery, cell)| Listed::of(lottery, *cell));
-        let sheet = content(self.node, file, self.about, self.lottery, listed);
+        let sheet = content_for(name, self.node, file, self.about, self.lottery, listed);
         let sheet = sheet.ok_or_else(|| failed(&"the identity is too long for a QR code"))?;
         let page = html(std::slice::from_ref(&sheet));
         private_file::write_lazily(&path, |file| file.write_all(page.as_bytes()))
@@ -103,6 +113,17 @@ impl Sheets<'_> {
         let stacked = self.stack.as_ref().map(|stack| stack.add(serial, sheet));
         stacked.unwrap_or(Ok(())).map_err(|error| failed(&error))
     }
+}
+
+/// The names in this column of the office's list, by serial, for [`Sheets::write_for`].
+pub fn names(
+    lottery: &Proven,
+    receipts: &Path,
+    list: &Applicants,
+    column: &str,
+    progress: &dyn Progress,
+) -> Result<HashMap<u64, String>, Failure> {
+    own_list::column(lottery, receipts, list, column, progress)
 }
 
 /// Tier and tickets by serial, of one row or of all, if people check them on the list.
@@ -140,6 +161,17 @@ pub fn content(
     lottery: Option<&v1::LotteryState>,
     listed: Option<Listed>,
 ) -> Option<String> {
+    content_for("", node, file, about, lottery, listed)
+}
+
+fn content_for(
+    name: &str,
+    node: &str,
+    file: &ReceiptFile,
+    about: &About,
+    lottery: Option<&v1::LotteryState>,
+    listed: Option<Listed>,
+) -> Option<String> {
     let receipt = URL_SAFE_NO_PAD.encode(file.without_proof().ok()?);
     let link = format!("{}/#/receipt/{receipt}", node.trim_end_matches('/'));
     let serial = file.receipt.serial;
@@ -150,6 +182,10 @@ pub fn content(
     let (applicant, keep) = match end_of_number(&file.receipt.identity) {
         Some(end) => (end, KEEP_NUMBER_STEP),
         None => (file.receipt.identity.clone(), KEEP_STEP),
+    };
+    let applicant = match name.is_empty() || name == applicant {
+        true => applicant,
+        false => format!("{name}  {applicant}"),
     };
     let steps = [
         is_test.then_some(TEST_STEP),
@@ -212,24 +248,64 @@ pub fn html(sheets: &[String]) -> String {
     paper::document(TITLE, sheets)
 }
 
-/// Collects sheets in files of a folder, `sheets-FIRST-LAST.html`, named after the serials.
+/// Collects sheets in files of a folder, `sheets-FIRST-LAST.html`, named after the serials. Such files of an
+/// earlier run are removed: after a correction they have other names, and people would be printed twice.
 #[derive(Debug)]
 pub struct Stack<'a> {
     folder: &'a Path,
     /// Sheets that are in no file yet, with their serials.
     sheets: Mutex<Vec<(u64, String)>>,
+    /// Whether the files of earlier runs are gone.
+    is_cleared: AtomicBool,
+    /// No file has serials on both sides of one of these.
+    breaks: Vec<u64>,
 }
 
 impl<'a> Stack<'a> {
     /// An empty stack.
     pub fn new(folder: &'a Path) -> Stack<'a> {
-        let sheets = Mutex::default();
-        Stack { folder, sheets }
+        Stack {
+            folder,
+            sheets: Mutex::default(),
+            is_cleared: AtomicBool::new(false),
+            breaks: Vec::new(),
+        }
+    }
+
+    /// Keeps the rows that each correction added in files of their own, so that only these have to be printed.
+    #[must_use]
+    pub fn apart_by_corrections(mut self, lottery: &v1::LotteryState) -> Stack<'a> {
+        self.breaks = lottery.corrections.iter().map(|it| it.rows).collect();
+        self
+    }
+
+    /// The files of a stack in this folder, in their order, each with the serials of its sheets.
+    pub fn files(folder: &Path) -> io::Result<Vec<(RangeInclusive<u64>, PathBuf)>> {
+        let serials = |name: &str| {
+            let serials = name.strip_prefix("sheets-")?.strip_suffix(".html")?;
+            let (first, last) = serials.split_once('-')?;
+            Some(first.parse::<u64>().ok()?..=last.parse().ok()?)
+        };
+        let mut files = Vec::new();
+        for file in std::fs::read_dir(folder)? {
+            let file = file?;
+            let serials = file.file_name().to_str().and_then(serials);
+            files.extend(serials.map(|serials| (serials, file.path())));
+        }
+        files.sort_by_key(|(serials, _)| *serials.start());
+        Ok(files)
     }
 
     /// Adds a sheet, and writes a file if it is full.
     pub fn add(&self, serial: u64, sheet: String) -> io::Result<()> {
         let mut sheets = self.sheets.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_apart = |(last, _): &(u64, String)| {
+            let mut breaks = self.breaks.iter();
+            breaks.any(|first| *last < *first && *first <= serial)
+        };
+        if sheets.last().is_some_and(is_apart) {
+            self.write(std::mem::take(&mut *sheets))?;
+        }
         sheets.push((serial, sheet));
         match sheets.len() < STACKED {
             true => Ok(()),
@@ -248,6 +324,11 @@ impl<'a> Stack<'a> {
         let (Some(first), Some(last)) = (serials.first(), serials.last()) else {
             return Ok(());
         };
+        if !self.is_cleared.swap(true, Ordering::Relaxed) {
+            for (_, earlier) in Stack::files(self.folder)? {
+                std::fs::remove_file(earlier)?;
+            }
+        }
         let path = self.folder.join(format!("sheets-{first}-{last}.html"));
         private_file::write_lazily(&path, |file| file.write_all(html(&sheets).as_bytes()))
     }
@@ -267,6 +348,8 @@ mod tests {
     #[test]
     fn a_stack_has_every_sheet_once() {
         let folder = tempfile::tempdir().unwrap();
+        // Of a run before a correction.
+        fs::write(folder.path().join("sheets-0-101.html"), "").unwrap();
         let stack = Stack::new(folder.path());
         for serial in 0..102 {
             stack.add(serial, format!("<p>{serial}</p>\n")).unwrap();

@@ -33,6 +33,7 @@ use crate::lottery::files::own_list;
 use crate::lottery::row_name::names;
 use crate::lottery::state::Proven;
 use crate::print::mask::mask;
+use crate::text::language::Language;
 
 pub use crate::print::mask::Personal;
 pub use columns::{Column, Columns};
@@ -166,6 +167,39 @@ impl PublicList {
         names.map(str::to_owned).collect()
     }
 
+    /// The names of all columns, for people who read this language.
+    pub fn header_in(&self, language: Language) -> Vec<String> {
+        let (number, added_by) = match language {
+            Language::Chinese => ("编号", "第几次更正时新增"),
+            Language::English => ("Number", "Added by correction"),
+        };
+        let names = self.columns.iter().map(|column| column.name.as_str());
+        let names = [number].into_iter().chain(names);
+        let names = names.chain(self.is_corrected().then_some(added_by));
+        names.map(str::to_owned).collect()
+    }
+
+    /// Each line's number, and its other values.
+    pub(crate) fn numbered(&self) -> impl Iterator<Item = (u64, Vec<String>)> {
+        self.lines.iter().map(|line| {
+            let number = number_of(&self.lottery, line.0);
+            (number, self.values(line).split_off(1))
+        })
+    }
+
+    /// What the [`columns`](PublicList::columns) say about a row. They are empty if it takes no part.
+    pub(crate) fn values_of(&self, serial: u64) -> impl Iterator<Item = String> {
+        let found = self.lines.binary_search_by_key(&serial, |(row, _)| *row);
+        let line = found.ok().map(|at| &self.lines[at].1);
+        self.columns.iter().map(move |column| {
+            let value = line.and_then(|line| line.get(column.at));
+            match column.is_masked {
+                true => mask(value.unwrap_or_default()),
+                false => value.unwrap_or_default().to_owned(),
+            }
+        })
+    }
+
     /// The lines, as the public reads them.
     pub fn lines(&self) -> impl Iterator<Item = Vec<String>> {
         self.lines.iter().map(|line| self.values(line))
@@ -190,15 +224,9 @@ impl PublicList {
         !self.lottery.corrections.is_empty()
     }
 
-    fn values(&self, (serial, row): &Line) -> Vec<String> {
+    fn values(&self, (serial, _): &Line) -> Vec<String> {
         let mut values = vec![number_of(&self.lottery, *serial).to_string()];
-        for column in &self.columns {
-            let value = row.get(column.at).unwrap_or_default();
-            values.push(match column.is_masked {
-                true => mask(value),
-                false => value.to_owned(),
-            });
-        }
+        values.extend(self.values_of(*serial));
         if self.is_corrected() {
             let correction = added_by(&self.lottery, *serial);
             values.push(correction.map(|it| it.to_string()).unwrap_or_default());

@@ -1,0 +1,100 @@
+//! `cairn lottery sms`: writes the file for the office's own SMS service.
+
+use std::path::PathBuf;
+
+use cairn_client::session::{self, parse_hash};
+use cairn_ledger::hash::Hash;
+use cairn_office::lottery::announce::sms::{self, Mailing, Recipients};
+use cairn_office::lottery::state::Proven;
+use clap::{Args, ValueEnum};
+
+use super::assurance;
+use super::facts::Facts;
+use super::register::Applicants;
+use super::workbook::Language;
+use crate::exit::Failure;
+use crate::global::{Format, Global};
+use crate::{output, progress};
+
+/// Number of people without a mobile number that a note names. JSON has all.
+const MAX_NAMED: usize = 50;
+
+/// Arguments of `cairn lottery sms`.
+#[derive(Debug, Args)]
+pub struct Sms {
+    /// The lottery's id
+    #[arg(value_parser = parse_hash)]
+    id: Hash,
+    #[command(flatten)]
+    list: Applicants,
+    /// Column with the mobile numbers; those outside mainland China need their country code
+    #[arg(long, value_name = "NAME")]
+    telephone_column: String,
+    /// The receipts of all applicants, written by cairn lottery register
+    #[arg(long, value_name = "FILE")]
+    receipts: PathBuf,
+    /// URL of a node that serves the page for browsers, where the links lead
+    #[arg(long, value_name = "URL")]
+    page: String,
+    /// Who gets a message
+    #[arg(long, value_name = "WHOM", default_value = "winners")]
+    to: To,
+    /// Language of the texts and of the header
+    #[arg(long, value_name = "LANGUAGE", default_value = "zh")]
+    language: Language,
+    /// CSV file for the messages: telephone number, text, link, and the person's number
+    #[arg(long, value_name = "FILE")]
+    out: PathBuf,
+}
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+enum To {
+    /// Everybody who has a prize now
+    Winners,
+    /// Those who got theirs from the waiting list
+    Promoted,
+    /// Everybody who takes part, also before the draw and after a void
+    All,
+}
+
+/// Writes the file.
+pub async fn run(global: &Global, args: Sms) -> Result<(), Failure> {
+    let page = sms::page_address(&args.page)?;
+    let session = session::connect(&global.settings()?).await?;
+    let lottery = Proven::read(&session, &args.id).await?;
+    let list = args.list.list();
+    let mut mailing = Mailing::new(&list, &args.telephone_column, &args.receipts, page);
+    mailing.language = args.language.into();
+    mailing.recipients = match args.to {
+        To::Winners => Recipients::Winners,
+        To::Promoted => Recipients::Promoted,
+        To::All => Recipients::Everybody,
+    };
+    let bar = progress::bar(global, 0, "prizes");
+    let written = sms::write(&session, &lottery, &mailing, &args.out, &bar).await?;
+    bar.finish();
+    let unreachable = written.unreachable;
+    if !unreachable.is_empty() {
+        let named = unreachable.iter().take(MAX_NAMED).map(u64::to_string);
+        let more = (unreachable.len() > MAX_NAMED).then(|| "… (-o json lists all)".to_owned());
+        output::note(format_args!(
+            "warning: the list has no mobile number for these numbers; tell them in another way: {}",
+            named.chain(more).collect::<Vec<_>>().join(", ")
+        ));
+    }
+    assurance::warn_about(&session, &args.id).await?;
+    output::note_age("these results are", session.ledger_time_ms().await);
+    let facts = Facts::about_test(lottery.rules()?.test_draw)
+        .with("lottery_id", args.id.to_string())
+        .with("messages", written.messages)
+        .with("unreachable", unreachable.len());
+    let facts = match global.output {
+        Format::Json => facts.with("unreachable_numbers", unreachable),
+        _ => facts,
+    };
+    facts
+        .with("first_text", written.example)
+        .with("file", args.out.display().to_string())
+        .print(global);
+    Ok(())
+}

@@ -1,0 +1,31 @@
+//! The files that an office makes for people: receipts, lists, messages and the report.
+//!
+//! None of this changes the ledger, so its job runs beside the lottery's steps. A file is offered and served only
+//! while the ledger has the state from which it was made.
+//!
+//! - `output`: the files, their names, and what each is made from.
+//! - `section`: the part of the lottery's page; `public_list` has the choice of columns and its preview.
+//! - `requests`: forms and downloads. `writer` makes the files.
+//! - `texts`: what all of them say.
+
+mod output;
+mod public_list;
+mod requests;
+mod section;
+mod texts;
+mod writer;
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::routing::get;
+
+use crate::desk::Desk;
+
+pub use section::section;
+
+/// The addresses of forms and files.
+pub fn routes() -> Router<Arc<Desk>> {
+    let both = get(requests::download).post(requests::make);
+    Router::new().route("/lottery/{id}/output/{name}", both)
+}

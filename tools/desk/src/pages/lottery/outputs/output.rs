@@ -1,0 +1,132 @@
+//! The files for people: where each is kept, what it is called, and from which state it is made.
+
+use cairn_office::lottery::announce::lists::Kind;
+use cairn_proto::v1;
+
+use crate::pages::lottery::basis::Basis;
+use crate::pages::lottery::files::Files;
+use crate::ui::messages::Messages;
+
+/// What the job of the messages found, for the page.
+pub const SMS_SUMMARY: &str = "sms.json";
+
+/// A file, or for receipts a folder.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Output {
+    Receipts,
+    PublicList,
+    Winners,
+    WaitingList,
+    Choices,
+    /// The winners with all columns of the office's list, unmasked.
+    Contacts,
+    Sms,
+    Report,
+    Appendix,
+    Statement,
+    /// The public record, from which the report can be reproduced.
+    Record,
+}
+
+impl Output {
+    /// The lists of results for the public, with their kinds.
+    pub const RESULTS: [(Output, Kind); 3] = [
+        (Output::Winners, Kind::Winners),
+        (Output::WaitingList, Kind::WaitingList),
+        (Output::Choices, Kind::Choices),
+    ];
+
+    /// What is made with the report.
+    pub const REPORT: [Output; 4] = [
+        Output::Report,
+        Output::Appendix,
+        Output::Statement,
+        Output::Record,
+    ];
+
+    /// All that are one file.
+    pub const FILES: [Output; 10] = [
+        Output::PublicList,
+        Output::Winners,
+        Output::WaitingList,
+        Output::Choices,
+        Output::Contacts,
+        Output::Sms,
+        Output::Report,
+        Output::Appendix,
+        Output::Statement,
+        Output::Record,
+    ];
+
+    /// Its name in the lottery's folder, and in its address.
+    pub fn name(self) -> &'static str {
+        match self {
+            Output::Receipts => "receipts",
+            Output::PublicList => "public-list.xlsx",
+            Output::Winners => "winners.xlsx",
+            Output::WaitingList => "waiting-list.xlsx",
+            Output::Choices => "choices.xlsx",
+            Output::Contacts => "contacts.xlsx",
+            Output::Sms => "sms.csv",
+            Output::Report => "report.html",
+            Output::Appendix => "appendix.html",
+            Output::Statement => "statement.html",
+            Output::Record => "lottery.record",
+        }
+    }
+
+    /// The name of the page to print that a workbook has beside it, unless it is very long.
+    pub fn printed(self) -> Option<String> {
+        let stem = self.name().strip_suffix(".xlsx")?;
+        Some(format!("{stem}.html"))
+    }
+
+    /// What people call it.
+    pub fn label(self, msg: Messages) -> String {
+        let of_kind = |kind: Kind| kind.name().in_language(msg.0).to_owned();
+        match self {
+            Output::Receipts => msg.applicants_receipts(),
+            Output::PublicList => msg.list_for_public(),
+            Output::Winners => of_kind(Kind::Winners),
+            Output::WaitingList => of_kind(Kind::WaitingList),
+            Output::Choices => of_kind(Kind::Choices),
+            Output::Contacts => msg.winners_contacts(),
+            Output::Sms => msg.sms_file(),
+            Output::Report => msg.report_to_seal(),
+            Output::Appendix => msg.report_appendix(),
+            Output::Statement => msg.notarys_statement(),
+            Output::Record => msg.report_record(),
+        }
+    }
+
+    /// The part of the ledger's state that it is made from.
+    pub fn basis(self) -> Basis {
+        match self {
+            Output::Receipts | Output::PublicList => Basis::Roster,
+            _ => Basis::State,
+        }
+    }
+
+    /// Whether it is there, and agrees with this state.
+    pub fn is_current(self, files: &Files, state: &v1::LotteryState) -> bool {
+        files.is_current(self.name(), self.basis(), state)
+    }
+
+    /// Removes it, with what belongs to it.
+    pub fn remove(self, files: &Files) -> std::io::Result<()> {
+        let printed = self.printed();
+        let summary = (self == Output::Sms).then_some(SMS_SUMMARY);
+        for name in [self.name()]
+            .into_iter()
+            .chain(printed.as_deref())
+            .chain(summary)
+        {
+            match files.path(name) {
+                path if path.is_dir() => std::fs::remove_dir_all(path)?,
+                path if path.exists() => std::fs::remove_file(path)?,
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+}
