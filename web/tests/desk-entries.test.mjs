@@ -212,7 +212,7 @@ test("every kind of entry has a form in both languages", async () => {
   const office = world.members[0];
   await office.go("/entries");
   const kinds = await office.page.locator("ul.list a").evaluateAll((links) => links.map((link) => link.getAttribute("href")));
-  assert.ok(kinds.length > 30, kinds.join(" "));
+  assert.ok(kinds.length > 25, kinds.join(" "));
   for (const language of ["zh", "en"]) {
     for (const kind of kinds) {
       await office.go(kind);

@@ -20,17 +20,17 @@ const WORDS = {
   "zh-CN": {
     mine: "我的健康码",
     green: /绿码.*有效至/,
-    yellow: /黄码.*起转为绿码/,
+    yellow: /黄码.*持续到/,
     release: /连续签到 2 天，自动转为绿码。还差 2 天。.*自动转为绿码/,
-    offline: /没有连接。这是 .*前的通行码，之后的变化还不知道/,
-    old: /这是 2 小时前的通行码，查验点一般不再接受/,
+    offline: /没有连接。通行码更新于.*前，之后的变化还不知道/,
+    old: /通行码更新于 2 小时前，查验点一般不再接受/,
     admitted: /请通行.*绿码/,
     stopped: /不能通行.*黄码/,
   },
   "en-GB": {
     mine: "My health code",
     green: /Green.*Valid until/,
-    yellow: /Yellow.*Green from/,
+    yellow: /Yellow.*Until/,
     release: /on 2 consecutive days, and the code turns green\. 2 to go\..*turns green by itself/,
     offline: /No connection\. This pass is .* old; later changes are not known/,
     old: /This pass is 2 h old, too old for most gates/,
@@ -39,13 +39,14 @@ const WORDS = {
   },
 };
 
-let net, browser, authority, holders;
+let net, replica, browser, authority, holders;
 const key = (name) => join(net.folder, "keys", `${name}.key`);
 
 before(async () => {
   net = new Testnet(mkdtempSync(join(tmpdir(), "cairn-holder-")), "local");
   const env = { ...process.env, CAIRN_TESTNET_DATA: net.data, CAIRN_WEB: resolve("dist") };
-  execFileSync(resolve("../target/release/cairn-testnet"), ["up", "--chinese"], { env });
+  const printed = execFileSync(resolve("../target/release/cairn-testnet"), ["up", "--chinese", "--replicas", "1"], { env });
+  [, replica] = String(printed).match(/gRPC (\S+).*read replica/);
   const station = (await net.cairn("key", "show", key("station"))).public_key;
   // The region's day begins twelve hours from now, so that no test sees it change.
   const offset = (720 + 1440 - (Math.floor(Date.now() / 60_000) % 1440)) % 1440;
@@ -152,7 +153,13 @@ for (const [at, [locale, words]] of Object.entries(WORDS).entries()) {
     const context = await phone(locale);
     const requests = [];
     context.on("request", (request) => requests.push(request));
-    const page = await open(context, link);
+    // One phone reaches only a member, and the other only a read replica.
+    const node = [net.nodes()[0], replica][at];
+    await context.route(
+      (url) => url.origin !== node,
+      (route) => route.abort(),
+    );
+    const page = await open(context, link.replace(net.nodes()[0], node));
     await shows(page, "green");
     assert.equal(new URL(page.url()).hash, "#/code");
     assert.match(await text(page, ".colour"), words.green);
@@ -173,7 +180,7 @@ for (const [at, [locale, words]] of Object.entries(WORDS).entries()) {
     // The phone is started again without a network, at the page's plain address.
     await page.evaluate(() => navigator.serviceWorker.ready);
     await context.setOffline(true);
-    await page.goto(`${net.nodes()[0]}/`);
+    await page.goto(`${node}/`);
     await page.getByRole("link", { name: words.mine }).click();
     await page.waitForSelector('.stale[data-why="offline"]');
     await shows(page, "yellow", false);
@@ -195,7 +202,7 @@ for (const [at, [locale, words]] of Object.entries(WORDS).entries()) {
     await page.waitForSelector('.held[data-too-old="true"]');
     assert.match(await text(page, ".stale"), words.old);
 
-    // Only bodies have the code, nothing has the salt, and all calls are those that a read replica answers.
+    // Only bodies have the code, and nothing has the salt.
     const secret = Buffer.from(code, "hex");
     assert.ok(requests.some((request) => request.postDataBuffer()?.includes(secret)));
     for (const request of requests) {
@@ -203,10 +210,6 @@ for (const [at, [locale, words]] of Object.entries(WORDS).entries()) {
       assert.ok(!head.includes(code) && !head.includes(salt), head);
       assert.ok(!request.postDataBuffer()?.includes(Buffer.from(salt, "hex")));
     }
-    const calls = requests.map((request) => request.url().split("/cairn.v1.")[1]).filter(Boolean);
-    // The start page also lists the lotteries.
-    const own = [...new Set(calls)].filter((call) => !/Checkpoint|Lotteries/.test(call));
-    assert.deepEqual(own.sort(), ["GetEpochChanges", "GetGenesis", "GetMapProof"].map((name) => `LedgerService/${name}`));
     assert.deepEqual([...page.errors, ...gate.errors], []);
     await Promise.all([context.close(), gate.context().close()]);
   });
@@ -328,12 +331,9 @@ test("an office files an appeal by scanning the pass, and the phone follows it u
     await renewUntil(page, '[data-appeal="granted"]');
     await isUsable(page, "holder-granted");
 
-    // The command gave the order, so the desk needs the pass once more.
     await authority.go("/");
     await authority.page.getByRole("link", { name: `更正健康码：申诉 ${number} 成立` }).click();
     const correction = authority.page.locator("section[id^=correct-]");
-    await correction.locator("[name=pass]").fill(pass);
-    await authority.press("继续", correction);
     await correction.locator("[name=operator]").fill("7");
     assert.deepEqual(await barriers(authority.page), []);
     await shot(authority.page, "holder-desk-correction", true);

@@ -8,7 +8,7 @@ import { busy, cautions, refused, signed, unknown } from "../parts.js";
 import type { Session } from "../session.js";
 import { type Shape, shape } from "../shapes.js";
 import { status } from "../terms.js";
-import { age, language, moment, named, t, titled } from "../words.js";
+import { age, language, moment, t, titled } from "../words.js";
 import type { Renewal } from "./renewal.js";
 import { restriction } from "./restriction.js";
 
@@ -116,8 +116,9 @@ function heading(view: CodeView): HTMLElement {
 
 function until({ untilMs, nextStatus }: CodeView): string {
   if (untilMs === undefined) return "";
-  const [when, next] = [short(untilMs), named(status, nextStatus)];
-  return nextStatus === "expired" ? t(`有效至 ${when}`, `Valid until ${when}`) : t(`${when} 起转为${next}`, `${next} from ${when}`);
+  const when = short(untilMs);
+  // It does not name the next colour, which a guard could take for the present one.
+  return nextStatus === "expired" ? t(`有效至 ${when}`, `Valid until ${when}`) : t(`持续到 ${when}`, `Until ${when}`);
 }
 
 /** A day and a time that fit one line of a phone. */
@@ -138,7 +139,7 @@ function last({ failure, ageMs, isRunning, held }: Renewal, isTooOld: boolean): 
     "p",
     { class: "stale", role: "status", "data-why": failure?.why, title: since },
     why,
-    h("strong", null, t(`这是 ${age(ageMs)}前的通行码`, `This pass is ${age(ageMs)} old`)),
+    h("strong", null, t(`通行码更新于${ageMs < 60_000 ? "" : " "}${age(ageMs)}前`, `This pass is ${age(ageMs)} old`)),
     isTooOld
       ? t("，查验点一般不再接受。请联网更新。", ", too old for most gates. Go online to renew it.")
       : t("，之后的变化还不知道。", "; later changes are not known."),

@@ -11,6 +11,8 @@ import * as wallet from "./wallet.js";
 
 /** The mean time between renewals. */
 const INTERVAL_MS = 30_000;
+/** The mean time after a first call that reached no node: browsers do not always tell when the network is back. */
+const RETRY_MS = 4_000;
 /** The mean time after several failures. */
 const LONGEST_MS = 240_000;
 /** Right after the browser's event "online", calls still fail. */
@@ -59,7 +61,8 @@ export class Renewal {
     this.isRunning = false;
     this.failures = failure ? this.failures + 1 : 0;
     if (failure?.why === "fault") this.failure = failure;
-    this.after(Math.min(LONGEST_MS, INTERVAL_MS * 2 ** Math.max(0, this.failures - 1)) * (0.75 + Math.random() / 2));
+    const first = failure?.why === "offline" ? RETRY_MS : INTERVAL_MS;
+    this.after(Math.min(LONGEST_MS, first * 2 ** Math.max(0, this.failures - 1)) * (0.75 + Math.random() / 2));
     this.changed();
   }
 

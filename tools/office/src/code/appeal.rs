@@ -14,10 +14,11 @@ use cairn_client::{entries, single};
 use cairn_ledger::canonical;
 use cairn_ledger::code::{APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE};
 use cairn_ledger::entry::Signer;
-use cairn_ledger::hash::{self, Hash};
+use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, Visibility};
 
-use super::{record, states};
+use super::record;
+use super::states::{self, PARALLEL_CALLS};
 
 /// An appeal that the ledger has accepted.
 #[derive(Debug, Clone)]
@@ -33,18 +34,6 @@ pub struct Filed {
     pub order_id: Bytes,
     /// The proven state of that order.
     pub order: v1::OrderState,
-}
-
-impl Filed {
-    /// Whether it was filed for this code. The body is restricted, but its hash is public and the code
-    /// is its only secret: an office that knows the codes of the order finds the one without a node.
-    pub fn is_for(&self, code: &Hash) -> bool {
-        let body = canonical::encode(&v1::Appeal {
-            code: code.to_bytes(),
-            ..self.state.appeal.clone().unwrap_or_default()
-        });
-        hash::plain(&body).0[..] == self.envelope.body_hash
-    }
 }
 
 /// The order against which the holder of a code appeals: the last one that changed the code. Fails if
@@ -67,7 +56,36 @@ pub async fn contested_order(session: &Session, code: &Hash) -> Result<Hash, Fai
 /// The id of the newest appeal for a code against the last order that changed it.
 pub async fn of_code(session: &Session, code: &Hash) -> Result<Option<Hash>, Failure> {
     let order = contested_order(session, code).await?;
-    let key = [order.0, code.0].concat();
+    newest(session, order.as_bytes(), code).await
+}
+
+/// The newest appeal against an order for each of these codes that has one: its id, and the code. It
+/// takes a call for each code, because nothing public names the code of an appeal.
+pub async fn among(
+    session: &Session,
+    order_id: &[u8],
+    codes: &[Hash],
+) -> Result<Vec<(Hash, Hash)>, Failure> {
+    let mut shares = codes.chunks(codes.len().div_ceil(PARALLEL_CALLS).max(1));
+    let mut next = || in_turn(session, order_id, shares.next().unwrap_or_default());
+    let found: [_; PARALLEL_CALLS] = tokio::try_join!(next(), next(), next(), next())?.into();
+    Ok(found.concat())
+}
+
+async fn in_turn(
+    session: &Session,
+    order_id: &[u8],
+    codes: &[Hash],
+) -> Result<Vec<(Hash, Hash)>, Failure> {
+    let mut found = Vec::new();
+    for code in codes {
+        found.extend(newest(session, order_id, code).await?.map(|id| (id, *code)));
+    }
+    Ok(found)
+}
+
+async fn newest(session: &Session, order_id: &[u8], code: &Hash) -> Result<Option<Hash>, Failure> {
+    let key = [order_id, code.as_bytes()].concat();
     let (_, newest) = session.map_receipt(APPEAL_OF_NAMESPACE, &key).await?;
     Ok(newest.value.and_then(|id| Hash::from_slice(&id)))
 }

@@ -17,7 +17,7 @@ use crate::text::language::Both;
 const PAGE: usize = 1_000;
 /// Number of parallel calls. A node creates proofs on several cores, while this side verifies
 /// earlier ones.
-const PARALLEL_CALLS: usize = 4;
+pub(super) const PARALLEL_CALLS: usize = 4;
 
 /// The proven states of `codes`, in their order, as of block `height` or a later one. None for a code
 /// that was not issued. Waits for a node that is behind.

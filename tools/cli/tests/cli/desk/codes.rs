@@ -1,10 +1,10 @@
 //! Health codes at an authority's desk: what its mandates offer, approvals, appeals and corrections.
 
+use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, Role};
 
 use super::{Desk, facts};
-use crate::command::fails;
 use crate::fake::Ledger;
 use crate::fake::genesis::{FREE_REGION, REGION, mandate};
 use crate::scene::codes::{DAY, GRANTERS, Order, code, issue};
@@ -74,15 +74,15 @@ fn approve(live: &Live, desk: &Desk) {
     assert!(!desk.get(&format!("/draft/{id}")).contains(warning));
 }
 
-/// Files an appeal with a scanned pass, has it granted, and returns its id.
+/// The notary files an appeal with a scanned pass, and the government grants it. Returns its id.
 fn granted_appeal(live: &Live, desk: &Desk, n: u8) -> String {
     let shown = live.run(&["pass", "show", &code(n).to_string()]);
     let pass = [("pass", shown["pass"].as_str().unwrap())];
     let none = desk.post("/codes/find", &pass, &[]).unwrap_err();
     assert!(none.contains("has not appealed"), "{none}");
-    desk.post("/codes/appeal", &pass, &STATEMENT).unwrap();
-    let page = desk.settled("/codes");
-    assert!(page.contains("The appeal is recorded"), "{page}");
+    let (key, letter) = (live.key("notary"), live.write("letter.txt", "not me"));
+    let file = ["code", "appeal", "--key", &key, "--statement", &letter];
+    live.run(&[&file[..], &["--code", pass[0].1]].concat());
     let address = desk.post("/codes/find", &pass, &[]).unwrap();
     assert_eq!(facts(&desk.get(&address), "decision"), ["open"]);
     assert!(!desk.get("/").contains("Correct a code"));
@@ -98,12 +98,6 @@ fn granted_appeal(live: &Live, desk: &Desk, n: u8) -> String {
 fn a_granted_appeal_becomes_a_correction_of_that_code_alone() {
     let live = Live::of(ledger());
     let desk = Desk::of(&live, "en", &["authority"]);
-    let green = desk.post(
-        "/codes/appeal",
-        &[("pass", &code(2).to_string())],
-        &STATEMENT,
-    );
-    assert!(green.unwrap_err().contains("nothing to appeal"));
     let list = format!("code\n{}\n{}\n", code(1), code(2));
     let list = [("codes", "codes.csv", list.as_str())];
     desk.post("/codes/order", &order_fields("2"), &list)
@@ -111,8 +105,7 @@ fn a_granted_appeal_becomes_a_correction_of_that_code_alone() {
     approve(&live, &desk);
 
     let appeal = granted_appeal(&live, &desk, 2);
-    let filed = live.run(&["entry", "show", &appeal]);
-    assert!(!filed.to_string().contains(&code(2).to_string()), "{filed}");
+    assert!(desk.settled("/codes").contains("/codes/correct"));
     let mut correction = order_fields("1");
     correction.push(("appeal", &appeal));
     desk.post("/codes/correct", &correction, &[]).unwrap();
@@ -138,18 +131,28 @@ fn the_code_of_an_order_from_elsewhere_is_taken_only_from_its_own_pass() {
     assert!(!desk.get("/codes").contains("/codes/correct"));
     identify(code(2)).unwrap();
     assert!(desk.get("/codes").contains("/codes/correct"));
+}
 
-    // The command finds the order, too.
-    let (key, letter) = (live.key("notary"), live.write("letter.txt", "not me"));
-    let by_command = ["code", "appeal", "--key", &key, "--statement", &letter];
-    let [red, green] = [1, 3].map(|n| code(n).to_string());
-    let filed = live.run(&[&by_command[..], &["--code", &red]].concat());
-    let state = live.run(&["code", "status", &red]);
-    assert_eq!(filed["order_id"], state["order_id"]);
-    fails(
-        &live.args(&[&by_command[..], &["--code", &green]].concat()),
-        3,
-    );
+#[test]
+fn an_appeal_from_a_scanned_pass_contests_its_order_and_is_restricted() {
+    let mut ledger = ledger();
+    let order = Order::of(CodeStatus::Red, &[(1, 1)]).give(&mut ledger);
+    let live = Live::of(ledger);
+    let desk = Desk::of(&live, "zh", &["notary"]);
+    let shown = live.run(&["pass", "show", &code(1).to_string()]);
+    let pass = shown["pass"].as_str().unwrap();
+    let file = |pass: &str| desk.post("/codes/appeal", &[("pass", pass)], &STATEMENT);
+    assert!(file(&pass[..99]).unwrap_err().contains("再扫一次"));
+    assert!(file(&code(9).to_string()).unwrap_err().contains("从未发放"));
+    assert!(file(&code(2).to_string()).unwrap_err().contains("这是绿码"));
+    // A scanner with Caps Lock.
+    file(&pass.to_lowercase()).unwrap();
+    assert!(desk.settled("/codes").contains("申诉已记入账本"));
+    let envelope = live.node.ledger().envelopes().pop().unwrap();
+    let envelope: v1::Envelope = canonical::decode(&envelope).unwrap();
+    assert_eq!(envelope.kind(), EntryKind::Appeal);
+    assert_eq!(envelope.subject, order.to_bytes());
+    assert_eq!(envelope.visibility(), v1::Visibility::Restricted);
 }
 
 #[test]

@@ -23,6 +23,7 @@ use cairn_office::terms;
 use cairn_proto::v1::{self, EntryKind, Role};
 use maud::{Markup, html};
 
+use super::appellants;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::store::documents;
@@ -159,7 +160,7 @@ pub async fn described(
             &html! { (msg.appeal_is_rejected()) },
         ),
     };
-    let mut rows = vec![
+    let rows = [
         (
             msg.appeal_number(),
             fact("appeal", number, &html! { (number) }),
@@ -179,9 +180,6 @@ pub async fn described(
         (msg.legal_basis(), untrusted(&order.legal_basis)),
         (msg.decision(), decision),
     ];
-    let statement = appeal.state.appeal.clone().unwrap_or_default();
-    let statement = documents::name(&desk.folder, &statement.statement_commitment);
-    rows.extend(statement.map(|name| (msg.holder_statement(), untrusted(&name))));
     Ok(facts(&rows))
 }
 
@@ -239,6 +237,7 @@ pub async fn file_by_pass(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError
     let author = own.into_iter().next();
     let author = author.ok_or_else(|| keys::no_key(Purpose::Author))?;
     let (connection, passphrases) = (desk.connection()?, form.passphrases());
+    let folder = desk.folder.clone();
     let title = Both::of("正在记录申诉", "Recording the appeal");
     let job = desk.jobs.start(JOB, title, async move |_| {
         let session = connect(&connection).await?;
@@ -250,6 +249,11 @@ pub async fn file_by_pass(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError
         let signer = author.key.signer(&passphrases)?;
         let visibility = default_visibility(EntryKind::Appeal);
         let status = appeal::appeal(&session, &signer, &body, visibility).await?;
+        // Only an authority needs the code again, to correct it.
+        let id = Hash::from_slice(&status.entry_id).filter(|_| author.role == Role::Authority);
+        if let Some(id) = id {
+            appellants::keep(&folder, &id, &code)?;
+        }
         Ok(Both::of(
             Messages::CHINESE.appeal_is_filed(status.leaf_index),
             Messages::ENGLISH.appeal_is_filed(status.leaf_index),

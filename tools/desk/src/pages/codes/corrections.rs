@@ -1,12 +1,9 @@
 //! What an authority has to do after an appeal was granted: a decision changes no code, so it orders
 //! the correction.
 //!
-//! The ledger does not tell the desk whose appeal it is. The desk finds the code among those of its own
-//! order; if the order was given elsewhere, somebody scans the holder's pass. Either way the code is
-//! kept in `codes/appeals/`, and the task lasts until the ledger proves that the order no longer
-//! restricts it.
+//! The task lasts until the ledger proves that the contested order no longer restricts the code.
 
-use std::path::PathBuf;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use cairn_client::session::Session;
@@ -14,16 +11,14 @@ use cairn_client::system;
 use cairn_ledger::code::NAMESPACE;
 use cairn_ledger::facts::{CodeFacts, EffectiveStatus};
 use cairn_ledger::hash::Hash;
-use cairn_office::code::appeal::Filed;
-use cairn_platform::own_file;
+use cairn_office::code::appeal::{self, Filed};
 use cairn_proto::v1::{self, CodeStatus};
 use maud::{Markup, html};
 
 use super::tasks::{self, Task};
-use super::{appeals, forms};
+use super::{appeals, appellants, forms};
 use crate::desk::Desk;
 use crate::error::DeskError;
-use crate::store::folder::{self, Folder};
 use crate::store::keys::Author;
 use crate::ui::form::Form;
 use crate::ui::widgets::{self, notice};
@@ -37,13 +32,23 @@ pub async fn due<'a>(
     filed: &'a [Filed],
 ) -> Result<Vec<(&'a Filed, Option<Hash>)>, DeskError> {
     let tasks = Task::all(&desk.folder);
-    let mut found = Vec::new();
-    for appeal in filed {
+    let granted = filed.iter().filter(|appeal| {
         let is_drafted = tasks.iter().any(|task| task.follows(&appeal.id));
-        if appeal.order.authority != authority.id || !needs_order(appeal) || is_drafted {
-            continue;
+        appeal.order.authority == authority.id && needs_order(appeal) && !is_drafted
+    });
+    let granted: Vec<&Filed> = granted.collect();
+    let mut unknown = BTreeMap::<&[u8], Vec<&Filed>>::new();
+    for appeal in &granted {
+        if appellants::known(&desk.folder, &appeal.id).is_none() && !has_lapsed(appeal) {
+            unknown.entry(&appeal.order_id).or_default().push(appeal);
         }
-        let code = code_of(&desk.folder, &tasks, appeal)?;
+    }
+    for (order_id, appeals) in unknown {
+        appellants::search(desk, order_id, &appeals).await?;
+    }
+    let mut found = Vec::new();
+    for appeal in granted {
+        let code = appellants::known(&desk.folder, &appeal.id);
         let is_due = match &code {
             Some(code) => is_restricted(session, appeal, code).await?,
             None => !has_lapsed(appeal),
@@ -96,6 +101,9 @@ pub async fn section(
             section.next id={ "correct-" (appeal.id) } {
                 h2 { (msg.correct_after_appeal(appeal.state.leaf_index)) }
                 (appeals::described(desk, session, appeal).await?)
+                @if code.is_none() {
+                    (widgets::job(msg, &format!("search-{}", appeal.id), appellants::job(desk, appeal).as_deref()))
+                }
                 (form(appeal, code))
             }
         }
@@ -106,13 +114,14 @@ pub async fn section(
 pub async fn identify(desk: &Desk, form: &Form) -> Result<(), DeskError> {
     let (code, session) = (appeals::scanned_code(form)?, desk.session().await?);
     let appeal = appeals::find(&session, form.text("appeal")).await?;
-    if !appeal.is_for(&code) {
+    let found = appeal::among(&session, &appeal.order_id, &[code]).await?;
+    if found != [(appeal.id, code)] {
         return Err(DeskError::message(
             "这不是提出这项申诉的人的通行码。",
             "This is not the pass of the holder who appealed.",
         ));
     }
-    keep(&desk.folder, &appeal, &code)
+    Ok(appellants::keep(&desk.folder, &appeal.id, &code)?)
 }
 
 /// Drafts the order that corrects the code of a granted appeal.
@@ -122,7 +131,7 @@ pub async fn start(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     forms::check_duration(desk, form).await?;
     let all = Task::all(&desk.folder);
     let is_drafted = all.iter().any(|task| task.follows(&appeal.id));
-    let code = code_of(&desk.folder, &all, &appeal)?;
+    let code = appellants::known(&desk.folder, &appeal.id);
     // The page may be old: a correction must not overwrite a later order.
     match code.filter(|_| needs_order(&appeal) && !is_drafted) {
         Some(code) if is_restricted(&session, &appeal, &code).await? => {
@@ -158,28 +167,4 @@ async fn is_restricted(session: &Session, appeal: &Filed, code: &Hash) -> Result
         let status = CodeFacts::at(&state, at_ms).status;
         matches!(status, EffectiveStatus::Valid(status) if status != CodeStatus::Green)
     }))
-}
-
-fn code_of(folder: &Folder, tasks: &[Task], appeal: &Filed) -> Result<Option<Hash>, DeskError> {
-    let kept = own_file::read(path(folder, appeal)).unwrap_or_default();
-    if let Some(code) = Hash::from_slice(&kept).filter(|code| appeal.is_for(code)) {
-        return Ok(Some(code));
-    }
-    let lists = tasks.iter();
-    let lists = lists.filter_map(|task| task.codes_of_order(folder, &appeal.order_id));
-    let mut codes = lists.flat_map(|list| list.codes).map(|it| Hash(it.code));
-    let code = codes.find(|code| appeal.is_for(code));
-    if let Some(code) = &code {
-        keep(folder, appeal, code)?;
-    }
-    Ok(code)
-}
-
-fn keep(folder: &Folder, appeal: &Filed, code: &Hash) -> Result<(), DeskError> {
-    folder::create(&folder.codes().join("appeals"))?;
-    Ok(folder::write(&path(folder, appeal), code.as_bytes())?)
-}
-
-fn path(folder: &Folder, appeal: &Filed) -> PathBuf {
-    folder.codes().join("appeals").join(appeal.id.to_string())
 }

@@ -5,8 +5,10 @@
 //! - `forms`: the forms of an authority, which offer what its mandates allow.
 //! - `handouts`: the codes, links and sheets of a finished issue.
 //! - `appeals`: filing and deciding. `corrections`: what the authority does after a granted one.
+//!   `appellants` finds the code for it.
 
 mod appeals;
+mod appellants;
 mod corrections;
 mod forms;
 mod handouts;

@@ -41,5 +41,5 @@ messages! {
     decide_appeal(number) "处理申诉 {number}" "Decide appeal {number}";
     correct_after_appeal(number) "更正健康码：申诉 {number} 成立" "Correct a code: appeal {number} was granted";
     basis_of_correction(number) "申诉 {number} 成立" "Appeal {number} was granted";
-    correction_needs_pass() "这项赋码决定不是在这台电脑上办理的，所以不知道是哪个健康码。请扫描持码人的通行码。" "This order was not given at this desk, so the code is not known here. Scan the holder's pass.";
+    correction_needs_pass() "这台电脑还不知道是哪个健康码。请扫描持码人的通行码。" "This desk does not know the code yet. Scan the holder's pass.";
 }
