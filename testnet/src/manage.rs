@@ -152,13 +152,6 @@ fn add_replicas(cluster: &mut Cluster, count: u64) -> anyhow::Result<()> {
 pub fn print_usage(layout: &Layout, programs: &Programs, plan: &ClusterPlan, code: Option<&str>) {
     print_endpoints(layout, plan);
     print_commands(layout, programs, plan, code);
-    match variables::write(layout, programs, plan) {
-        Ok(file) => println!(
-            "\nto use cairn without these flags:\n  . {}",
-            file.display()
-        ),
-        Err(error) => eprintln!("warning: {error:#}"),
-    }
 }
 
 /// Where the nodes listen, and which chain they keep.
@@ -216,6 +209,13 @@ fn print_commands(layout: &Layout, programs: &Programs, plan: &ClusterPlan, code
     let (nodes, chain_id) = (nodes.join(","), &plan.chain_id);
     println!("\nfor your own programs (docs/clients.md):");
     println!("  export CAIRN_NODE={nodes} CAIRN_CHAIN_ID={chain_id}");
+    match variables::write(layout, programs, plan) {
+        Ok(file) => println!(
+            "\nto use cairn without these flags:\n  . {}",
+            file.display()
+        ),
+        Err(error) => eprintln!("warning: {error:#}"),
+    }
     println!("\nstop it with: {}", layout.stop_command());
 }
 

@@ -8,13 +8,13 @@ use std::time::Duration;
 
 use cairn_proto::v1;
 use futures::StreamExt as _;
-use futures::stream::BoxStream;
 use prost::Message as _;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 use tonic::{Code, Status};
 
 use super::incoming::StepError;
 use super::mirror::{Mirror, Received};
+use super::source::{Source, describe};
 use super::state::age;
 
 /// A source must bring a newer certificate within this time. Members renew theirs every 3 s.
@@ -27,18 +27,6 @@ const MAX_PAUSE: Duration = Duration::from_secs(10);
 const MIN_RATE: f64 = 128_000.0;
 /// The pause after all sources have failed.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
-
-/// The parts of steps.
-pub type Parts = BoxStream<'static, Result<v1::StreamMapResponse, Status>>;
-
-/// A member or another replica.
-pub trait Source {
-    /// Calls `StreamMap`.
-    fn stream_map(
-        &self,
-        request: v1::StreamMapRequest,
-    ) -> impl Future<Output = Result<Parts, Status>>;
-}
 
 /// Why a stream has ended.
 enum End {
@@ -53,7 +41,7 @@ impl From<Status> for End {
             Code::OutOfRange if std::error::Error::source(&status).is_none() => End::Step(
                 StepError::NeedsCopy("the source no longer has the changes".to_owned()),
             ),
-            _ => End::Source(super::source::describe(&status)),
+            _ => End::Source(describe(&status)),
         }
     }
 }

@@ -11,11 +11,11 @@ use cairn_platform::text_file::read_pem;
 use cairn_proto::v1;
 use cairn_proto::v1::replica_service_client::ReplicaServiceClient;
 use futures::StreamExt as _;
+use futures::stream::BoxStream;
 use prost::Message as _;
 use tonic::Status;
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 
-use super::follower::{Parts, Source};
 use crate::config::FollowConfig;
 use crate::tls::Tls;
 
@@ -24,6 +24,18 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 const WINDOW: u32 = 4 << 20;
 /// A part has about 1 MiB. The first one also has the changes of members, a few kilobytes each.
 pub const MAX_PART_BYTES: usize = 16 << 20;
+
+/// The parts of steps.
+pub type Parts = BoxStream<'static, Result<v1::StreamMapResponse, Status>>;
+
+/// A member or another replica.
+pub trait Source {
+    /// Calls `StreamMap`.
+    fn stream_map(
+        &self,
+        request: v1::StreamMapRequest,
+    ) -> impl Future<Output = Result<Parts, Status>>;
+}
 
 /// A source that is reached over the network.
 #[derive(Debug, Clone)]

@@ -5,9 +5,6 @@
 //! is that cannot be used is in `files`.
 
 mod files;
-#[cfg(test)]
-#[allow(clippy::unwrap_used)]
-mod resumption_tests;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -313,6 +310,8 @@ impl Tls {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    mod resumption;
+
     use std::fs;
 
     use super::*;

@@ -195,6 +195,12 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("PeerStatus.address", Bytes(300)),
     ("PeerStatus.trouble", Bytes(1_000)),
     ("PeerStatus.takes_no_part", Bytes(1_000)),
+    // All messages that a node keeps.
+    ("ListMessagesResponse.ids", Bytes(50_000 * HASH)),
+    (
+        "SignedInboxMessage.message",
+        Bytes(cairn_ledger::inbox::MAX_MESSAGE_BYTES),
+    ),
     // Some thousand.
     (
         "StreamMapResponse.epoch_changes",

@@ -17,8 +17,9 @@ use tonic::Status;
 
 use self::member::{KEYS, Member, key, parts_of};
 use super::Replica;
-use super::follower::{Parts, Source, follow};
+use super::follower::follow;
 use super::mirror::{Mirror, MirrorLimits};
+use super::source::{Parts, Source};
 use super::step::Step;
 
 type Request = v1::StreamMapRequest;

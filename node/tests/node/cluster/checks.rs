@@ -29,6 +29,18 @@ macro_rules! reflected {
         else {
             panic!("no list");
         };
+        // Clients such as grpcurl need this type to print the reason of an error.
+        let symbol = MessageRequest::FileContainingSymbol("google.rpc.ErrorInfo".to_owned());
+        let ask = tonic_reflection::pb::$version::ServerReflectionRequest {
+            host: String::new(),
+            message_request: Some(symbol),
+        };
+        let answers = client
+            .server_reflection_info(futures::stream::iter([ask]))
+            .await;
+        let answer = answers.unwrap().into_inner().next().await.unwrap().unwrap();
+        let is_file = |it| matches!(it, MessageResponse::FileDescriptorResponse(_));
+        assert!(answer.message_response.is_some_and(is_file));
         let mut names: Vec<String> = list.service.into_iter().map(|s| s.name).collect();
         names.sort();
         names

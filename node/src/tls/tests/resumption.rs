@@ -11,8 +11,8 @@ use tokio_rustls::rustls::pki_types::PrivateKeyDer;
 use tokio_rustls::rustls::{ClientConfig, HandshakeKind, RootCertStore};
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
-use super::{ClientCertificates, Tls, provider};
 use crate::config::TlsFiles;
+use crate::tls::{ClientCertificates, Tls, provider};
 
 fn certificate(folder: &Path, name: &str) -> (CertifiedKey, TlsFiles) {
     let made = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
