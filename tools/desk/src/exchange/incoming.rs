@@ -44,8 +44,6 @@ async fn file_draft(
     }
     let own = keys::authors(session, &desk.keys()).await?;
     let is_from_office = own.iter().any(|author| author.id == message.sender);
-    // What was decided at this desk is at least as new as the office's messages.
-    let is_news = !is_from_office || known.is_none();
     let before = known.map_or_else(|| without_approvals(&entry), |known| known.entry);
     let after = match action {
         DraftAction::Share => inbox::combine(session, before.clone(), &entry).await?,
@@ -59,8 +57,12 @@ async fn file_draft(
     let sender = hex::encode(&message.sender);
     draft_store::update_meta(&desk.folder, &id, |meta| {
         meta.is_shared = true;
-        if !is_news {
+        // The office may also use another desk, or the command. Its latest decision counts.
+        if is_from_office && message.sent_ms <= meta.decided_ms {
             return;
+        }
+        if meta.refused_by == sender {
+            meta.refused.clear();
         }
         meta.refusals.retain(|refusal| refusal.author != sender);
         match action {

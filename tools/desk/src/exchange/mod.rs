@@ -21,4 +21,4 @@ mod transfer;
 pub use actions::{delivery, draft_actions, job_key, submit};
 pub use status::{DraftStatus, OpenDraft, open_drafts};
 pub use tags::{arrived_tags, tags_are_sent};
-pub use transfer::{refresh, send, send_tags, try_refresh};
+pub use transfer::{decide, refresh, send, send_tags, try_refresh};

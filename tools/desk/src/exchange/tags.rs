@@ -35,7 +35,7 @@ pub fn queue(path: &Path) -> Result<(), Failure> {
 }
 
 /// Whether the nodes have accepted the file that is now at this path.
-pub fn tags_are_sent(_: &Desk, path: &Path) -> bool {
+pub fn tags_are_sent(path: &Path) -> bool {
     let sent = own_file::read_to_string(path.with_added_extension(SENT));
     sent.is_ok_and(|sent| document_hash(path).is_ok_and(|hash| hash.to_string() == sent))
 }

@@ -22,6 +22,7 @@ messages! {
     refusal_is_not_delivered() "原因还没有通过节点送出。请保存说明，发给起草单位。" "Your reason was not sent through the nodes. Save it, and send it to the office that drafted this.";
     draft_details() "查看草稿，或不签" "Open the draft, or refuse it";
     drafted_by_office(name) "起草单位：{name}" "Drafted by {name}";
+    you_have_signed() "您已签名。" "You have signed.";
     inbox_tasks() "待办事项" "Tasks";
     inbox_others() "等待其他单位" "Waiting for others";
     inbox_is_empty() "没有待处理的草稿，也没有待办事项。" "No drafts and no tasks are waiting.";

@@ -6,13 +6,16 @@ use std::path::{Path, PathBuf};
 use cairn_client::failure::Failure;
 use cairn_client::inbox::{self, Credential};
 use cairn_client::session::{Session, parse_hash};
+use cairn_client::system;
 use cairn_ledger::entry::Signer;
+use cairn_ledger::hash::Hash;
 use cairn_platform::own_file;
 use tokio::sync::Mutex;
 
 use super::{credentials, incoming, outgoing, tags};
 use crate::desk::Desk;
 use crate::error::DeskError;
+use crate::store::draft_store::{DraftMeta, update_meta};
 use crate::store::folder::{self, file_error};
 use crate::store::keys::{self, Author};
 
@@ -38,6 +41,20 @@ pub async fn send_tags(desk: &Desk, session: &Session, path: &Path) {
     if tags::queue(path).is_ok() {
         refresh(desk, session).await;
     }
+}
+
+/// Keeps a refusal or a withdrawal, or takes one back. It waits for a running round, whose message about the draft
+/// would otherwise seem to be the later decision.
+pub async fn decide(
+    desk: &Desk,
+    id: &Hash,
+    change: impl FnOnce(&mut DraftMeta),
+) -> Result<(), DeskError> {
+    let _round = ROUND.lock().await;
+    Ok(update_meta(&desk.folder, id, |meta| {
+        change(meta);
+        meta.decided_ms = system::now_ms();
+    })?)
 }
 
 /// Like [`try_refresh`], for pages that work without it. The inbox shows why it fails.

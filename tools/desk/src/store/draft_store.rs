@@ -50,6 +50,8 @@ pub struct DraftMeta {
     pub description: Option<[Description; 2]>,
     /// The id of the office's author who has refused it, in hex. It stays if the refusal is taken back.
     pub refused_by: String,
+    /// When somebody at this desk last refused or withdrew it, or took that back.
+    pub decided_ms: u64,
     /// The refusals of other offices.
     pub refusals: Vec<Refusal>,
     /// Whether it has travelled through the nodes.

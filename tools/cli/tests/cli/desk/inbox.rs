@@ -82,7 +82,7 @@ fn signatures_and_a_refusal_come_back_and_the_last_click_records() {
     assert_eq!(facts(&first.desk.get(&page), "delivery"), ["sent"]);
     Office::of(&live, ORGANISER, &[]).sees("/", "No drafts and no tasks");
 
-    assert_eq!(second.click("/", "sign"), "/");
+    second.sees(&second.click("/", "sign"), "You have signed. Waits for");
     for office in [&third, &fourth] {
         assert!(office.offers("/", "sign"));
         let reason = [("reason", "too <strict>")];
@@ -95,7 +95,7 @@ fn signatures_and_a_refusal_come_back_and_the_last_click_records() {
     assert!(first.desk.get("/").contains("too &lt;strict&gt;"));
 
     fourth.click(&page, "reconsider");
-    first.sees("/", "Waits for");
+    first.sees("/", "Institution 4 · Refused by Institution 3");
     assert_eq!(live.kinds(), []);
     fourth.click("/", "sign");
     for office in [&fourth, &first] {
@@ -339,4 +339,25 @@ fn the_files_of_a_test_draw_are_marked_and_several_files_are_confirmed() {
     ] {
         notary.sees(&inbox, words);
     }
+}
+
+#[test]
+fn a_desk_follows_what_its_office_decides_with_the_command() {
+    let live = Live::start();
+    let [first, second] = [0, 1].map(|at| Office::of(&live, OFFICES[at], &[]));
+    let entry = grant(&live, now_ms() + HOUR_MS);
+    let (id, page) = (entry_id(&entry).to_string(), first.add(&entry));
+    first.desk.get(&page);
+    assert!(second.offers("/", "sign"));
+    let [author, signer] = [0, 1].map(|at| key_file(&live, OFFICES[at]));
+    live.run(&[
+        "inbox", "refuse", &id, "--reason", "too wide", "--key", &signer,
+    ]);
+    second.sees(&page, "too wide");
+    live.run(&["inbox", "withdraw", &id, "--key", &author]);
+    first.sees(&page, "has withdrawn it");
+    assert_eq!(
+        live.run(&["inbox", "list", "--key", &signer])[0]["state"],
+        "withdrawn"
+    );
 }

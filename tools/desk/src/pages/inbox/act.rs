@@ -44,10 +44,13 @@ pub async fn handle(
             "sign" => sign(&desk, &session, &id, &form).await?,
             "submit" => exchange::submit(&desk, &item).await?,
             "refuse" => refuse(&desk, &session, item, form.text("reason")).await?,
-            "reconsider" => update_meta(&desk.folder, &id, |meta| {
-                meta.refused.clear();
-                meta.is_withdrawn = false;
-            })?,
+            "reconsider" => {
+                exchange::decide(&desk, &id, |meta| {
+                    meta.refused.clear();
+                    meta.is_withdrawn = false;
+                })
+                .await?
+            }
             "renew" => next = format!("/draft/{}", renew(&desk, &session, &id, &form).await?),
             "remove" => {
                 remove(&desk, &session, item).await?;
@@ -61,6 +64,8 @@ pub async fn handle(
         // With two slashes, it would be the address of another host.
         let is_local = !back.starts_with("//") && !back.contains('\\');
         Ok(Reply::Redirect(match is_other_page && is_local {
+            // The draft leaves its place in the inbox, which therefore confirms the click.
+            true if back == "/" && action == "sign" => format!("/?signed={id}"),
             true => back.to_owned(),
             false => next,
         }))
@@ -158,12 +163,13 @@ async fn refuse(
         DraftStatus::AwaitsUs(author, _) => Some(hex::encode(author.id)),
         _ => None,
     };
-    Ok(update_meta(&desk.folder, &item.id, |meta| {
+    let refused = exchange::decide(desk, &item.id, |meta| {
         reason.clone_into(&mut meta.refused);
         if let Some(author) = awaited {
             meta.refused_by = author;
         }
-    })?)
+    });
+    refused.await
 }
 
 /// Withdraws the office's own draft if others have it, and else removes it from this desk.
@@ -177,9 +183,7 @@ async fn remove(desk: &Desk, session: &Session, item: StoredDraft) -> Result<(),
         )),
         (DraftStatus::Withdrawn, Some(_)) => Ok(()),
         (status, Some(_)) if draft.meta.is_shared && !status.is_final() => {
-            Ok(update_meta(&desk.folder, &draft.id, |meta| {
-                meta.is_withdrawn = true
-            })?)
+            exchange::decide(desk, &draft.id, |meta| meta.is_withdrawn = true).await
         }
         _ => Ok(draft_store::remove(&desk.folder, &draft.id)?),
     }

@@ -9,11 +9,11 @@ use cairn_ledger::hash::Hash;
 use maud::{Markup, html};
 
 use super::{card, description, uploads};
-use crate::desk::{Desk, Reply};
+use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::exchange::{self, DraftStatus, OpenDraft, credentials};
 use crate::pages::{codes, lottery};
-use crate::store::draft_store;
+use crate::store::draft_store::{self, StoredDraft};
 use crate::store::keys::{self, Author};
 use crate::ui::messages::Messages;
 use crate::ui::task::Task;
@@ -28,7 +28,7 @@ struct Groups {
     done: Vec<Markup>,
 }
 
-/// The inbox. The query names files that were just added.
+/// The inbox. The query names files that were just added, or a draft that was just signed.
 pub async fn show(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> Response {
     let reply = async {
         let msg = desk.messages();
@@ -43,8 +43,11 @@ pub async fn show(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> R
         let locked: Vec<&Author> = own.iter().filter(is_locked).collect();
         let is_empty = groups.for_us.is_empty() && tasks.as_ref().is_ok_and(Vec::is_empty);
         let is_known = locked.is_empty() && refreshed.as_ref().err().is_none_or(has_no_inbox);
-        let confirmations =
-            uploads::confirmations(&desk, &session, &query.unwrap_or_default()).await?;
+        let query = query.unwrap_or_default();
+        let confirmations = match query.strip_prefix("signed=") {
+            Some(id) => signed(&desk, &session, &own, &parse_id(id)?).await?,
+            None => uploads::confirmations(&desk, &session, &query).await?,
+        };
         let body = html! {
             div.page {
                 h1 { (msg.inbox()) }
@@ -66,11 +69,7 @@ pub async fn show(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> R
                     section #for-others { h2 { (msg.inbox_others()) } ul.list { @for row in &groups.for_others { (row) } } }
                 }
                 (widgets::form("/", &html! {
-                    label.field.drop {
-                        span { (msg.add_files()) }
-                        input name="files" type="file" multiple required;
-                        small { (msg.drop_here()) " " (msg.files_hint()) }
-                    }
+                    (widgets::file(msg, "files", &msg.add_files(), &msg.files_hint(), widgets::Need::Required))
                     button.second { (msg.add()) }
                 }))
                 p { a href="/entries" { (msg.any_entry()) } }
@@ -82,6 +81,36 @@ pub async fn show(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> R
         Ok(Reply::Page(msg.inbox(), body))
     };
     desk.respond(Tab::Inbox, reply).await
+}
+
+/// Says what has become of a draft that the office has just signed.
+async fn signed(
+    desk: &Desk,
+    session: &Session,
+    own: &[Author],
+    id: &Hash,
+) -> Result<Markup, DeskError> {
+    let msg = desk.messages();
+    let Ok(item) = StoredDraft::read(&desk.folder, id) else {
+        return Ok(html! {});
+    };
+    let draft = OpenDraft::of(desk, session, own, item).await?;
+    let (text, effect) = match draft.status {
+        DraftStatus::Recorded(leaf) => (
+            msg.recorded_as(leaf),
+            codes::after_approval(msg, session, &draft.entry).await?,
+        ),
+        DraftStatus::AwaitsOthers(_) => (draft.status.label(msg), exchange::delivery(msg, &draft)),
+        // Its card says the rest.
+        _ => return Ok(html! {}),
+    };
+    Ok(notice(
+        "yes",
+        &html! {
+            p { strong { (msg.you_have_signed()) " " (text) } " " a href={ "/draft/" (id) } { (msg.open_draft()) } }
+            (effect)
+        },
+    ))
 }
 
 async fn groups(desk: &Desk, session: &Session, own: &[Author]) -> Result<Groups, DeskError> {
@@ -120,7 +149,13 @@ async fn groups(desk: &Desk, session: &Session, own: &[Author]) -> Result<Groups
                 Err(error) => error.headline().told(msg.0).to_owned(),
             },
         };
-        let row = row(&id, at_ms, &title, &draft.status.label(msg));
+        let mut label = draft.status.label(msg);
+        if let DraftStatus::AwaitsOthers(_) = draft.status {
+            for refusal in &draft.meta.refusals {
+                label = format!("{label} · {}", msg.refused_by(untrusted_str(&refusal.name)));
+            }
+        }
+        let row = row(&id, at_ms, &title, &label);
         match draft.is_open() {
             true => groups.for_others.push(row),
             false => groups.done.push(row),
