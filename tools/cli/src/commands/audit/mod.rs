@@ -25,10 +25,8 @@ self-signed. These flags and --chain-id can also be set in the environment.
 To try the examples, start a ledger for practice in Cairn's sources, and run the line that it prints last:
 testnet/scenarios/auditing --keep. That also sets $CODE and $ORDER. The guide is docs/auditing.md.
 
-Examples:
-  cairn audit replay
-  cairn audit report --office \"Epidemic Control Office\" --language en --out office.html
-  cairn entry list --only-rejected";
+Example:
+  cairn audit report --office \"Epidemic Control Office\" --language en --out office.html";
 
 /// `cairn audit …`
 #[derive(Debug, Subcommand)]

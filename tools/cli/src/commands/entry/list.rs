@@ -301,13 +301,14 @@ impl Tally {
         };
         if self.is_truncated {
             return format!(
-                "{found}: the list is not complete, because more follow; for all of them, use --all \
-                 instead of --limit"
+                "{found}: the list is not complete, because more follow; for all of them, use --all"
             );
         }
         let as_of_ms = checkpoint.latest_as_of_ms();
         let since = (filter.since_ms > 0).then(|| format!(" from {}", timestamp(filter.since_ms)));
-        let end = match filter.to_ms.filter(|to_ms| *to_ms <= as_of_ms) {
+        // Only a block after the period proves that none within it can follow.
+        let newest_ms = checkpoint.header().timestamp_ms;
+        let end = match filter.to_ms.filter(|to_ms| *to_ms <= newest_ms) {
             Some(to_ms) => format!("up to {}, which is not included", timestamp(to_ms)),
             None => format!(
                 "up to block {}, which was the newest at {}",

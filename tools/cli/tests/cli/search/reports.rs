@@ -83,6 +83,7 @@ fn an_office_is_reported_with_its_orders_and_attempts_and_an_expert_gets_the_sam
         .unwrap()
         .0
         .split_whitespace()
+        .filter(|word| *word != "\\")
         .collect();
     let again = list(&story.node(), &flags);
     assert_eq!(written["found"], again.len());

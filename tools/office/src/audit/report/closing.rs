@@ -106,7 +106,9 @@ pub fn limits(page: &mut Page, not_shown: &[NotShown], own: &[(&str, &str)]) {
     ];
     let own = own.iter().chain(&of_reports);
     let own = own.map(|(zh, en)| page.pick(zh, en).to_string());
-    let items: Vec<String> = shared.chain(own).collect();
+    // Without these words, each Chinese clause would read as a claim.
+    let begin = page.pick("不能证明", "");
+    let items: Vec<String> = shared.chain(own).map(|it| format!("{begin}{it}")).collect();
     page.list(&items);
 }
 

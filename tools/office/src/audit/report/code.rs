@@ -12,8 +12,7 @@ use cairn_ledger::verify::VerifiedEntry;
 use cairn_proto::schema::Described as _;
 use cairn_proto::v1::{self, SignaturePurpose};
 
-use super::entries::rounded_up;
-use super::page::{Cell, Line, Page, cell};
+use super::page::{Cell, Line, Page, cell, rounded_up};
 use super::{closing, content};
 use crate::audit::history::{self, History};
 use crate::audit::signers::Signers;
@@ -137,7 +136,7 @@ async fn row(
     cause.extend(
         signed
             .as_ref()
-            .map(|entry| Line::Hash(entry.id.to_string())),
+            .map(|entry| Line::Hash(page.labelled("ID", &entry.id.to_string()))),
     );
     let names = match &signed {
         Some(entry) => names(signers, page, entry).await?,

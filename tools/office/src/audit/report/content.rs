@@ -50,11 +50,14 @@ fn list(page: &Page, field: &Field, values: &[Value]) -> Option<String> {
 
 /// None if the value is empty, or of a kind that is left out.
 fn single(page: &Page, field: &Field, value: &Value) -> Option<String> {
-    match field.kind {
-        Kind::String => value
+    let text = || {
+        value
             .as_str()
             .filter(|it| !it.is_empty())
-            .map(str::to_owned),
+            .map(str::to_owned)
+    };
+    match field.kind {
+        Kind::String => text(),
         Kind::Bool => (*value == true).then(|| page.pick("是", "yes").to_owned()),
         Kind::Enum(of) => {
             let known = of.values.iter().find(|it| *value == words::word(it.name));
@@ -66,6 +69,8 @@ fn single(page: &Page, field: &Field, value: &Value) -> Option<String> {
             ms if field.name.ends_with("_ms") => Some(span(page, ms)),
             number => Some(count(number)),
         },
+        // The id of the order that an order corrects.
+        Kind::Bytes if field.name == "corrects" => text(),
         Kind::Bytes | Kind::Message(_) => None,
     }
 }

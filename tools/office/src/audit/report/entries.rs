@@ -1,139 +1,19 @@
 //! The report on the entries of a period, of an office, or about a document.
 
-use std::collections::BTreeMap;
-
 use bytes::Bytes;
 use cairn_client::author_search::AuthorKey;
-use cairn_client::failure::Failure;
-use cairn_client::progress::Progress;
-use cairn_client::session::Session;
 use cairn_client::submit::reject_reason;
 use cairn_client::text::{count, entries, timestamp};
 use cairn_ledger::chain::Chain;
-use cairn_ledger::checkpoint::CertifiedCheckpoint;
-use cairn_ledger::code::ORDER_NAMESPACE;
 use cairn_ledger::facts::not_shown;
-use cairn_ledger::hash::Hash;
-use cairn_ledger::{canonical, kinds};
-use cairn_proto::v1::{self, EntryKind, Visibility};
+use cairn_ledger::kinds;
 
-use super::page::{Cell, Line, Page, cell};
+use super::findings::{About, Findings, Listed, Total};
+use super::page::{Cell, Line, Page, cell, rounded_up};
 use super::{closing, content};
-use crate::audit::search::{Filter, Found, Outcomes, Search, Signer};
-use crate::audit::signers::Signers;
 use crate::text::terms;
 
-/// Which entries a report has.
-#[derive(Debug, Clone, Copy)]
-pub enum About<'a> {
-    Period,
-    Office(&'a AuthorKey),
-    Document(Hash),
-}
-
-/// Numbers of entries.
-#[derive(Debug, Clone, Copy, Default)]
-struct Total {
-    accepted: u64,
-    rejected: u64,
-}
-
-/// What a search has found.
-#[derive(Debug)]
-pub struct Findings<'a> {
-    about: About<'a>,
-    filter: Filter,
-    /// The office's authors that signed something, or the one that was named by its id.
-    office: BTreeMap<Bytes, String>,
-    /// By the author's name and id, and by kind.
-    totals: BTreeMap<(String, Bytes, EntryKind), Total>,
-    listed: Vec<Listed>,
-    /// The checkpoint up to which the findings are complete.
-    pub checkpoint: CertifiedCheckpoint,
-}
-
-/// An entry that is shown by itself.
-#[derive(Debug)]
-struct Listed {
-    found: Found,
-    /// Whether the public cannot read its body.
-    is_secret: bool,
-}
-
-/// Searches the ledger, from a time on and before another one.
-pub async fn find<'a>(
-    session: &Session,
-    about: About<'a>,
-    (since_ms, to_ms): (u64, Option<u64>),
-    max_listed: u64,
-    progress: &dyn Progress,
-) -> Result<Findings<'a>, Failure> {
-    let mut filter = Filter {
-        since_ms,
-        to_ms,
-        outcomes: Outcomes::All,
-        ..Filter::default()
-    };
-    let mut office = BTreeMap::new();
-    match about {
-        About::Period => {}
-        About::Office(AuthorKey::Id(key)) => {
-            let signer = Signers::new(session).find(key.as_bytes()).await?;
-            office.extend(signer.map(|signer| (signer.id, signer.name)));
-            filter.signers = vec![AuthorKey::Id(*key)];
-        }
-        About::Office(name) => filter.signers = vec![name.clone()],
-        About::Document(hash) => {
-            (filter.subject, filter.kinds) = (Some(hash), vec![EntryKind::Evidence]);
-        }
-    }
-    let mut search = Search::new(session, &filter, progress).await?;
-    let (mut totals, mut listed) = (BTreeMap::<_, Total>::new(), Vec::new());
-    while let Some(found) = search.next().await? {
-        // The filter also finds an entry by its id, which is no record of a document with that hash.
-        if filter
-            .subject
-            .is_some_and(|hash| found.envelope.subject != hash.0[..])
-        {
-            continue;
-        }
-        let signers = found.approvers.iter().chain([&found.author]);
-        let own = signers.filter(|signer| signer.is_one_of(&filter.signers));
-        office.extend(own.map(|signer| (signer.id.clone(), signer.name.clone())));
-        let Signer { name, id, .. } = found.author.clone();
-        let total = totals.entry((name, id, found.envelope.kind())).or_default();
-        match found.outcome {
-            Ok(_) => total.accepted += 1,
-            Err(_) => total.rejected += 1,
-        }
-        if (listed.len() as u64) < max_listed {
-            listed.push(Listed::of(session, found).await?);
-        }
-    }
-    Ok(Findings {
-        checkpoint: search.checkpoint().clone(),
-        about,
-        filter,
-        office,
-        totals,
-        listed,
-    })
-}
-
 impl Listed {
-    async fn of(session: &Session, mut found: Found) -> Result<Listed, Failure> {
-        // The body of an order is restricted, but the map has the same text for everybody.
-        let is_order = found.envelope.kind() == EntryKind::StatusOrder && found.outcome.is_ok();
-        if is_order && found.body.is_none() {
-            let state = session.map_message::<v1::OrderState>(ORDER_NAMESPACE, found.id.as_bytes());
-            let order = state.await?.and_then(|state| state.order);
-            found.body = order.map(|order| canonical::encode(&order));
-        }
-        let is_public = is_order || found.envelope.visibility() == Visibility::Public;
-        let is_secret = !is_public && found.body.is_some();
-        Ok(Listed { found, is_secret })
-    }
-
     fn row(&self, page: &mut Page) -> Vec<Cell> {
         let (found, kind) = (&self.found, self.found.envelope.kind());
         let mut what = vec![Line::Strong(page.term(terms::kind(kind)))];
@@ -158,7 +38,13 @@ impl Listed {
                 "The node did not show the content: it is restricted, or was erased.",
             ))),
         }
-        what.push(Line::Hash(found.id.to_string()));
+        if !found.envelope.subject.is_empty() {
+            let subject = hex::encode(&found.envelope.subject);
+            what.push(Line::Hash(
+                page.labelled(page.pick("对象", "Subject"), &subject),
+            ));
+        }
+        what.push(Line::Hash(page.labelled("ID", &found.id.to_string())));
         let approved = found.approvers.iter().map(|approver| {
             Line::Name(page.labelled(page.pick("批准", "Approved"), &approver.name))
         });
@@ -169,26 +55,7 @@ impl Listed {
     }
 }
 
-/// Times are shown to the second, and "by this time" must stay true.
-pub fn rounded_up(time_ms: u64) -> u64 {
-    time_ms.saturating_add(999)
-}
-
 impl Findings<'_> {
-    fn total(&self) -> Total {
-        let add = |sum: Total, total: &Total| Total {
-            accepted: sum.accepted + total.accepted,
-            rejected: sum.rejected + total.rejected,
-        };
-        self.totals.values().fold(Total::default(), add)
-    }
-
-    /// How many entries were found, and how many are listed.
-    pub fn counts(&self) -> (u64, u64) {
-        let total = self.total();
-        (total.accepted + total.rejected, self.listed.len() as u64)
-    }
-
     /// Writes the report.
     pub fn write(&self, chain: &Chain, mut page: Page) -> Page {
         let about = self.heading(&mut page);
@@ -344,10 +211,10 @@ impl Findings<'_> {
         page.section("记录了什么", "What was recorded");
         page.paragraph(
             "每条记录有两个时间：上面是账本时间，由主持账本的节点设定；下面是成员机构认证的时间，记录最迟在那时已经存在。\
-             内容只摘录文字和数字，最后一行是记录的 ID。",
+             内容只摘录文字和数字。对象是有关的摇号、赋码决定或单位的 ID，或文件的指纹。",
             "Each entry has two times. The first is the ledger time, which the leading node sets. The second is \
-             when members certified it: it existed by then. Of its content, only texts and numbers are shown. The \
-             last line is its id.",
+             when members certified it: it existed by then. Of its content, only texts and numbers are shown. Its \
+             subject is the id of a lottery, an order or an author, or the hash of a document.",
         );
         if listed < found {
             let [found, listed] = [found, listed].map(count);
@@ -391,35 +258,37 @@ impl Findings<'_> {
 
     fn write_steps(&self, page: &mut Page, chain: &Chain) {
         closing::begin_steps(page, chain);
-        let mut list = "cairn entry list --rejected".to_owned();
+        // One flag on each line, so that none is broken on paper.
+        let mut list = vec!["cairn entry list --rejected".to_owned()];
         let mut verify = "cairn proof verify entry.proof".to_owned();
         match self.about {
             About::Period => {}
-            About::Office(AuthorKey::Id(id)) => list += &format!(" --signer {id}"),
+            About::Office(AuthorKey::Id(id)) => list.push(format!("--signer {id}")),
             About::Office(AuthorKey::Name(name)) => {
-                list += &format!(" --signer='{}'", name.replace('\'', "'\\''"));
+                list.push(format!("--signer='{}'", name.replace('\'', "'\\''")));
             }
             About::Document(hash) => {
-                list += &format!(" --kind evidence --subject {hash}");
+                list.push(format!("--kind evidence --subject {hash}"));
                 verify += " --file DOCUMENT";
             }
         }
         if self.filter.since_ms > 0 {
-            list += &format!(" --since {}", timestamp(self.filter.since_ms));
+            list.push(format!("--since {}", timestamp(self.filter.since_ms)));
         }
         // With this end, the command gives the same list when the ledger has grown.
         let end_ms = self.checkpoint.header().timestamp_ms.saturating_add(1);
         let end_ms = self.filter.to_ms.map_or(end_ms, |to_ms| to_ms.min(end_ms));
         let end_ms = end_ms.max(self.filter.since_ms.saturating_add(1));
-        list += &format!(" --to {}", timestamp(end_ms));
-        let found = self.counts().0;
+        list.push(format!("--to {}", timestamp(end_ms)));
+        let (found, list) = (self.counts().0, list.join(" \\\n  "));
+        let lines: Vec<String> = list.lines().map(str::to_owned).collect();
         page.step(
             &format!("2. 重新列出这些记录。结果应为 {} 条。", count(found)),
             &format!(
                 "2. List the entries again. The result must have {}.",
                 entries(found)
             ),
-            &[list],
+            &lines,
         );
         page.step(
             "3. 把 LEAF 换成一条记录的位置，取得它的证明。这个文件以后不用节点也能验证。",

@@ -3,13 +3,14 @@
 //! It says what was recorded, by whom and by when, what that does not prove, and how an expert repeats the
 //! check. Everything in it was verified first.
 //!
-//! `entries` and `code` write the findings, `content` what an entry says, `closing` the sections that all
-//! reports end with, and `page` the HTML.
+//! `entries` writes the `findings` of a search, `code` the states of a health code, `content` what an entry says,
+//! `closing` the sections that all reports end with, and `page` the HTML.
 
 mod closing;
 mod code;
 mod content;
 mod entries;
+mod findings;
 mod page;
 
 use cairn_client::author_search::AuthorKey;
@@ -92,16 +93,16 @@ pub async fn write(
 ) -> Result<Report, Failure> {
     let page = page::Page::new(options.language, options.utc_offset_ms);
     let (about, period) = match subject {
-        Subject::Period(period) => (entries::About::Period, *period),
-        Subject::Office(office, period) => (entries::About::Office(office), *period),
-        Subject::Document(hash) => (entries::About::Document(*hash), Period::default()),
+        Subject::Period(period) => (findings::About::Period, *period),
+        Subject::Office(office, period) => (findings::About::Office(office), *period),
+        Subject::Document(hash) => (findings::About::Document(*hash), Period::default()),
         Subject::Code(id) => {
             let (page, checkpoint, states) = code::write(session, id, page).await?;
             return Ok(Report::of(page, checkpoint, states, states));
         }
     };
     let period = (period.since_ms, period.to_ms);
-    let findings = entries::find(session, about, period, options.max_listed, progress).await?;
+    let findings = findings::find(session, about, period, options.max_listed, progress).await?;
     let page = findings.write(&session.chain, page);
     let (found, listed) = findings.counts();
     Ok(Report::of(page, findings.checkpoint, found, listed))

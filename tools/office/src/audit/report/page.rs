@@ -25,7 +25,7 @@ p, ul { margin: 1.5mm 0; }
 ul { padding-left: 5mm; }
 table { width: 100%; border-collapse: collapse; margin: 2mm 0 3mm; }
 th, td { border: 0.4pt solid #999; padding: 0.8mm 1.8mm; text-align: left; vertical-align: top; }
-th { background: #f1f1ee; font-weight: 600; }
+th { background: #f1f1ee; font-weight: 600; word-break: keep-all; }
 tr, .box, .step, .sign { break-inside: avoid; }
 .facts th { width: 27%; }
 .list { font-size: 8.8pt; }
@@ -63,6 +63,11 @@ pub type Cell = Vec<Line>;
 /// A cell with one line of text.
 pub fn cell(text: impl ToString) -> Cell {
     vec![Line::Text(text.to_string())]
+}
+
+/// Times are shown to the second, and "by this time" must stay true.
+pub fn rounded_up(time_ms: u64) -> u64 {
+    time_ms.saturating_add(999)
 }
 
 /// A report that is being written.
