@@ -18,6 +18,7 @@ use crate::copy::{LedgerCopy, outbox};
 use crate::event::{Event, EventType};
 use crate::feed::Tolerated;
 use crate::peer::Peer;
+use crate::worker::Worker;
 
 /// Shows what the monitor does. The progress counts entries.
 pub trait Console: Progress {
@@ -27,6 +28,7 @@ pub trait Console: Progress {
 
 pub(crate) struct Context<'a> {
     pub copy: LedgerCopy,
+    pub verifier: Worker<()>,
     pub config: Arc<Config>,
     pub console: &'a dyn Console,
     pub peers: Vec<Peer>,
@@ -38,7 +40,7 @@ pub(crate) struct Context<'a> {
     pub grew_at: Cell<Instant>,
     /// Until when the copy is known to have had everything.
     pub verified_ms: Cell<u64>,
-    /// Whether the copy has reached a node's newest block since the start.
+    /// Whether the copy has reached the nodes' newest block since the start.
     pub has_caught_up: Cell<bool>,
     /// Why the copy last failed to grow.
     pub trouble: RefCell<Option<Failure>>,

@@ -73,7 +73,7 @@ event_types! {
     NodeUnreachable "node-unreachable" Warning "A node does not answer."
     NodeBehind "node-behind" Warning "A node's certificate is old, while others are recent."
     ReplayStopped "replay-stopped" Warning "A body is missing, so later blocks are not replayed."
-    DrawUnchecked "draw-unchecked" Warning "A lottery cannot be drawn again, because a body is missing."
+    DrawUnchecked "draw-unchecked" Warning "A lottery cannot be drawn again, because a body or the proof of its state is missing."
     Restart "restart" Warning "New members continued the ledger after it lost its quorum."
     LotteryVoided "lottery-voided" Warning "Members voided an attempt of a lottery."
     UnitReplaced "unit-replaced" Warning "The flat or other unit that a winner chose was replaced."

@@ -24,6 +24,7 @@
 //! | | `feed` | one node's blocks, verified up to a certificate |
 //! | | `metrics` | Prometheus metrics |
 //! | base | `config`, `event` | the TOML file; the types of events |
+//! | | `worker` | the threads that verify blocks and write the copy |
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
@@ -40,6 +41,7 @@ mod metrics;
 mod monitor;
 mod peer;
 mod sync;
+mod worker;
 
 pub use config::Config;
 pub use context::Console;

@@ -12,6 +12,7 @@ use cairn_client::settings::Settings;
 use cairn_office::audit::Bodies;
 use futures::FutureExt as _;
 use futures::future::{join_all, try_join_all};
+use serde_json::json;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
@@ -23,6 +24,7 @@ use crate::feed::Tolerated;
 use crate::health::Health;
 use crate::metrics::Metrics;
 use crate::peer::{Peer, View};
+use crate::worker::Worker;
 use crate::{compare, deliver, draws, sync};
 
 /// How often each node is asked for its certificate, and health is checked.
@@ -102,6 +104,9 @@ impl<'a> Monitor<'a> {
         if path.symlink_metadata().is_err() {
             LedgerCopy::create(path, &session::connect(settings).await?.chain)?;
         }
+        if options.checks_all {
+            console.note(&format!("verifying all of {} again", path.display()));
+        }
         let copy = LedgerCopy::open(path, &settings.pin, options.checks_all)?;
         let mut tip = copy.tip().await?;
         if !options.replays && tip.replay_stopped.is_none() {
@@ -124,6 +129,7 @@ impl<'a> Monitor<'a> {
         };
         let context = Context {
             copy,
+            verifier: Worker::start("verify", ())?,
             config: Arc::new(options.config),
             console,
             peers,
@@ -286,15 +292,25 @@ async fn keep_drawing(context: &Context<'_>) -> Result<(), Failure> {
     while !context.has_caught_up.get() {
         sleep(POLL_EVERY / 4).await;
     }
-    let mut noted = None;
+    let condition = (EventType::DrawUnchecked, "nodes");
+    let mut checked_at = Instant::now();
     loop {
-        let left = draws::check_all(context, &reach)
-            .await?
-            .map(|it| it.to_string());
-        if let Some(why) = left.as_ref().filter(|_| left != noted) {
-            context.console.note(&format!("note: {why}"));
+        match draws::check_all(context, &reach).await? {
+            None => {
+                checked_at = Instant::now();
+                context
+                    .resolve(condition, "all lotteries are drawn again")
+                    .await?;
+            }
+            // Nodes could otherwise hide a false draw by not proving its state.
+            Some(why) if checked_at.elapsed() > context.config.silence => {
+                let details = json!({ "error": why.to_string() });
+                context
+                    .raise(condition, None, why.to_string(), details)
+                    .await?;
+            }
+            Some(_) => {}
         }
-        noted = left;
         sleep(DRAWS_EVERY).await;
     }
 }

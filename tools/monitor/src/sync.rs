@@ -98,7 +98,7 @@ async fn fetch(context: &Context<'_>, source: &View<'_>) -> Result<Option<Fault>
         .is_none()
         .then_some((&context.bodies, tolerated));
     let mut feed = Feed::new(
-        source.session,
+        (source.session, &context.verifier),
         tip.cursor,
         (&source.checkpoint, epochs),
         bodies,
@@ -247,10 +247,11 @@ async fn settle_disputes(context: &Context<'_>, waits: bool) -> Result<(), Failu
         .await
 }
 
-/// Builds the indexes when the copy has reached a node for the first time.
+/// Builds the indexes when the copy has reached the nodes for the first time.
 async fn catch_up(context: &Context<'_>, views: &[View<'_>]) -> Result<(), Failure> {
-    let is_reached = |view: &View<'_>| view.height() == context.height();
-    if !context.has_caught_up.get() && views.iter().any(is_reached) {
+    let agreeing = views.iter().filter(|view| !view.peer.has_diverged());
+    let newest = agreeing.map(View::height).max();
+    if !context.has_caught_up.get() && newest.is_some_and(|newest| newest <= context.height()) {
         context.copy.build_indexes().await?;
         context.has_caught_up.set(true);
     }

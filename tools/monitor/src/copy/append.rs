@@ -1,5 +1,7 @@
 //! Adds blocks to the copy. Their rows, the state after them and their events are one transaction.
 
+use std::time::Duration;
+
 use cairn_client::failure::Failure;
 use cairn_ledger::apply;
 use cairn_ledger::blocks::Cursor;
@@ -55,12 +57,20 @@ pub(super) fn append(
         let has_erased = acts.finish()?;
         transaction.commit()?;
         if has_erased {
-            // The log still has the pages with the bodies. If a reader keeps it, it is overwritten later.
-            db.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)")?;
+            // The log still has the pages with the bodies.
+            empty_log(db)?;
         }
         break;
     }
     Ok(batch.fault)
+}
+
+/// Moves the write-ahead log into the file. If a long query needs the log, it is overwritten later.
+pub(super) fn empty_log(db: &Connection) -> Result<()> {
+    let patience: u64 = db.query_row("PRAGMA busy_timeout", [], |row| row.get(0))?;
+    db.busy_timeout(Duration::from_secs(1))?;
+    db.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)")?;
+    Ok(db.busy_timeout(Duration::from_millis(patience))?)
 }
 
 /// Writes the batch. Returns the position of the first block that the rules do not compute, and why.

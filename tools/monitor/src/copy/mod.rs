@@ -31,27 +31,28 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
 use cairn_office::audit::replay::Replayer;
 use rusqlite::Connection;
-use tokio::sync::Mutex;
-use tokio::task::spawn_blocking;
 
 use self::error::Result;
 use self::read::Tip;
 pub use self::state::TemporaryState;
 use crate::config::Config;
 use crate::feed::{Batch, Fault};
+use crate::worker::Worker;
 
 /// Indexes on hashes. Building them once is several times faster than keeping them up during the
-/// first copy.
-const LATE_INDEXES: &str = "
+/// first copy. The log is kept short from then on, so that a start after a crash reads little.
+const CAUGHT_UP: &str = "
     CREATE INDEX IF NOT EXISTS records_by_id ON records (id);
     CREATE INDEX IF NOT EXISTS records_by_author ON records (author);
-    CREATE INDEX IF NOT EXISTS records_by_subject ON records (subject);";
+    CREATE INDEX IF NOT EXISTS records_by_subject ON records (subject);
+    PRAGMA wal_autocheckpoint = 1000;";
 
-/// An open copy. Its work is done on other threads, in the order of the calls.
+/// An open copy. Its work is done on a thread of its own, in the order of the calls.
 pub(crate) struct LedgerCopy {
     pub chain: Arc<Chain>,
     path: PathBuf,
-    db: Arc<Mutex<(Connection, File)>>,
+    /// With the lock that keeps other monitors out.
+    db: Worker<(Connection, File)>,
     replayer: Arc<Replayer>,
 }
 
@@ -73,7 +74,7 @@ impl LedgerCopy {
         let chain = Arc::new(chain);
         Ok(LedgerCopy {
             path: path.to_owned(),
-            db: Arc::new(Mutex::new((db, lock))),
+            db: Worker::start("copy", (db, lock))?,
             replayer: Arc::new(Replayer::new(chain.clone())),
             chain,
         })
@@ -88,12 +89,9 @@ impl LedgerCopy {
         T: Send + 'static,
         F: FnOnce(&Connection) -> Result<T> + Send + 'static,
     {
-        let (db, path) = (self.db.clone(), self.path.clone());
-        let done = spawn_blocking(move || work(&db.blocking_lock().0).map_err(|it| it.of(&path)));
-        async {
-            done.await
-                .unwrap_or_else(|error| Err(Failure::Failed(error.to_string())))
-        }
+        let path = self.path.clone();
+        self.db
+            .run(move |(db, _)| work(db).map_err(|error| error.of(&path)))
     }
 
     pub async fn tip(&self) -> std::result::Result<Tip, Failure> {
@@ -125,7 +123,11 @@ impl LedgerCopy {
     }
 
     pub async fn build_indexes(&self) -> std::result::Result<(), Failure> {
-        self.with(|db| Ok(db.execute_batch(LATE_INDEXES)?)).await
+        let built = self.with(|db| {
+            db.execute_batch(CAUGHT_UP)?;
+            append::empty_log(db)
+        });
+        built.await
     }
 
     /// Verifies the state of the replay against the last header.

@@ -8,7 +8,7 @@ use cairn_client::file;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
 use cairn_platform::{own_file, private_file};
-use rusqlite::{Connection, OpenFlags};
+use rusqlite::{Connection, OpenFlags, TransactionBehavior};
 
 use super::error::{CopyError, Result};
 use super::{append, check, read, state};
@@ -20,12 +20,15 @@ const VERSION: u32 = 1;
 /// A copy up to this size is checked completely at each start, in a fraction of a second.
 const CHECKED_AT_START_BYTES: u64 = 16 << 20;
 
-/// Deleted content is overwritten, because bodies are erased. The log is cut back after the large
-/// transactions of a first copy.
+/// Somebody who adds an index of their own is waited for. Deleted content is overwritten, because
+/// bodies are erased. Until the copy has caught up, the log may reach 256 MiB: each transaction changes
+/// pages all over the state, which then reach the file once for several of them.
 const SETTINGS: &str = "
+    PRAGMA busy_timeout = 600000;
     PRAGMA journal_mode = WAL;
     PRAGMA synchronous = FULL;
     PRAGMA secure_delete = ON;
+    PRAGMA wal_autocheckpoint = 32768;
     PRAGMA journal_size_limit = 67108864;";
 
 fn beside(path: &Path, suffix: &str) -> PathBuf {
@@ -113,7 +116,8 @@ pub(super) fn open(path: &Path, pin: &Hash, checks_all: bool) -> Result<(Chain, 
     }
     drop(reader);
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
-    let db = Connection::open_with_flags(path, flags)?;
+    let mut db = Connection::open_with_flags(path, flags)?;
+    db.set_transaction_behavior(TransactionBehavior::Immediate);
     db.execute_batch(SETTINGS)?;
     db.execute_batch(state::CACHE_SIZE)?;
     db.set_prepared_statement_cache_capacity(64);

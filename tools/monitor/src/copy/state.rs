@@ -20,11 +20,11 @@ pub(super) const SCHEMA: &str = "
     CREATE TABLE large_state (key BLOB PRIMARY KEY, value BLOB NOT NULL) STRICT;";
 /// Pages on which a branch of the map does not overflow.
 pub(super) const PAGE_SIZE: &str = "PRAGMA page_size = 8192;";
-/// 32 MiB. Other pages come from the system's cache; mapping the file would count as memory.
-pub(super) const CACHE_SIZE: &str = "PRAGMA cache_size = -32768;";
+/// 16 MiB. Other pages come from the system's cache; mapping the file would count as memory.
+pub(super) const CACHE_SIZE: &str = "PRAGMA cache_size = -16384;";
 
 const MAX_SMALL_VALUE: usize = 1_500;
-const BUFFER_BYTES: usize = 32 << 20;
+const BUFFER_BYTES: usize = 24 << 20;
 /// Memory of a buffered pair besides its key and value.
 const PAIR_BYTES: usize = 128;
 

@@ -32,7 +32,7 @@ use tokio::task::{JoinError, spawn_blocking};
 use super::Bodies;
 
 /// Bytes of the cache of map pages. Its upper levels fit, which every block reads.
-const MAP_CACHE_BYTES: usize = 24 << 20;
+const MAP_CACHE_BYTES: usize = 16 << 20;
 /// Bytes of the blocks that are fetched and verified while the previous ones are applied.
 const BATCH_BYTES: usize = 2 << 20;
 /// Certified heights that are remembered, so that each counts once. A block carries the certificate
