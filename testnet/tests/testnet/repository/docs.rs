@@ -84,7 +84,13 @@ fn shape(document: &str) -> Vec<String> {
 
 #[test]
 fn the_manual_for_offices_is_complete_in_chinese() {
-    for name in ["desk.md", "lotteries.md", "codes.md", "setup.md"] {
+    for name in [
+        "desk.md",
+        "lotteries.md",
+        "announcements.md",
+        "codes.md",
+        "setup.md",
+    ] {
         let (en, zh) = (
             read(format!("docs/{name}")),
             read(format!("docs/zh/{name}")),

@@ -63,6 +63,7 @@ const REPLACING: [&str; 4] = [
 const MAY_REPLACE: &[&str] = &[
     // The ledger's `file::write` only encodes.
     "ledger/src/",
+    "node/src/replica/conflict.rs",
     // `drafts::write` itself.
     "clients/rust/src/drafts.rs",
     // Results, which do not depend on what the file contained.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::commands::RUNS;
 use crate::command::cairn;
 
-/// They make keys, drafts or entries, most of them with random numbers.
+/// They make keys, drafts, entries or signed requests, most of them with random numbers.
 pub const WRITING: &[&str] = &[
     "key new",
     "desk",
@@ -15,6 +15,14 @@ pub const WRITING: &[&str] = &[
     "entry draft",
     "entry sign",
     "entry submit",
+    "inbox send",
+    "inbox list",
+    "inbox show",
+    "inbox get",
+    "inbox sign",
+    "inbox refuse",
+    "inbox withdraw",
+    "inbox renew",
     "lottery open",
     "lottery tag inner",
     "lottery tag outer",
@@ -56,7 +64,13 @@ pub const WRITING: &[&str] = &[
 ];
 
 /// Commands that read, and why they are not run.
-pub const LEFT_OUT: &[(&str, &str)] = &[("completion", "clap makes its output from the flags")];
+pub const LEFT_OUT: &[(&str, &str)] = &[
+    ("completion", "clap makes its output from the flags"),
+    (
+        "audit follow",
+        "its events have the time of the run: see monitor/",
+    ),
+];
 
 /// The commands below `path`, as their help lists them; `path` too, where it does something by itself.
 pub fn commands(path: &str, found: &mut BTreeSet<String>) {

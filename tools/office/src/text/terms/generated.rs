@@ -52,6 +52,13 @@ pub static CAUSE: Group = Group(&[
         },
     ),
     (
+        "changes-not-kept",
+        Text {
+            zh: "节点已不再保留这些变更。只读副本会重新复制全部数据。",
+            en: "The node no longer has these changes. The replica copies all data again.",
+        },
+    ),
+    (
         "deadline-exceeded",
         Text {
             zh: "没有及时得到回答，结果不明。请再试一次。",
@@ -168,6 +175,13 @@ pub static CAUSE: Group = Group(&[
         Text {
             zh: "没有这次摇号。",
             en: "There is no such lottery.",
+        },
+    ),
+    (
+        "members-only",
+        Text {
+            zh: "这个节点是只读副本，无法处理这个请求。请改用成员机构节点的地址。",
+            en: "This node is a read replica, and cannot answer this. Use the address of a member's node.",
         },
     ),
     (
