@@ -8,7 +8,7 @@ import { fill, h } from "./dom.js";
 import { keep } from "./kept.js";
 import type { Place } from "./main.js";
 import { Pager, type Sheet } from "./pager.js";
-import { busy, progress, share, unknown } from "./parts.js";
+import { progress, share, unknown } from "./parts.js";
 import { Prizes, cell } from "./prizes.js";
 import { Ranking } from "./ranking.js";
 import type { Session } from "./session.js";
@@ -131,7 +131,7 @@ export class Results {
     if (next instanceof Unknown) return this.fail(next);
     fill(this.call, calling(next));
     if (!this.kept.isWanted && rowCount(state) > (matchMedia(HALL).matches ? ROWS_IN_HALL : ROWS_ON_PHONE)) return this.offer();
-    if (!this.flats.querySelector("ul")) fill(this.flats, busy());
+    this.updating(true);
     const listed = this.kept.listed ?? (await listedFlats(this.session, state));
     if (!(listed instanceof Unknown)) this.kept.listed = listed;
     const found = listed instanceof Unknown ? listed : await table(rankings, prizes, listed);
@@ -141,6 +141,7 @@ export class Results {
   }
 
   private showTable(state: Lottery, found: Table, isListed: boolean): void {
+    this.updating(false);
     const { flats, pending } = found;
     const title = flatsTitle(flats, isListed);
     const cells = async (from: number, to: number) => flats.slice(from, to).map(flatCell);
@@ -155,6 +156,14 @@ export class Results {
     this.changed();
   }
 
+  /** With many winners, the flats follow the call by some seconds. Until then, one that was just chosen is shown as free. */
+  private updating(is: boolean): void {
+    for (const place of [this.aside, this.remarks, this.flats, this.pager.element]) {
+      if (is) place.dataset["updating"] = t("正在更新……", "Updating…");
+      else delete place.dataset["updating"];
+    }
+  }
+
   /** A phone would ask for hundreds of proofs after each choice. */
   private offer(): void {
     const click = () => {
@@ -167,6 +176,7 @@ export class Results {
 
   /** An earlier call or table would look like the present one. The next update asks again. */
   private fail(why: Unknown): void {
+    this.updating(false);
     this.hasFailed = true;
     this.pending = undefined;
     fill(this.call, unknown(why, () => this.update(this.prizes.state)));

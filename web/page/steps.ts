@@ -53,7 +53,7 @@ export function steps(state: Lottery, wait: Wait, pending?: Pending): Step[] {
     ],
     [
       t("公证处确认", "The notary confirms"),
-      state.certifiedAtMs !== undefined ? moment(state.certifiedAtMs) : t("结果生效", "The result counts"),
+      state.certifiedAtMs !== undefined ? moment(state.certifiedAtMs) : t("确认后结果生效", "Then the result counts"),
       counts,
     ],
     [

@@ -146,8 +146,8 @@ export function explorer(world) {
       ["opening", /proof is valid.*Opening of a lottery.*TitleMasks for/],
       ["evidence", /proof is valid/],
       ["lottery", /proof is valid.*Masks for.*Certified by the notary/],
-      ["code-red", /proof is valid.*changed sinceRed/],
-      ["code-unknown", /did not have this.*Never issued/],
+      ["code-red", /Health code: RedThe proof is valid. It is not a pass/],
+      ["code-unknown", /Health code: Never issued.*did not have this/],
       ["winner", /This number won/],
     ]) {
       assert.match(await check(served, proof(name)), said);

@@ -85,6 +85,7 @@ export function housingDay(world) {
     const sees = async (name, selector) => {
       for (const [size, page] of Object.entries({ hall, small, phone })) {
         await page.locator(selector).first().waitFor();
+        await page.waitForFunction(() => !document.querySelector("[data-updating]"));
         await shot(page, `day-${name}-${size}`, page === phone);
         if (page !== phone) assert.deepEqual(await cutOff(page), [], `${name} on the ${size} screen`);
       }

@@ -36,7 +36,7 @@ export async function proof(session: Session | null, bytes: Uint8Array): Promise
     const lottery = entry && same ? await lotteryOf(same, entry) : undefined;
     const proven = () =>
       entry ? [heading(entry), ...content(entry, { names: named, lottery })] : value ? stored(file, value, named) : [];
-    return () => h("div", { class: "result", "data-verdict": "verified" }, verified(), which(), ...proven());
+    return () => h("div", { class: "result", "data-verdict": "verified" }, verified(file.codeStatus(Date.now())), which(), ...proven());
   } catch (error) {
     return failed(error);
   }
@@ -77,7 +77,12 @@ function failed(error: unknown): Words {
     );
 }
 
-function verified(): HTMLElement {
+function verified(code: string | undefined): HTMLElement {
+  if (code) {
+    // A green tick would be taken for a green code, and a file is no pass.
+    const words = t("证明通过了核对。它不是通行码。", "The proof is valid. It is not a pass.");
+    return verdict("receipt", "plain", t("健康码：", "Health code: ") + titled(status, code), h("p", null, words));
+  }
   const words = t("它证明的内容在下面。", "What it proves stands below.");
   return verdict("yes", "green", t("证明通过了核对", "The proof is valid"), h("p", null, words));
 }
