@@ -133,6 +133,8 @@ test("each sheet of the desk has its holder's name, and its QR code is that hold
   const address = await authority.page.getByRole("link", { name: "第 1 至 4 张" }).getAttribute("href");
   const answer = await authority.page.goto(authority.address + address);
   await shot(authority.page, "holder-sheet", true);
+  const printed = await authority.page.pdf({ preferCSSPageSize: true });
+  assert.equal(printed.toString("latin1").match(/\/Type \/Page\b/g).length, holders.length);
   const sheets = (await answer.text()).split("<h1>").slice(1);
   assert.deepEqual(sheets.map(scanned), holders.map(({ link }) => link));
   holders.forEach(({ name }, at) => assert.ok(sheets[at].includes(`<td>${name}</td>`), name));

@@ -157,7 +157,7 @@ impl Handout {
         let codes: Vec<[u8; 32]> = holders.iter().map(|holder| holder.link.code.0).collect();
         let states = states::proven(session, &codes, 0).await?;
         let sheets = cores::map(holders.len(), |at| {
-            self.sheet(&session.chain.id, &holders[at], states[at].as_ref()?)
+            self.sheet(&holders[at], states[at].as_ref()?)
         });
         let sheets: Option<Vec<String>> = sheets.into_iter().collect();
         let sheets = sheets.ok_or_else(|| {
@@ -191,7 +191,7 @@ impl Handout {
         Ok(files)
     }
 
-    fn sheet(&self, chain_id: &Hash, holder: &Holder, state: &v1::CodeState) -> Option<String> {
+    fn sheet(&self, holder: &Holder, state: &v1::CodeState) -> Option<String> {
         let [line, masked] = &holder.beside;
         let name = line.parse().ok().and_then(|line| self.names.get(&line));
         let facts = [
@@ -200,7 +200,6 @@ impl Handout {
             (("名单行号", "Line in the list"), line.clone()),
             (("地区", "Region"), state.region.clone()),
             (("有效至", "Valid until"), paper::time(state.valid_until_ms)),
-            (("账本编号", "Ledger"), chain_id.to_string()),
             (("网址", "Address"), self.page.clone()),
         ];
         let facts = facts.into_iter().filter(|(_, fact)| !fact.is_empty());
