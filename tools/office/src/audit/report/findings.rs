@@ -122,7 +122,10 @@ impl Listed {
             let order = state.await?.and_then(|state| state.order);
             found.body = order.map(|order| canonical::encode(&order));
         }
-        let is_public = is_order || found.envelope.visibility() == Visibility::Public;
+        let is_public = match found.envelope.visibility() {
+            Visibility::Public => true,
+            _ => is_order,
+        };
         let is_secret = !is_public && found.body.is_some();
         Ok(Listed { found, is_secret })
     }
