@@ -55,7 +55,7 @@ groups:
             Each time its clients lose their connections, and if it leads, entries wait for another leader. Look at
             the end of its log before each start: an error there is the cause. If it did not restart, the network
             between it and Prometheus breaks.
-          runbook: docs/operations.md#logs
+          runbook: docs/reference/node.md#logs
 
       # A node that is being stopped may say so for a moment.
       - alert: CairnNodeStopped
@@ -98,7 +98,7 @@ groups:
             Whoever asks this node gets answers that are true and old. A node that was away, or is new, catches up
             by itself: the dashboard shows whether its height rises. If it does not, its log says what keeps it
             from the other members, or why it cannot take a snapshot, such as `no space`.
-          runbook: docs/operations.md#logs
+          runbook: docs/reference/node.md#logs
 
       # It is an average over five minutes, so that neither one long wait nor a rehearsal raises it. The node
       # rejects listings from 0.1 s on and questions from 2 s on; an average of 1 s is a node that keeps
@@ -234,7 +234,7 @@ groups:
             An entry is recorded once a majority of the members has it on disk, so each waits for this. A good disk
             takes less than 0.01 s. See what else writes to it, such as a backup or another program, and give the
             data folder a disk of its own, without a network in between.
-          runbook: docs/operations.md#health-and-metrics
+          runbook: docs/reference/node.md#health-and-metrics
 
       # 0 is a node that never made a backup. It may be new, so it has two days.
       - alert: CairnBackupMissing
@@ -366,7 +366,7 @@ groups:
             The ledger goes on, and can bear one failure less. The node's log names the member, its address and what is
             wrong, once, when it began; the section says what to do for each. If the other institution's node is
             down, call its operator.
-          runbook: docs/operations.md#logs
+          runbook: docs/reference/node.md#logs
 
       # An upgrade goes from node to node, and institutions have their own hours. The quarter of an hour bridges a
       # restart, which would let the two days begin again.

@@ -33,7 +33,8 @@ pub fn api(set: &FileDescriptorSet, examples: &str) -> Result<String, Box<dyn Er
     let tables = tables(set);
     let mut files: Vec<_> = set.file.iter().collect();
     // What everybody may call comes first.
-    files.sort_by_key(|file| !file.name().contains("/l") && !file.name().contains("/code"));
+    let first = ["/ledger_", "/lottery_", "/code_"];
+    files.sort_by_key(|file| first.map(|name| !file.name().contains(name)));
     for file in files {
         let docs = Docs::of(file);
         for (at, service) in (0..).zip(&file.service) {
@@ -136,7 +137,7 @@ pub fn rejections(set: &FileDescriptorSet) -> Result<String, fmt::Error> {
         "# Reasons of rejections\n\n{GENERATED}\n\n\
          An entry that breaks a rule stays in its block with one of these values of `RejectReason`, and changes \
          nothing else. `cairn entry status` shows the reason, and `cairn entry check` predicts it for a draft. A call \
-         that fails has an [error](../operations.md#errors) instead.\n\n\
+         that fails has an [error](node.md#errors) instead.\n\n\
          | reason | number | meaning |\n|---|---|---|\n"
     );
     for file in &set.file {

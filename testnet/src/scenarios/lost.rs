@@ -39,6 +39,9 @@ pub async fn run(
     let proof = scene.layout.proof("before.proof");
     let get = args!["proof", "get", "entry", before, "--out", proof];
     scene.cairn.run(get).await?;
+    let held = scene.layout.proof("before.checkpoint");
+    let keep = args!["checkpoint", "show", "--out", held];
+    scene.cairn.run(keep).await?;
     let what = "a document, with a proof of it";
     scene.steps.done_since("recorded", what, began);
 
@@ -62,6 +65,11 @@ pub async fn run(
 
     *cluster = new;
     check_new_cluster(scene, cluster, (&before, &proof), &saved, decided).await?;
+    // An auditor who comes back is told of the restart.
+    let again = args!["checkpoint", "show", "--held", held];
+    let shown = scene.cairn.run(again).await?;
+    let restarts = shown["held"]["restarts_after"].as_array();
+    ensure!(restarts.is_some_and(|all| all.len() == 1), "{shown}");
     kill_leader(scene, cluster).await
 }
 

@@ -1,11 +1,10 @@
 //! The references of commands, which are the programs' help.
 
 use std::fmt::Write as _;
-use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use super::shell::repository;
+use super::shell::assert_current;
 use crate::printed;
 
 /// The heading of the flags that every command repeats.
@@ -84,17 +83,8 @@ fn page(program: &str) -> String {
 #[test]
 fn the_references_of_commands_are_current() {
     for program in ["cairn", "cairn-node"] {
-        let (path, page) = (
-            repository().join(format!("docs/reference/{program}.md")),
-            page(program),
-        );
+        let page = page(program);
         assert!(page.matches("\n## ").count() > 10, "{page}");
-        if std::env::var_os("CAIRN_STORE_OUTPUTS").is_some() {
-            fs::write(&path, &page).unwrap();
-        }
-        assert!(
-            fs::read_to_string(&path).is_ok_and(|stored| stored == page),
-            "docs/reference/{program}.md is out of date: run CAIRN_STORE_OUTPUTS=1 tools/test manual::commands"
-        );
+        assert_current(&format!("docs/reference/{program}.md"), &page);
     }
 }

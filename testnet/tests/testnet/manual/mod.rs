@@ -1,5 +1,6 @@
 //! The manual against the programs: its commands run as printed, and generated pages are current.
 
 mod commands;
+mod settings;
 pub mod shell;
 mod tutorial;

@@ -11,6 +11,18 @@ pub fn repository() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
+/// Fails unless the generated page has this text. With `CAIRN_STORE_OUTPUTS`, it is written.
+pub fn assert_current(page: &str, text: &str) {
+    let path = repository().join(page);
+    if std::env::var_os("CAIRN_STORE_OUTPUTS").is_some() {
+        fs::write(&path, text).unwrap();
+    }
+    assert!(
+        fs::read_to_string(&path).is_ok_and(|stored| stored == text),
+        "{page} is out of date: run CAIRN_STORE_OUTPUTS=1 tools/test manual::"
+    );
+}
+
 /// The `sh` blocks of a page, in their order.
 pub fn blocks(page: &str) -> Vec<String> {
     let text = fs::read_to_string(repository().join(page)).unwrap();
@@ -26,11 +38,9 @@ impl Checkout {
     pub fn new() -> Checkout {
         let clone = Checkout(tempfile::tempdir().unwrap());
         fs::create_dir_all(clone.data()).unwrap();
-        symlink(
-            repository().join("verifiers"),
-            clone.0.path().join("verifiers"),
-        )
-        .unwrap();
+        for folder in ["proto", "verifiers"] {
+            symlink(repository().join(folder), clone.0.path().join(folder)).unwrap();
+        }
         let (program, data) = (env!("CARGO_BIN_EXE_cairn-testnet"), clone.data());
         for command in ["up", "down", "status"] {
             let script = clone.0.path().join("testnet").join(command);

@@ -17,7 +17,7 @@ fn documents() -> BTreeMap<String, String> {
     assert!(paths.len() >= 4, "the documents are in docs/");
     paths.extend(files(&root().join("testnet"), ".md"));
     paths.extend(files(&root().join("packaging"), ".md"));
-    paths.push(root().join("README.md"));
+    paths.extend(["README.md", "CONTRIBUTING.md", "SECURITY.md"].map(|name| root().join(name)));
     let name = |path: &PathBuf| path.strip_prefix(root()).unwrap().display().to_string();
     paths
         .iter()
@@ -32,6 +32,13 @@ fn sources(part: &str) -> String {
     crates.retain(|krate| krate != "testnet/fuzz");
     let all = crates.iter().flat_map(|krate| rust_files(krate, part));
     all.map(read).collect()
+}
+
+/// The three parts of the formats.
+fn formats() -> String {
+    ["", "-lotteries", "-codes"]
+        .map(|part| read(format!("docs/formats{part}.md")))
+        .concat()
 }
 
 /// What stands between single backticks, outside of fenced blocks.
@@ -146,7 +153,8 @@ fn anchors(document: &str) -> BTreeSet<String> {
 
 #[test]
 fn links_lead_to_files_and_headings_that_exist() {
-    let documents = documents();
+    let mut documents = documents();
+    documents.insert("CHANGELOG.md".to_owned(), read("CHANGELOG.md"));
     for (name, document) in &documents {
         let folder = Path::new(name).parent().unwrap();
         for link in between(document, "](", ")") {
@@ -181,7 +189,7 @@ fn tags_in(text: &str, quote: char) -> BTreeSet<&str> {
 
 #[test]
 fn every_tag_in_the_sources_is_in_the_formats_and_the_other_way_round() {
-    let (sources, formats) = (sources("src"), read("docs/formats.md"));
+    let (sources, formats) = (sources("src"), formats());
     let used = tags_in(&sources, '"');
     let declared = between(&sources, "Domain::new(\"", "\"");
     assert!(declared.len() >= 12 && declared.is_subset(&used));
@@ -233,7 +241,7 @@ fn every_field_and_value_in_the_proto_files_has_a_comment() {
 
 #[test]
 fn the_formats_lead_to_every_proto_file() {
-    let formats = read("docs/formats.md");
+    let formats = formats();
     for name in protos().keys() {
         let link = format!("(../proto/cairn/v1/{name})");
         assert!(formats.contains(&link), "docs/formats.md lacks {name}");
@@ -263,7 +271,7 @@ fn messages_that_verifiers_need_are_those_of_the_proto_files() {
 
 /// The rows of the table in the formats that begins with `head`, without their marks.
 fn rows(head: &str) -> Vec<Vec<String>> {
-    let formats = read("docs/formats.md");
+    let formats = formats();
     let (_, table) = formats.split_once(head).unwrap();
     let rows = table
         .lines()
@@ -329,8 +337,7 @@ fn names_and_examples_in_the_formats_are_those_of_messages_and_vectors() {
     let vectors: String = vectors.collect();
     let protos: String = protos().into_values().collect();
     let (mut names, mut values, mut examples) = (0, 0, 0);
-    for page in ["docs/formats.md", "docs/verify-a-receipt.md"] {
-        let page = read(page);
+    for page in [formats(), read("docs/verify-a-receipt.md")] {
         for token in quoted(&page) {
             let all = |fits: fn(&char) -> bool| token.chars().all(|c| fits(&c));
             if token.len() >= 12 && all(char::is_ascii_hexdigit) {
@@ -443,21 +450,18 @@ fn fields_of(source: &str, name: &str) -> BTreeSet<String> {
 }
 
 #[test]
-fn operations_list_every_setting_metric_and_reason() {
-    let operations = read("docs/operations.md");
+fn the_reference_lists_every_setting_metric_and_reason() {
+    let operations = read("docs/reference/settings.md") + &read("docs/reference/node.md");
     let listed: BTreeSet<&str> = quoted(&operations).into_iter().collect();
     let must = |what: &str, name: &str| {
         assert!(
             listed.contains(name),
-            "docs/operations.md lacks the {what} {name}"
+            "docs/reference/ lacks the {what} {name}"
         );
     };
     let config = read("node/src/config/mod.rs");
-    for field in fields_of(&config, "File").union(&fields_of(&config, "FileTiming")) {
-        must("setting", field);
-    }
-    for variable in between(&config, "env = \"", "\"") {
-        must("variable", variable);
+    for field in fields_of(&config, "FileTiming") {
+        must("setting", &field);
     }
     let metrics = read("node/src/monitoring/metrics.rs");
     let names = fields_of(&metrics, "Metrics");

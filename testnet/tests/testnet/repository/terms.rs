@@ -105,7 +105,7 @@ fn capitals(text: &str, mark: char) -> impl Iterator<Item = &str> {
 
 #[test]
 fn every_cause_of_a_failure_has_a_chinese_text() {
-    let manual = read("docs/operations.md");
+    let manual = read("docs/reference/node.md");
     let errors = manual.split_once("\n## Errors\n").unwrap().1;
     let errors = errors.split("\n#").next().unwrap().lines();
     let of_nodes = errors.filter_map(|line| line.strip_prefix("| ")?.split('|').next());
