@@ -93,35 +93,105 @@ pub enum ConfigError {
     NotAMember,
 }
 
-/// The file's keys.
+/// The file's keys. Their comments are the text of `docs/reference/settings.md`.
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 struct File {
+    /// Genesis file.
+    /// Default: required.
     genesis: Option<PathBuf>,
+    /// Data folder, created with mode 0700; access by others is removed, with a warning.
+    /// Default: required.
     data: Option<PathBuf>,
+    /// This member's number: `cairn member show`.
+    /// Default: that of the data folder, or of the genesis' member with this cosigning key.
     raft_id: Option<u64>,
-    joining: Option<bool>,
-    listen: Option<PeerAddress>,
-    peers: Vec<FilePeer>,
-    grpc: Option<ListenAddress>,
-    offices: Option<ListenAddress>,
-    admin: Option<PathBuf>,
-    auditors: Option<FileRestrictedListener>,
-    replicas: Option<FileRestrictedListener>,
-    follow: Option<FileFollow>,
-    metrics: Option<ListenAddress>,
-    proxies: Vec<Network>,
-    witnesses: Vec<FileWitness>,
-    web: Option<PathBuf>,
-    web_nodes: Vec<String>,
-    tls: Option<FileTls>,
+    /// Key file that identifies the node to other members.
+    /// Default: required.
     network_key: Option<PathBuf>,
+    /// Key file that signs checkpoints.
+    /// Default: required.
     cosign_key: Option<PathBuf>,
-    memory_mib: Option<u64>,
+    /// Address for other members: `host:port` or `/ip4/…/tcp/…`. `[::]:port` accepts IPv4 and IPv6, here and in
+    /// `grpc`.
+    /// Default: required.
+    listen: Option<PeerAddress>,
+    /// IP address and port for clients.
+    /// Default: required.
+    grpc: Option<ListenAddress>,
+    /// Further addresses of other members, if the ledger has none for them, or an outdated one: a list of `{ raft_id
+    /// = 2, address = "two.example:7601" }`, as a flag `--peer 2=two.example:7601`, in the variable separated by
+    /// commas. All members may use the same list. The node tries these and the certified addresses in turn.
+    /// Default: none.
+    peers: Vec<FilePeer>,
+    /// Start although the ledger does not list this node with its keys yet. It has no effect once the ledger does,
+    /// and can stay.
+    /// Default: false.
+    joining: Option<bool>,
+    /// Threads for the public's reads and TLS handshakes, from 1 to 256. Writes, offices and auditors keep their own
+    /// threads. The public listener takes 1,024 connections for each thread, and at least 2,048.
+    /// Default: the number of cores.
     read_threads: Option<usize>,
+    /// The memory to stay within. Caches and memtables get all but an eighth and 144 MiB. Queued entries and calls
+    /// have [limits of their own](../security.md#limits-per-client), so a flood of large entries can exceed it.
+    /// Default: half of the machine's memory or of the cgroup's limit, from 256 to 8192.
+    memory_mib: Option<u64>,
+    /// IP address and port for offices and gates only; the public cannot use up its thread and connections.
+    /// Default: not served.
+    offices: Option<ListenAddress>,
+    /// Socket for [the operator](../operations.md#who-may-ask-what).
+    /// Default: `admin.sock` in `data`.
+    admin: Option<PathBuf>,
+    /// Table: `listen`, an IP address and port, and `certificates`, the
+    /// [auditors'](../operations.md#who-may-ask-what) certificates in PEM by name. It needs `tls`, which may also
+    /// stand in this table, for this listener alone.
+    /// Default: not served.
+    auditors: Option<FileRestrictedListener>,
+    /// Table like `auditors`: the listener and the certificates of [read replicas](../replicas.md#set-up-a-replica)
+    /// that follow this node.
+    /// Default: not served.
+    replicas: Option<FileRestrictedListener>,
+    /// Table: `sources`, `certificate`, `key` and `ca`. It makes this node a [read
+    /// replica](../replicas.md#set-up-a-replica), which has no `raft_id`, `listen`, `peers` or member keys.
+    /// Default: none.
+    follow: Option<FileFollow>,
+    /// IP address and port for Prometheus.
+    /// Default: not served.
+    metrics: Option<ListenAddress>,
+    /// Table: `certificate` and `key`, both in PEM, for `grpc`, `offices`, `auditors` and `replicas`:
+    /// [TLS](../operations.md#tls-and-proxies).
+    /// Default: clear text.
+    tls: Option<FileTls>,
+    /// IP addresses of [proxies](../operations.md#tls-and-proxies) with many clients behind them, or their networks:
+    /// `["10.0.0.9", "10.1.0.0/16"]`.
+    /// Default: none.
+    proxies: Vec<Network>,
+    /// [witnesses](../operations.md#mirrors-and-witnesses) that sign that the log only grows.
+    /// Default: none.
+    witnesses: Vec<FileWitness>,
+    /// Folder of the [page for browsers](../browser.md), read at the start; optional.
+    /// Default: `/usr/share/cairn/web`.
+    web: Option<PathBuf>,
+    /// Other members' nodes that the page may ask: `["https://two.example:7401"]`.
+    /// Default: none.
+    web_nodes: Vec<String>,
+    /// Log levels, per module.
+    /// Default: `info,openraft=error,openraft::raft::raft_inner=off,libp2p_swarm=warn`.
     log: Option<String>,
+    /// Log one JSON object per line.
+    /// Default: false.
     log_json: Option<bool>,
+    /// Table, the same on all members: `heartbeat_ms` (150), the interval of the leader's heartbeats;
+    /// `election_min_ms` (750) and `election_max_ms` (1500), the range of the randomised election timeout. The
+    /// minimum is at least three heartbeats. The round trip between members may take up to two thirds of
+    /// `election_min_ms`, and up to half of `election_max_ms` minus `heartbeat_ms`: 500 ms by default. `cairn-node
+    /// doctor`, `cairn-node status` and the log name a slower link.
+    /// Default: the numbers in brackets.
     timing: FileTiming,
+    /// Table: the node makes a snapshot of its state for members that are behind after `every_blocks` (5000) blocks
+    /// or `every_mib` (64) MiB of proposals, and purges its Raft log below the previous snapshot. The log grows to
+    /// about twice that size.
+    /// Default: the numbers in brackets.
     snapshots: FileSnapshots,
 }
 
