@@ -132,7 +132,8 @@ test("a list with mistakes is corrected before and after its lock, and a draft b
   await registrar.press("核对名单");
   await registrar.page.locator("table").waitFor();
   const problems = await registrar.page.locator("tbody tr").allTextContents();
-  assert.equal(problems.length, 4, problems.join("\n"));
+  assert.equal(problems.length, 3, problems.join("\n"));
+  assert.ok(await registrar.page.locator("[name=skip]").isChecked(), "the total is skipped");
   assert.match(problems[0], /^6身份证号校验位不对有一位输错了/);
   assert.match(problems[1], /^10号码被表格软件四舍五入/);
   assert.match(problems[2], /^15与第 5 行是同一个人请删掉一行/);

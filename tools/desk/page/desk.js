@@ -120,7 +120,7 @@ async function send(form, clicked) {
     if (answer.redirected && answer.ok) {
       touched.delete(form);
       lastSent = form;
-      if (!form.closest("#outputs")) form.closest("details")?.removeAttribute("open");
+      if (!form.closest("#outputs") && !next.querySelector("[data-failed]")) form.closest("details")?.removeAttribute("open");
       const to = new URL(answer.url);
       if (to.pathname !== location.pathname || to.search !== location.search) return location.assign(answer.url);
       document.activeElement?.blur();

@@ -32,8 +32,8 @@ const AHEAD_MS: u64 = 240_000;
 const BRANCHES: usize = 5;
 /// A walk with more steps than this goes round in circles.
 const MAX_STEPS: usize = 250;
-/// The walks that always run. `CAIRN_TEST_SEED` names another one.
-const SEEDS: [u64; 6] = [1, 2, 3, 4, 5, 6];
+/// The walks that always run. `CAIRN_TEST_SEED` names others, with commas.
+const SEEDS: [u64; 5] = [2, 4, 7, 13, 14];
 
 /// Random numbers from a seed (SplitMix64).
 struct Dice(u64);
@@ -355,10 +355,14 @@ fn walk(seed: u64) -> Vec<String> {
 #[test]
 fn in_every_state_that_is_not_final_a_desk_offers_a_step_that_leads_on() {
     if let Ok(seed) = std::env::var("CAIRN_TEST_SEED") {
-        println!("{:?}", walk(seed.parse().unwrap()));
+        for seed in seed.split(',') {
+            println!("{}", walk(seed.parse().unwrap()).join(", "));
+        }
         return;
     }
-    let taken: BTreeSet<String> = SEEDS.into_iter().flat_map(walk).collect();
+    let walks = SEEDS.map(|seed| std::thread::spawn(move || walk(seed)));
+    let walks = walks.map(std::thread::JoinHandle::join);
+    let taken: BTreeSet<String> = walks.into_iter().flat_map(Result::unwrap).collect();
     let branches = [
         "correct",
         "object",

@@ -11,6 +11,7 @@ use cairn_client::system;
 use cairn_client::text::count;
 use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::lottery::places::objections_until;
 use cairn_ledger::lottery::rows::{RowName, number_of};
 use cairn_ledger::lottery::schedule::Wait;
 use cairn_office::language::Both;
@@ -493,7 +494,11 @@ impl<'a> Context<'a> {
             .author(&lottery.rules()?.notary)?
             .signer(self.passphrases)?;
         self.job.allow_stop();
-        wait_for_objections(&self.session, &self.id, self.job).await?;
+        // Once a block shows that the period is over, this machine's clock does not matter.
+        let ledger_ms = lottery.checkpoint.header().timestamp_ms;
+        if objections_until(&lottery.state).is_none_or(|until_ms| ledger_ms <= until_ms) {
+            wait_for_objections(&self.session, &self.id, self.job).await?;
+        }
         certify_hash(&self.session, &self.id, &notary, deed.hash).await?;
         Ok(match deed.is_intact() {
             true => Both::of("结果已确认。", "The result is certified."),

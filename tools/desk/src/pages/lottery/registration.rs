@@ -131,7 +131,7 @@ async fn hand_over(
         p.actions { a.button href=(address(view, name)) download { (msg.save_file()) } }
         (receive(view))
     };
-    if !exchange::tags_are_sent(view.desk, &view.files.path(name)) {
+    if !exchange::tags_are_sent(&view.files.path(name)) {
         return Ok((Panel::task, by_file));
     }
     let body = html! {
