@@ -232,3 +232,29 @@ fn a_flat_is_taken_from_the_list_and_replaced_only_after_a_hearing() {
     countersign(&desk, &draft.unwrap());
     assert_eq!(facts(&desk.get(&page), "ruling"), ["dismissed"]);
 }
+
+#[test]
+fn an_upheld_objection_against_the_whole_draw_makes_the_void_a_task() {
+    let lottery = Lottery::opened(Ledger::current(), |rules| {
+        rules.seed_profile = v1::SeedProfile::Closed.into();
+        rules.objection_window_ms = 0;
+    });
+    let lottery = lottery.contributed();
+    let (page, live) = (format!("/lottery/{}", lottery.id), Live::of(lottery.ledger));
+    let desk = Desk::of(&live, "en", &["notary", "registrar"]);
+    let task = || {
+        forms(&desk.settled(&page))
+            .into_iter()
+            .find(|form| form.is_task)
+            .unwrap()
+    };
+    let object = format!("{page}/object");
+    // Leaving out the numbers is not enough.
+    desk.post(&object, &[], &MINUTES).unwrap_err();
+    desk.post(&object, &[("whole", "on")], &MINUTES).unwrap();
+    let ruling = task();
+    let fields = [("objection", &*ruling.fields[0].1), ("decision", "upheld")];
+    desk.post(&ruling.action, &fields, &MINUTES).unwrap();
+    countersign(&desk, &page);
+    assert_eq!(task().step(), "void");
+}

@@ -33,7 +33,7 @@ const BRANCHES: usize = 5;
 /// A walk with more steps than this goes round in circles.
 const MAX_STEPS: usize = 250;
 /// The walks that always run. `CAIRN_TEST_SEED` names others, with commas.
-const SEEDS: [u64; 5] = [2, 4, 7, 13, 14];
+const SEEDS: [u64; 6] = [2, 4, 7, 13, 14, 20];
 
 /// Random numbers from a seed (SplitMix64).
 struct Dice(u64);

@@ -46,7 +46,9 @@ fn ruling(view: &View<'_>, objection: &Objection) -> Panel {
         let ruling = drafts::body_of::<v1::Ruling>(&draft.entry, EntryKind::Ruling);
         ruling.is_ok_and(|ruling| ruling.objection == objection.id.0[..])
     });
-    let notary = view.notary().filter(|_| !is_drafted);
+    // While a correction has the list open, the rules accept no ruling.
+    let may_rule = !is_drafted && CONTESTABLE.contains(&state.stage());
+    let notary = view.notary().filter(|_| may_rule);
     let may_uphold = response_period_is_over(state, &objection.state, view.now_ms);
     let needs_results = !objection.state.serials.is_empty() && state.completed_at_ms == 0;
     let body = html! {
