@@ -164,6 +164,10 @@ export function explorer(world) {
     assert.match(await check(served, "../ledger/vectors/receipt.proof"), /did not pass the check/);
     const quoting = net.write("report.txt", `A forged report\n${readFileSync(proof("opening"))}`);
     assert.match(await check(served, quoting), /not on the ledger/);
+    for (const json of [{ genesis: "Ch5B".repeat(20) }, { receipt: { leafIndex: "4" } }]) {
+      assert.match(await check(served, net.write("grpcurl.json", JSON.stringify(json, null, 2))), /does not check.*cairn proof verify/);
+    }
+    assert.match(await check(served, net.write("shop.json", '{"receipt": "No. 7"}')), /not on the ledger/);
     assert.match(await check(served, await net.receipt(world.lottery, world.winner)), /You won/);
     const [{ given: { file } }] = JSON.parse(readFileSync("../ledger/vectors/files.json", "utf8")).equivocation;
     assert.match(await check(disk, net.write("fork.evidence", file)), /signed two different blocks/);

@@ -21,6 +21,8 @@ const HEAD = 200;
 const MAX_PROOF = 32 << 20;
 /** A file is hashed in pieces of this length, between which the page stays usable. */
 const PIECE = 4 << 20;
+/** The beginning of what grpcurl prints for a proof, or for the genesis before it. */
+const GRPC_ANSWER = /^\{\s*("genesis":\s*"[\w+/]{40}|"(receipt|proof|checkpoint)":\s*\{)/;
 
 export function check(place: Place): Child {
   return page(t("核对文件或证明", "Check a document or a proof"), checker(place));
@@ -95,18 +97,18 @@ async function judge(place: Place, file: File, hashed: (bytes: number) => void, 
   const isReceipt = head.startsWith("{") && /"format":\s*"cairn-receipt-v1"/.test(await file.text());
   if (isReceipt) return judgeReceipt(place, file, again);
   if (found instanceof Unknown) return () => unknown(found, again);
-  const [hasher, isRecord] = [new DocumentHash(), (await file.slice(0, HEAD).text()).startsWith("cairn-lottery-v1\n")];
+  const [hasher, start] = [new DocumentHash(), await file.slice(0, HEAD).text()];
   let hash = hasher.add(new Uint8Array());
   for (let at = 0; at < file.size; at += PIECE) {
     hash = hasher.add(new Uint8Array(await file.slice(at, at + PIECE).arrayBuffer()));
     hashed(Math.min(at + PIECE, file.size));
   }
-  return document(found, { name: file.name, hash, isRecord }, again);
+  return document(found, { name: file.name, hash, start }, again);
 }
 
-type Hashed = { name: string; hash: string; isRecord: boolean };
+type Hashed = { name: string; hash: string; start: string };
 
-async function document(session: Session, { name, hash, isRecord }: Hashed, again: () => void): Promise<Words> {
+async function document(session: Session, { name, hash, start }: Hashed, again: () => void): Promise<Words> {
   const found = await recorded(session, hash);
   if (found instanceof Unknown) return () => unknown(found, again);
   if ("entry" in found) {
@@ -118,7 +120,8 @@ async function document(session: Session, { name, hash, isRecord }: Hashed, agai
       return h("div", { class: "result", "data-verdict": "recorded" }, said, entry(signal));
     };
   }
-  if (isRecord) return lotteryRecord;
+  if (start.startsWith("cairn-lottery-v1\n")) return lotteryRecord;
+  if (GRPC_ANSWER.test(start)) return grpcAnswer;
   return () =>
     h(
       "div",
@@ -140,6 +143,15 @@ async function document(session: Session, { name, hash, isRecord }: Hashed, agai
       terms([[t("指纹", "Hash"), h("span", { class: "code" }, hash)]]),
       signed(found),
     );
+}
+
+/** "Not on the ledger" would be read as a verdict on the proof in it. */
+function grpcAnswer(): Child {
+  const words = t(
+    "这个文件像是节点返回的 JSON，本页不核对它。请改选 .proof 证明，或运行：",
+    "This looks like a node's answer in JSON, which this page does not check. Choose a .proof file, or run ",
+  );
+  return notice("unknown", h("p", null, words, h("span", { class: "code" }, "cairn proof verify FILE")));
 }
 
 /** Verifying one takes all rules of lotteries, which would make every first visit longer. */

@@ -25,7 +25,7 @@ use crate::output::{self, count, line};
 use crate::progress;
 
 pub use draft::{confirm_draft, propose, show_draft};
-pub use show::EntryView;
+pub use show::{EntryView, receipt};
 
 /// `cairn entry …`
 #[derive(Debug, Subcommand)]

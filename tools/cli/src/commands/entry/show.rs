@@ -5,6 +5,7 @@ use std::path::Path;
 use bytes::Bytes;
 use cairn_client::authors::{self, Names};
 use cairn_client::session::{EntryKey, Session, rejected};
+use cairn_client::submit::reject_reason;
 use cairn_client::{entries, file, json};
 use cairn_ledger::verify::{self, VerifiedEntry};
 use cairn_office::missing::Missing;
@@ -142,6 +143,29 @@ impl RecordedEntryView {
     }
 }
 
+/// Fetches and verifies a receipt. If there is none because the entry was rejected, the failure says so.
+pub async fn receipt(
+    session: &Session,
+    key: EntryKey,
+) -> Result<(v1::Receipt, VerifiedEntry), Failure> {
+    let (failure, id) = match (session.receipt(key).await, key) {
+        (Err(failure), EntryKey::Id(id)) if matches!(failure.kind(), Failure::NotFound(_)) => {
+            (failure, id)
+        }
+        (result, _) => return result,
+    };
+    Err(match session.entry_status(&id).await {
+        Ok(status) if status.state() == v1::EntryState::Rejected => failure.map(|message| {
+            let reason = reject_reason(status.reason());
+            format!(
+                "{message}; the node says that the rules rejected it ({reason}), so it has no \
+                 receipt. To prove that: cairn entry list --rejected --subject {id}"
+            )
+        }),
+        _ => failure,
+    })
+}
+
 /// Shows an entry, and writes its body to a file if requested.
 pub async fn get(
     global: &Global,
@@ -149,7 +173,7 @@ pub async fn get(
     key: EntryKey,
     body_out: Option<&Path>,
 ) -> Result<(), Failure> {
-    let (receipt, verified) = session.receipt(key).await?;
+    let (receipt, verified) = receipt(session, key).await?;
     let found = entries::fetch(session, verified.leaf_index).await?;
     let signed = found.entry.unwrap_or_default();
     let body_shown = verified.envelope.body_len == 0 || !signed.body.is_empty();

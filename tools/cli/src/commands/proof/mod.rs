@@ -191,7 +191,7 @@ impl Get {
                 out,
                 with_body,
             } => {
-                let (receipt, verified) = session.receipt(entry).await?;
+                let (receipt, verified) = super::entry::receipt(&session, entry).await?;
                 let body = if with_body {
                     body(&session, &receipt, &verified).await?
                 } else {

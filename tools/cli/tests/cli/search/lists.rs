@@ -64,6 +64,21 @@ fn each_filter_selects_its_entries() {
 }
 
 #[test]
+fn a_rejected_entry_is_not_just_called_missing() {
+    let story = Story::new();
+    let (node, rejected) = (story.node(), story.rejected.to_string());
+    let folder = tempfile::tempdir().unwrap();
+    let out = folder.path().join("entry.proof");
+    let proof = ["proof", "get", "entry", "--out", out.to_str().unwrap()];
+    for command in [&["entry", "get"][..], &proof] {
+        let error = |id: &str| fails(&node.args(&[command, &[id]].concat()), 3);
+        let said = error(&rejected);
+        assert!(said.contains("rejected it (OUTSIDE_MANDATE)"), "{said}");
+        assert!(!error(&"0".repeat(64)).contains("rejected"));
+    }
+}
+
+#[test]
 fn a_list_that_begins_anywhere_is_that_part_of_the_whole_list() {
     let story = Story::new();
     let node = story.node();
