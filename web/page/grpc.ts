@@ -16,6 +16,9 @@ export class CallError extends Error {
   }
 }
 
+/** The node is a read replica, and only members answer this method. */
+export class MembersOnly extends CallError {}
+
 /** gRPC's codes of a node that cannot answer now: a fault, a deadline, too many calls, or it is starting. */
 const BUSY = [1, 2, 4, 8, 13, 14, 15];
 /** HTTP's codes of a proxy that cannot answer now. */
@@ -44,7 +47,7 @@ export async function* stream(
   } catch (error) {
     throw new CallError("offline", String(error));
   }
-  check(answer.headers.get("grpc-status"), answer.headers.get("grpc-message"));
+  check(answer.headers.get("grpc-status"), answer.headers);
   if (!answer.ok || !answer.body) {
     throw new CallError(HTTP_BUSY.includes(answer.status) ? "busy" : "offline", `HTTP ${answer.status}`);
   }
@@ -60,7 +63,7 @@ export async function* stream(
         const colon = line.indexOf(":");
         trailers.set(line.slice(0, colon).toLowerCase(), line.slice(colon + 1).trim());
       }
-      check(trailers.get("grpc-status") ?? "2", trailers.get("grpc-message") ?? null);
+      check(trailers.get("grpc-status") ?? "2", trailers);
       return;
     }
     throw new CallError("offline", "the answer was cut short");
@@ -83,15 +86,18 @@ export async function call(
   throw new CallError("offline", "the answer was empty");
 }
 
-function check(status: string | null, message: string | null): void {
+function check(status: string | null, fields: Headers | Map<string, string>): void {
   const code = Number(status ?? "0");
   if (code === 0) return;
-  let text = message ?? `status ${code}`;
+  let text = fields.get("grpc-message") ?? `status ${code}`;
+  let details = "";
   try {
     text = decodeURIComponent(text);
+    details = atob(fields.get("grpc-status-details-bin") ?? "");
   } catch {
     // As it came.
   }
+  if (details.includes("MEMBERS_ONLY")) throw new MembersOnly("busy", text);
   throw new CallError(BUSY.includes(code) ? "busy" : "missing", text);
 }
 

@@ -8,7 +8,7 @@
 
 import { type Certificate, Ledger, type Lottery, type Value, askCheckpoint, askLottery, askValue } from "../generated/cairn.js";
 import { type Answer, Unknown, fault, telling } from "./answer.js";
-import { CallError, call, stream } from "./grpc.js";
+import { CallError, MembersOnly, call, stream } from "./grpc.js";
 import { LedgerTime, OLD_MS } from "./time.js";
 
 /** The timeout of a node; then the next one is asked. */
@@ -25,6 +25,7 @@ const COMPARE_MS = 10_000;
 const LATER_MS = 1_000;
 /** Data that are stored for the next visit. */
 const KEPT = "cairn.ledger";
+const MAP_PROOF = "LedgerService/GetMapProof";
 
 type Known = { chain: string; nodes: string[]; genesis?: string };
 
@@ -40,6 +41,11 @@ export class Session {
   /** Lotteries as they were proven last: all that is known of them without a connection. */
   readonly seen = new Map<string, Seen>();
   private at = 0;
+  /**
+   * The read replica that was left only because it does not answer some method. It is still asked first for values of
+   * the map: otherwise each phone that has shown the start page would renew its pass at a member.
+   */
+  private replica: string | undefined;
   /** The newest certificate of all answers. */
   private newestTime: LedgerTime | undefined;
   /** When the answers of all nodes were compared, by the stopwatch. */
@@ -139,12 +145,13 @@ export class Session {
       let why: Unknown | undefined;
       let newest: { found: T; proof: Certificate; node: string } | undefined;
       // Each of them once, whatever other questions find out meanwhile.
-      for (const node of [...this.nodes.slice(this.at), ...this.nodes.slice(0, this.at)]) {
+      for (const node of this.inTurn(method)) {
         const answer = await this.askOne(node, method, message(), judge, newest ? COMPARED_MS : PATIENCE_MS);
         if (answer instanceof Unknown) {
           if (answer.why === "fault" && !newest) return answer;
           if (answer.why === "fault") break;
           why = telling(why, answer);
+          if (node === this.replica && method === MAP_PROOF) this.replica = undefined;
           if (answer.why !== "missing") this.passOver(node);
           continue;
         }
@@ -152,6 +159,7 @@ export class Session {
         const proof = certificate(answer);
         if (!newest || proof.asOfMs > newest.proof.asOfMs) newest = { found: answer, proof, node };
         if (!this.mayBeBehind(newest.proof)) return this.take(newest);
+        if (node === this.replica) this.replica = undefined;
       }
       if (newest) {
         this.compared = performance.now();
@@ -161,6 +169,11 @@ export class Session {
       // Not all visitors at the same moment.
       await pause(LATER_MS * (1 + Math.random()));
     }
+  }
+
+  private inTurn(method: string): Set<string> {
+    const first = this.replica !== undefined && method === MAP_PROOF ? [this.replica] : [];
+    return new Set([...first, ...this.nodes.slice(this.at), ...this.nodes.slice(0, this.at)]);
   }
 
   /** Whether another node may know more than an answer under this certificate. */
@@ -176,7 +189,7 @@ export class Session {
   private take<T>({ found, proof, node }: { found: T; proof: Certificate; node: string }): T {
     if (proof.asOfMs > (this.newestTime?.asOfMs ?? 0)) this.newestTime = new LedgerTime(proof);
     if (Date.now() - proof.asOfMs > OLD_MS) this.oldAsOfMs = Math.max(this.oldAsOfMs, proof.asOfMs);
-    this.at = this.nodes.indexOf(node);
+    if (node !== this.replica) this.at = this.nodes.indexOf(node);
     return found;
   }
 
@@ -193,7 +206,7 @@ export class Session {
   /** A lottery as the ledger has it now; `undefined` where the ledger proves that there is none. */
   async lottery(id: string): Promise<Answer<Lottery | undefined>> {
     if (!isLottery(id)) return undefined;
-    const found = await this.ask("LedgerService/GetMapProof", askLottery(id), (answer) => this.ledger.lottery(id, answer));
+    const found = await this.ask(MAP_PROOF, askLottery(id), (answer) => this.ledger.lottery(id, answer));
     if (found instanceof Unknown) return found;
     const { certificate, lottery: state } = found;
     const known = this.seen.get(id);
@@ -207,7 +220,7 @@ export class Session {
   /** The value of a key in the map, which is given in hex digits. It has no bytes where the ledger proves that there is none. */
   async value(namespace: string, key: string): Promise<Answer<Value>> {
     const judge = (answer: Uint8Array) => this.ledger.value(namespace, key, answer);
-    const found = await this.ask("LedgerService/GetMapProof", askValue(namespace, key), judge);
+    const found = await this.ask(MAP_PROOF, askValue(namespace, key), judge);
     return found instanceof Unknown || found.bytes ? found : this.absence(found.certificate, found);
   }
 
@@ -253,6 +266,7 @@ export class Session {
         return judge(answer);
       }
     } catch (error) {
+      if (error instanceof MembersOnly) this.replica ??= node;
       const why = unanswered(error);
       if (why.why === "unproven") this.liars.set(node, why.detail);
       return why;

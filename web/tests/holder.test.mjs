@@ -217,6 +217,25 @@ for (const [at, [locale, words]] of Object.entries(WORDS).entries()) {
   });
 }
 
+test("a phone renews its pass at the replica, also after the start page has needed a member", async () => {
+  const context = await phone("en-GB");
+  const page = await open(context, holders[3].link.replace(net.nodes()[0], replica));
+  await shows(page, "green");
+  const listed = page.waitForResponse(`${net.nodes()[0]}/cairn.v1.LotteryService/ListLotteries`);
+  await page.goto(`${replica}/`);
+  await listed;
+  const renewed = page.waitForRequest(PROOFS);
+  await page.getByRole("link", { name: WORDS["en-GB"].mine }).click();
+  assert.equal(new URL((await renewed).url()).origin, replica);
+  await shows(page, "green");
+  // Members take over if the replica fails.
+  await context.route((url) => url.origin === replica, (route) => route.abort());
+  const answered = page.waitForResponse(PROOFS);
+  await page.locator("button[aria-busy=false]").click();
+  assert.equal(new URL((await answered).url()).origin, net.nodes()[0]);
+  await context.close();
+});
+
 test("an old or a false answer never brings back a green pass, and neither does a changed storage", async () => {
   const { link, code } = holders[2];
   const context = await phone("en-GB");

@@ -74,6 +74,6 @@ fn state(source: &v1::SourceStatus) -> String {
     match (source.in_use, &source.trouble[..]) {
         (true, _) => "followed".to_owned(),
         (false, "") => "in reserve".to_owned(),
-        (false, trouble) => format!("in reserve; when last tried: {trouble}"),
+        (false, trouble) => format!("failed when last tried: {trouble}"),
     }
 }

@@ -116,8 +116,30 @@ pub fn describe(status: &Status) -> String {
         "; follow.ca must have its certificate or its issuer's, and follow.sources a name in it"
     } else if cause.contains("corrupt message") {
         "; follow.sources must name the port of its listener [replicas]"
+    } else if cause.contains("Connection refused") {
+        "; is that node running, and was it restarted after [replicas] was added?"
+    } else if cause.contains("connection closed") || cause.contains("broken pipe") {
+        // In TLS 1.3, a client's certificate is rejected after the client has begun to send, so the alert can be lost.
+        "; if this repeats, ask its operator whether [replicas.certificates] lists this replica's certificate"
     } else {
         ""
     };
     format!("{cause}{advice}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failed_connection_names_the_setting_to_check() {
+        for (cause, setting) in [
+            ("Connection refused (os error 111)", "[replicas]"),
+            ("connection closed", "[replicas.certificates]"),
+            ("closed because of a broken pipe", "[replicas.certificates]"),
+        ] {
+            let text = describe(&Status::unavailable(cause));
+            assert!(text.starts_with(cause) && text.contains(setting), "{text}");
+        }
+    }
 }
