@@ -89,6 +89,12 @@ struct Written {
 impl Report {
     /// Writes the report. If something cannot be verified, no report is written.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
+        let ending = self.out.extension().and_then(|ending| ending.to_str());
+        if ending.is_some_and(|ending| ending.eq_ignore_ascii_case("pdf")) {
+            return Err(Failure::Usage(
+                "--out: the report is HTML; name a file that ends with .html, and print it to PDF in a browser".to_owned(),
+            ));
+        }
         let (settings, subject) = (global.settings()?, self.subject()?);
         let session = session::connect(&settings).await?;
         let mut options = Options::new(match self.language {
