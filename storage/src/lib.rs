@@ -14,7 +14,8 @@
 //!   `database_versions`: replacing a whole database atomically, and snapshots on disk.
 //!   `seal`: checksums of records.
 //! - **Implementations** of both interfaces. `rocks`: RocksDB, and what it loses in a power
-//!   failure. `sim`: in memory, with injected faults.
+//!   failure. `sim`: in memory, with injected faults. `write_back`: collects the writes of many
+//!   blocks before another disk gets them.
 //! - **The database `raft/` of a data folder.** `raft_log`: the Raft log and the vote. `guard`: the sign guard,
 //!   which permits one cosigned header per height.
 //! - **The database `ledger/`.** `state_store`: blocks, entries and certificates are stored here.
@@ -35,6 +36,7 @@ pub mod seal;
 pub mod sim;
 pub mod state_store;
 pub mod view;
+pub mod write_back;
 
 pub use database_versions::{DatabaseVersions, SnapshotFile};
 pub use disk::{Batch, DISK_FULL, Disk, DiskError, DiskRead, Durability, Limit};
@@ -45,3 +47,4 @@ pub use rocks::{Memory, Purpose, RocksDatabaseVersions, RocksDisk, wait_until_cl
 pub use sim::{SimDatabaseVersions, SimDisk};
 pub use state_store::{StateSnapshot, StateStore, StoreError};
 pub use view::View;
+pub use write_back::WriteBack;

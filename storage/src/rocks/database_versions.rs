@@ -13,6 +13,10 @@ use crate::disk::{Disk, DiskError};
 use crate::rocks::files::{io_error, make_folder, remove_folder, sync_folder, write_durably};
 use crate::rocks::open::OpenDb;
 use crate::rocks::{Memory, Purpose, RocksDisk};
+use crate::write_back::WriteBack;
+
+/// The database of one version.
+type Database = WriteBack<RocksDisk>;
 
 fn not_begun() -> DiskError {
     DiskError::Unsupported {
@@ -47,7 +51,7 @@ struct Open {
     /// The highest version number so far. Numbers are not used again, because a dropped
     /// version may still be in use.
     last: u64,
-    current: (u64, Arc<RocksDisk>),
+    current: (u64, Arc<Database>),
     begun: Option<(u64, Begun)>,
     /// Versions that are removed when nobody uses them any more.
     dropped: Vec<(u64, Weak<OpenDb>)>,
@@ -57,7 +61,7 @@ struct Open {
 #[derive(Debug)]
 enum Begun {
     /// An opened database and its memory.
-    Disk(Arc<RocksDisk>, Memory),
+    Disk(Arc<Database>, Memory),
     /// Files that are still being received.
     Files(Vec<String>),
 }
@@ -113,7 +117,7 @@ impl RocksDatabaseVersions {
     fn drop_begun(&self, open: &mut Open) {
         if let Some((number, begun)) = open.begun.take() {
             let users = match begun {
-                Begun::Disk(disk, _) => disk.users(),
+                Begun::Disk(disk, _) => disk.below().users(),
                 Begun::Files(_) => Weak::new(),
             };
             open.dropped.push((number, users));
@@ -166,7 +170,7 @@ impl DatabaseVersions for RocksDatabaseVersions {
         sync_folder(&self.folder)?;
         write_pointer(&self.folder, number)?;
         let (before, old) = std::mem::replace(&mut open.current, (number, Arc::clone(&disk)));
-        open.dropped.push((before, old.users()));
+        open.dropped.push((before, old.below().users()));
         self.memory.shrink_for(&memory);
         Ok(disk)
     }
@@ -343,8 +347,9 @@ impl DatabaseVersions for RocksDatabaseVersions {
     }
 }
 
-fn open_version(folder: &Path, number: u64, memory: &Memory) -> Result<RocksDisk, DiskError> {
-    RocksDisk::open(&folder.join(number.to_string()), Purpose::Ledger, memory)
+fn open_version(folder: &Path, number: u64, memory: &Memory) -> Result<Database, DiskError> {
+    let disk = RocksDisk::open(&folder.join(number.to_string()), Purpose::Ledger, memory)?;
+    WriteBack::new(disk, memory.write_back_bytes())
 }
 
 fn read_pointer(folder: &Path) -> Result<Option<u64>, DiskError> {

@@ -4,7 +4,9 @@ use rocksdb::Cache;
 
 /// The most memtables of the Raft log and of the state: one takes writes, the others are flushed.
 pub(super) const LOG_MEMTABLES: u8 = 3;
-pub(super) const STATE_MEMTABLES: u8 = 4;
+pub(super) const STATE_MEMTABLES: u8 = 3;
+/// The write-back buffers of the state take as much memory as this many memtables.
+const WRITE_BACK_MEMTABLES: u8 = 3;
 /// Larger memtables make a start slower: their write-ahead log is replayed, 64 MiB in about 0.3 s.
 const MAX_MEMTABLE_BYTES: usize = 32 << 20;
 /// A database that is read once, or in order, gets this fraction of the block cache.
@@ -27,9 +29,9 @@ impl Memory {
         Self::within(256 << 20)
     }
 
-    /// Divides `bytes` between the memtables of both databases and the block cache.
+    /// Divides `bytes` between the memtables of both databases, the write-back buffers, and the block cache.
     pub fn within(bytes: usize) -> Self {
-        let memtables = usize::from(LOG_MEMTABLES + STATE_MEMTABLES);
+        let memtables = usize::from(LOG_MEMTABLES + STATE_MEMTABLES + WRITE_BACK_MEMTABLES);
         let memtable_bytes = (bytes / 2 / memtables).min(MAX_MEMTABLE_BYTES);
         let cache_bytes = bytes - memtables * memtable_bytes;
         Self {
@@ -37,6 +39,11 @@ impl Memory {
             cache_bytes,
             memtable_bytes,
         }
+    }
+
+    /// The memory for the write-back buffers of the state.
+    pub(super) fn write_back_bytes(&self) -> usize {
+        usize::from(WRITE_BACK_MEMTABLES) * self.memtable_bytes
     }
 
     /// A separate, small cache for a database whose files come from another node. RocksDB identifies
