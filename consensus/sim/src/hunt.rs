@@ -58,6 +58,13 @@ pub fn table() -> Vec<Bug> {
             10,
         ),
         bug(
+            Planted::CommitTravelsTooEarly,
+            3,
+            "an append commits its own entries",
+            Scenario::Storm,
+            10,
+        ),
+        bug(
             Planted::VotesMadeUp,
             3,
             "elected without a quorum",

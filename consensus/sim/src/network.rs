@@ -194,6 +194,9 @@ impl SimNetwork {
                 let counted = self.observer.on_most_disks(from);
                 counted.and_then(|counted| tampering::heartbeat(&request, counted))
             }
+            (Planted::CommitTravelsTooEarly, Frame::Append { .. }) => {
+                tampering::committing(&request)
+            }
             (Planted::CopyKeepsOldMembers, Frame::Offer(_)) => {
                 tampering::offer(&request, self.observer.members())
             }

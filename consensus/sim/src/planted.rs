@@ -47,6 +47,8 @@ pub enum Planted {
     EvidenceDropped,
     /// A leader commits entries of earlier terms as soon as a majority has them.
     EarlierTermsCounted,
+    /// The commit index that travels with an append is that of its own last entry.
+    CommitTravelsTooEarly,
     /// Snapshots are sent with the initial members.
     CopyKeepsOldMembers,
     /// Raft's position in the state contains the initial members.

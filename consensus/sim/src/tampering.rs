@@ -39,6 +39,14 @@ fn appending(sent_ms: u64, append: Append<&[u8]>) -> Bytes {
     Kind::Append.frame(&written(&(sent_ms, append)))
 }
 
+/// An append that says that its own entries are committed.
+pub fn committing(request: &[u8]) -> Option<Bytes> {
+    let (_, body) = Kind::split(request)?;
+    let (sent_ms, (leader, before, entries, _)): Sent<Append<&[u8]>> = read(body)?;
+    let last = entries.last()?.log_id;
+    Some(appending(sent_ms, (leader, before, entries, Some(last))))
+}
+
 /// A heartbeat with another commit index.
 pub fn heartbeat(request: &[u8], committed: LogId) -> Option<Bytes> {
     let (_, body) = Kind::split(request)?;

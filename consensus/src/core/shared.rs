@@ -22,6 +22,7 @@ use crate::peers::message_checks::{FastClockLeaders, MessageChecks};
 use crate::peers::quorum::Quorum;
 use crate::pending::queue::Queue;
 use crate::pending::tracker::Tracker;
+use crate::raft::commit_notice::CommitNotices;
 use crate::raft::handle::RaftHandle;
 use crate::raft::log::SyncTimes;
 use crate::raft::log_hashes::LogHashes;
@@ -53,6 +54,7 @@ pub(crate) struct Shared {
     pub(crate) checks: MessageChecks,
     pub(crate) clock: Arc<MembersClock>,
     pub(crate) hashes: Arc<LogHashes>,
+    pub(crate) notices: CommitNotices,
     pub(crate) sync_times: SyncTimes,
     pub(crate) fast_clock_leaders: FastClockLeaders,
     pub(crate) transfer: Arc<LeadershipTransfer>,

@@ -34,6 +34,7 @@ use crate::peers::message_checks::{FastClockLeaders, MessageChecks};
 use crate::pending::admitted::AdmittedCache;
 use crate::pending::queue::Queue;
 use crate::pending::tracker::Tracker;
+use crate::raft::commit_notice::CommitNotices;
 use crate::raft::handle::{self, Leadership, RaftHandle};
 use crate::raft::log::{Durable, RaftLog, SyncTimes};
 use crate::raft::log_hashes::LogHashes;
@@ -162,6 +163,7 @@ struct RaftParts {
     handle: RaftHandle,
     checks: MessageChecks,
     hashes: Arc<LogHashes>,
+    notices: CommitNotices,
     sync_times: SyncTimes,
     durable: watch::Receiver<Durable>,
 }
@@ -182,11 +184,13 @@ async fn start_raft(config: &CoreConfig, ledger: &LedgerParts) -> Result<RaftPar
     let (hashes, sync_times, durable) = (log.hashes(), log.sync_times(), log.durable());
     let machine = StateMachine::new(ledger.applier.clone(), log.durable(), installer, io)?;
     let checks = MessageChecks::new(me, config.chain.clone(), ledger.clock.clone());
+    let notices = CommitNotices::default();
     let networks = RaftNetworks::new(
         checks.clone(),
         config.network.clone(),
         ledger.snapshots.clone(),
         hashes.clone(),
+        notices.clone(),
         io,
     );
     let seed = config
@@ -200,6 +204,7 @@ async fn start_raft(config: &CoreConfig, ledger: &LedgerParts) -> Result<RaftPar
         handle,
         checks,
         hashes,
+        notices,
         sync_times,
         durable,
     })
@@ -271,6 +276,7 @@ fn assemble(
         checks: raft.checks,
         clock: ledger.clock,
         hashes: raft.hashes,
+        notices: raft.notices,
         sync_times: raft.sync_times,
         fast_clock_leaders: FastClockLeaders::default(),
         transfer,
@@ -374,6 +380,7 @@ fn spawn_write_path(
         ledger: shared.ledger.clone(),
         clock: shared.clock.clone(),
         hashes: shared.hashes.clone(),
+        notices: shared.notices.clone(),
         max_entries: limits.max_block_entries as usize,
         max_bytes: limits.max_block_bytes as usize,
     };

@@ -3,7 +3,9 @@
 //! - `submit`: passes entries to the leader's queue, directly or by forwarding them.
 //! - `member_check`: on the leader, refuses changes of members that would stop the ledger.
 //! - `sequencer`: on the leader, makes proposals from the queue, and requests checkpoints.
+//! - `collect`: how long the sequencer waits for more entries.
 
+mod collect;
 mod member_check;
 pub(crate) mod sequencer;
 pub(crate) mod submit;

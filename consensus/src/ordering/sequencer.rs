@@ -2,7 +2,7 @@
 //!
 //! Each proposal becomes one Raft entry and one block. One proposal is in flight at a time, or a
 //! few long ones, so blocks automatically get larger under load. While many clients submit entries, the
-//! sequencer also waits for some more before it proposes. A proposal requests a checkpoint in these cases:
+//! sequencer also waits for more before it proposes (`collect`). A proposal requests a checkpoint in these cases:
 //!
 //! - The last checkpoint is certified, and a client waits for a certificate or some time has
 //!   passed.
@@ -31,7 +31,9 @@ use tokio::time::Instant;
 use crate::cosign::Cosigner;
 use crate::ledger_state::LedgerState;
 use crate::network::Clock;
+use crate::ordering::collect::Collector;
 use crate::pending::queue::{LONG_PROPOSAL, Queue, Queued};
+use crate::raft::commit_notice::CommitNotices;
 use crate::raft::handle::{Leadership, RaftHandle};
 use crate::raft::log_hashes::LogHashes;
 use crate::types::Payload;
@@ -40,16 +42,11 @@ use crate::types::Payload;
 /// in flight, only long ones are added: the fixed cost of a block is that of ten entries, so it is
 /// better to collect short ones.
 pub const MAX_IN_FLIGHT: usize = 3;
-/// With at least this many entries in a block, many clients submit entries at the same time.
-const MANY_ENTRIES: usize = 8;
-/// The shortest time between two proposals while many clients submit entries, unless the next one is long. On busy
-/// processors, the fixed costs of short blocks would otherwise keep the leader from reading more entries.
-const BETWEEN_PROPOSALS: Duration = Duration::from_millis(3);
 /// How long the queue must be empty before an empty checkpoint certifies the last blocks.
 const IDLE_BEFORE_CHECKPOINT: Duration = Duration::from_millis(20);
 /// The time between two checkpoints while no client waits for a certificate. To make, sign and
-/// verify a checkpoint costs more than the rest of a small block.
-const BETWEEN_CHECKPOINTS: Duration = Duration::from_millis(50);
+/// verify a checkpoint costs more than the rest of a small block. Reads are older by as much.
+const BETWEEN_CHECKPOINTS: Duration = Duration::from_millis(250);
 /// If a checkpoint has no certificate after this time, a later block requests another one, because
 /// members that restarted meanwhile sign only the newest.
 const CHECKPOINT_RETRY_AFTER: Duration = Duration::from_secs(1);
@@ -74,6 +71,7 @@ pub(crate) struct Sequencer {
     pub(crate) ledger: Arc<LedgerState>,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) hashes: Arc<LogHashes>,
+    pub(crate) notices: CommitNotices,
     pub(crate) max_entries: usize,
     pub(crate) max_bytes: usize,
 }
@@ -87,8 +85,7 @@ struct LeaderTerm {
     /// Whether a client waits for the certificate of an entry that no checkpoint covers yet.
     awaited: bool,
     last_proposal: Option<Instant>,
-    /// The number of entries in the last proposal that was committed.
-    last_committed: usize,
+    collector: Collector,
     /// The height and time of the newest certificate in a proposal.
     certificate: (u64, u64),
     /// A certified header, and from when on the rules want a block after it.
@@ -116,7 +113,8 @@ impl Sequencer {
             let hold = hold_until.saturating_duration_since(Instant::now());
             let mut pause = (!hold.is_zero()).then_some(hold);
             if pause.is_none() && in_flight.is_empty() {
-                pause = self.collecting(&leader_term);
+                let (entries, bytes) = (self.queue.len(), self.queue.bytes());
+                pause = leader_term.collector.pause(entries, bytes, Instant::now());
             }
             let has_room = |in_flight: usize| match in_flight {
                 0 => true,
@@ -139,7 +137,10 @@ impl Sequencer {
                         Due::Now => {}
                     }
                 }
-                match self.propose(&mut leader_term, entries).await {
+                match self
+                    .propose(&mut leader_term, entries, in_flight.len())
+                    .await
+                {
                     Some(done) => in_flight.push(done),
                     None => return,
                 }
@@ -151,7 +152,7 @@ impl Sequencer {
                 Some(Done { entries, checkpoint, committed }) = in_flight.next() => {
                     leader_term.checkpoints_in_flight -= usize::from(checkpoint);
                     if committed {
-                        leader_term.last_committed = entries.len();
+                        leader_term.collector.committed(entries.len());
                         self.queue.done(&entries);
                     } else {
                         self.queue.put_back(entries);
@@ -163,14 +164,6 @@ impl Sequencer {
                 () = tokio::time::sleep(pause) => {}
             }
         }
-    }
-
-    /// How long to wait for more entries before the next proposal, if many clients submit entries.
-    fn collecting(&self, leader_term: &LeaderTerm) -> Option<Duration> {
-        if leader_term.last_committed < MANY_ENTRIES || self.queue.bytes() >= LONG_PROPOSAL {
-            return None;
-        }
-        BETWEEN_PROPOSALS.checked_sub(leader_term.last_proposal?.elapsed())
     }
 
     /// When the rules need another block, according to the certified state.
@@ -263,8 +256,11 @@ impl Sequencer {
         &self,
         leader_term: &mut LeaderTerm,
         entries: Vec<Queued>,
+        in_flight: usize,
     ) -> Option<impl Future<Output = Done> + use<>> {
         let checkpoint = self.wants_checkpoint(leader_term, &entries);
+        let followers_wait = checkpoint || entries.iter().any(|(_, entry)| entry.forwarded);
+        self.notices.proposed(followers_wait, in_flight);
         let newest = self.cosigner.certified().borrow().clone();
         let certificate = newest.and_then(|newest| {
             let mark = (newest.header().height, newest.latest_as_of_ms());
@@ -299,6 +295,7 @@ impl Sequencer {
         }
         let now = Instant::now();
         leader_term.last_proposal = Some(now);
+        leader_term.collector.proposed(now);
         leader_term.awaited |= entries.iter().any(|(_, entry)| entry.awaited);
         if checkpoint {
             leader_term.awaited = false;

@@ -82,7 +82,7 @@ impl Submitter {
             // changing the thread.
             let entry = match self.precheck(entry, awaited) {
                 Ok(Some(entry)) => match lost {
-                    None => entry,
+                    None => Arc::new(entry),
                     // Nobody could record it before the client gives up.
                     Some(quorum) => {
                         answers[place..].fill(Err(SubmitRejected::NoQuorum(quorum)));
@@ -169,7 +169,10 @@ impl Submitter {
                 return Err(*rejected);
             }
             match self.precheck(admitted, request.awaited) {
-                Ok(Some(entry)) => self.push(&entry, term, &progress),
+                Ok(Some(mut entry)) => {
+                    entry.forwarded = true;
+                    self.push(&Arc::new(entry), term, &progress)
+                }
                 Ok(None) => Ok(()),
                 Err(rejected) => {
                     at_fault.insert(author, rejected);
@@ -203,7 +206,7 @@ impl Submitter {
         &self,
         entry: Admitted,
         awaited: bool,
-    ) -> Result<Option<Arc<PendingEntry>>, SubmitRejected> {
+    ) -> Result<Option<PendingEntry>, SubmitRejected> {
         // A failed read is ignored here, because apply will fail for the same reason and report it.
         if matches!(apply::entry_outcome(&*self.store, &entry.id), Ok(Some(_))) {
             return Ok(None);
@@ -356,16 +359,17 @@ impl Submitter {
         }
     }
 
-    fn pending_entry(&self, admitted: Admitted, awaited: bool) -> Arc<PendingEntry> {
+    fn pending_entry(&self, admitted: Admitted, awaited: bool) -> PendingEntry {
         self.admitted.insert(admitted.signed_hash);
-        Arc::new(PendingEntry {
+        PendingEntry {
             id: admitted.id,
             kind: admitted.envelope.kind(),
             signed_hash: admitted.signed_hash,
             bytes: admitted.signed.encoded_len(),
             signed: admitted.signed,
             awaited,
-        })
+            forwarded: false,
+        }
     }
 }
 

@@ -173,6 +173,7 @@ mod tests {
             signed: v1::SignedEntry::default(),
             bytes,
             awaited: false,
+            forwarded: false,
         })
     }
 

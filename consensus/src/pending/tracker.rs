@@ -36,6 +36,8 @@ pub(crate) struct PendingEntry {
     pub(crate) bytes: usize,
     /// Whether a client waits until it is certified.
     pub(crate) awaited: bool,
+    /// Whether its client waits at another node.
+    pub(crate) forwarded: bool,
 }
 
 #[derive(Debug)]

@@ -5,12 +5,13 @@
 //! - `timing`: timeouts, and openraft's configuration.
 //! - `log`, with `entry_cache` and `log_hashes`: the Raft log, its syncs, and detection of forks.
 //! - `state_machine`: passes committed entries to `apply`, on other threads.
-//! - `network`: sends votes and appends.
+//! - `network`: sends votes and appends. `commit_notice`: when the commit index may wait for an append.
 //! - `snapshot_transfer`: sends and receives snapshots.
 //! - `purge`: keeps the log short.
 //! - `membership`: makes Raft's voters follow the certified members, in the steps of
 //!   `configuration`. `presence` says which nodes run and have caught up.
 
+pub(crate) mod commit_notice;
 pub(crate) mod configuration;
 mod entry_cache;
 pub(crate) mod handle;

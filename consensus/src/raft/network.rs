@@ -31,6 +31,7 @@ use serde::de::DeserializeOwned;
 use crate::network::{Lane, Network, NetworkError};
 use crate::peers::message_checks::{Claim, MessageChecks, Sent};
 use crate::peers::request_kind::RequestKind;
+use crate::raft::commit_notice::CommitNotices;
 use crate::raft::log_hashes::LogHashes;
 use crate::raft::snapshot_transfer::send;
 use crate::snapshot::{SnapshotData, Snapshots};
@@ -50,6 +51,7 @@ pub struct RaftNetworks {
     network: Arc<dyn Network>,
     snapshots: Arc<Snapshots>,
     log: Arc<LogHashes>,
+    notices: CommitNotices,
     io: Io,
 }
 
@@ -60,6 +62,7 @@ impl RaftNetworks {
         network: Arc<dyn Network>,
         snapshots: Arc<Snapshots>,
         log: Arc<LogHashes>,
+        notices: CommitNotices,
         io: Io,
     ) -> Self {
         Self {
@@ -67,6 +70,7 @@ impl RaftNetworks {
             network,
             snapshots,
             log,
+            notices,
             io,
         }
     }
@@ -78,6 +82,7 @@ impl RaftNetworks {
             network: self.network.clone(),
             snapshots: self.snapshots.clone(),
             log: self.log.clone(),
+            notices: self.notices.clone(),
             io: self.io,
             appends,
         }
@@ -104,6 +109,7 @@ pub struct Peer {
     network: Arc<dyn Network>,
     snapshots: Arc<Snapshots>,
     log: Arc<LogHashes>,
+    notices: CommitNotices,
     io: Io,
     /// The lane for appends. One stream must use one lane, because requests on different lanes may
     /// arrive in another order.
@@ -183,6 +189,8 @@ impl RaftNetworkV2<Types> for Peer {
     where
         S: Stream<Item = AppendEntriesRequest<Types>> + OptionalSend + Unpin + 'static,
     {
+        let is_notice = |request: &AppendEntriesRequest<Types>| request.entries.is_empty();
+        let input = Box::pin(self.notices.clone().delay(input, is_notice));
         let pipeline = Pipeline {
             peer: self,
             input: Some(input),
