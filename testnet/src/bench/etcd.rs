@@ -26,14 +26,13 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, interval, sleep};
 
 use super::cpu::{self, IsolatedLeader};
+use super::entries::{self, Authors};
+use super::growth;
 use crate::harness::cluster;
-use crate::harness::genesis::{Overrides, create_cluster};
 use crate::harness::layout::Layout;
 use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
 use crate::harness::signals::interrupted;
-use crate::workload::client::Client;
-use crate::workload::rng::Rng;
 
 const NODES: usize = 3;
 /// Calls under way at once, and over how many connections.
@@ -42,7 +41,9 @@ const CONNECTIONS: usize = 32;
 /// What an etcd value has: as much as an entry's envelope, signature and body.
 const VALUE_BYTES: usize = 512;
 /// Messages that are made for each second of a run: more than either system takes.
-const MESSAGES_PER_SECOND: usize = 20_000;
+const MESSAGES_PER_SECOND: usize = 30_000;
+/// The puts in one transaction of etcd, which is its match for a stream.
+const PUTS_PER_TRANSACTION: usize = 16;
 /// Nobody gives up here.
 const TIMEOUT: Duration = Duration::from_secs(20);
 /// Until a cluster has a leader.
@@ -55,6 +56,8 @@ Examples:
   testnet/versus-etcd                  three pairs of runs, about two minutes
   testnet/versus-etcd --pairs 7        a median that moves less
   testnet/versus-etcd --leader-apart   the leader shares its processor with no other node or client
+  testnet/versus-etcd --authors 200    entries of many authors
+  testnet/versus-etcd --grow 1000000   Cairn alone, while one ledger grows to so many entries
 
 Needs etcd: on Debian, apt-get install etcd-server. Medians of all runs are printed, with the least and the most.
 A ratio is Cairn's value divided by etcd's in the same pair.";
@@ -72,6 +75,12 @@ pub struct Options {
     /// The leader has one processor, and the other nodes and the clients share a second one
     #[arg(long)]
     leader_apart: bool,
+    /// How many authors sign Cairn's entries, in turn
+    #[arg(long, default_value_t = 1, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=200))]
+    authors: u8,
+    /// Instead, append so many entries to one ledger, and print the rate and the bytes written as it grows
+    #[arg(long, value_name = "N", conflicts_with = "leader_apart", value_parser = clap::value_parser!(u32).range(1_000..=10_000_000))]
+    grow: Option<u32>,
 }
 
 /// What one run came to.
@@ -81,6 +90,8 @@ struct Run {
     alone: Duration,
     /// Appends a second, with [`IN_FLIGHT`] under way.
     rate: f64,
+    /// The same in a stream, or in transactions of [`PUTS_PER_TRANSACTION`].
+    batched_rate: f64,
     /// Processor time of all nodes for one of them.
     work: Duration,
     /// The leader's part of it. It limits the appends per second if each node has its own processor.
@@ -122,7 +133,7 @@ impl Messages {
 
 /// Runs it in `layout`, whose folder it replaces.
 pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
-    if Command::new("etcd").arg("--version").output().is_err() {
+    if options.grow.is_none() && Command::new("etcd").arg("--version").output().is_err() {
         bail!("etcd is not installed; on Debian: apt-get install etcd-server");
     }
     let programs = Programs::find()?;
@@ -136,6 +147,15 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
 }
 
 async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> anyhow::Result<()> {
+    if let Some(entries) = options.grow {
+        return growth::run(
+            layout,
+            programs,
+            &Authors::new(options.authors),
+            entries as usize,
+        )
+        .await;
+    }
     let time = Duration::from_secs(options.seconds);
     let limit = limit(layout.root(), time.min(Duration::from_secs(2))).await?;
     println!(
@@ -157,10 +177,11 @@ async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> any
         for (name, run) in [("Cairn", cairn), ("etcd", etcd)] {
             println!(
                 "pair {pair}  {name:5}  one at a time {}   {:>6.0} a second   {:>4.0} µs of processor each   \
-                 failover {:.2} s",
+                 {:>6.0} a second in batches   failover {:.2} s",
                 ms(run.alone),
                 run.rate,
                 run.work.as_secs_f64() * 1e6,
+                run.batched_rate,
                 run.leaderless.as_secs_f64()
             );
         }
@@ -177,6 +198,19 @@ async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> any
     row("appends a second, 256 under way", &ours, &theirs, |run| {
         run.rate
     });
+    row("a stream, and transactions", &ours, &theirs, |run| {
+        run.batched_rate
+    });
+    let streams = ours.iter().map(|run| Run {
+        rate: run.batched_rate,
+        ..*run
+    });
+    row(
+        "a stream, and single puts",
+        &streams.collect::<Vec<_>>(),
+        &theirs,
+        |run| run.rate,
+    );
     row("µs of processor for each", &ours, &theirs, |run| {
         run.work.as_secs_f64() * 1e6
     });
@@ -260,10 +294,11 @@ fn median_latency(tally: &Tally) -> anyhow::Result<Duration> {
 }
 
 impl System {
-    /// `kill` ends the leader, which this is; then the node at `other` is asked.
+    /// `batched` measures the rate of batches. `kill` ends the leader, which this is; then the node at `other` is asked.
     async fn measure(
         &self,
         time: Duration,
+        batched: impl Future<Output = anyhow::Result<f64>>,
         kill: impl FnOnce() -> anyhow::Result<()>,
         other: SocketAddr,
     ) -> anyhow::Result<Run> {
@@ -286,6 +321,7 @@ impl System {
         }
         let work = (used() - before) / appends;
         let leaders_work = (cpu::time_of(self.leader) - leader_before) / appends;
+        let batched_rate = batched.await?;
         apart.map_or(Ok(()), IsolatedLeader::end)?;
         // Until all nodes have what was recorded last.
         sleep(Duration::from_secs(1)).await;
@@ -297,6 +333,7 @@ impl System {
         Ok(Run {
             alone,
             rate: tally.within as f64 / time.as_secs_f64(),
+            batched_rate,
             work,
             leaders_work,
             leaderless: other.written_again().await?,
@@ -366,7 +403,8 @@ async fn of_cairn(
     fs::remove_dir_all(layout.root())?;
     layout.create_root()?;
     let ports = PortBlock::reserve(NODES)?;
-    let mut cluster = create_cluster(layout, programs, ports, Overrides::default()).await?;
+    let authors = Authors::new(options.authors);
+    let mut cluster = authors.create_cluster(layout, programs, ports).await?;
     let measured = async {
         cluster.start_all().await?;
         cluster.form().await?;
@@ -375,18 +413,12 @@ async fn of_cairn(
         let node = nodes.iter().find(|node| node.raft_id == leader);
         let other = nodes.iter().find(|node| node.raft_id != leader);
         let other = other.context("there is no other member")?.ports.offices;
-        let author = Client::new(&layout.genesis(), &layout.author_key(1), &[])?;
-        let rng = Rng::new(0);
-        let message = || {
-            let request = v1::SubmitEntryRequest {
-                entry: author.entry_with(&rng, "versus").0.encode_to_vec().into(),
-                wait_for: v1::WaitFor::Committed.into(),
-            };
-            Bytes::from(request.encode_to_vec())
-        };
         let count = MESSAGES_PER_SECOND * usize::try_from(time.as_secs())?;
+        let at = node.context("the leader is no member")?.ports.offices;
+        let entries = authors.sign(layout, count + count * 3 / 4)?;
+        let (single, streamed) = entries.split_at(count);
         let system = System {
-            at: node.context("the leader is no member")?.ports.offices,
+            at,
             path: "/cairn.v1.LedgerService/SubmitEntry",
             pids: nodes
                 .iter()
@@ -394,9 +426,12 @@ async fn of_cairn(
                 .collect(),
             leader: cluster.pid(leader).context("the leader ended")?,
             apart: options.leader_apart,
-            messages: Messages::new((0..count).map(|_| message()).collect()),
+            messages: Messages::new(single.iter().map(request).collect()),
         };
-        system.measure(time, || cluster.kill(leader), other).await
+        let batched = entries::stream(at, streamed, 1);
+        system
+            .measure(time, batched, || cluster.kill(leader), other)
+            .await
     };
     let measured = measured.await;
     cluster.stop_all().await?;
@@ -413,6 +448,14 @@ impl Drop for Etcd {
             let _ = child.wait();
         }
     }
+}
+
+fn request(entry: &Bytes) -> Bytes {
+    let request = v1::SubmitEntryRequest {
+        entry: entry.clone(),
+        wait_for: v1::WaitFor::Committed.into(),
+    };
+    request.encode_to_vec().into()
 }
 
 async fn of_etcd(folder: &Path, options: &Options, time: Duration) -> anyhow::Result<Run> {
@@ -481,7 +524,8 @@ async fn of_etcd(folder: &Path, options: &Options, time: Duration) -> anyhow::Re
                     etcd.0[index].wait()?;
                     Ok(())
                 };
-                return system.measure(time, kill, other).await;
+                let batched = transactions(system, count, time);
+                return system.measure(time, batched, kill, other).await;
             }
         }
         if began.elapsed() > LEADER_TIMEOUT {
@@ -489,6 +533,40 @@ async fn of_etcd(folder: &Path, options: &Options, time: Duration) -> anyhow::Re
         }
         sleep(Duration::from_millis(200)).await;
     }
+}
+
+/// Puts a second in transactions, with [`IN_FLIGHT`] puts under way. Their keys are new from `first` on.
+async fn transactions(single: &System, first: usize, time: Duration) -> anyhow::Result<f64> {
+    /// Both `TxnRequest.success` and `RequestOp.request_put` are field 2.
+    fn field_2(message: &[u8]) -> Vec<u8> {
+        let mut field = Vec::new();
+        prost::encoding::bytes::encode(2, &message.to_vec(), &mut field);
+        field
+    }
+    let keys: Vec<usize> = (first..first * 6).collect();
+    let transaction = |keys: &[usize]| {
+        keys.iter()
+            .flat_map(|key| field_2(&field_2(&put(*key))))
+            .collect()
+    };
+    let system = System {
+        path: "/etcdserverpb.KV/Txn",
+        messages: Messages::new(
+            keys.chunks_exact(PUTS_PER_TRANSACTION)
+                .map(transaction)
+                .collect(),
+        ),
+        ..single.clone()
+    };
+    let tally = system.call(IN_FLIGHT / PUTS_PER_TRANSACTION, 1, time).await;
+    if tally.rejected > 0 {
+        bail!(
+            "{} of {} transactions were rejected",
+            tally.rejected,
+            tally.due
+        );
+    }
+    Ok(tally.within as f64 * PUTS_PER_TRANSACTION as f64 / time.as_secs_f64())
 }
 
 /// Whether the etcd at this address is the leader, by its metrics.

@@ -7,8 +7,10 @@
 mod attacks;
 mod auditors;
 mod cpu;
+mod entries;
 pub mod etcd;
 mod follow;
+mod growth;
 pub mod load;
 mod replica;
 mod table;

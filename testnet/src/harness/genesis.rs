@@ -126,6 +126,8 @@ pub struct Overrides<'a> {
     pub granters: Option<u32>,
     /// Whether institutions, regions and reasons have Chinese names.
     pub chinese: bool,
+    /// The public keys of further authors, in hex.
+    pub more_authors: &'a [String],
 }
 
 /// Makes keys, genesis and settings of a new cluster with a node for each of the `ports`; starts nothing.
@@ -180,6 +182,11 @@ pub async fn create_cluster(
             role,
         });
     }
+    authors.extend(overrides.more_authors.iter().map(|key| AuthorPlan {
+        public_key: key.clone(),
+        name: key,
+        role: "organiser",
+    }));
     let plan = GenesisPlan {
         name: named("A Cairn testnet on one machine"),
         created_at_ms: seed.map(|_| REHEARSAL_CREATED_MS),

@@ -63,6 +63,14 @@ impl Client {
         })
     }
 
+    /// Another author with the same connections.
+    pub fn with_author(&self, author: SigningKey) -> Client {
+        Client {
+            author,
+            ..self.clone()
+        }
+    }
+
     /// The connection to one node.
     pub fn ledger(&self, raft_id: u64) -> anyhow::Result<Ledger> {
         Ok(self.node(raft_id)?.2.clone())
