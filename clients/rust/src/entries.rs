@@ -143,28 +143,99 @@ pub async fn of_kind(
     session: &Session,
     kind: EntryKind,
 ) -> Result<Vec<(Hash, v1::Envelope)>, Failure> {
-    let mut found = Vec::new();
-    let mut page_token = String::new();
-    loop {
-        let request = v1::ListEntriesRequest {
-            page_size: PAGE,
-            page_token,
-            without_bodies: true,
-            start_leaf: 0,
-        };
-        let page = session.retry("listing entries", async |channel| {
-            ledger_client(channel).list_entries(request.clone()).await
-        });
-        let page = page.await?.into_inner();
-        for entry in page.entries {
+    Ok(KindSearch::new(kind).update(session).await?.to_vec())
+}
+
+/// A search for the entries of one kind that continues where it stopped.
+#[derive(Debug)]
+pub struct KindSearch {
+    kind: EntryKind,
+    found: Vec<(Hash, v1::Envelope)>,
+    /// The leaf and the id of the last entry that was read.
+    last: Option<(u64, Hash)>,
+}
+
+impl KindSearch {
+    /// A search that has read nothing yet.
+    pub fn new(kind: EntryKind) -> KindSearch {
+        KindSearch {
+            kind,
+            found: Vec::new(),
+            last: None,
+        }
+    }
+
+    /// Reads the entries that are new, and returns all of the kind, in the order of the log.
+    pub async fn update(&mut self, session: &Session) -> Result<&[(Hash, v1::Envelope)], Failure> {
+        let mut page_token = String::new();
+        loop {
+            let overlap = self.last.filter(|_| page_token.is_empty());
+            let request = v1::ListEntriesRequest {
+                page_size: PAGE,
+                page_token,
+                without_bodies: true,
+                start_leaf: overlap.map_or(0, |(leaf, _)| leaf),
+            };
+            let page = session.retry("listing entries", async |channel| {
+                ledger_client(channel).list_entries(request.clone()).await
+            });
+            let page = page.await?.into_inner();
+            page_token = match self.take(overlap, page.entries) {
+                true if page.next_page_token.is_empty() => return Ok(&self.found),
+                true => page.next_page_token,
+                false => String::new(),
+            };
+        }
+    }
+
+    /// Takes a page, which must begin with `overlap` if there is one. Otherwise the ledger was restarted or is
+    /// another one: then the search begins again, and this returns false.
+    fn take(&mut self, overlap: Option<(u64, Hash)>, page: Vec<v1::Entry>) -> bool {
+        let mut page = page.into_iter().map(|entry| {
             let bytes = entry.entry.unwrap_or_default().envelope;
+            ((entry.leaf_index, hash::plain(&bytes)), bytes)
+        });
+        if overlap.is_some() && overlap != page.next().map(|(first, _)| first) {
+            *self = KindSearch::new(self.kind);
+            return false;
+        }
+        for ((leaf, id), bytes) in page {
             let envelope: Option<v1::Envelope> = canonical::decode(&bytes).ok();
-            let envelope = envelope.filter(|envelope| envelope.kind() == kind);
-            found.extend(envelope.map(|envelope| (hash::plain(&bytes), envelope)));
+            let envelope = envelope.filter(|envelope| envelope.kind() == self.kind);
+            self.found.extend(envelope.map(|envelope| (id, envelope)));
+            self.last = Some((leaf, id));
         }
-        if page.next_page_token.is_empty() {
-            return Ok(found);
+        true
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn appeal(leaf_index: u64, nonce: u8) -> v1::Entry {
+        let envelope = canonical::encode(&v1::Envelope {
+            kind: EntryKind::Appeal.into(),
+            nonce: vec![nonce; 16].into(),
+            ..v1::Envelope::default()
+        });
+        v1::Entry {
+            entry: Some(v1::SignedEntry {
+                envelope,
+                ..v1::SignedEntry::default()
+            }),
+            leaf_index,
+            ..v1::Entry::default()
         }
-        page_token = page.next_page_token;
+    }
+
+    #[test]
+    fn a_search_continues_at_its_last_entry_and_begins_again_if_that_has_changed() {
+        let mut search = KindSearch::new(EntryKind::Appeal);
+        assert!(search.take(None, vec![appeal(0, 1), appeal(1, 2)]));
+        assert!(search.take(search.last, vec![appeal(1, 2), appeal(2, 3)]));
+        assert_eq!(search.found.len(), 3);
+        assert!(!search.take(search.last, vec![appeal(2, 9)]));
+        assert_eq!((search.found.len(), search.last), (0, None));
     }
 }

@@ -6,12 +6,14 @@ use std::time::{Duration, Instant};
 
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse as _, Response};
+use cairn_client::entries::KindSearch;
 use cairn_client::failure::Failure;
 use cairn_client::file::read_pem;
 use cairn_client::session::{self, Session, connect, read_genesis};
 use cairn_client::settings::Tls;
 use cairn_office::language::Language;
 use cairn_platform::own_file;
+use cairn_proto::v1::EntryKind;
 use maud::{Markup, html};
 
 use crate::error::DeskError;
@@ -36,6 +38,8 @@ pub struct Desk {
     pub jobs: JobRunner,
     /// Forms that wait for a decision about a workbook.
     pub questions: Questions,
+    /// The appeals in the log, so that a refresh reads only new entries.
+    pub appeals: tokio::sync::Mutex<KindSearch>,
     settings: Mutex<Settings>,
     session: tokio::sync::Mutex<Option<Arc<Session>>>,
     last_use: Mutex<Instant>,
@@ -69,6 +73,7 @@ impl Desk {
             folder,
             jobs: JobRunner::default(),
             questions: Questions::default(),
+            appeals: KindSearch::new(EntryKind::Appeal).into(),
             settings: Mutex::new(settings),
             session: tokio::sync::Mutex::default(),
             last_use: Mutex::new(Instant::now()),

@@ -15,7 +15,7 @@ fn the_tutorial_and_the_example_of_every_method_run_as_printed() {
     let output = Checkout::new().run(&script);
     let mut rest = output.as_str();
     for expected in [
-        "Notice of the draw",
+        "signed it as author",
         "exit code 10",
         "exit code 3",
         "stopped",

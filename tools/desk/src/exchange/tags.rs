@@ -12,7 +12,6 @@ use cairn_client::inbox::{self, Content, Credential};
 use cairn_client::session::Session;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::inbox_access::tags_sender;
-use cairn_office::evidence::document_hash;
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::tag_files::{self, Announced};
 use cairn_office::table::Reading;
@@ -20,6 +19,7 @@ use cairn_platform::own_file;
 use cairn_proto::v1;
 
 use crate::desk::Desk;
+use crate::store::documents;
 use crate::store::folder::{self, Upload};
 use crate::store::keys::Author;
 
@@ -37,7 +37,7 @@ pub fn queue(path: &Path) -> Result<(), Failure> {
 /// Whether the nodes have accepted the file that is now at this path.
 pub fn tags_are_sent(path: &Path) -> bool {
     let sent = own_file::read_to_string(path.with_added_extension(SENT));
-    sent.is_ok_and(|sent| document_hash(path).is_ok_and(|hash| hash.to_string() == sent))
+    sent.is_ok_and(|sent| documents::hash_of(path).is_ok_and(|hash| hash.to_string() == sent))
 }
 
 /// Tags that have arrived for this lottery. They are gone once the file is moved.
@@ -71,7 +71,7 @@ pub async fn send_queued(
         .collect();
     for mark in marks {
         let path = mark.with_extension("");
-        let hash = document_hash(&path);
+        let hash = documents::hash_of(&path);
         let content = cairn_office::inbox::read_file(&session.chain.id, &path);
         if let (Ok(hash), Ok(Content::Tags(tags))) = (hash, content) {
             let id = Hash::from_slice(&tags.lottery_id).unwrap_or_default();

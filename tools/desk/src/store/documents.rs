@@ -39,6 +39,11 @@ impl Document {
     }
 }
 
+/// The present hash of a file that the desk made. An upload has its [`Document::hash`] instead.
+pub fn hash_of(own_file: &Path) -> Result<Hash, Failure> {
+    document_hash(own_file)
+}
+
 /// Keeps a document under its name.
 pub fn save(folder: &Folder, upload: &Upload) -> Result<Document, Failure> {
     let hash = document_hash(&upload.path)?;

@@ -253,7 +253,7 @@ messages! {
     draft_entry() "起草" "Draft it";
     same_document() "本机有这份文件，内容一致" "you have this document, and it is the same";
     ask_for_document() "文件在起草单位。需要核对时，请向它索取，再拖到收件箱" "ask for the document, and drop it into the inbox to compare it";
-    recorded_by(name) "由{name}记入账本：" "Recorded by {name},";
+    recorded_by(name) "文件的指纹由{name}记入账本：" "Its fingerprint was recorded by {name},";
 
     // Lotteries.
     new_lottery() "开设摇号" "New lottery";
@@ -373,6 +373,7 @@ messages! {
     about_lottery() "这次摇号" "About this lottery";
     stage_label() "阶段" "Stage";
     attempt_label() "第几次摇号" "Attempt";
+    short_contribution_period() "提交随机数的期限不到一分钟。有一家单位来不及提交，这一次摇号就可能作废。" "The period for contributions is less than a minute. If an office misses it, the attempt may have to be voided.";
     who_could_choose() "谁能左右结果" "Who could choose the result";
     other_draws(number) "主办方另有 {number} 场正式摇号已经摇出，但公证处没有确认。如果它们为同一件事而摇，就可能有人在几个结果中作了挑选：" "Other real draws of this organiser that the notary has not certified: {number}. If one is for the same event, somebody may have picked the better result:";
     not_proven() "账本不能证明" "What the ledger does not prove";

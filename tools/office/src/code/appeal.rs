@@ -98,14 +98,17 @@ pub async fn find(session: &Session, id: &Hash) -> Result<Option<Filed>, Failure
         .pop())
 }
 
-/// All appeals, the oldest first.
-pub async fn all(session: &Session) -> Result<Vec<Filed>, Failure> {
+/// All appeals, the oldest first. `search` is one for appeals, and remembers how far the log was read.
+pub async fn all(
+    session: &Session,
+    search: &mut entries::KindSearch,
+) -> Result<Vec<Filed>, Failure> {
     let genesis = &session.chain.genesis;
     // Such a ledger can never have health codes, so its log need not be read.
     if genesis.mandates.is_empty() && genesis.mandate_policy.is_none() {
         return Ok(Vec::new());
     }
-    with_states(session, entries::of_kind(session, EntryKind::Appeal).await?).await
+    with_states(session, search.update(session).await?.to_vec()).await
 }
 
 async fn with_states(

@@ -364,7 +364,9 @@ mod tests {
                 let is_stream = method.client_streaming() || method.server_streaming();
                 let public = crate::api::Callers::Public.may_call(&path).is_ok();
                 let offered = ROUTES.iter().any(|route| route.method == path);
-                assert_eq!(offered, public && !is_stream, "{path}");
+                // Each of its requests has a signature over protobuf bytes, which JSON does not simplify.
+                let is_signed = service.name() == "InboxService";
+                assert_eq!(offered, public && !is_stream && !is_signed, "{path}");
             }
         }
     }

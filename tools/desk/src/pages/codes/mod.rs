@@ -71,7 +71,7 @@ async fn show(State(desk): State<Arc<Desk>>) -> Response {
         let session = desk.session().await?;
         exchange::refresh(&desk, &session).await;
         let own = keys::authors(&session, &desk.keys()).await?;
-        let filed = appeal::all(&session).await?;
+        let filed = appeal::all(&session, &mut *desk.appeals.lock().await).await?;
         let of_authority = match own.iter().find(|author| author.role == Role::Authority) {
             Some(authority) => {
                 let query = Asked {
@@ -124,7 +124,7 @@ pub async fn waiting(
     if own.is_empty() {
         return Ok(all);
     }
-    let filed = appeal::all(session).await?;
+    let filed = appeal::all(session, &mut *desk.appeals.lock().await).await?;
     for authority in own.iter().filter(|author| author.role == Role::Authority) {
         for (appeal, _) in corrections::due(desk, session, authority, &filed).await? {
             let title = msg.correct_after_appeal(appeal.state.leaf_index);

@@ -16,6 +16,9 @@ use crate::pages::lottery::about::{self, sentence};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, notice, untrusted_str};
 
+/// People at several desks need at least this long to click.
+const SHORT_PERIOD_MS: u64 = 60_000;
+
 /// The warnings about a draft. Fails if they are unknown, or if nobody should sign it.
 pub async fn of(
     msg: Messages,
@@ -43,6 +46,8 @@ async fn opening(
     entry: &v1::SignedEntry,
 ) -> Result<Markup, DeskError> {
     let review = open::review(session, entry).await?;
+    let rules: v1::LotteryOpen = drafts::body_of(entry, EntryKind::LotteryOpen)?;
+    let is_short = rules.contribution_window_ms < SHORT_PERIOD_MS;
     let influence = told::influence(&review.influence);
     // These two have places of their own.
     let others = told::others(&review.others);
@@ -51,6 +56,7 @@ async fn opening(
     let rest = review.warnings.into_iter();
     let rest = rest.filter(|warning| !shown.iter().flatten().any(|one| one == warning));
     Ok(html! {
+        @if is_short { (notice("care", &html! { p { strong { (msg.short_contribution_period()) } } })) }
         @if warns_of_others { (about::other_draws(msg, &review.others)) }
         @for warning in rest { (notice("care", &html! { p { strong { (sentence(msg, &warning)) } } })) }
         (widgets::facts(&[(msg.who_could_choose(), html! { strong { (sentence(msg, &influence)) } })]))

@@ -1,6 +1,7 @@
 //! Reads what people type into the forms of a lottery: numbers, digits and choices.
 
 use cairn_ledger::lottery::rows::RowName;
+use cairn_ledger::spelling::narrow;
 use cairn_office::lottery::choices_file::Choice;
 use cairn_proto::v1::ChoiceResult;
 
@@ -32,7 +33,8 @@ fn winner(form: &Form) -> Result<RowName, DeskError> {
 
 /// Numbers of applicants, however they are separated.
 pub fn numbers(typed: &str) -> Result<Vec<RowName>, DeskError> {
-    let parts = typed.split([',', '，', '、', ' ', ';', '；', '\n', '\t']);
+    let typed: String = typed.chars().map(narrow).collect();
+    let parts = typed.split([',', '、', ' ', ';', '\n', '\t']);
     let parts = parts.filter(|part| !part.trim().is_empty());
     parts
         .map(|part| {
@@ -53,7 +55,8 @@ pub fn numbers(typed: &str) -> Result<Vec<RowName>, DeskError> {
 pub fn digits(typed: &str) -> Result<Vec<u8>, DeskError> {
     let typed = typed
         .chars()
-        .filter(|c| !c.is_whitespace() && !",，、;；".contains(*c));
+        .map(narrow)
+        .filter(|c| !c.is_whitespace() && !",、;".contains(*c));
     let digits = typed.map(|c| c.to_digit(10).and_then(|digit| u8::try_from(digit).ok()));
     let digits: Option<Vec<u8>> = digits.collect();
     digits
@@ -68,12 +71,12 @@ mod tests {
     #[test]
     fn numbers_are_read_as_people_separate_them() {
         let read = |typed| numbers(typed).unwrap().into_iter().map(RowName::value);
-        for typed in ["18,44", "18，44", " 18 、44 ", "18\n44"] {
+        for typed in ["18,44", "１８；４４", "18，44", " 18 、44 ", "18\n44"] {
             assert_eq!(read(typed).collect::<Vec<u64>>(), [18, 44], "{typed:?}");
         }
         assert!(numbers("").unwrap().is_empty());
         assert!(numbers("18, x").is_err());
-        assert_eq!(digits("3 1,4，0").unwrap(), [3, 1, 4, 0]);
+        assert_eq!(digits("3 1,４，0").unwrap(), [3, 1, 4, 0]);
         assert!(digits("3x").is_err());
     }
 }

@@ -168,7 +168,7 @@ fn settings(member: &NewMember, joining: Option<&Joining>) -> String {
         format!("raft_id = {raft_id}\n# Has no effect once the node has joined.\njoining = true\n")
     });
     format!(
-        "# Paths are relative to this file. All settings: operations.md, \"Settings\".\n\
+        "# Paths are relative to this file. All settings: reference/settings.md in the manual.\n\
          genesis = \"genesis.bin\"\n\
          data = {data}\n\
          network_key = \"keys/network.key\"\n\

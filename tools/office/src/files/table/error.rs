@@ -87,6 +87,10 @@ impl TableError {
                 "文件不是 UTF-8 编码；按 GB18030 读取时，“{column}”一列开头是 {values}。如果不对，请另存为“CSV UTF-8”"
             ),
             TableError::Empty => "文件是空的；名单上方应有一行写明各列的名称".to_owned(),
+            // Flats may be in a column of either name.
+            TableError::ColumnMissing {
+                wanted, present, ..
+            } if wanted == "unit" => format!("没有“房号”这一列；文件中有：{present}"),
             TableError::ColumnMissing {
                 wanted, present, ..
             } => format!("没有“{wanted}”这一列；文件中有：{present}"),

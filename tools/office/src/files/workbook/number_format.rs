@@ -49,6 +49,12 @@ pub(super) fn built_in(id: u32) -> Option<&'static str> {
     }
 }
 
+/// The library takes any text before `]General` for a colour in brackets, and panics if it is none.
+fn has_stray_bracket_before_general(code: &str) -> bool {
+    let after = code.split_once(']').map(|(_, after)| after.trim());
+    !code.starts_with('[') && after.is_some_and(|after| after.eq_ignore_ascii_case("General"))
+}
+
 /// A number format.
 #[derive(Debug)]
 pub(super) struct Format {
@@ -99,7 +105,7 @@ impl Format {
         let is_unclear = outline.has_condition && outline.is_blank.contains(&true);
         if is_unclear {
             format.is_blank[..3].fill(false);
-        } else if outline.is_known {
+        } else if outline.is_known && !has_stray_bracket_before_general(&code) {
             format.kind = NumberFormat::parse(&code).map_or(Kind::Unknown, Kind::Known);
         }
         format
@@ -321,6 +327,13 @@ mod tests {
         assert_eq!(shown(";;;"), (None, Marks::UNSEEN));
         for code in ["@", "0000", "m-d;@", "_(0_);_(0_);_(0_);_(@_)"] {
             assert_eq!(shown(code), (None, Marks::NONE), "{code}");
+        }
+    }
+
+    #[test]
+    fn a_stray_bracket_makes_a_format_unknown() {
+        for code in ["]General", "年]General"] {
+            assert!(matches!(format(code).kind, Kind::Unknown), "{code}");
         }
     }
 
