@@ -122,7 +122,11 @@ async function send(form, clicked) {
       lastSent = form;
       if (!form.closest("#outputs") && !next.querySelector("[data-failed]")) form.closest("details")?.removeAttribute("open");
       const to = new URL(answer.url);
-      if (to.pathname !== location.pathname || to.search !== location.search) return location.assign(answer.url);
+      if (to.pathname !== location.pathname || to.search !== location.search) {
+        location.assign(answer.url);
+        // Until the next page is there, a second click would send the form again. "Back" can return here.
+        return await new Promise((back) => addEventListener("pageshow", back, { once: true }));
+      }
       document.activeElement?.blur();
       // Files appear beside their form, and all else at the top.
       const stays = form.closest("#outputs");
