@@ -38,7 +38,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use bytes::{Bytes, BytesMut};
 use rocksdb::{
     BlockBasedOptions, ColumnFamilyDescriptor, DB, DBCompressionType, DBPinnableSlice,
-    DBRecoveryMode, DataBlockIndexType, Env, Options, ReadOptions, WriteBatch, WriteOptions,
+    DBRecoveryMode, DataBlockIndexType, Options, ReadOptions, WriteBatch, WriteOptions,
 };
 
 pub use self::database_versions::RocksDatabaseVersions;
@@ -52,8 +52,13 @@ use crate::disk::{self, Batch, Disk, DiskError, DiskRead, Durability, Limit, Op}
 
 /// Bounds the table readers that stay open, and with them file handles and memory.
 const MAX_OPEN_FILES: i32 = 512;
-/// Parallel flushes and compactions. Two leave processor time for apply and for serving.
+/// Parallel flushes and compactions. Two leave processor time for apply and for serving. They must
+/// keep the normal CPU priority: blocks and snapshots wait for them, and on a busy machine a lower
+/// one stops a node for many seconds.
 const BACKGROUND_JOBS: i32 = 2;
+/// The flushed tables of the state that start a compaction; RocksDB's default is 4. Many keys are
+/// hashes, so each compaction rewrites the whole next level. More tables make reads slower.
+const TABLES_BEFORE_COMPACTION: i32 = 8;
 /// Small blocks, because almost all reads are for one key.
 const BLOCK_BYTES: usize = 4 << 10;
 /// Bloom filters: 1 % false positives, so that an absent key rarely costs a block.
@@ -113,6 +118,7 @@ fn options(purpose: Purpose, memory: &Memory) -> Options {
         }
         Purpose::Ledger => {
             options.set_max_write_buffer_number(memory::STATE_MEMTABLES.into());
+            options.set_level_zero_file_num_compaction_trigger(TABLES_BEFORE_COMPACTION);
             table.set_data_block_index_type(DataBlockIndexType::BinaryAndHash);
             // Rules mostly read keys that do not exist yet (tags, ids). A filter avoids the search.
             options.set_memtable_whole_key_filtering(true);
@@ -179,13 +185,7 @@ impl RocksDisk {
             Purpose::Ledger => None,
         };
         wal_gaps::mark_gaps(path)?;
-        let mut options = options(purpose, memory);
-        // Flushes and compactions run at low CPU priority. If they fall far behind, writes wait for
-        // them.
-        let mut env = Env::new().map_err(|error| disk_error("asking for threads", path, &error))?;
-        env.lower_thread_pool_cpu_priority();
-        env.lower_high_priority_thread_pool_cpu_priority();
-        options.set_env(&env);
+        let options = options(purpose, memory);
         let family = ColumnFamilyDescriptor::new(COLUMN_FAMILY, options.clone());
         let db = DB::open_cf_descriptors(&options, path, [family]).map_err(|error| {
             if ["While lock file", "lock hold by current process"]
