@@ -30,6 +30,7 @@ use cairn_ledger::apply::{self, EntryOutcome};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::epochs::{Epochs, Standing};
 use cairn_ledger::hash::Hash;
+use cairn_ledger::signers;
 use cairn_ledger::state::StateError;
 use cairn_ledger::upgrade::RulesSchedule;
 use cairn_proto::v1;
@@ -114,6 +115,18 @@ impl Core {
         self.shared.submitter.submit(entries, awaited).await
     }
 
+    /// Whether a registered author signs with this key after the newest block or, before there is
+    /// one, in the genesis. This only protects the queue; the decision is made in apply.
+    pub fn is_signer(&self, key: &[u8]) -> Result<bool, StateError> {
+        let submitter = &self.shared.submitter;
+        let state = submitter.reads.state()?;
+        if state.is_empty() {
+            let authors = &submitter.chain.genesis.authors;
+            return Ok(authors.iter().any(|author| author.public_key == key));
+        }
+        Ok(signers::signer(&*state, key)?.is_some())
+    }
+
     /// The status of an entry: unknown, pending, rejected, committed or certified.
     pub fn entry_status(&self, id: &Hash) -> Result<v1::EntryStatus, StateError> {
         let outcome = apply::entry_outcome(&*self.shared.store, id)?;
@@ -169,7 +182,10 @@ impl Core {
         deadline: Instant,
     ) -> Result<(v1::EntryStatus, Option<String>), StateError> {
         let update = self.shared.tracker.outcome_of(id);
-        let status = self.entry_status(id)?;
+        let state = self.shared.submitter.reads.state()?;
+        let status = self.status_of(id, apply::entry_outcome(&*state, id)?);
+        // It would keep the values of its block in memory during the wait.
+        drop(state);
         let (status, details) = if status.height == 0 && !decided(&status) {
             let update = tokio::time::timeout_at(deadline, update).await;
             let update = update.ok().and_then(Result::ok).unwrap_or_default();

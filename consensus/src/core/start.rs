@@ -26,6 +26,7 @@ use crate::leadership::step_down::LeaderMonitor;
 use crate::leadership::{heartbeat, lost_leader};
 use crate::ledger_state::LedgerState;
 use crate::network::MAX_FRAME_BYTES;
+use crate::ordering::recent_reads::RecentReads;
 use crate::ordering::sequencer::Sequencer;
 use crate::ordering::submit::Submitter;
 use crate::peers::links::Links;
@@ -234,6 +235,7 @@ fn assemble(
         presence,
         chain: config.chain.clone(),
         store: store.clone(),
+        reads: RecentReads::new(store.clone()),
         admitted: ledger.admitted,
         tracker: ledger.tracker.clone(),
         queue: ledger.queue.clone(),

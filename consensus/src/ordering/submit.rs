@@ -19,6 +19,7 @@ use tokio::task::JoinError;
 use tokio::time::Instant;
 
 use super::member_check;
+use super::recent_reads::RecentReads;
 use crate::cosign::{Cosigner, Progress};
 use crate::leadership::leadership_transfer::LeadershipTransfer;
 use crate::network::{Clock, Lane, Network};
@@ -42,6 +43,7 @@ const MAX_FORWARD_BYTES: usize = 4 << 20;
 pub(crate) struct Submitter {
     pub(crate) chain: Arc<Chain>,
     pub(crate) store: Arc<StateStore>,
+    pub(crate) reads: RecentReads,
     pub(crate) admitted: Arc<AdmittedCache>,
     pub(crate) tracker: Arc<Tracker>,
     pub(crate) queue: Arc<Queue>,
@@ -208,10 +210,13 @@ impl Submitter {
         awaited: bool,
     ) -> Result<Option<PendingEntry>, SubmitRejected> {
         // A failed read is ignored here, because apply will fail for the same reason and report it.
-        if matches!(apply::entry_outcome(&*self.store, &entry.id), Ok(Some(_))) {
+        let Ok(state) = self.reads.state() else {
+            return Ok(Some(self.pending_entry(entry, awaited)));
+        };
+        if matches!(apply::entry_outcome(&*state, &entry.id), Ok(Some(_))) {
             return Ok(None);
         }
-        let reason = apply::drop_reason(&self.chain, &*self.store, &entry, self.clock.now_ms());
+        let reason = apply::drop_reason(&self.chain, &*state, &entry, self.clock.now_ms());
         match reason.ok().flatten() {
             None => Ok(Some(self.pending_entry(entry, awaited))),
             Some(RejectReason::ApprovalMissing) => Err(SubmitRejected::ApprovalMissing),

@@ -15,7 +15,6 @@ use cairn_ledger::apply::{self, DryRun};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds;
-use cairn_ledger::signers;
 use cairn_ledger::state::StateError;
 use cairn_proto::v1;
 use futures::stream::FuturesOrdered;
@@ -35,9 +34,11 @@ const DEFAULT_WAIT: Duration = Duration::from_secs(10);
 const MAX_WAIT: Duration = Duration::from_secs(60);
 /// The answer has to reach the client before its own deadline does.
 const ANSWER_MARGIN: Duration = Duration::from_millis(50);
-/// Entries of one stream that wait for their outcome: enough to fill blocks at a few thousand
-/// entries a second.
-const STREAM_WINDOW: usize = 256;
+/// Entries of one stream that wait for their outcome: enough to admit the next blocks while one is
+/// applied. With 256, a stream is a quarter slower.
+const STREAM_WINDOW: usize = 1_024;
+/// The most entries of a stream that are verified before they are queued, and other tasks run.
+const STREAM_BATCH: usize = 256;
 /// The most bytes of a stream's entries in progress, not counting the last entry. If an entry is
 /// rejected, those that depend on it are, too; [`cairn_ledger::allowance::MAX_REJECTED`] permits
 /// that a few times.
@@ -228,7 +229,7 @@ impl Submission {
         let entry = admission::decode(&entry).map_err(rejected)?;
         let entry = admission::read(&self.chain, entry).map_err(rejected)?;
         for key in entry.signers() {
-            if !self.is_in_use(key).map_err(errors::state)? {
+            if !self.core.is_signer(key).map_err(errors::state)? {
                 let (key, rejected) = (hex::encode(key), SubmitRejected::SignerUnknown);
                 let message = format!("{key}: {rejected}");
                 return Err(
@@ -239,18 +240,6 @@ impl Submission {
             }
         }
         entry.verify(&self.chain).map_err(rejected)
-    }
-
-    /// Whether a registered author signs with this key, according to the certified view or, before
-    /// there is one, to the genesis. This only protects the queue; the decision is made in apply.
-    fn is_in_use(&self, key: &[u8]) -> Result<bool, StateError> {
-        match self.core.view() {
-            Some(view) => Ok(signers::signer(&*view, key)?.is_some()),
-            None => {
-                let authors = &self.chain.genesis.authors;
-                Ok(authors.iter().any(|author| author.public_key == key))
-            }
-        }
     }
 
     /// Many entries, in order; answers go to `out` in the same order. Ends with the first entry
@@ -267,7 +256,7 @@ impl Submission {
         let mut failed = None;
         let mut open = true;
         while open || !waiting.is_empty() {
-            let room = STREAM_WINDOW - waiting.len();
+            let room = (STREAM_WINDOW - waiting.len()).min(STREAM_BATCH);
             tokio::select! {
                 biased;
                 Some((bytes, answer)) = waiting.next() => {
