@@ -10,7 +10,11 @@ use std::fmt::Write as _;
 /// Whether a character would be interpreted or be invisible: control characters, line separators,
 /// and what Unicode ignores by default (direction marks, joiners, fillers, tags). Variation
 /// selectors are permitted, because Chinese names contain them.
+#[inline]
 pub fn is_hidden(character: char) -> bool {
+    if character.is_ascii() {
+        return character.is_ascii_control();
+    }
     character.is_control()
         || matches!(
             character,

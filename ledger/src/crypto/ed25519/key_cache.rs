@@ -34,8 +34,12 @@ pub(crate) struct KeyCache(Mutex<CacheState>);
 
 #[derive(Default)]
 struct CacheState {
-    signed: HashMap<[u8; 32], u32>,
-    multiples: HashMap<[u8; 32], Arc<Multiples>>,
+    /// Counts lookups of keys, and serves as the cache's clock.
+    now: u64,
+    /// For keys without multiples: the number of their signatures, and since when they are counted.
+    signed: HashMap<[u8; 32], (u32, u64)>,
+    /// With the time of their last use.
+    multiples: HashMap<[u8; 32], (Arc<Multiples>, u64)>,
     /// Valid signatures with their key and message.
     valid: HashMap<Vec<u8>, ([u8; 32], Vec<u8>)>,
 }
@@ -121,18 +125,29 @@ impl KeyCache {
     }
 
     fn multiples(&self, key: &[u8; 32]) -> Option<Arc<Multiples>> {
-        self.lock().multiples.get(key).cloned()
+        let state = &mut *self.lock();
+        state.now += 1;
+        let (multiples, used) = state.multiples.get_mut(key)?;
+        *used = state.now;
+        Some(multiples.clone())
     }
 
-    /// Counts a signature of `key`, and returns whether its multiples should be computed now.
+    /// Counts a signature of `key`, and returns whether its multiples should be computed now. In a full
+    /// cache, they only replace those of a key that did not sign meanwhile. Otherwise more than
+    /// [`MAX_KEYS`] busy keys would replace each other all the time.
     fn should_precompute(&self, key: &[u8; 32]) -> bool {
-        let signed = &mut self.lock().signed;
-        if signed.len() >= MAX_COUNTED_KEYS && !signed.contains_key(key) {
-            signed.clear();
+        let state = &mut *self.lock();
+        if state.signed.len() >= MAX_COUNTED_KEYS && !state.signed.contains_key(key) {
+            state.signed.clear();
         }
-        let count = signed.entry(*key).or_default();
+        let (count, since) = state.signed.entry(*key).or_insert((0, state.now));
         *count += 1;
-        *count >= PRECOMPUTE_AFTER
+        if *count < PRECOMPUTE_AFTER {
+            return false;
+        }
+        let since = *since;
+        state.signed.remove(key);
+        state.multiples.len() < MAX_KEYS || state.multiples.values().any(|(_, used)| *used < since)
     }
 
     /// Computes and caches the multiples of a valid key.
@@ -142,11 +157,13 @@ impl KeyCache {
         };
         let multiples = Arc::new(Multiples::of(&decoded.to_edwards(), 6));
         let kept = &mut *self.lock();
-        kept.signed.remove(key);
         if kept.multiples.len() >= MAX_KEYS {
-            kept.multiples.clear();
+            let oldest = kept.multiples.iter().min_by_key(|(_, (_, used))| *used);
+            if let Some(oldest) = oldest.map(|(key, _)| *key) {
+                kept.multiples.remove(&oldest);
+            }
         }
-        kept.multiples.insert(*key, multiples);
+        kept.multiples.insert(*key, (multiples, kept.now));
     }
 }
 
@@ -272,8 +289,30 @@ mod tests {
             assert!(!keys.verify(&key, b"that", &signature));
             assert!(keys.verify(&key, b"this", &signature));
         }
-        assert_eq!(keys.lock().multiples.len(), 2);
+        assert_eq!(keys.lock().multiples.len(), MAX_KEYS);
         assert!(keys.lock().signed.is_empty());
+    }
+
+    #[test]
+    fn busy_keys_do_not_replace_each_other() {
+        let keys = KeyCache::default();
+        let secrets = (0..MAX_KEYS + 8).map(|n| SigningKey::from_bytes(&[n as u8; 32]));
+        let signed: Vec<_> = secrets
+            .map(|secret| {
+                (
+                    secret.verifying_key().to_bytes(),
+                    secret.sign(b"this").to_bytes(),
+                )
+            })
+            .collect();
+        for _ in 0..3 * PRECOMPUTE_AFTER {
+            for (key, signature) in &signed {
+                assert!(keys.verify(key, b"this", signature));
+            }
+        }
+        for (place, (key, _)) in signed.iter().enumerate() {
+            assert_eq!(keys.multiples(key).is_some(), place < MAX_KEYS);
+        }
     }
 
     #[test]
