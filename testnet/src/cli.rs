@@ -45,7 +45,7 @@ enum Command {
     /// Measure a node under overload, under attacks, or with requests for proofs
     Bench(bench::Options),
     /// Compare the speed of writes with etcd's, on this machine and with the same clients
-    VersusEtcd(bench::etcd::Options),
+    VersusEtcd(bench::versus::Options),
     /// Run one scenario on a new cluster, and check its result
     Scenario(scenarios::Options),
     /// Start a cluster that keeps running; the first time, create its keys and genesis
@@ -136,7 +136,7 @@ async fn run(cli: Cli) -> anyhow::Result<()> {
         Command::Demo(options) => scenarios::demo::run(layout("demo")?, options).await,
         Command::Chaos(options) => chaos::run(layout("chaos")?, options).await,
         Command::Bench(options) => bench::run(layout("bench")?, options).await,
-        Command::VersusEtcd(options) => bench::etcd::run(layout("versus-etcd")?, options).await,
+        Command::VersusEtcd(options) => bench::versus::run(layout("versus-etcd")?, options).await,
         Command::Scenario(options) => scenarios::run(layout("scenario")?, options).await,
         Command::Up(Up {
             name,

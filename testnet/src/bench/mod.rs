@@ -7,13 +7,11 @@
 mod attacks;
 mod auditors;
 mod cpu;
-mod entries;
-pub mod etcd;
 mod follow;
-mod growth;
 pub mod load;
 mod replica;
 mod table;
+pub mod versus;
 
 use std::time::Duration;
 

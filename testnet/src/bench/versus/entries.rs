@@ -51,7 +51,10 @@ impl Authors {
             more_authors: &keys,
             ..Overrides::default()
         };
-        create_cluster(layout, programs, ports, overrides).await
+        let mut cluster = create_cluster(layout, programs, ports, overrides).await?;
+        // An interruption drops the benchmark wherever it is.
+        cluster.kill_on_drop();
+        Ok(cluster)
     }
 
     /// The canonical bytes of `count` new entries.

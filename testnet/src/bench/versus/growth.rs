@@ -9,15 +9,15 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, ensure};
 use tokio::time::sleep;
 
-use super::cpu;
+use super::NODES;
 use super::entries::{self, Authors};
+use crate::bench::cpu;
 use crate::harness::cluster::Cluster;
 use crate::harness::layout::Layout;
 use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
 use crate::steps::thousands;
 
-const NODES: usize = 3;
 const STREAMS: usize = 4;
 /// The rate is printed for each of so many equal parts.
 const PARTS: usize = 10;

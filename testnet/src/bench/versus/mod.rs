@@ -1,0 +1,199 @@
+//! Compares the speed of writes with etcd's, on the same machine and with the same clients.
+//!
+//! Both systems keep three copies, wait for the disks of a majority, and have the same election
+//! timeouts, load generator and number of connections. Only one runs at a time, in turns. They do
+//! different work, which is printed, too: each Cairn node verifies every signature and maintains a
+//! tree and a map. Messages are signed in advance and not measured.
+
+mod cairn;
+mod entries;
+mod etcd;
+mod growth;
+mod system;
+
+use std::fs;
+use std::process::Command;
+use std::time::Duration;
+
+use anyhow::{Context as _, anyhow, bail};
+use clap::Args;
+
+use self::entries::Authors;
+use self::system::{Run, limit};
+use crate::harness::cluster;
+use crate::harness::layout::Layout;
+use crate::harness::programs::Programs;
+use crate::harness::signals::interrupted;
+
+const NODES: usize = 3;
+
+const AFTER_HELP: &str = "\
+Examples:
+  testnet/versus-etcd                  three pairs of runs, about two minutes
+  testnet/versus-etcd --pairs 7        a median that moves less
+  testnet/versus-etcd --leader-apart   the leader shares its processor with no other node or client
+  testnet/versus-etcd --authors 200    entries of many authors
+  testnet/versus-etcd --grow 1000000   Cairn alone, while one ledger grows to so many entries
+
+Needs etcd: on Debian, apt-get install etcd-server. Medians of all runs are printed, with the least and the most.
+A ratio is Cairn's value divided by etcd's in the same pair.";
+
+/// What the comparison takes.
+#[derive(Debug, Clone, Args)]
+#[command(after_help = AFTER_HELP)]
+pub struct Options {
+    /// How often the two take turns
+    #[arg(long, default_value_t = 3, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=99))]
+    pairs: u64,
+    /// How long each is asked, in each way
+    #[arg(long, default_value_t = 5, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=60))]
+    seconds: u64,
+    /// The leader has one processor, and the other nodes and the clients share a second one
+    #[arg(long)]
+    leader_apart: bool,
+    /// How many authors sign Cairn's entries, in turn
+    #[arg(long, default_value_t = 1, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=200))]
+    authors: u8,
+    /// Instead, append so many entries to one ledger, and print the rate and the bytes written as it grows
+    #[arg(long, value_name = "N", conflicts_with = "leader_apart", value_parser = clap::value_parser!(u32).range(1_000..=10_000_000))]
+    grow: Option<u32>,
+}
+
+/// Runs it in `layout`, whose folder it replaces.
+pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
+    if options.grow.is_none() && Command::new("etcd").arg("--version").output().is_err() {
+        bail!("etcd is not installed; on Debian: apt-get install etcd-server");
+    }
+    let programs = Programs::find()?;
+    cluster::clear(&layout)?;
+    let done = tokio::select! {
+        done = compare(&layout, &programs, &options) => done,
+        () = interrupted() => Err(anyhow!("interrupted")),
+    };
+    done?;
+    Ok(fs::remove_dir_all(layout.root())?)
+}
+
+async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> anyhow::Result<()> {
+    if let Some(entries) = options.grow {
+        return growth::run(
+            layout,
+            programs,
+            &Authors::new(options.authors),
+            entries as usize,
+        )
+        .await;
+    }
+    let time = Duration::from_secs(options.seconds);
+    let limit = limit(layout.root(), time.min(Duration::from_secs(2))).await?;
+    println!(
+        "lower bound for one append (two round trips and one sync of this disk): {}",
+        ms(limit)
+    );
+    match options.leader_apart {
+        true => println!("the leader has a processor of its own\n"),
+        false => println!("all nodes and the clients share the processors\n"),
+    }
+    let (mut ours, mut theirs) = (Vec::new(), Vec::new());
+    for pair in 1..=options.pairs {
+        let cairn = cairn::run(layout, programs, options, time)
+            .await
+            .context("Cairn")?;
+        let etcd = etcd::run(&layout.root().join("etcd"), options, time)
+            .await
+            .context("etcd")?;
+        for (name, run) in [("Cairn", cairn), ("etcd", etcd)] {
+            println!(
+                "pair {pair}  {name:5}  one at a time {}   {:>6.0} a second   {:>4.0} µs of processor each   \
+                 {:>6.0} a second in batches   failover {:.2} s",
+                ms(run.alone),
+                run.rate,
+                run.work.as_secs_f64() * 1e6,
+                run.batched_rate,
+                run.leaderless.as_secs_f64()
+            );
+        }
+        ours.push(cairn);
+        theirs.push(etcd);
+    }
+    println!(
+        "\n{:<34} {:>22} {:>22} {:>20}",
+        "median (least to most)", "Cairn", "etcd", "ratio"
+    );
+    row("one append at a time, ms", &ours, &theirs, |run| {
+        run.alone.as_secs_f64() * 1e3
+    });
+    row("appends a second, 256 under way", &ours, &theirs, |run| {
+        run.rate
+    });
+    row("a stream, and transactions", &ours, &theirs, |run| {
+        run.batched_rate
+    });
+    let streams = ours.iter().map(|run| Run {
+        rate: run.batched_rate,
+        ..*run
+    });
+    row(
+        "a stream, and single puts",
+        &streams.collect::<Vec<_>>(),
+        &theirs,
+        |run| run.rate,
+    );
+    row("µs of processor for each", &ours, &theirs, |run| {
+        run.work.as_secs_f64() * 1e6
+    });
+    row("µs of the leader's processor", &ours, &theirs, |run| {
+        run.leaders_work.as_secs_f64() * 1e6
+    });
+    row("failover, to the next append, s", &ours, &theirs, |run| {
+        run.leaderless.as_secs_f64()
+    });
+    let alone = median(ours.iter().map(|run| run.alone.as_secs_f64()));
+    println!(
+        "\none append on Cairn takes {:.1} times the lower bound",
+        alone / limit.as_secs_f64()
+    );
+    Ok(())
+}
+
+fn row(name: &str, ours: &[Run], theirs: &[Run], of: impl Fn(&Run) -> f64) {
+    let values = |runs: &[Run]| runs.iter().map(&of).collect::<Vec<_>>();
+    let [ours, theirs, ratio] = summary_cells(&values(ours), &values(theirs));
+    println!("{name:<34} {ours:>22} {theirs:>22} {ratio:>20}");
+}
+
+/// Formats median and range of both series and of their ratios. Ratios are taken within each pair, because the
+/// machine's speed changes between pairs.
+fn summary_cells(ours: &[f64], theirs: &[f64]) -> [String; 3] {
+    let ratios: Vec<f64> = ours.iter().zip(theirs).map(|(a, b)| a / b).collect();
+    [ours, theirs, &ratios].map(|values| {
+        let least = values.iter().copied().fold(f64::MAX, f64::min);
+        let most = values.iter().copied().fold(f64::MIN, f64::max);
+        let digits = usize::from(most < 100.0) + usize::from(most < 10.0);
+        let median = median(values.iter().copied());
+        format!("{median:.digits$} ({least:.digits$} to {most:.digits$})")
+    })
+}
+
+fn median(values: impl Iterator<Item = f64>) -> f64 {
+    let mut values: Vec<f64> = values.collect();
+    values.sort_by(f64::total_cmp);
+    values.get(values.len() / 2).copied().unwrap_or(f64::NAN)
+}
+
+fn ms(time: Duration) -> String {
+    format!("{:>5.2} ms", time.as_secs_f64() * 1e3)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_run_is_compared_with_the_other_of_its_pair() {
+        // The ratio of the medians would be 0.60.
+        let shown = summary_cells(&[200.0, 300.0, 400.0], &[500.0, 400.0, 800.0]);
+        let ratio = "0.50 (0.40 to 0.75)";
+        assert_eq!(shown, ["300 (200 to 400)", "500 (400 to 800)", ratio]);
+    }
+}
