@@ -1,19 +1,23 @@
 //! The nodes are upgraded to this build one after the other, and then the members change to each later
-//! version of the rules at an agreed block.
+//! version of the rules at an agreed block. An office records documents all the time.
 
-use std::path::Path;
-use std::time::Instant;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
 
-use anyhow::ensure;
+use anyhow::{Context as _, ensure};
 
-use crate::harness::cairn::{Field, args};
+use crate::harness::cairn::{Cairn, Field, args};
 use crate::harness::cluster::Cluster;
+use crate::harness::layout::Layout;
 use crate::scene::{REJECTED, Scene};
 
 /// The rules that the ledger begins with.
 pub const OLD_RULES: u32 = 1;
 /// Blocks between what is agreed on now and when it begins: enough for the offices to sign.
-const AHEAD: u64 = 20;
+const AHEAD: u64 = 40;
+/// The pause between the documents of the office that writes all the time.
+const WRITE_PAUSE: Duration = Duration::from_millis(200);
 /// A title that turns what follows it around. The old rules record it.
 const BIDI_TITLE: &str = "minutes \u{202e}fdp.lanif";
 
@@ -25,6 +29,57 @@ pub fn begin_with(cluster: &mut Cluster, older: &Path) -> anyhow::Result<()> {
 }
 
 pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()> {
+    let (cairn, layout) = (scene.cairn.clone(), scene.layout.clone());
+    let is_done = AtomicBool::new(false);
+    let upgrade = async {
+        upgrade(scene, cluster).await?;
+        is_done.store(true, Ordering::Relaxed);
+        Ok(())
+    };
+    let ((), documents) = tokio::try_join!(upgrade, keep_writing(&cairn, &layout, &is_done))?;
+
+    let began = Instant::now();
+    for document in &documents {
+        cairn
+            .run(args!["evidence", "show", "--file", document])
+            .await?;
+    }
+    let what = format!(
+        "all {} that were recorded meanwhile have a valid proof",
+        documents.len()
+    );
+    scene.steps.done_since("documents", what, began);
+
+    let began = Instant::now();
+    cairn.run(args!["audit", "replay"]).await?;
+    let what = "each block by its own rules";
+    scene.steps.done_since("replayed", what, began);
+    Ok(())
+}
+
+/// Records documents until `is_done`, and returns their files. None may fail.
+async fn keep_writing(
+    cairn: &Cairn,
+    layout: &Layout,
+    is_done: &AtomicBool,
+) -> anyhow::Result<Vec<PathBuf>> {
+    let (key, mut documents) = (layout.key("registrar"), Vec::new());
+    while !is_done.load(Ordering::Relaxed) {
+        let name = format!("meanwhile-{}.txt", documents.len());
+        let document = layout.root().join(&name);
+        std::fs::write(&document, &name)?;
+        let record = args!["evidence", "record", "--file", document, "--key", key];
+        cairn
+            .run(record)
+            .await
+            .context("a write during the upgrade failed")?;
+        documents.push(document);
+        tokio::time::sleep(WRITE_PAUSE).await;
+    }
+    Ok(documents)
+}
+
+async fn upgrade(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()> {
     let began = Instant::now();
     let ids = cluster.ids();
     let mut document = 0;
@@ -63,11 +118,6 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
     }
     let what = format!("one version after the other, up to {newest}");
     scene.steps.done_since("newest rules", what, began);
-
-    let began = Instant::now();
-    scene.cairn.run(args!["audit", "replay"]).await?;
-    let what = "each block by its own rules";
-    scene.steps.done_since("replayed", what, began);
     Ok(())
 }
 
