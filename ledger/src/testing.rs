@@ -372,6 +372,13 @@ impl Ledger {
         apply::tip(&self.state).unwrap().unwrap()
     }
 
+    /// Asserts the hash of the newest header, which covers all earlier blocks. If it changes although the
+    /// test's entries are the same, a rule has changed, and that needs a new edition.
+    #[track_caller]
+    pub fn assert_pinned(&self, hash: &str) {
+        assert_eq!(self.tip().header_hash.to_string(), hash);
+    }
+
     pub fn map<M: Message + Default + Described>(&self, namespace: &str, raw: &[u8]) -> Option<M> {
         let value = map::get(&self.state, &map::map_key(namespace, raw)).unwrap();
         value.map(|value| canonical::decode(&value).unwrap())

@@ -145,6 +145,12 @@ mod tests {
     }
 
     #[test]
+    fn the_nonce_of_a_key_is_that_of_the_format() {
+        let nonce = nonce(&Hash([7; 32]), &key(1), "case 17").unwrap();
+        assert_eq!(hex::encode(nonce), "6f6e63655666ebbd510841452eeb3f6d");
+    }
+
+    #[test]
     fn a_key_is_accepted_once_also_in_one_block_and_after_the_first_entry_has_expired() {
         let mut ledger = ledger_of(SINCE);
         let [first, second] = [1, 2].map(|n| evidence(&ledger, n, NOTARY, "case 17"));
@@ -161,6 +167,7 @@ mod tests {
             let other = evidence(&ledger, document, author, name);
             ledger.submit(other).unwrap();
         }
+        ledger.assert_pinned("c461b77d87d901f5ef9b3e04e97ba78c6591e996182a585d04cf957f5486aaca");
     }
 
     #[test]

@@ -230,6 +230,7 @@ fn a_prepared_change_changes_nothing_until_one_office_makes_it() {
     );
     let late = ledger.submit(preparation(&ledger, &prepared, true, &OFFICES[..1]));
     assert_eq!(late, Err(RejectReason::MembershipNotPrepared));
+    ledger.assert_pinned("65aadb0c19b58f72b6df534d2f5115deb302b56eed6bbfc94ce59bbace725517");
 }
 
 #[test]
@@ -250,6 +251,7 @@ fn an_office_that_signed_withdraws_a_prepared_change_and_its_numbers_are_used_up
         prepare_join(&mut ledger).members[4].raft_id,
         first.members[4].raft_id + 1
     );
+    ledger.assert_pinned("5516dcbfa4a61c235353f20c547b4473dd55ae1215e9d8aa826beac0c6835b92");
 }
 
 #[test]

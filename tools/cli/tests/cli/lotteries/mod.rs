@@ -40,6 +40,34 @@ fn with<'a>(command: &[&'a str], more: &'a [String]) -> Vec<&'a str> {
 }
 
 #[test]
+fn the_stored_record_of_edition_5_is_computed_again() {
+    let vectors = include_str!("../../../../../ledger/vectors/housing-5.json");
+    let vectors: serde_json::Value = serde_json::from_str(vectors).unwrap();
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(
+        &file,
+        hex::decode(vectors["record"].as_str().unwrap()).unwrap(),
+    )
+    .unwrap();
+    let chain_id = vectors["applicant"][0]["given"]["chain_id"]
+        .as_str()
+        .unwrap();
+    let from = file.path().to_str().unwrap();
+    let value = json(&[
+        "lottery",
+        "recompute",
+        "--from",
+        from,
+        "--chain-id",
+        chain_id,
+    ]);
+    assert_eq!(
+        (&value["ok"], &value["attempts_voided"]),
+        (&true.into(), &1.into())
+    );
+}
+
+#[test]
 fn a_record_is_computed_again_offline_with_its_voided_attempt() {
     let folder = tempfile::tempdir().unwrap();
     let lottery = Lottery::whole(Ledger::new());

@@ -240,6 +240,7 @@ fn old_values_are_rewritten_in_batches_while_orders_and_appeals_go_on() {
         assert_eq!(again.header_bytes, block.header);
         replayed.commit(again.writes);
     }
+    ledger.assert_pinned("8315b3003f1b576bb0de4cedfcc2f5e0ef7db4a4f1189aa914d5562b3c514cc0");
 }
 
 #[test]
@@ -261,6 +262,7 @@ fn from_edition_5_on_erasure_leaves_nothing_of_a_code_that_was_appealed_for() {
         assert!(!contains_any(&record, &[code(10), STATEMENT]), "{key:?}");
     }
     foreign::check_own(&ledger.chain, &ledger.state, &[7; 32]).unwrap();
+    ledger.assert_pinned("e0fbf5f331773572f691ea36cd71595eecf34b4c02867ebe2d5119b941ce5edb");
 }
 
 /// Random orders, chunks, appeals and decisions, on a ledger that agrees on edition 5 on the way. Returns

@@ -150,6 +150,9 @@ fn a_renunciation_needs_a_hearing_and_stays_when_the_prize_is_passed_on() {
     assert_eq!(facts.choice.first_unit.as_deref(), Some("1-2801"));
     assert_eq!(facts.choice.unit, None);
     scene.assert_replays();
+    scene
+        .ledger
+        .assert_pinned("c2f71bcb52cc1f105810c338829aea32028241a7d3cc1c42df9d50186596ea95");
 }
 
 #[test]
@@ -201,6 +204,9 @@ fn only_flats_of_the_list_are_chosen_and_each_once() {
     let wide = scene.choose(second, "１－２８０１");
     assert_eq!(wide, Err(RejectReason::UnitTaken));
     scene.assert_replays();
+    scene
+        .ledger
+        .assert_pinned("f1c9f04bec0e1b9e04146d69e33299a6f38489745865d2dafa11a2d16bc660bf");
 }
 
 #[test]

@@ -53,6 +53,9 @@ fn a_draw_counts_as_soon_as_somebody_can_compute_it() {
     let without_round = scene.id;
     scene.register();
     assert_eq!(named(&scene), [(withheld, false), (without_round, false)]);
+    scene
+        .ledger
+        .assert_pinned("5b4feac87c30031f7458d7d1282f184d63e7be563df51d6deb3055c558425a70");
 }
 
 #[test]
@@ -128,6 +131,9 @@ fn draws_from_before_the_change_of_rules_are_listed_before_a_lottery_opens() {
     scene.finish();
     scene.id = own;
     assert_eq!(named(&scene), [(early, true), (under_way, true)]);
+    scene
+        .ledger
+        .assert_pinned("ab73ddbd217dca09bc7951b7172c53d0337e7f917b6b6b12bbd5d910e1be91e3");
 }
 
 #[test]

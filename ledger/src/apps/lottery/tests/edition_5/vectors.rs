@@ -1,5 +1,5 @@
 //! The golden vectors in `ledger/vectors/housing-5.json`: applicants' proofs of edition 5, with the facts
-//! that a verifier reports.
+//! that a verifier reports, and the lottery's record.
 
 use cairn_proto::v1::{ChoiceResult, RulingDecision};
 use serde_json::{Value, json};
@@ -11,6 +11,9 @@ use crate::apps::lottery::influence::Party;
 use crate::apps::lottery::others::OtherDraw;
 use crate::apps::lottery::schedule::notice_until;
 use crate::apps::lottery::tests::end_to_end::{SALT, holder, identity};
+use crate::apps::lottery::{self, ATTEMPT_NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key};
+use crate::data::records::{self, Bodies};
+use crate::encoding::canonical;
 use crate::testing::public;
 use crate::verifier::verify;
 
@@ -88,6 +91,40 @@ fn concluded(facts: &ApplicantFacts) -> Value {
     })
 }
 
+/// The lottery's whole record, in one page.
+fn record(scene: &Scene) -> Vec<u8> {
+    let (ledger, id, state) = (&scene.ledger, &scene.id, scene.state());
+    let size = ledger.tip().header.tree_size;
+    let receipt = |namespace: &str, key: &[u8]| {
+        ledger.map_receipt(namespace, key, scene.newest.clone().unwrap())
+    };
+    let recorded = |leaf: u64| {
+        let entry = records::signed_entry(&ledger.state, leaf, Bodies::All).unwrap()?;
+        let envelope: v1::Envelope = prost::Message::decode(&entry.envelope[..]).unwrap();
+        let ours = crate::testing::id(&entry) == *id || envelope.subject == id.0[..];
+        ours.then(|| v1::RecordedEntry {
+            entry: Some(entry),
+            inclusion: Some(records::prove_entry(&ledger.state, leaf, size).unwrap()),
+        })
+    };
+    let file = v1::LotteryFile {
+        genesis: ledger.chain.bytes.clone(),
+        lottery: Some(receipt(lottery::NAMESPACE, &id.0)),
+        attempts: vec![receipt(ATTEMPT_NAMESPACE, &attempt_key(id, 1))],
+        pages: vec![v1::LotteryPage {
+            checkpoint: scene.newest.clone(),
+            epoch_changes: Vec::new(),
+            entries: (0..size).filter_map(recorded).collect(),
+        }],
+        authors: Vec::new(),
+        uncertified: Some(receipt(
+            UNCERTIFIED_NAMESPACE,
+            lottery::others::key(&state).unwrap(),
+        )),
+    };
+    [&b"cairn-lottery-v1\n"[..], &canonical::encode(&file)].concat()
+}
+
 fn vectors() -> Value {
     let (scene, serials) = played();
     let chain = &scene.ledger.chain;
@@ -109,6 +146,7 @@ fn vectors() -> Value {
     json!({
         "source": "Explained in docs/formats.md. The keys are public: never use them.",
         "applicant": serials.map(case),
+        "record": hex::encode(record(&scene)),
     })
 }
 
