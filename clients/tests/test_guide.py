@@ -87,10 +87,11 @@ class Guide(LedgerTest):
         cairn.verify(self.folder / "entry.proof", self.chain_id)
 
 
-class SourceDistribution(unittest.TestCase):
+class Distributions(unittest.TestCase):
     def test_the_proto_files_are_named_because_maturin_leaves_links_out(self) -> None:
         package = ROOT / "clients/python"
-        patterns = re.findall(r'path = "(.+?)", format = "sdist"', (package / "pyproject.toml").read_text())
+        settings = (package / "pyproject.toml").read_text()
+        patterns = re.findall(r'path = "(.+?)", format = \["sdist", "wheel"\]', settings)
         included = {file.resolve() for pattern in patterns for file in package.glob(pattern)}
         self.assertEqual(included, {file.resolve() for file in ROOT.glob("proto/cairn/**/*.proto")})
 
