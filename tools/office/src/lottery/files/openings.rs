@@ -102,13 +102,14 @@ pub fn openings<T>(
     let openings = Openings { salts, holder_keys };
     let (written, done) = thread::scope(|scope| {
         let writing = scope.spawn(|| {
-            let mut old = match before {
+            let old = match before {
                 0 => None,
                 _ => Some(Lines::open(path, &about.lottery_id)?),
             };
             let write = |file: &mut _| {
+                // Closed when the new file is complete: Windows does not replace an open one.
+                let mut old = old;
                 let mut lines = Writer::new(file, about, !made.is_empty())?;
-                // The old file is replaced when the new one is complete.
                 while let Some(receipt) = next_of(&mut old)? {
                     lines.line(&receipt)?;
                 }
