@@ -37,7 +37,7 @@ const ANSWER_MARGIN: Duration = Duration::from_millis(50);
 /// Entries of one stream that wait for their outcome: enough to admit the next blocks while one is
 /// applied. With 256, a stream is a quarter slower.
 const STREAM_WINDOW: usize = 1_024;
-/// The most entries of a stream that are verified before they are queued, and other tasks run.
+/// The most entries of a stream that are verified at once. Other tasks of the thread wait meanwhile.
 const STREAM_BATCH: usize = 256;
 /// The most bytes of a stream's entries in progress, not counting the last entry. If an entry is
 /// rejected, those that depend on it are, too; [`cairn_ledger::allowance::MAX_REJECTED`] permits
