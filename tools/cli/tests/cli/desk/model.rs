@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 use cairn_client::system::now_ms;
 use cairn_keys::{Purpose, Secret};
@@ -26,8 +27,10 @@ use crate::scene::lottery::{Lottery, TAG_KEYS};
 
 /// The length of all periods.
 const PERIOD_MS: u64 = 4_000;
-/// How far the ledger's clock is ahead at first. With all jumps, it stays within the lifetime of an entry.
-const AHEAD_MS: u64 = 240_000;
+/// How far the ledger's clock is ahead at first, so that this machine's does not pass it during a walk.
+const AHEAD_MS: u64 = 180_000;
+/// How far it is ahead at most. A desk signs nothing if its own clock is five minutes behind.
+const MAX_AHEAD_MS: u64 = 280_000;
 /// How many branches a walk takes at most, before it only does what is due.
 const BRANCHES: usize = 5;
 /// A walk with more steps than this goes round in circles.
@@ -186,6 +189,13 @@ impl Walk {
         state.objections_open == 0 && !(is_free && waits) && !lacks_flat
     }
 
+    /// Moves the ledger's clock. A fast walk with many jumps first waits for this machine's clock.
+    fn move_clock(&self, by_ms: u64) {
+        let earliest_ms = self.node.ledger().now + by_ms - MAX_AHEAD_MS;
+        std::thread::sleep(Duration::from_millis(earliest_ms.saturating_sub(now_ms())));
+        self.jump_ms.store(by_ms, Ordering::SeqCst);
+    }
+
     /// Takes one step, perhaps a branch. Returns whether it was one; `None` if the lottery is over.
     fn step(&mut self, may_branch: bool) -> Option<bool> {
         let address = format!("/lottery/{}", self.id);
@@ -241,7 +251,7 @@ impl Walk {
                 "a dead end after {:?}: {texts:#?}",
                 self.taken
             );
-            self.jump_ms.store(2 * PERIOD_MS, Ordering::SeqCst);
+            self.move_clock(2 * PERIOD_MS);
             self.taken.push("time".to_owned());
         } else {
             let (office, form) = self.dice.pick(&due);
