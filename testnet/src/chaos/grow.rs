@@ -100,6 +100,10 @@ pub async fn run(
         sleep(POLL_INTERVAL).await;
     }
     let caught_up = began.elapsed();
+    let late_peak = cluster.pid(late).and_then(peak_memory).unwrap_or(0);
+    // A node that runs deletes what it has compacted while it is copied.
+    cluster.stop(late).await?;
+    // Read after the stop: a node reports its new height before it logs the installation.
     let by = match cluster
         .log_since_start(late)?
         .contains("a snapshot of the state was installed")
@@ -107,9 +111,6 @@ pub async fn run(
         true => "a snapshot of the state and the log behind it",
         false => "the log alone",
     };
-    let late_peak = cluster.pid(late).and_then(peak_memory).unwrap_or(0);
-    // A node that runs deletes what it has compacted while it is copied.
-    cluster.stop(late).await?;
     let (copied, bytes) = copy(&layout.node_data(late), &layout.root().join("copied"))?;
     println!(
         "catch-up of an empty node at {} entries, by {by}: {:.1} s; copying the {:.0} MiB that it \
