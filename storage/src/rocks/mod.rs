@@ -37,8 +37,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use bytes::{Bytes, BytesMut};
 use rocksdb::{
-    BlockBasedOptions, ColumnFamilyDescriptor, DB, DBCompressionType, DBPinnableSlice,
-    DBRecoveryMode, DataBlockIndexType, Options, ReadOptions, WriteBatch, WriteOptions,
+    BlockBasedIndexType, BlockBasedOptions, ColumnFamilyDescriptor, DB, DBCompressionType,
+    DBPinnableSlice, DBRecoveryMode, DataBlockIndexType, Options, ReadOptions, WriteBatch,
+    WriteOptions,
 };
 
 pub use self::database_versions::RocksDatabaseVersions;
@@ -119,6 +120,10 @@ fn options(purpose: Purpose, memory: &Memory) -> Options {
         Purpose::Ledger => {
             options.set_max_write_buffer_number(memory::STATE_MEMTABLES.into());
             options.set_level_zero_file_num_compaction_trigger(TABLES_BEFORE_COMPACTION);
+            // In parts of one block, so that a cache miss stays cheap when the filters and indexes of
+            // a large ledger do not fit into the cache.
+            table.set_index_type(BlockBasedIndexType::TwoLevelIndexSearch);
+            table.set_partition_filters(true);
             table.set_data_block_index_type(DataBlockIndexType::BinaryAndHash);
             // Rules mostly read keys that do not exist yet (tags, ids). A filter avoids the search.
             options.set_memtable_whole_key_filtering(true);

@@ -1,6 +1,6 @@
 //! The memory that the databases of one process share: a block cache, and the size of memtables.
 
-use rocksdb::Cache;
+use rocksdb::{Cache, LruCacheOptions};
 
 /// The most memtables of the Raft log and of the state: one takes writes, the others are flushed.
 pub(super) const LOG_MEMTABLES: u8 = 3;
@@ -11,6 +11,12 @@ const WRITE_BACK_MEMTABLES: u8 = 3;
 const MAX_MEMTABLE_BYTES: usize = 32 << 20;
 /// A database that is read once, or in order, gets this fraction of the block cache.
 const SMALL_CACHE_DIVISOR: usize = 8;
+/// The least size of a shard of the block cache. A block that is larger than its shard is read from
+/// disk at every use, and older tables have a filter or an index of 2 MiB in one block. RocksDB's
+/// default is 512 KiB.
+const MIN_SHARD_BYTES: usize = 32 << 20;
+/// At most 64 shards, as by default.
+const MAX_SHARD_BITS: u32 = 6;
 
 /// The memory that the databases of one process share.
 #[derive(Clone)]
@@ -35,7 +41,7 @@ impl Memory {
         let memtable_bytes = (bytes / 2 / memtables).min(MAX_MEMTABLE_BYTES);
         let cache_bytes = bytes - memtables * memtable_bytes;
         Self {
-            cache: Cache::new_lru_cache(cache_bytes),
+            cache: block_cache(cache_bytes, cache_bytes),
             cache_bytes,
             memtable_bytes,
         }
@@ -51,7 +57,7 @@ impl Memory {
     /// ours would answer reads of ours.
     pub(crate) fn separate(&self) -> Self {
         Self {
-            cache: Cache::new_lru_cache(self.cache_bytes / SMALL_CACHE_DIVISOR),
+            cache: block_cache(self.cache_bytes / SMALL_CACHE_DIVISOR, self.cache_bytes),
             ..*self
         }
     }
@@ -65,6 +71,15 @@ impl Memory {
     }
 }
 
+/// A cache of `bytes` that may grow to `full_bytes`. Its number of shards cannot change.
+fn block_cache(bytes: usize, full_bytes: usize) -> Cache {
+    let shards = (full_bytes / MIN_SHARD_BYTES).max(1);
+    let mut options = LruCacheOptions::default();
+    options.set_capacity(bytes);
+    options.set_num_shard_bits(shards.ilog2().min(MAX_SHARD_BITS).cast_signed());
+    Cache::new_lru_cache_opts(&options)
+}
+
 impl Default for Memory {
     fn default() -> Self {
         Self::new()
@@ -76,3 +91,6 @@ impl std::fmt::Debug for Memory {
         write!(f, "Memory({} bytes used)", self.cache.get_usage())
     }
 }
+
+#[cfg(test)]
+mod tests;
