@@ -131,6 +131,12 @@ pub struct Options {
     /// Run this program for the nodes, for example an older version, instead of the one built here
     #[arg(long, value_name = "PROGRAM")]
     node_program: Option<PathBuf>,
+    /// With --grow: run this program for the empty node, to catch up from another version
+    #[arg(long, value_name = "PROGRAM", requires = "grow")]
+    late_program: Option<PathBuf>,
+    /// Begin with this edition of the rules instead of the newest, which an older program does not know
+    #[arg(long, value_name = "N")]
+    rules_version: Option<u32>,
     /// Repeats the choices of another run
     #[arg(long, value_name = "N")]
     seed: Option<u64>,
@@ -165,7 +171,11 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         Some(net) => PortBlock::private(net.ports()),
         None => PortBlock::reserve(options.nodes)?,
     };
-    let mut cluster = create_cluster(&layout, &programs, ports, Overrides::default()).await?;
+    let overrides = Overrides {
+        rules_version: options.rules_version,
+        ..Overrides::default()
+    };
+    let mut cluster = create_cluster(&layout, &programs, ports, overrides).await?;
     let syncs = options
         .unfit_leader
         .map(|_| SlowSync::make(layout.root(), &ids));
@@ -179,6 +189,9 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         wrapper.extend(preloads.unwrap_or_default());
         cluster.set_wrapper(id, wrapper)?;
         cluster.set_program(id, options.node_program.as_deref())?;
+    }
+    if let (Some(program), Some(&late)) = (&options.late_program, ids.last()) {
+        cluster.set_program(late, Some(program))?;
     }
     if options.clocks.is_some() {
         let library = clocks::library(&layout)?;
