@@ -190,7 +190,12 @@ impl Cluster {
         raft_id: u64,
         program: Option<&Path>,
     ) -> anyhow::Result<()> {
-        self.node_mut(raft_id)?.program = program.map(Path::to_owned);
+        // Nodes run in another folder, and a missing program should not show only at their start.
+        let find = |path: &Path| {
+            path.canonicalize()
+                .with_context(|| format!("cannot find the program {}", path.display()))
+        };
+        self.node_mut(raft_id)?.program = program.map(find).transpose()?;
         Ok(())
     }
 

@@ -42,3 +42,14 @@ fn a_node_starts_after_a_power_cut_that_tore_its_log() {
 fn a_restart_of_each_node_in_turn_costs_no_write_more_than_one_retry() {
     chaos(&["--rolling", "1", "--seed", "1"]);
 }
+
+#[test]
+fn a_missing_program_is_reported_before_the_ledger_is_filled() {
+    let data = tempfile::tempdir().unwrap();
+    let options = ["chaos", "--grow", "100", "--late-program", "missing"];
+    let output = testnet(data.path(), &options);
+    let text = printed(&output);
+    assert!(!output.status.success(), "{text}");
+    assert!(text.contains("cannot find the program missing"), "{text}");
+    assert!(!text.contains("filled/s"), "{text}");
+}
