@@ -120,8 +120,8 @@ fn options(purpose: Purpose, memory: &Memory) -> Options {
         Purpose::Ledger => {
             options.set_max_write_buffer_number(memory::STATE_MEMTABLES.into());
             options.set_level_zero_file_num_compaction_trigger(TABLES_BEFORE_COMPACTION);
-            // In parts of one block, so that a cache miss stays cheap when the filters and indexes of
-            // a large ledger do not fit into the cache.
+            // Partitioned, so that a miss loads only 4 KiB when the filters and indexes of a large
+            // ledger do not fit into the cache.
             table.set_index_type(BlockBasedIndexType::TwoLevelIndexSearch);
             table.set_partition_filters(true);
             table.set_data_block_index_type(DataBlockIndexType::BinaryAndHash);

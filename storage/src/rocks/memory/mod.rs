@@ -12,8 +12,8 @@ const MAX_MEMTABLE_BYTES: usize = 32 << 20;
 /// A database that is read once, or in order, gets this fraction of the block cache.
 const SMALL_CACHE_DIVISOR: usize = 8;
 /// The least size of a shard of the block cache. A block that is larger than its shard is read from
-/// disk at every use, and older tables have a filter or an index of 2 MiB in one block. RocksDB's
-/// default is 512 KiB.
+/// disk at every use, and the filter of an older table is one block of a megabyte or more.
+/// RocksDB's default is 512 KiB.
 const MIN_SHARD_BYTES: usize = 32 << 20;
 /// At most 64 shards, as by default.
 const MAX_SHARD_BITS: u32 = 6;
