@@ -42,9 +42,10 @@ pub enum GenesisError {
     /// The genesis is too large for an answer of a node.
     #[error("the genesis has {0} bytes, and {MAX_GENESIS_BYTES} are the most: name fewer authors")]
     TooLarge(usize),
-    /// The genesis needs a newer version of this program.
+    /// The genesis needs a newer version of this program, or names no rules version (0).
     #[error(
-        "the genesis asks for rules version {0}, this program knows 1 to {NEWEST_RULES}: upgrade it"
+        "the genesis asks for rules version {0}, this program knows 1 to {NEWEST_RULES}: {advice}",
+        advice = if *.0 == 0 { "set rules_version to one of these" } else { "upgrade it" }
     )]
     RulesVersion(u32),
     /// A field has an invalid value.

@@ -253,10 +253,12 @@ fn a_newer_edition_of_the_rules_is_named() {
     let newer = crate::data::chain::NEWEST_RULES + 1;
     let error = rejected(|g| g.rules_version = newer);
     assert_eq!(error, GenesisError::RulesVersion(newer));
-    assert_eq!(
-        rejected(|g| g.rules_version = 0),
-        GenesisError::RulesVersion(0)
-    );
+    assert!(error.to_string().ends_with("upgrade it"), "{error}");
+
+    // No upgrade helps with a genesis that names no edition.
+    let error = rejected(|g| g.rules_version = 0);
+    assert_eq!(error, GenesisError::RulesVersion(0));
+    assert!(error.to_string().contains("set rules_version"), "{error}");
 }
 
 #[test]
