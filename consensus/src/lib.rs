@@ -38,6 +38,7 @@
 //! | `types`, [`network`], `threads` | openraft's types; the interfaces to peers and time; blocking work |
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 mod apply;
 mod core;

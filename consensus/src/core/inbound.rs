@@ -36,6 +36,7 @@ use crate::ordering::sequencer::timestamp_of;
 use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
 use crate::peers::message_checks::{Claim as _, Sent, check_sender, clocks, contradicts};
 use crate::peers::request_kind::RequestKind;
+use crate::raft::handle::read_state;
 use crate::types::{LogId, Membership, Types, VoteMessage, to_bytes};
 
 /// The most membership changes in one answer. Each has at most 15 kB, and an answer on this lane
@@ -345,8 +346,7 @@ async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
         // fails, and is not needed, unless this node leads.
         let _ = shared.raft.trigger().allow_next_revert(&from, true).await;
     }
-    let term = |state: &openraft::RaftState<Types>| state.vote_ref().leader_id.term;
-    let term = shared.raft.with_raft_state(term).await;
+    let term = read_state(&shared.raft, |state| state.vote_ref().leader_id.term).await;
     let answer = v1::RollbackCheckResponse {
         cosigned: shared.cosigner.observed(from),
         term: term.map_err(|error| error.to_string())?,

@@ -16,8 +16,7 @@ use tokio::sync::watch;
 use crate::network::Network;
 use crate::peers::links::Links;
 use crate::peers::quorum::Quorum;
-use crate::raft::handle::RaftHandle;
-use crate::types::Types;
+use crate::raft::handle::{RaftHandle, RaftState, read_state};
 
 /// The interval at which the members that answer are counted.
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
@@ -93,12 +92,12 @@ impl QuorumMonitor {
             return true;
         }
         let (me, within) = (self.me, self.leader_timeout);
-        let heard = move |state: &openraft::RaftState<Types>| {
+        let heard = move |state: &RaftState| {
             let vote = state.vote_ref();
             let heard = state.vote_last_modified();
             let follows = vote.committed && vote.leader_id.voted_for != me;
             follows && heard.is_some_and(|heard| heard.elapsed() < within)
         };
-        self.raft.with_raft_state(heard).await.unwrap_or(false)
+        read_state(&self.raft, heard).await.unwrap_or(false)
     }
 }

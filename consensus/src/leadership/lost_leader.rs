@@ -19,7 +19,7 @@ use tokio::time::Instant;
 use crate::network::Network;
 use crate::peers::links::Links;
 use crate::peers::message_checks::MessageChecks;
-use crate::raft::handle::{Leadership, NOBODY, RaftHandle};
+use crate::raft::handle::{Leadership, NOBODY, RaftHandle, RaftState, read_state};
 use crate::types::Types;
 
 /// A closed connection is opened again at once if the leader still runs. This time is shorter than
@@ -72,10 +72,10 @@ pub(crate) async fn watch(
             let wait = DETECTION_MARGIN.max(round_trip) + ELECTION_STAGGER.max(round_trip) * turn;
             tokio::time::sleep(wait).await;
             // Meanwhile, the leader may be back, or another member may have started an election.
-            let leaderless = move |state: &State| {
+            let leaderless = move |state: &RaftState| {
                 state.vote_ref().leader_id.term == term && !has_live_leader(state)
             };
-            if raft.with_raft_state(leaderless).await.ok()? && *ready.borrow() {
+            if read_state(&raft, leaderless).await.ok()? && *ready.borrow() {
                 raft.trigger().elect(true).await.ok()?;
             }
             // If the election fails, Raft's own timeout starts the next one.
@@ -90,11 +90,9 @@ pub(crate) async fn watch(
     }
 }
 
-type State = openraft::RaftState<Types>;
-
 /// Whether this node received a message from a leader so recently that no follower has ended its
 /// lease.
-fn has_live_leader(state: &State) -> bool {
+fn has_live_leader(state: &RaftState) -> bool {
     let heard = state.vote_last_modified();
     state.vote_ref().committed && heard.is_some_and(|heard| heard.elapsed() < DISCONNECT_TIMEOUT)
 }
@@ -106,11 +104,11 @@ pub(crate) async fn refusal(
     raft: &RaftHandle,
     transferred_term: u64,
 ) -> Option<VoteResponse<Types>> {
-    let refuse = move |state: &State| {
+    let refuse = move |state: &RaftState| {
         let leads = state.vote_ref().leader_id.term != transferred_term && has_live_leader(state);
         leads.then(|| VoteResponse::new(state.vote_ref(), None, false))
     };
-    raft.with_raft_state(refuse).await.ok()?
+    read_state(raft, refuse).await.ok()?
 }
 
 /// Returns as soon as there is a connection to `peer`.
@@ -136,7 +134,7 @@ async fn disconnected(network: &dyn Network, peer: u64) {
 /// Ends the lease of the `leader` of `term`. Returns how many other members may start an election
 /// before `me`. `None`: Raft has ended.
 async fn expire_lease(raft: &RaftHandle, leader: u64, term: u64, me: u64) -> Option<u32> {
-    let read = move |state: &State| {
+    let read = move |state: &RaftState| {
         let voters = state.membership_state.effective().voter_ids();
         let left: Vec<u64> = voters.filter(|voter| *voter != leader).collect();
         let place = left.iter().filter(|voter| **voter < me).count() as u64;
@@ -144,7 +142,7 @@ async fn expire_lease(raft: &RaftHandle, leader: u64, term: u64, me: u64) -> Opt
         let turn = (place + term) % left.len().max(1) as u64;
         (*state.vote_ref(), turn)
     };
-    let (vote, turn) = raft.with_raft_state(read).await.ok()?;
+    let (vote, turn) = read_state(raft, read).await.ok()?;
     if vote.leader_id.term == term {
         // openraft ends the lease when a leader announces that it hands over to another member.
         let request = TransferLeaderRequest::new(vote, NOBODY, None);

@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use openraft::ServerState;
 use openraft::async_runtime::watch::WatchReceiver as _;
+use openraft::errors::Fatal;
 use openraft::raft::VoteRequest;
 use openraft::type_config::alias::CommittedLeaderIdOf;
-use tokio::sync::watch;
+use tokio::sync::{oneshot, watch};
 
 use crate::peers::message_checks::MessageChecks;
 use crate::raft::log_hashes::LogHashes;
@@ -16,6 +17,23 @@ use crate::types::{LogId, Types, Vote};
 
 /// openraft's handle.
 pub(crate) type RaftHandle = openraft::Raft<Types, StateMachine>;
+
+/// Raft's vote, log ids and configuration.
+pub(crate) type RaftState = openraft::RaftState<Types>;
+
+/// Calls `read` with Raft's current state. Fails if Raft has ended.
+///
+/// The call may be cancelled, as it is when a peer disconnects. openraft's `with_raft_state` would
+/// log that as an error.
+pub(crate) async fn read_state<T: Send + 'static>(
+    raft: &RaftHandle,
+    read: impl FnOnce(&RaftState) -> T + Send + 'static,
+) -> Result<T, Fatal<Types>> {
+    let (sender, receiver) = oneshot::channel();
+    raft.external_request(|state| drop(sender.send(read(state))))
+        .await?;
+    receiver.await.map_err(|_| Fatal::Stopped)
+}
 
 /// The current leader, as far as this node knows.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -105,8 +123,7 @@ pub(crate) const NOBODY: u64 = 0;
 /// Raft records this vote like any other. The node still follows a leader of the term.
 pub(crate) async fn vote_for_nobody(raft: &RaftHandle, term: u64) -> bool {
     loop {
-        let own = |state: &openraft::RaftState<Types>| state.vote_ref().leader_id.term;
-        match raft.with_raft_state(own).await {
+        match read_state(raft, |state| state.vote_ref().leader_id.term).await {
             Ok(own) if own >= term => return true,
             Ok(_) => {}
             Err(_) => return false,

@@ -3,6 +3,7 @@
 
 #![allow(clippy::unwrap_used, missing_docs)]
 
+mod cancelled;
 mod catch_up;
 mod clocks;
 mod forged;

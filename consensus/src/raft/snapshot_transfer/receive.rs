@@ -28,11 +28,11 @@ use crate::apply::applier::Applier;
 use crate::cosign::Cosigner;
 use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
 use crate::peers::message_checks::{MessageChecks, contradicts};
-use crate::raft::handle::RaftHandle;
+use crate::raft::handle::{RaftHandle, read_state};
 use crate::raft::snapshot_transfer::{Answer, Request};
 use crate::snapshot::{Checked, RaftSnapshot, SnapshotData, verify};
 use crate::threads::{Io, run_blocking};
-use crate::types::{SnapshotMeta, StoredMembership, Types, Vote, place_of, to_bytes};
+use crate::types::{SnapshotMeta, StoredMembership, Vote, place_of, to_bytes};
 
 /// The most files in a snapshot. At 64 MiB each, this allows some terabytes.
 const MAX_FILES: usize = 65_536;
@@ -127,7 +127,7 @@ impl Receiver {
         from: u64,
         request: Request,
     ) -> Result<Answer, String> {
-        let vote = self.raft.with_raft_state(|state| *state.vote_ref());
+        let vote = read_state(&self.raft, |state| *state.vote_ref());
         let vote = vote.await.map_err(text)?;
         if !vote.committed || vote.leader_id.voted_for != from {
             return Err(format!("{from} does not lead, as far as this node knows"));
@@ -352,8 +352,8 @@ impl Receiver {
         let checked = Checked {
             certificate: now.certificate,
         };
-        let committed = |state: &openraft::RaftState<Types>| state.local_committed().copied();
-        let committed = self.raft.with_raft_state(committed).await.map_err(text)?;
+        let committed = read_state(&self.raft, |state| state.local_committed().copied());
+        let committed = committed.await.map_err(text)?;
         let place = now.meta.last_log_id;
         if place.is_some_and(|place| contradicts(place, committed)) {
             // Raft would panic.
