@@ -55,7 +55,7 @@ pub use self::limits::pools::{self, WorkerPools};
 use self::limits::{KNOWN_CALLS, MAX_REQUEST, PUBLIC_CALLS};
 use self::listener::{Acceptor, Listener};
 pub use self::read_threads::{BACKLOG, ReadSockets};
-use self::readiness::follow_health;
+use self::readiness::{follow_health, health_service};
 use self::services::{admin, code, inbox, ledger, lottery, replica, replica_admin};
 use crate::backend::Backend;
 use crate::config::Config;
@@ -121,7 +121,7 @@ impl ApiServer {
         callers: Callers,
         admitted: Option<Admitted>,
     ) -> anyhow::Result<()> {
-        let (health, health_service) = tonic_health::server::health_reporter();
+        let (health, health_service) = health_service(&SERVICES).await;
         let following = follow_health(self.backend.clone(), health, &SERVICES, self.stop.clone());
         let following = AbortOnDropHandle::new(tokio::spawn(following));
         let delay = SchedulingDelay::new(self.metrics.scheduling_delay(callers.name()));

@@ -7,6 +7,8 @@ use cairn_consensus::{Core, Lag};
 use cairn_ledger::epochs::Standing;
 use tokio_util::sync::CancellationToken;
 use tonic_health::ServingStatus;
+use tonic_health::pb::health_server::{Health, HealthServer};
+use tonic_health::server::HealthReporter;
 
 use crate::backend::Backend;
 
@@ -63,18 +65,36 @@ pub fn other_nodes_hint(core: &Core) -> String {
     })
 }
 
+/// A health service that answers NOT_SERVING until [`follow_health`] runs. tonic's would begin with
+/// SERVING for the whole server, and would not know the `services`.
+pub async fn health_service(
+    services: &[&str],
+) -> (HealthReporter, HealthServer<impl Health + use<>>) {
+    let (health, service) = tonic_health::server::health_reporter();
+    report(&health, services, ServingStatus::NotServing).await;
+    (health, service)
+}
+
+async fn report(health: &HealthReporter, services: &[&str], status: ServingStatus) {
+    // The empty name is the whole server.
+    health.set_service_status("", status).await;
+    for service in services {
+        health.set_service_status(*service, status).await;
+    }
+}
+
 /// Keeps the health service up to date: SERVING while the node is ready. A node that diverged, lost
 /// its disk or is behind still answers, but load balancers should avoid it.
 pub async fn follow_health(
     backend: Backend,
-    health: tonic_health::server::HealthReporter,
+    health: HealthReporter,
     services: &'static [&'static str],
     stop: CancellationToken,
 ) {
     let mut certified = backend.certified();
     let mut stopped = backend.stopped();
     let mut member = backend.core().map(|core| (core.lag(), core.epochs()));
-    let mut reported = None;
+    let mut reported = false;
     loop {
         let serving = not_ready_reason(&backend).is_none() && !stop.is_cancelled();
         let status = if serving {
@@ -83,13 +103,9 @@ pub async fn follow_health(
             ServingStatus::NotServing
         };
         // Whoever watches is woken each time that it is set, changed or not.
-        if reported != Some(serving) {
-            reported = Some(serving);
-            // The empty name is the whole server.
-            health.set_service_status("", status).await;
-            for service in services {
-                health.set_service_status(*service, status).await;
-            }
+        if reported != serving {
+            reported = serving;
+            report(&health, services, status).await;
         }
         if stop.is_cancelled() {
             return;
@@ -111,6 +127,27 @@ pub async fn follow_health(
             changed = stopped.changed() => if changed.is_err() { return },
             changed = of_role => if changed.is_err() { return },
             () = stop.cancelled() => {}
+        }
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use tonic_health::pb::HealthCheckRequest;
+    use tonic_health::pb::health_client::HealthClient;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn nothing_is_serving_before_the_first_report() {
+        let (_, service) = health_service(&["cairn.v1.LedgerService"]).await;
+        let mut client = HealthClient::new(service);
+        for name in ["", "cairn.v1.LedgerService"] {
+            let service = name.to_owned();
+            let answer = client.check(HealthCheckRequest { service }).await.unwrap();
+            let status = answer.into_inner().status();
+            assert_eq!(status, ServingStatus::NotServing.into(), "{name:?}");
         }
     }
 }
