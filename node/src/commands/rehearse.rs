@@ -92,9 +92,11 @@ pub async fn run(config: &Config, range: &Range) -> anyhow::Result<()> {
         }
     }
     let Some(sustained) = sustained else {
-        bail!(
-            "clients already have to wait at {rate} requests a second; begin with fewer, for example --from 100"
-        );
+        let advice = match range.from / 10 {
+            0 => "check what else keeps this machine busy".to_owned(),
+            fewer => format!("begin with fewer, for example --from {fewer}"),
+        };
+        bail!("clients already have to wait at {rate} requests a second; {advice}");
     };
     last_runs::record_rehearsal(&config.data, sustained)?;
     log::print(format_args!(
