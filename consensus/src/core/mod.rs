@@ -34,7 +34,7 @@ use cairn_ledger::signers;
 use cairn_ledger::state::StateError;
 use cairn_ledger::upgrade::RulesSchedule;
 use cairn_proto::v1;
-use cairn_storage::{EquivocationKey, View};
+use cairn_storage::{EquivocationKey, StateSnapshot, View};
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::errors::{InitializeError, RaftError};
 use openraft::{EmptyNode, ServerState};
@@ -215,6 +215,12 @@ impl Core {
     /// checkpoint of which this node has a snapshot. `None`: nothing was certified since the start.
     pub fn view(&self) -> Option<Arc<View>> {
         self.shared.ledger.view()
+    }
+
+    /// The state after the newest applied block. It may not be certified yet, so it serves to explain
+    /// an outcome, but not for reads with proofs.
+    pub fn applied_state(&self) -> Result<StateSnapshot, StateError> {
+        Ok(self.shared.store.snapshot()?)
     }
 
     /// The keys that the latest blocks have changed.

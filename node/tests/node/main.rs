@@ -4,6 +4,7 @@
 mod backup;
 mod catch_up;
 mod cluster;
+mod details;
 mod edge;
 mod editions;
 mod http;

@@ -15,7 +15,7 @@ use cairn_ledger::apply::{self, DryRun};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds;
-use cairn_ledger::state::StateError;
+use cairn_ledger::state::{StateError, StateRead};
 use cairn_proto::v1;
 use futures::stream::FuturesOrdered;
 use futures::{FutureExt, StreamExt};
@@ -98,11 +98,19 @@ impl Submission {
     }
 
     async fn dry_run(&self, entry: &Admitted) -> Result<DryRun, StateError> {
-        let Some(view) = self.core.view() else {
-            return Ok(DryRun::default());
-        };
+        match self.core.view() {
+            Some(view) => self.dry_run_on(view, entry).await,
+            None => Ok(DryRun::default()),
+        }
+    }
+
+    async fn dry_run_on(
+        &self,
+        state: Arc<impl StateRead + Send + Sync + 'static>,
+        entry: &Admitted,
+    ) -> Result<DryRun, StateError> {
         let (chain, entry, now_ms) = (self.chain.clone(), entry.clone(), self.core.now_ms());
-        let run = move || apply::dry_run(&chain, &*view, &entry, now_ms);
+        let run = move || apply::dry_run(&chain, &*state, &entry, now_ms);
         // It fails where the node stops.
         let dry_run = tokio::task::spawn_blocking(run).await;
         dry_run.unwrap_or_else(|_| Ok(DryRun::default()))
@@ -177,6 +185,8 @@ impl Submission {
     /// entries come from the kind's explainer, here and not in each block. That may read a million
     /// rows, and anybody can submit a rejected entry again, so it runs on another thread, for one
     /// client at a time.
+    ///
+    /// A rejection does not wait for its certificate, so the certified view may lack its cause.
     async fn detail(
         &self,
         status: &v1::EntryStatus,
@@ -194,22 +204,22 @@ impl Submission {
         }
         if !bulk {
             // It was rejected before. The present rules and state almost always give the same reason.
-            let rejection = self.dry_run(entry).await?.rejection;
+            let state = Arc::new(self.core.applied_state()?);
+            let rejection = self.dry_run_on(state, entry).await?.rejection;
             let same = rejection.filter(|rejection| rejection.reason == status.reason());
             return Ok(same.map(|rejection| rejection.detail).unwrap_or_default());
         }
-        let explainer = kinds::explainer(kind, status.reason());
-        let (Some(explainer), Some(view)) = (explainer, self.core.view()) else {
+        let Some(explainer) = kinds::explainer(kind, status.reason()) else {
             return Ok(String::new());
         };
         let Ok(guard) = timeout_at(deadline, self.explain_lock.clone().lock_owned()).await else {
             return Ok(String::new());
         };
-        let body = entry.body().clone();
+        let (state, body) = (self.core.applied_state()?, entry.body().clone());
         let explain = move || {
             // Kept to the end, also when the client does not wait for it.
             let _guard = guard;
-            explainer(&*view, &body)
+            explainer(&state, &body)
         };
         // It fails where the node stops.
         let explained = tokio::task::spawn_blocking(explain).await;

@@ -79,6 +79,14 @@ impl Cluster {
         Self::of(&genesis)
     }
 
+    /// With so many cosignatures for a certificate.
+    pub fn with_threshold(threshold: u32) -> Cluster {
+        let mut genesis = genesis();
+        let members = genesis.members.as_mut().unwrap();
+        members.policy.as_mut().unwrap().threshold = threshold;
+        Self::of(&genesis)
+    }
+
     /// With this edition of the rules in the genesis.
     pub fn in_edition(rules_version: u32) -> Cluster {
         Self::of(&v1::Genesis {
