@@ -183,7 +183,7 @@ async fn answers_that_nobody_reads_hold_little_memory() {
     };
     let (kind, shown) = (v1::EntryKind::Evidence, v1::Visibility::Public);
     let entry = cluster.compose(kind, shown, &[], &body, &[authority()]);
-    let height = cluster.submit(1, entry).await.unwrap().height;
+    let height = cluster.decided(1, entry).await.unwrap().height;
     cluster.certified(1, cluster.evidence(1)).await;
     let before = cluster.memory(1);
 

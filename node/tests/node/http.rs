@@ -46,7 +46,7 @@ async fn record(
 ) -> Option<Bytes> {
     let visibility = kinds::default_visibility(kind);
     let signed = cluster.compose(kind, visibility, subject, body, &[authority()]);
-    let status = cluster.submit(1, signed).await.ok()?;
+    let status = cluster.decided(1, signed).await.ok()?;
     (status.state() == v1::EntryState::Certified).then_some(status.entry_id)
 }
 

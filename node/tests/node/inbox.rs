@@ -203,7 +203,8 @@ async fn a_draft_survives_its_node_and_a_restart_of_all_and_is_deleted_once_reco
         .signatures
         .sort_by(|a, b| a.public_key.cmp(&b.public_key));
     cluster.start(1).await;
-    let status = eventually(async || cluster.submit(2, signed.clone()).await.map_err(reason)).await;
+    let status =
+        eventually(async || cluster.decided(2, signed.clone()).await.map_err(reason)).await;
     assert_eq!(status.reason(), v1::RejectReason::Unspecified);
     // A node sweeps when it starts, and does not fetch the draft again from those that have not yet.
     cluster.caught_up(3, status.height).await;

@@ -27,10 +27,10 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     // Together they certify the genesis without a leader; entries need one.
     cluster.start_all().await;
     cluster.caught_up(2, 0).await;
-    assert!(cluster.healthy(2).await);
+    cluster.wait_until_healthy(2).await;
     cluster.hang_up(2);
     cluster.wait_for_log(2, "SIGHUP").await;
-    assert!(cluster.healthy(2).await);
+    cluster.wait_until_healthy(2).await;
     let early = cluster.submit(2, cluster.evidence(0)).await.unwrap_err();
     let details = early.get_error_details();
     assert_eq!(details.error_info().unwrap().reason, "NO_LEADER");
@@ -60,7 +60,7 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
         assert_eq!(status, again);
         ids.push(status.entry_id);
     }
-    assert!(cluster.healthy(2).await);
+    cluster.wait_until_healthy(2).await;
     let before = cluster.verified_checkpoint(1).await;
     assert!(before.tree_size >= 12);
 

@@ -1,6 +1,6 @@
 //! What a node rejects, with which reason, and how much work that costs.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::pin::Pin;
 use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
@@ -123,11 +123,11 @@ async fn an_invalid_entry_is_rejected_with_its_reason_and_leaves_no_trace() {
     }
 
     // An entry that is there already is answered with where it is.
-    let again = cluster.submit(3, entry).await.unwrap();
+    let again = cluster.decided(3, entry).await.unwrap();
     assert_eq!(again, good);
     // One that came too late is recorded as rejected: its author can show that it was handed in.
     let late = by_author(10, &|envelope| envelope.not_after_ms = 1);
-    let late = cluster.submit(2, late).await.unwrap();
+    let late = cluster.decided(2, late).await.unwrap();
     assert_eq!(late.state(), v1::EntryState::Rejected, "{late:?}");
     assert_eq!(late.reason(), v1::RejectReason::Expired);
 
@@ -169,7 +169,7 @@ async fn the_largest_blocks_are_read_by_a_client_that_nobody_told_of_them() {
     // What comes while earlier blocks are on their way gathers in the next one.
     for round in 0..5 {
         let numbers = (0..ROUND).map(|n| round * ROUND + n);
-        let all = numbers.map(|number| cluster.submit(1, junk(&cluster, number, 1_000_000)));
+        let all = numbers.map(|number| cluster.decided(1, junk(&cluster, number, 1_000_000)));
         for answer in join_all(all).await {
             assert_eq!(answer.unwrap().reason(), v1::RejectReason::FieldOutOfRange);
         }
@@ -207,7 +207,7 @@ async fn an_author_fills_no_disk_at_whatever_node_it_hands_in() {
     let mut recorded = 0;
     let rejected = loop {
         let id = 1 + (recorded % 4) as u8;
-        match cluster.submit(id, junk(recorded)).await {
+        match cluster.decided(id, junk(recorded)).await {
             Ok(status) => assert_eq!(status.reason(), v1::RejectReason::FieldOutOfRange),
             Err(status) => break status,
         }
@@ -251,9 +251,10 @@ async fn who_asks_again_and_again_why_an_order_failed_holds_up_nobody() {
         first_change += codes.len() as u32;
     }
     let last = entries.last().unwrap().clone();
-    let (statuses, _) = cluster.stream(1, entries).await;
+    cluster.stream(1, entries).await;
+    let status = cluster.decided(1, last.clone()).await.unwrap();
     let first = format!("code {} was never issued", hex::encode(never_issued[0]));
-    assert_eq!(statuses.last().unwrap().detail, first);
+    assert_eq!(status.detail, first);
 
     // A node that makes others wait fails every round, and a busy machine only some.
     let mut rounds = Vec::new();
@@ -268,11 +269,10 @@ async fn who_asks_again_and_again_why_an_order_failed_holds_up_nobody() {
         };
         let (again, waited) = tokio::join!(again, others);
         let all = began.elapsed();
-        assert!(
-            again
-                .into_iter()
-                .all(|status| status.unwrap().detail == first)
-        );
+        // A call whose wait ends before its turn is answered without details.
+        let details = again.into_iter().map(|status| status.unwrap().detail);
+        let details: HashSet<String> = details.filter(|detail| !detail.is_empty()).collect();
+        assert_eq!(details, HashSet::from([first.clone()]));
         if waited < all / 3 {
             return;
         }

@@ -57,6 +57,15 @@ impl Cluster {
         answer.into_inner().status() == ServingStatus::Serving
     }
 
+    /// A node is ready only after it has compared its blocks with the others'.
+    pub async fn wait_until_healthy(&self, id: u8) {
+        eventually(async || match self.healthy(id).await {
+            true => Ok(()),
+            false => Err(format!("node {id} is not healthy")),
+        })
+        .await;
+    }
+
     /// The services that the public listener names, by both versions of reflection.
     pub async fn reflected(&self, id: u8) -> Vec<String> {
         let channel = self.channel(id).await;

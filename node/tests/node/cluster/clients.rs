@@ -126,6 +126,17 @@ impl Cluster {
         submit_entry(&mut self.ledger(id).await, &entry, v1::WaitFor::Certified).await
     }
 
+    /// Like `submit`, but retries while the outcome is unknown. On a busy machine, the node's wait
+    /// may end, or the leader may change.
+    pub async fn decided(&self, id: u8, entry: v1::SignedEntry) -> Result<v1::EntryStatus, Status> {
+        eventually(async || match self.submit(id, entry.clone()).await {
+            Ok(status) if status.state() == v1::EntryState::Pending => Err(format!("{status:?}")),
+            Err(error) if error.code() == tonic::Code::Unavailable => Err(error.to_string()),
+            answer => Ok(answer),
+        })
+        .await
+    }
+
     /// Submits until the entry is certified; an election may be under way.
     pub async fn certified(&self, id: u8, entry: v1::SignedEntry) -> v1::EntryStatus {
         eventually(async || match self.submit(id, entry.clone()).await {

@@ -80,9 +80,9 @@ async fn only_this_users_browser_gets_in_and_an_unused_desk_ends() {
     }
 
     // Whoever starts it again gets the desk that runs.
+    let began = Instant::now();
     run(options(), open()).await.unwrap();
     assert_eq!(*opened.lock().unwrap(), [page.clone(), page.clone()]);
-    let began = Instant::now();
     tokio::time::timeout(Duration::from_secs(30), desk)
         .await
         .unwrap()
