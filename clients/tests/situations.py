@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import signal
 import subprocess
 import time
 from collections.abc import Callable, Sequence
@@ -72,7 +73,7 @@ class Situations(LedgerTest):
         cls.python, cls.command = Python(cls), Command(cls)
         cls.govern()
         codes = cls.issue_codes()
-        cls.cut_off_a_node()
+        cls.cut_off_a_node(codes["red"])
         finish_vouchers = cls.begin_vouchers()
         cls.change_codes(codes)
         annulled = cls.draw_what_does_not_count()
@@ -154,12 +155,18 @@ class Situations(LedgerTest):
         cls.record("recognition-revoke", "authority", **other)
 
     @classmethod
-    def cut_off_a_node(cls) -> None:
+    def cut_off_a_node(cls, issued: str) -> None:
         """Starts node 4 again where no member finds it, and with addresses at which no member answers."""
         cls.behind = cls.nodes[3]
         nowhere = Silent()
         cls.addClassCleanup(nowhere.close)
-        cls.stop_node(cls.behind)
+        # The others certify without this node, so it may get the certificate later.
+        for _ in attempts("the issued code at node 4"):
+            with contextlib.suppress(cairn.Unknown):
+                if cairn.connect([cls.behind], cls.chain_id).code(issued).effective_status == "green":
+                    break
+        # A clean stop, so that the certificate is on its disk.
+        cls.stop_node(cls.behind, signal.SIGTERM)
         folder = cls.data / "local/nodes/4"
         peers = [f"--peer={number}={nowhere.address}" for number in (1, 2, 3)]
         command = [PROGRAMS / "cairn-node", "run", "--config", folder / "node.toml", "--listen=127.0.0.1:0", *peers]

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import shutil
 import signal
 import subprocess
 import tempfile
+import time
 import unittest
 from pathlib import Path
 
@@ -58,13 +60,17 @@ class LedgerTest(LimitedTest):
         subprocess.run(command_line, check=True, capture_output=True, timeout=120)
 
     @classmethod
-    def stop_node(cls, address: str) -> None:
-        """Ends a node's process at once. `cluster("up")` starts it again."""
+    def stop_node(cls, address: str, by: signal.Signals = signal.SIGKILL) -> None:
+        """Ends a node's process, by default at once. `cluster("up")` starts it again."""
         number = cls.nodes.index(address) + 1
         process = int((cls.data / f"local/nodes/{number}/pid").read_text())
         # Never a process that got the number of one that ended.
-        assert str(cls.data) in Path(f"/proc/{process}/cmdline").read_text()
-        os.kill(process, signal.SIGKILL)
+        command_line = Path(f"/proc/{process}/cmdline")
+        assert str(cls.data) in command_line.read_text()
+        os.kill(process, by)
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            while str(cls.data) in command_line.read_text():
+                time.sleep(0.05)
 
     def setUp(self) -> None:
         self.folder = Path(tempfile.mkdtemp(prefix="test-", dir=self.data))
