@@ -37,10 +37,10 @@ compile() {
 
 # Writes the JavaScript and the types of $program into a folder.
 bind() {
-  local bindgen="${CARGO_TARGET_DIR:-../target}/release/cairn-web-bindgen"
+  local bindgen="${CARGO_TARGET_DIR:-../target}/debug/cairn-web-bindgen"
   # One that was built for another version of wasm-bindgen fails.
   if [ ! -x "$bindgen" ] || ! "$bindgen" "$program" "$1" 2>/dev/null; then
-    (cd .. && cargo build --quiet --locked --release -p cairn-web-bindgen)
+    (cd .. && cargo build --quiet --locked -p cairn-web-bindgen)
     "$bindgen" "$program" "$1"
   fi
 }

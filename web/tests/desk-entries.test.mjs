@@ -11,11 +11,11 @@ import { Office } from "./desk.mjs";
 import { Testnet } from "./testnet.mjs";
 
 const world = {};
-const cairn = resolve("../target/release/cairn");
+const cairn = resolve("../target/debug/cairn");
 
 before(async () => {
   world.net = new Testnet(mkdtempSync(join(tmpdir(), "cairn-desk-")), "local");
-  execFileSync(resolve("../target/release/cairn-testnet"), ["up", "--granters", "3"], { env: { ...process.env, CAIRN_TESTNET_DATA: world.net.data } });
+  execFileSync(resolve("../target/debug/cairn-testnet"), ["up", "--granters", "3"], { env: { ...process.env, CAIRN_TESTNET_DATA: world.net.data } });
   world.browser = await launch();
   const open = (...office) => Office.open(world.net, world.browser, ...office);
   world.authority = await open("authority", ["authority"]);

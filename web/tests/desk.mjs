@@ -4,7 +4,7 @@ import { copyFileSync, mkdirSync } from "node:fs";
 import { join, resolve, win32 } from "node:path";
 
 // The Windows program, in a script that starts it under Wine: tools/windows.
-const cairn = resolve(process.env.CAIRN_TEST_DESK ?? "../target/release/cairn");
+const cairn = resolve(process.env.CAIRN_TEST_DESK ?? "../target/debug/cairn");
 
 export class Office {
   /** Starts the desk of an office with these keys of the testnet, and opens it as the menu does. */

@@ -17,7 +17,7 @@ const PASSPHRASE = "湖滨 2026";
 before(async () => {
   world.net = new Testnet(mkdtempSync(join(tmpdir(), "cairn-desk-")), "local");
   const environment = { ...process.env, CAIRN_TESTNET_DATA: world.net.data };
-  execFileSync(resolve("../target/release/cairn-testnet"), ["up", "--chinese"], { env: environment });
+  execFileSync(resolve("../target/debug/cairn-testnet"), ["up", "--chinese"], { env: environment });
   world.browser = await launch();
   const open = (...office) => Office.open(world.net, world.browser, ...office);
   world.organiser = await open("organiser", ["organiser", "author-2"]);

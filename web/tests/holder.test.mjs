@@ -45,7 +45,7 @@ const key = (name) => join(net.folder, "keys", `${name}.key`);
 before(async () => {
   net = new Testnet(mkdtempSync(join(tmpdir(), "cairn-holder-")), "local");
   const env = { ...process.env, CAIRN_TESTNET_DATA: net.data, CAIRN_WEB: resolve("dist") };
-  const printed = execFileSync(resolve("../target/release/cairn-testnet"), ["up", "--chinese", "--replicas", "1"], { env });
+  const printed = execFileSync(resolve("../target/debug/cairn-testnet"), ["up", "--chinese", "--replicas", "1"], { env });
   [, replica] = String(printed).match(/gRPC (\S+).*read replica/);
   const station = (await net.cairn("key", "show", key("station"))).public_key;
   // The region's day begins twelve hours from now, so that no test sees it change.

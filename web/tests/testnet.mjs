@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 
-const programs = resolve("../target/release");
+const programs = resolve("../target/debug");
 const run = promisify(execFile);
 const pause = (ms) => new Promise((resume) => setTimeout(resume, ms));
 

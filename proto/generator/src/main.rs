@@ -3,7 +3,7 @@
 //! are served over HTTP, with their description.
 //!
 //! ```sh
-//! cargo run --release -p cairn-proto-generator    # after each change of a .proto file
+//! cargo run -p cairn-proto-generator    # after each change of a .proto file
 //! ```
 //!
 //! The generated files are in the repository: the compilers of Protocol Buffers would be a tenth of the first build.
@@ -316,7 +316,7 @@ mod tests {
             let new = fs::read(fresh.path().join(name)).expect(name);
             assert!(
                 kept == new,
-                "{name} is out of date: run cargo run --release -p cairn-proto-generator"
+                "{name} is out of date: run cargo run -p cairn-proto-generator"
             );
         }
     }

@@ -16,7 +16,8 @@ pub const API: &str = "docs/reference/api.md";
 /// The page of all values of `RejectReason`.
 pub const REJECTIONS: &str = "docs/reference/rejections.md";
 
-const GENERATED: &str = "This page is generated from `proto/cairn/v1/` by `cargo run --release -p cairn-proto-generator`.";
+const GENERATED: &str =
+    "This page is generated from `proto/cairn/v1/` by `cargo run -p cairn-proto-generator`.";
 /// Stands in a method's section if `examples.toml` lacks it. A test looks for this.
 const NO_EXAMPLE: &str = "There is no example.";
 

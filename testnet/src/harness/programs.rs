@@ -20,7 +20,7 @@ impl Programs {
             let path = folder.join(name);
             if !path.is_file() {
                 bail!(
-                    "{} is missing; run: cargo build --release --locked -p cairn-node -p cairn-tools",
+                    "{} is missing; run: cargo build --locked -p cairn-node -p cairn-tools",
                     path.display()
                 );
             }

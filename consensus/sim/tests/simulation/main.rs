@@ -70,7 +70,7 @@ fn whatever_happens_the_invariants_hold() {
             ),
             Err(violation) => {
                 println!(
-                    "seed {seed}: {violation}\nreplay: CAIRN_SIM_SEED={seed} cargo test --release \
+                    "seed {seed}: {violation}\nreplay: CAIRN_SIM_SEED={seed} cargo test \
                      -p cairn-sim --test simulation whatever -- --nocapture",
                 );
                 failed.push(seed);

@@ -1,7 +1,7 @@
 //! Makes the vectors from fixed inputs. Run by hand, when a format changes on purpose:
 //!
 //! ```text
-//! cargo test --release -p cairn-ledger --test ledger -- --ignored --nocapture print_the_vectors
+//! cargo test -p cairn-ledger --test ledger -- --ignored --nocapture print_the_vectors
 //! ```
 
 use std::collections::BTreeMap;
