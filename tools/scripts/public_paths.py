@@ -1,7 +1,7 @@
-"""Lists the public paths of Rust crates from rustdoc's JSON, and checks that released ones still exist.
+"""Lists the public paths of Rust crates from rustdoc's JSON, and checks them against the lists of promised ones.
 
 A path is what another crate can write, wherever the item is defined: re-exports, globs and type aliases are followed,
-though not into other crates. Signatures are not compared.
+though not into other crates. Signatures are not compared. The JSON has no items with #[doc(hidden)].
 """
 
 from __future__ import annotations
@@ -16,6 +16,8 @@ from typing import Any
 
 Json = dict[str, Any]
 
+RELEASED = Path(__file__).with_name("released-paths.txt")
+ADDED = Path(__file__).with_name("added-paths.txt")
 FORMAT_VERSION = 57  # of Rust 1.95
 # Derives add these, and no program can name them.
 UNSTABLE_TRAITS = {"StructuralPartialEq", "TrivialClone"}
@@ -124,7 +126,7 @@ def format_list(paths: set[str]) -> str:
     for path in paths:
         parent, _, name = path.rpartition("::")
         members[parent].append(name)
-    return HEADER + "".join(f"{parent}: {' '.join(sorted(names))}\n" for parent, names in sorted(members.items()))
+    return "".join(f"{parent}: {' '.join(sorted(names))}\n" for parent, names in sorted(members.items()))
 
 
 def parse_list(text: str) -> set[str]:
@@ -132,23 +134,37 @@ def parse_list(text: str) -> set[str]:
     return {f"{parent}::{name}" for parent, _, names in lines for name in names.split()}
 
 
-def missing(released: set[str], current: set[str]) -> list[str]:
-    """The paths that are gone, without the members of those that are."""
-    gone = released - current
-    return sorted(path for path in gone if path.rpartition("::")[0] not in gone)
+def outermost(paths: set[str]) -> list[str]:
+    """The paths, without the members of any of them."""
+    return sorted(path for path in paths if path.rpartition("::")[0] not in paths)
 
 
-def check(listing: Path, folder: Path) -> int:
-    released = parse_list(listing.read_text(encoding="utf-8"))
+def problems(released: set[str], added: set[str], current: set[str]) -> Iterator[str]:
+    """Says where the current paths differ from those that are released or were added on purpose."""
+    if gone := released - current:
+        yield (
+            "These public paths were released and are gone. Keep each with `pub use` or a #[deprecated] wrapper:\n"
+            + "".join(f"{path}\n" for path in outermost(gone))
+        )
+    if new := current - released - added:
+        yield (
+            "These paths are new, and the next release would promise them for ever. Make them private, or\n"
+            f"#[doc(hidden)] if only Cairn's own crates need them. If users need them, add these lines to {ADDED}:\n"
+            + format_list(new)
+        )
+    if obsolete := added - (current - released):
+        yield f"These paths are released by now, or do not exist. Remove them from {ADDED}:\n" + format_list(obsolete)
+
+
+def check(folder: Path) -> int:
+    released, added = (parse_list(file.read_text(encoding="utf-8")) for file in (RELEASED, ADDED))
     if not released:
-        sys.exit(f"{listing} has no paths: run tools/api --record")
+        sys.exit(f"{RELEASED} has no paths: run tools/api --record")
     crates = {path.partition("::")[0] for path in released}
-    gone = missing(released, read_paths(folder / f"{crate}.json" for crate in crates))
-    if gone:
-        print("These public paths were released and are gone:", *gone, sep="\n  ", file=sys.stderr)
-        print("Keep each of them with `pub use` or a #[deprecated] wrapper.", file=sys.stderr)
+    if found := list(problems(released, added, read_paths(folder / f"{crate}.json" for crate in crates))):
+        print(*found, sep="\n", file=sys.stderr)
         return 1
-    print(f"all {len(released)} released paths of {len(crates)} crates exist")
+    print(f"{len(crates)} crates have exactly the {len(released)} released and {len(added)} added public paths")
     return 0
 
 
@@ -157,13 +173,12 @@ def main() -> int:
     commands = parser.add_subparsers(dest="command", required=True)
     command = commands.add_parser("list", help="print the paths that any of these files has")
     command.add_argument("json", type=Path, nargs="+")
-    command = commands.add_parser("check", help="fail if a path of the list is gone")
-    command.add_argument("list", type=Path)
+    command = commands.add_parser("check", help="fail if a released path is gone, or a new one is not listed")
     command.add_argument("folder", type=Path, help="has a JSON file for each crate")
     options = parser.parse_args()
     if options.command == "check":
-        return check(options.list, options.folder)
-    sys.stdout.write(format_list(read_paths(options.json)))
+        return check(options.folder)
+    sys.stdout.write(HEADER + format_list(read_paths(options.json)))
     return 0
 
 

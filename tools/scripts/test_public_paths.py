@@ -5,7 +5,7 @@ from __future__ import annotations
 import unittest
 from typing import Any
 
-from public_paths import FORMAT_VERSION, Crate, format_list, missing, parse_list
+from public_paths import FORMAT_VERSION, Crate, format_list, parse_list, problems
 
 FOREIGN = 9999  # an item of another crate
 
@@ -73,13 +73,23 @@ class PathsTest(unittest.TestCase):
 class ListTest(unittest.TestCase):
     def test_the_list_is_sorted_and_can_be_read_back(self) -> None:
         paths = {"c::b()", "c::S", "c::S::x", "c::S::+Eq"}
-        self.assertTrue(format_list(paths).endswith("\nc: S b()\nc::S: +Eq x\n"))
+        self.assertEqual(format_list(paths), "c: S b()\nc::S: +Eq x\n")
         self.assertEqual(parse_list(format_list(paths)), paths)
 
     def test_what_is_gone_is_named_without_its_members(self) -> None:
-        released = {"c::S", "c::S::x", "c::T", "c::T::run()"}
-        self.assertEqual(missing(released, {"c::T", "c::added()"}), ["c::S", "c::T::run()"])
-        self.assertEqual(missing(released, released | {"c::added()"}), [])
+        (problem,) = problems({"c::S", "c::S::x", "c::T", "c::T::run()"}, set(), {"c::T"})
+        self.assertTrue(problem.endswith(":\nc::S\nc::T::run()\n"), problem)
+
+    def test_a_new_path_fails_until_the_printed_lines_are_listed(self) -> None:
+        released, current = {"c::S"}, {"c::S", "c::S::x", "c::new()"}
+        (problem,) = problems(released, set(), current)
+        lines = problem.partition(":\n")[2]
+        self.assertEqual(lines, "c: new()\nc::S: x\n")
+        self.assertEqual(list(problems(released, parse_list(lines), current)), [])
+
+    def test_an_added_path_must_exist_and_not_be_released(self) -> None:
+        (problem,) = problems({"c::S"}, {"c::S", "c::T", "c::U"}, {"c::S", "c::U"})
+        self.assertTrue(problem.endswith(":\nc: S T\n"), problem)
 
 
 if __name__ == "__main__":
