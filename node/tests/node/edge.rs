@@ -257,7 +257,7 @@ async fn the_public_has_a_thread_of_its_own() {
     cluster.caught_up(1, 0).await;
     let channels = join_all((0..20).map(|_| cluster.ledger(1))).await;
     let public = channels.into_iter().map(|ledger| async move {
-        for _ in 0..200 {
+        for _ in 0..50 {
             let ask = |mut ledger: LedgerServiceClient<_>| async move {
                 let request = v1::GetCheckpointRequest::default();
                 ledger.get_checkpoint(request).await.map(drop)

@@ -13,7 +13,7 @@ use super::net::{needs, run};
 
 /// How much room there is on it at first beside what a node brings, and how large it is after it has
 /// grown.
-const ROOM_MIB: u64 = 64;
+const ROOM_MIB: u64 = 32;
 const GROWN_MIB: u64 = 1_024;
 
 /// A mounted disk.

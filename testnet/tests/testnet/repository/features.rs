@@ -1,4 +1,4 @@
-//! `tools/test` reuses the libraries that `testnet/demo` compiled, if both give them the same features.
+//! Two builds share a library only if both give it the same features.
 
 use std::collections::BTreeSet;
 use std::process::Command;
@@ -32,4 +32,18 @@ fn the_demo_and_the_tests_compile_libraries_with_the_same_features() {
             "tests enable more features of {compiled_twice:#?}; add them to testnet/features/Cargo.toml"
         );
     }
+}
+
+#[test]
+fn the_page_and_the_javascript_package_compile_libraries_with_the_same_features() {
+    let wasm = "--edges=normal,build --target=wasm32-unknown-unknown";
+    let package = libraries(&format!("{wasm} -p cairn-javascript"));
+    let mut page = libraries(&format!("{wasm} -p cairn-web"));
+    page.retain(|library| !library.starts_with("cairn-web "));
+    assert!(page.len() > 50);
+    let compiled_twice: Vec<_> = page.difference(&package).collect();
+    assert!(
+        compiled_twice.is_empty(),
+        "the package enables more features of {compiled_twice:#?}; add them to web/Cargo.toml"
+    );
 }
