@@ -1,8 +1,8 @@
 //! Field tables of the messages, for canonical encoding in `ledger` (`docs/formats.md`), and for
 //! forms and JSON.
 //!
-//! They are generated from the same descriptors as the messages, with their comments. A comment with
-//! "Since edition 3." says that earlier editions of the rules do not know the field or value.
+//! They are generated from the same descriptors as the messages, with their comments. `since`,
+//! `ascending` and `holds` come from `cairn/v1/schema.toml`, which is written by hand.
 
 /// What forms call something, for people who do not know the format. Everything that entries contain has
 /// labels, from `cairn/v1/labels.toml`; elsewhere they are empty.
@@ -44,14 +44,14 @@ pub struct Field {
     pub kind: Kind,
     /// Whether it may occur more than once; scalars are then packed.
     pub repeated: bool,
-    /// Whether the field's comment says that its values must ascend.
+    /// Whether its values must ascend.
     pub ascending: bool,
     /// The first edition of the rules that knows the field.
     pub since: u32,
     /// Whether it is one of several fields of which a request has one, so that it is also sent with its
     /// default value. Signed messages have no such fields.
     pub choice: bool,
-    /// The message whose canonical bytes the field holds, if its comment names one.
+    /// The message whose canonical bytes the field holds, if it is always the same one.
     pub holds: Option<&'static Schema>,
 }
 

@@ -180,7 +180,7 @@ fn default_first_number(edition: u32) -> u32 {
 }
 
 /// Checks that this edition of the rules knows all fields that are set. The keys of the file have their
-/// names, and their comments say since when they exist.
+/// names, and the field table says since when they exist.
 fn check_edition(edition: u32, rules: &v1::LotteryOpen) -> Result<(), RulesError> {
     let schema = v1::LotteryOpen::schema();
     let rules = write::message(schema, &canonical::encode(rules)).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Generates `proto/src/generated` from `proto/cairn/v1/*.proto` and its `labels.toml`: messages, tonic services (behind the `grpc`
+//! Generates `proto/src/generated` from the files in `proto/cairn/v1`: messages, tonic services (behind the `grpc`
 //! feature), the descriptor set for reflection, the field tables that the canonical walk follows, and the methods that
 //! are served over HTTP, with their description.
 //!
@@ -9,7 +9,7 @@
 //! The generated files are in the repository: the compilers of Protocol Buffers would be a tenth of the first build.
 //! A test fails where the files are not what this program writes.
 //!
-//! `labels` reads `labels.toml`, `http` makes the table of HTTP addresses, and `openapi` describes them, with
+//! `pins` reads `schema.toml`, and `labels` reads `labels.toml`. `http` makes the table of HTTP addresses, and `openapi` describes them, with
 //! limits and examples from `openapi_requests`, and what nodes add to answers from `openapi_facts`. `terms` reads
 //! `terms.toml`, and writes it as Rust for `tools/office` and as TypeScript for `web`. `page_fields` writes the fields of
 //! bodies for `web`. `reference` writes the pages
@@ -21,6 +21,7 @@ mod openapi;
 mod openapi_facts;
 mod openapi_requests;
 mod page_fields;
+mod pins;
 mod reference;
 mod terms;
 
@@ -31,6 +32,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use labels::Labels;
+use pins::{Pin, Pins};
 use prost::Message as _;
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::source_code_info::Location;
@@ -71,7 +73,8 @@ fn generate(top: &Path) -> Result<(), Box<dyn Error>> {
     let descriptors = protox::compile(&files, [&proto])?;
     write(out.join("descriptors.bin"), descriptors.encode_to_vec())?;
     let labels = Labels::read(&proto.join("cairn/v1/labels.toml"), &descriptors)?;
-    write(out.join("schema.rs"), schema(&descriptors, &labels)?)?;
+    let pins = Pins::parse(&fs::read_to_string(proto.join(pins::PATH))?)?;
+    write(out.join("schema.rs"), schema(&descriptors, &labels, pins)?)?;
     let terms = fs::read_to_string(proto.join("cairn/v1/terms.toml"))?;
     let terms = Terms::parse(&terms, &descriptors, &labels)
         .map_err(|error| format!("proto/cairn/v1/terms.toml: {error}"))?;
@@ -107,7 +110,7 @@ fn generate(top: &Path) -> Result<(), Box<dyn Error>> {
 
 /// One `Schema` per message, its fields ascending by tag, and one `Enum` per enum, as `src/schema.rs`
 /// defines them; each with its comment.
-fn schema(set: &FileDescriptorSet, labels: &Labels) -> Result<String, Box<dyn Error>> {
+fn schema(set: &FileDescriptorSet, labels: &Labels, mut pins: Pins) -> Result<String, Box<dyn Error>> {
     let mut text = String::new();
     // What only the operator's socket serves is neither signed nor shown as JSON.
     let files = set.file.iter();
@@ -115,12 +118,13 @@ fn schema(set: &FileDescriptorSet, labels: &Labels) -> Result<String, Box<dyn Er
         let docs = Docs::of(file);
         for (at, e) in (0..).zip(&file.enum_type) {
             let doc = |value| docs.at(&[ENUMS, at, VALUES, value]);
-            enum_schema(&mut text, e, doc, labels)?;
+            enum_schema(&mut text, e, doc, labels, &mut pins)?;
         }
         for (at, message) in (0..).zip(&file.message_type) {
-            message_schema(&mut text, message, &docs, at, labels)?;
+            message_schema(&mut text, message, &docs, at, labels, &mut pins)?;
         }
     }
+    pins.finish()?;
     Ok(text)
 }
 
@@ -156,6 +160,7 @@ fn enum_schema<'a>(
     e: &EnumDescriptorProto,
     doc: impl Fn(i32) -> &'a str,
     labels: &Labels,
+    pins: &mut Pins,
 ) -> Result<(), Box<dyn Error>> {
     let name = constant(e.name());
     let prefix = format!("{name}_");
@@ -168,11 +173,11 @@ fn enum_schema<'a>(
         let (full, number) = (value.name(), value.number());
         let name = full.strip_prefix(&prefix).unwrap_or(full);
         let doc = doc(at);
+        let since = pins.take(e.name(), name, number, doc)?.since;
         writeln!(
             text,
-            "    Value {{ number: {number}, name: {name:?}, doc: doc!({doc:?}), label: {}, since: {} }},",
+            "    Value {{ number: {number}, name: {name:?}, doc: doc!({doc:?}), label: {}, since: {since} }},",
             labels.row(e.name(), name),
-            since(doc)?
         )?;
     }
     writeln!(text, "] }};")?;
@@ -185,6 +190,7 @@ fn message_schema(
     docs: &Docs,
     at: i32,
     labels: &Labels,
+    pins: &mut Pins,
 ) -> Result<(), Box<dyn Error>> {
     if !message.nested_type.is_empty() {
         return Err(format!("{} has a nested type, which is not allowed", message.name()).into());
@@ -206,19 +212,18 @@ fn message_schema(
         };
         let repeated = field.label() == Label::Repeated;
         let doc = docs.at(&[MESSAGES, at, FIELDS, place]);
-        let ascending = doc.to_lowercase().contains("ascending");
+        let Pin { since, ascending, holds } = pins.take(message.name(), field.name(), field.number(), doc)?;
         let choice = field.oneof_index.is_some();
-        let holds = match held(doc) {
+        let holds = match &holds {
             Some(held) => format!("Some(&{})", constant(held)),
             None => "None".to_owned(),
         };
         writeln!(
             rows,
-            "    Field {{ tag: {}, name: {:?}, doc: doc!({doc:?}), label: {}, kind: {kind}, repeated: {repeated}, ascending: {ascending}, since: {}, choice: {choice}, holds: {holds} }},",
+            "    Field {{ tag: {}, name: {:?}, doc: doc!({doc:?}), label: {}, kind: {kind}, repeated: {repeated}, ascending: {ascending}, since: {since}, choice: {choice}, holds: {holds} }},",
             field.number(),
             field.name(),
             labels.row(message.name(), field.name()),
-            since(doc)?
         )?;
     }
     let (name, doc) = (message.name(), docs.at(&[MESSAGES, at]));
@@ -231,29 +236,6 @@ fn message_schema(
         constant(name),
     )?;
     Ok(())
-}
-
-/// The message that a comment names with "Canonical bytes of an Envelope.".
-fn held(doc: &str) -> Option<&str> {
-    let (_, named) = doc.split_once("Canonical bytes of ")?;
-    let (_, named) = named.split_once(' ')?;
-    let name = named.split(['.', ' ']).next()?;
-    name.starts_with(|c: char| c.is_ascii_uppercase())
-        .then_some(name)
-}
-
-/// The edition of the rules that a comment names with "Since edition 3."; 1 if it names none.
-fn since(doc: &str) -> Result<u32, Box<dyn Error>> {
-    let doc = doc.to_lowercase();
-    let Some((_, named)) = doc.split_once("since edition") else {
-        return Ok(1);
-    };
-    let named = named.trim_start();
-    let end = named
-        .find(|c: char| !c.is_ascii_digit())
-        .unwrap_or(named.len());
-    let edition = named[..end].parse::<u32>();
-    edition.map_err(|_| format!("{doc:?} names no edition: write \"Since edition 3.\"").into())
 }
 
 /// `LotteryOpen` as `LOTTERY_OPEN`.
@@ -271,33 +253,6 @@ fn constant(name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_comment_names_the_edition_that_brought_the_field() {
-        let editions = ["A title.", "A title. Since edition 3.", "Since edition  12"]
-            .map(|doc| since(doc).ok());
-        assert_eq!(editions, [Some(1), Some(3), Some(12)]);
-        assert!(since("Since edition three.").is_err());
-    }
-
-    #[test]
-    fn a_comment_names_the_message_that_a_field_holds() {
-        for (doc, name) in [
-            ("Canonical bytes of an Envelope.", Some("Envelope")),
-            ("Canonical bytes of the CodeState.", Some("CodeState")),
-            (
-                "Canonical bytes of another Header with the same height.",
-                Some("Header"),
-            ),
-            (
-                "Canonical bytes of the message that the kind selects.",
-                None,
-            ),
-            ("32 bytes: hash of the genesis.", None),
-        ] {
-            assert_eq!(held(doc), name, "{doc}");
-        }
-    }
 
     #[test]
     fn generated_files_match_the_protos() {
