@@ -5,6 +5,7 @@ use std::sync::Arc;
 use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::edition;
 use cairn_ledger::facts::not_shown;
 use cairn_ledger::hash::{Hash, plain};
 use cairn_ledger::lottery::facts::LotteryFacts;
@@ -258,7 +259,7 @@ impl Lottery {
     /// Whether every choice changes the state. Before edition 5, a late one does not.
     #[wasm_bindgen(getter, js_name = countsChoices)]
     pub fn counts_choices(&self) -> bool {
-        self.state.rules_version >= 5
+        edition::COUNTED_ENTRIES.applies_to(&self.state)
     }
 
     /// Objections in this attempt.

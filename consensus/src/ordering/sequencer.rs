@@ -21,6 +21,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use cairn_ledger::apply;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::edition;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use futures::stream::{FuturesUnordered, StreamExt};
@@ -174,7 +175,7 @@ impl Sequencer {
         let checkpoint = view.checkpoint();
         // Before edition 5, an older program may lead, which makes no such blocks. Offices must not
         // come to rely on something that depends on who leads.
-        if checkpoint.header().rules_version < 5 {
+        if !edition::BLOCKS_ON_DEMAND.is_in(checkpoint.header().rules_version) {
             return Due::Never;
         }
         let wanted_at = match leader_term.wanted_at {

@@ -6,6 +6,7 @@
 use std::iter;
 
 use bytes::Bytes;
+use cairn_ledger::edition::FIRST_NUMBER;
 use cairn_ledger::lottery::beacon::chain_hash;
 use cairn_ledger::lottery::rules;
 use cairn_ledger::{canonical, kinds};
@@ -18,8 +19,6 @@ use crate::{duration, read, write};
 
 /// Default for the maximum number of attempts.
 const DEFAULT_ATTEMPTS: u32 = 2;
-/// From this edition of the rules on, a lottery can say which number its first applicant has.
-const NUMBERED_SINCE: u32 = 4;
 
 /// Keys that the message `LotteryOpen` does not have. They tell the two spellings apart.
 const FILE_KEYS: [&str; 4] = ["tier", "contributor", "closed", "units_file"];
@@ -176,7 +175,7 @@ pub fn body(
 
 /// Offices count applicants from 1.
 fn default_first_number(edition: u32) -> u32 {
-    u32::from(edition >= NUMBERED_SINCE)
+    u32::from(FIRST_NUMBER.is_in(edition))
 }
 
 /// Checks that this edition of the rules knows all fields that are set. The keys of the file have their

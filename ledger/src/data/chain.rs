@@ -9,6 +9,7 @@ use cairn_proto::v1;
 
 use crate::crypto::ed25519::KeyCache;
 use crate::crypto::hash::{Domain, Hash};
+use crate::data::edition;
 use crate::encoding::canonical;
 
 static GENESIS: Domain = Domain::new("cairn v1 genesis");
@@ -16,7 +17,7 @@ static MEMBERS: Domain = Domain::new("cairn v1 members");
 
 /// The newest version of the rules that this program knows. It also knows all earlier ones, from 1
 /// on ([`crate::upgrade`]).
-pub const NEWEST_RULES: u32 = 5;
+pub const NEWEST_RULES: u32 = edition::NEWEST;
 
 /// Length of the prefix of the chain id that identifies the ledger in a pass.
 pub const TAG_LEN: usize = 4;

@@ -4,7 +4,7 @@
 //!   messages in which drafts travel.
 //! - Blocks: `chain` has the immutable facts of a ledger, `header` parses headers, `checkpoint`
 //!   cosigns and certifies them, and `policy` defines the quorums. `address` parses where members'
-//!   nodes listen.
+//!   nodes listen. `edition` names what each edition of the rules changed.
 //! - Merkle trees and their proofs: `log` is append-only, `map` has the current values, and `tlog`
 //!   presents the log in the formats of C2SP.
 //! - Storage: `state` is the key-value interface, `keyspace` divides its keys, and `records` reads
@@ -14,6 +14,8 @@ pub mod address;
 pub mod admission;
 pub mod chain;
 pub mod checkpoint;
+#[doc(hidden)]
+pub mod edition;
 pub mod entry;
 pub mod header;
 pub mod inbox;

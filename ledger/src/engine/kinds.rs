@@ -8,6 +8,7 @@ use cairn_proto::v1::{EntryKind, RejectReason, Visibility};
 
 use crate::apps::health_codes::code;
 use crate::apps::{evidence, lottery};
+use crate::data::edition::Edition;
 use crate::data::state::StateError;
 use crate::governance::{authors, members, upgrade};
 use crate::runtime::ctx::Ctx;
@@ -62,8 +63,8 @@ pub fn explainer(kind: EntryKind, reason: RejectReason) -> Option<Explainer> {
 }
 
 /// Whether bodies of this kind may be erased in this edition of the rules.
-pub(crate) fn is_erasable(kind: EntryKind, edition: u32) -> bool {
-    of(kind).is_some_and(|row| row.erasable && row.erasable_since <= edition)
+pub(crate) fn is_erasable(kind: EntryKind, edition: Edition) -> bool {
+    of(kind).is_some_and(|row| row.erasable && row.erasable_since.is_in(edition))
 }
 
 /// Applies an entry by the rule of its kind. The outer error is fatal; the inner result is the

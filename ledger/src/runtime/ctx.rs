@@ -11,7 +11,7 @@ use prost::Message;
 
 use crate::crypto::hash::Hash;
 use crate::data::chain::Chain;
-
+use crate::data::edition::Edition;
 use crate::data::map::{self, MapCache};
 use crate::data::state::{Overlay, StateError, put_all};
 use crate::runtime::rejection::{Decided, Rejection, RuleError};
@@ -78,8 +78,8 @@ pub struct Ctx<'a, 's> {
     pub timestamp_ms: u64,
     /// The block's height.
     pub height: u64,
-    /// The version of the rules for this block ([`crate::upgrade`]).
-    pub rules_version: u32,
+    /// The edition of the rules for this block ([`crate::upgrade`]).
+    pub edition: Edition,
     /// The leaf index that the current entry gets if it is accepted.
     pub leaf_index: u64,
     /// Indexes, and the changes by earlier entries of this block.
@@ -92,7 +92,7 @@ pub struct Ctx<'a, 's> {
     /// Results of single reads: the same few authors sign most entries of a block.
     map_found: RefCell<BTreeMap<Hash, Option<Bytes>>>,
     purpose: Purpose,
-    erasable: fn(EntryKind, u32) -> bool,
+    erasable: fn(EntryKind, Edition) -> bool,
 }
 
 /// Approvals that an entry lacks.
@@ -133,7 +133,7 @@ impl<'a, 's> Ctx<'a, 's> {
             chain,
             timestamp_ms,
             height,
-            rules_version: chain.genesis.rules_version,
+            edition: chain.genesis.rules_version.into(),
             leaf_index: 0,
             state,
             rosters: caches.rosters,
@@ -147,13 +147,13 @@ impl<'a, 's> Ctx<'a, 's> {
     }
 
     /// Adds the information which kinds of bodies may be erased, which the erasure rule needs.
-    pub(crate) fn with_kinds(self, erasable: fn(EntryKind, u32) -> bool) -> Self {
+    pub(crate) fn with_kinds(self, erasable: fn(EntryKind, Edition) -> bool) -> Self {
         Self { erasable, ..self }
     }
 
     /// Whether bodies of this kind may be erased in this block.
     pub(crate) fn is_erasable(&self, kind: EntryKind) -> bool {
-        (self.erasable)(kind, self.rules_version)
+        (self.erasable)(kind, self.edition)
     }
 
     /// Turns this into a dry run, which avoids the expensive work of a block.

@@ -10,13 +10,14 @@ use super::ctx::Ctx;
 use super::rejection::{Decided, Rejection};
 use super::rule::AuthenticatedEntry;
 use crate::crypto::hash::{self, Hash};
+use crate::data::edition::IDEMPOTENCY_KEYS;
 use crate::data::entry::{Draft, NotSigned, Signer};
 use crate::data::state::StateError;
 
 /// The map's namespace: the id of an entry, under its [`raw_key`].
 pub const NAMESPACE: &str = "idempotency key";
 /// The first edition of the rules that has idempotency keys.
-pub const SINCE: u32 = 5;
+pub const SINCE: u32 = IDEMPOTENCY_KEYS.first_edition();
 /// What to tell a caller whose key is empty, which usually means that a variable was not set.
 pub const EMPTY_KEY: &str =
     "the idempotency key is empty: name the request, for example by its case number";
@@ -58,7 +59,7 @@ pub fn keyed(draft: &Draft, nonce: [u8; 16], lifetime_ms: u64, random: [u8; 4]) 
 /// Checks that a ledger with this edition of the rules would notice a key that is used again. An error has the
 /// reason and the message for the caller.
 pub fn check_edition(edition: u32) -> Result<(), (RejectReason, String)> {
-    if edition >= SINCE {
+    if IDEMPOTENCY_KEYS.is_in(edition) {
         return Ok(());
     }
     let message = format!(
@@ -94,7 +95,7 @@ pub(crate) fn once<'a, 's>(
     rule: impl FnOnce(&mut Ctx<'a, 's>) -> Result<Decided, StateError>,
 ) -> Result<Decided, StateError> {
     let envelope = entry.envelope;
-    if ctx.rules_version < SINCE || !envelope.nonce.starts_with(MARK) {
+    if !IDEMPOTENCY_KEYS.is_in(ctx.edition) || !envelope.nonce.starts_with(MARK) {
         return rule(ctx);
     }
     let raw = raw_key(&envelope.author, &envelope.nonce);

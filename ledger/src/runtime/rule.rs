@@ -9,6 +9,7 @@ use cairn_proto::v1::{self, EntryKind, RejectReason, Visibility};
 use prost::Message;
 
 use crate::crypto::hash::Hash;
+use crate::data::edition::Feature;
 use crate::data::state::{StateError, StateRead};
 use crate::encoding::canonical::{self, CanonicalError};
 use crate::runtime::ctx::Ctx;
@@ -46,8 +47,8 @@ pub struct Kind {
     /// Whether the body may be erased. Nothing reads it again after it was applied: the map
     /// contains everything that follows from it.
     pub erasable: bool,
-    /// The first edition of the rules in which `erasable` holds.
-    pub(crate) erasable_since: u32,
+    /// The change of the rules from which on `erasable` holds.
+    pub(crate) erasable_since: Feature,
     pub(crate) rule: Rule,
     /// The reasons for which the rule gives no details, and the function that finds them later.
     pub(crate) explainer: Option<(&'static [RejectReason], Explainer)>,
@@ -72,13 +73,13 @@ impl Kind {
     }
 
     pub(crate) const fn erasable(self) -> Kind {
-        self.erasable_from_edition(1)
+        self.erasable_since(Feature::ORIGINAL)
     }
 
-    pub(crate) const fn erasable_from_edition(self, edition: u32) -> Kind {
+    pub(crate) const fn erasable_since(self, feature: Feature) -> Kind {
         Kind {
             erasable: true,
-            erasable_since: edition,
+            erasable_since: feature,
             ..self
         }
     }
@@ -104,7 +105,7 @@ macro_rules! kind {
             visibility: cairn_proto::v1::Visibility::$visibility,
             bulk: false,
             erasable: false,
-            erasable_since: 0,
+            erasable_since: Feature::ORIGINAL,
             explainer: None,
             rule: |ctx, entry| {
                 let body: cairn_proto::v1::$body = $crate::runtime::rule::decode_body(ctx, entry)?;
@@ -149,7 +150,7 @@ pub(crate) fn decode_body<M: Message + Default + Described>(
     ctx: &Ctx<'_, '_>,
     entry: &AuthenticatedEntry<'_>,
 ) -> Result<M, Rejection> {
-    canonical::decode_in(ctx.rules_version, entry.body).map_err(malformed)
+    canonical::decode_in(ctx.edition.number(), entry.body).map_err(malformed)
 }
 
 fn malformed(error: CanonicalError) -> Rejection {
@@ -163,7 +164,7 @@ pub(crate) fn check_format(
     kind: &Kind,
 ) -> Decided {
     let schema = (kind.body)();
-    canonical::check_in(ctx.rules_version, schema, entry.body).map_err(malformed)?;
+    canonical::check_in(ctx.edition.number(), schema, entry.body).map_err(malformed)?;
     check_subject(entry, schema, kind.about)
 }
 

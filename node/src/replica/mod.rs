@@ -22,18 +22,18 @@ pub mod step;
 #[allow(clippy::unwrap_used)]
 mod tests;
 
-pub use state::Replica;
+use cairn_ledger::edition::NO_CODES_IN_MAP;
 
-/// The first edition of the rules whose map contains no health code.
-const EDITION_WITHOUT_CODES: u32 = 5;
+pub use state::Replica;
 
 /// What operators must know before they copy a map of this edition of the rules.
 pub fn codes_warning(rules_version: u32) -> Option<String> {
-    (1..EDITION_WITHOUT_CODES).contains(&rules_version).then(|| {
+    // A replica that has no block yet reports 0.
+    (rules_version != 0 && !NO_CODES_IN_MAP.is_in(rules_version)).then(|| {
         format!(
             "the ledger has edition {rules_version} of the rules, in which the values of orders and \
-             appeals contain health codes, and replicas store them: change to edition \
-             {EDITION_WITHOUT_CODES}"
+             appeals contain health codes, and replicas store them: change to edition {}",
+NO_CODES_IN_MAP.first_edition()
         )
     })
 }

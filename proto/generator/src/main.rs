@@ -110,7 +110,11 @@ fn generate(top: &Path) -> Result<(), Box<dyn Error>> {
 
 /// One `Schema` per message, its fields ascending by tag, and one `Enum` per enum, as `src/schema.rs`
 /// defines them; each with its comment.
-fn schema(set: &FileDescriptorSet, labels: &Labels, mut pins: Pins) -> Result<String, Box<dyn Error>> {
+fn schema(
+    set: &FileDescriptorSet,
+    labels: &Labels,
+    mut pins: Pins,
+) -> Result<String, Box<dyn Error>> {
     let mut text = String::new();
     // What only the operator's socket serves is neither signed nor shown as JSON.
     let files = set.file.iter();
@@ -212,7 +216,11 @@ fn message_schema(
         };
         let repeated = field.label() == Label::Repeated;
         let doc = docs.at(&[MESSAGES, at, FIELDS, place]);
-        let Pin { since, ascending, holds } = pins.take(message.name(), field.name(), field.number(), doc)?;
+        let Pin {
+            since,
+            ascending,
+            holds,
+        } = pins.take(message.name(), field.name(), field.number(), doc)?;
         let choice = field.oneof_index.is_some();
         let holds = match &holds {
             Some(held) => format!("Some(&{})", constant(held)),

@@ -219,7 +219,11 @@ mod tests {
         for (at, doc, expected) in [
             (0, "Longer since edition 2.", "title is in edition 1"),
             (2, "Whom to ask. From edition 3.", "contact is in edition 3"),
-            (2, "Whom to ask. Since edition 4.", "contact is in edition 3"),
+            (
+                2,
+                "Whom to ask. Since edition 4.",
+                "contact is in edition 3",
+            ),
             (1, "The rows, sorted.", "rows is in [ascending]"),
             (0, "Ascending.", "title is not in [ascending]"),
             (3, "Canonical bytes of a Block.", "header has Header in"),

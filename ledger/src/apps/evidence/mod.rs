@@ -5,6 +5,7 @@
 
 use cairn_proto::v1::{self, RejectReason};
 
+use crate::data::edition;
 use crate::encoding::canonical;
 use crate::encoding::visible;
 use crate::runtime::ctx::Ctx;
@@ -31,7 +32,7 @@ fn record(
         texts.iter().all(|text| text.len() <= MAX_TEXT),
         format_args!("media_type, title, custodian: at most {MAX_TEXT} bytes"),
     )?;
-    if ctx.rules_version >= 2 {
+    if edition::VISIBLE_EVIDENCE_TEXTS.is_in(ctx.edition) {
         require_field(
             !texts.iter().any(|text| text.contains(visible::is_hidden)),
             "media_type, title, custodian: no control characters, line feeds, marks of direction or others \

@@ -15,6 +15,7 @@ use super::rounds;
 use super::{BRIEF_NAMESPACE, NAMESPACE, PLACE_NAMESPACE, REMOVED_NAMESPACE, place_key, row_key};
 use super::{Missing, UNCERTIFIED_NAMESPACE, others, recompute};
 use crate::crypto::hash::Hash;
+use crate::data::edition;
 use crate::data::log;
 use crate::data::log::TreeHash;
 use crate::data::map;
@@ -156,7 +157,8 @@ impl Checked {
 
     /// Whether an objection against the row waits for a ruling. One that ends with the attempt does not.
     pub fn is_contested(&self) -> bool {
-        let ends = self.lottery.tainted && self.lottery.rules_version < 3;
+        let ends =
+            self.lottery.tainted && !edition::OBJECTIONS_OUTLIVE_VOID.applies_to(&self.lottery);
         self.place.objections_open > 0 && !ends
     }
 
@@ -177,7 +179,7 @@ impl Checked {
     pub fn may_be_annulled(&self) -> bool {
         let lottery = &self.lottery;
         let undecided = [LotteryStage::Drawing, LotteryStage::Complete].contains(&lottery.stage());
-        undecided && lottery.rules_version < 3 && !lottery.tainted
+        undecided && !edition::TAINT_IN_BRIEF.applies_to(lottery) && !lottery.tainted
     }
 }
 

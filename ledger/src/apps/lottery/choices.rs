@@ -13,6 +13,7 @@ use super::places::response_deadline;
 use super::recorded::{Act, Recorded};
 use super::unit::plain_name;
 use crate::crypto::hash::Hash;
+use crate::data::edition;
 
 /// The entry by which two institutions recorded something. What is not known is absent.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -67,7 +68,7 @@ impl ChoiceHistory {
     /// From the state of a prize.
     pub fn of_place(lottery: &v1::LotteryState, place: &v1::PlaceState) -> ChoiceHistory {
         let known = |number: u64| (number > 0).then_some(number);
-        let is_complete = lottery.rules_version >= 5;
+        let is_complete = edition::CHOICE_HISTORY.applies_to(lottery);
         let mut history = ChoiceHistory {
             unit: (!place.unit.is_empty()).then(|| place.unit.clone()),
             chose_as: known(place.chose_as),
@@ -222,7 +223,7 @@ pub(super) fn heard_since(place: &v1::PlaceState) -> u64 {
 
 /// The state of the row's hearing in a block of `now_ms`.
 pub fn hearing(lottery: &v1::LotteryState, place: &v1::PlaceState, now_ms: u64) -> Hearing {
-    if lottery.rules_version < 5 || !is_settled(place, lottery.choosers) {
+    if !edition::CHOICE_HISTORY.applies_to(lottery) || !is_settled(place, lottery.choosers) {
         return Hearing::NotNeeded;
     }
     if place.objections_open == 0 {

@@ -15,6 +15,7 @@ use super::recorded::Recorded;
 use super::{rounds, rows};
 use crate::crypto::hash::Hash;
 use crate::data::chain::Chain;
+use crate::data::edition;
 
 /// An attempt that members voided.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -86,7 +87,10 @@ impl LotteryFacts {
                     Caveat::OtherDraws,
                     !is_test_draw && others.count().is_some_and(|count| count > 0),
                 ),
-                (Caveat::LedgerTime, lottery.rules_version < 5),
+                (
+                    Caveat::LedgerTime,
+                    !edition::CONFIRMED_PERIODS.applies_to(lottery),
+                ),
             ],
         );
         LotteryFacts {
@@ -126,7 +130,8 @@ impl LotteryFacts {
                 ),
                 (
                     Caveat::RecordIncomplete,
-                    lottery.rules_version < 5 && published.contains(&lottery.stage()),
+                    !edition::COUNTED_ENTRIES.applies_to(lottery)
+                        && published.contains(&lottery.stage()),
                 ),
                 (
                     Caveat::Redemptions,

@@ -8,6 +8,7 @@ use std::borrow::Cow;
 use crate::apps::spelling::document::{self, DocumentError};
 use crate::apps::spelling::resident_id::{self, ResidentIdError};
 use crate::apps::spelling::{self, name};
+use crate::data::edition::{self, Feature};
 
 /// A rule for normalising identities.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -54,9 +55,13 @@ impl IdentityRule {
     /// The first version of the ledger's rules with which a lottery can use this identity rule.
     /// Nodes of older versions would reject its rules.
     pub fn since_rules_version(self) -> u32 {
+        self.feature().first_edition()
+    }
+
+    pub(super) fn feature(self) -> Feature {
         match self {
-            IdentityRule::ResidentId | IdentityRule::Text => 1,
-            IdentityRule::Document | IdentityRule::Name => 3,
+            IdentityRule::ResidentId | IdentityRule::Text => Feature::ORIGINAL,
+            IdentityRule::Document | IdentityRule::Name => edition::DOCUMENT_AND_NAME_IDENTITIES,
         }
     }
 

@@ -80,6 +80,7 @@ use cairn_proto::v1;
 
 pub use crate::apps::spelling::resident_id;
 use crate::crypto::hash::Hash;
+use crate::data::edition;
 use crate::data::state::StateError;
 pub use crate::runtime::roster_tags::RosterTagCache;
 #[allow(deprecated)]
@@ -160,9 +161,9 @@ pub fn listed_unit_key(lottery_id: &Hash, unit: &str) -> Vec<u8> {
 /// keys, grows with the number of institutions and would double the size of a proof.
 pub fn in_brief(lottery: &v1::LotteryState) -> v1::LotteryState {
     // Lotteries opened before an edition keep their values as they are.
-    let from_edition_3 = lottery.rules_version >= 3;
-    let from_edition_4 = lottery.rules_version >= 4;
-    let from_edition_5 = lottery.rules_version >= 5;
+    let shows_taint = edition::TAINT_IN_BRIEF.applies_to(lottery);
+    let shows_notice = edition::NOTICE_IN_BRIEF.applies_to(lottery);
+    let shows_voids = edition::VOIDS_IN_BRIEF.applies_to(lottery);
     let rules = lottery.rules.as_ref().map(|rules| v1::LotteryOpen {
         title: rules.title.clone(),
         tiers: rules.tiers.clone(),
@@ -175,27 +176,23 @@ pub fn in_brief(lottery: &v1::LotteryState) -> v1::LotteryState {
         // Applicants are told which beacon was used, and whether an institution runs it.
         beacon: rules.beacon.clone(),
         // Whether another attempt can follow a tainted one.
-        max_attempts: if from_edition_3 {
-            rules.max_attempts
-        } else {
-            0
-        },
+        max_attempts: if shows_taint { rules.max_attempts } else { 0 },
         // Who sets the last input of the seed.
-        with_dice: from_edition_5 && rules.with_dice,
+        with_dice: shows_voids && rules.with_dice,
         order_of_choice: rules.order_of_choice,
         notice_ms: rules.notice_ms,
         test_draw: rules.test_draw,
         first_number: rules.first_number,
         // With the close of contributions it says when the seed began, and so how long the roster was
         // public.
-        contribution_window_ms: if from_edition_4 {
+        contribution_window_ms: if shows_notice {
             rules.contribution_window_ms
         } else {
             0
         },
         ..Default::default()
     });
-    let in_edition_4 = if from_edition_4 {
+    let notice = if shows_notice {
         v1::LotteryState {
             dice: lottery.dice.clone(),
             contributions_close_ms: lottery.contributions_close_ms,
@@ -220,9 +217,9 @@ pub fn in_brief(lottery: &v1::LotteryState) -> v1::LotteryState {
         document_hash: lottery.document_hash.clone(),
         rules,
         certified_at_ms: lottery.certified_at_ms,
-        tainted: from_edition_3 && lottery.tainted,
+        tainted: shows_taint && lottery.tainted,
         rules_version: lottery.rules_version,
-        voids: match from_edition_5 {
+        voids: match shows_voids {
             true => lottery.voids.clone(),
             false => Vec::new(),
         },
@@ -231,6 +228,6 @@ pub fn in_brief(lottery: &v1::LotteryState) -> v1::LotteryState {
         choosers: lottery.choosers,
         postponements: lottery.postponements.clone(),
         seen: lottery.seen,
-        ..in_edition_4
+        ..notice
     }
 }

@@ -14,6 +14,7 @@ use super::{
     UNCERTIFIED_NAMESPACE, attempt_key, index, others, place_key, recompute, rounds, row_key,
 };
 use crate::crypto::hash::Hash;
+use crate::data::edition;
 use crate::data::log::{self, LogError, TreeId};
 use crate::data::records::{self, Bodies};
 use crate::data::state::{StateError, StateRead};
@@ -61,7 +62,7 @@ pub fn prove_applicant(
             .as_ref()
             .map_or(0, |inclusion| inclusion.leaf_index)
     };
-    let brief_suffices = lottery.rules_version >= 3;
+    let brief_suffices = edition::TAINT_IN_BRIEF.applies_to(&lottery);
     let whole_lottery =
         (lottery.tainted && !brief_suffices).then(|| prove(NAMESPACE, lottery_id.as_bytes()));
     let uncertified = others::key(&lottery).map(|key| prove(UNCERTIFIED_NAMESPACE, key));

@@ -220,7 +220,7 @@ pub fn apply(
     if !(1..=NEWEST_RULES).contains(&version) {
         return Err(ApplyError::RulesVersion { height, version });
     }
-    ctx.rules_version = version;
+    ctx.edition = version.into();
     code::rewrite::advance(&mut ctx, &parent.header)?;
     lottery::rules::list_earlier(&mut ctx, &parent.header)?;
 
@@ -397,7 +397,7 @@ fn acceptable<'a>(
     };
     // To programs that know only this edition of the rules, an envelope with a later kind is malformed.
     let envelope = v1::Envelope::schema();
-    if canonical::check_in(ctx.rules_version, envelope, &entry.signed.envelope).is_err() {
+    if canonical::check_in(ctx.edition.number(), envelope, &entry.signed.envelope).is_err() {
         return Ok(None);
     }
     if entry_outcome(ctx.state, &entry.id)?.is_some() {
@@ -505,8 +505,8 @@ fn in_next_block(
     );
     let mut ctx = ctx.with_kinds(kinds::is_erasable).into_dry_run();
     ctx.leaf_index = tip.header.tree_size;
-    ctx.rules_version = upgrade::at(&ctx, height, tip.header.rules_version)?;
-    let decided = match check_known_in(ctx.rules_version, entry) {
+    ctx.edition = upgrade::at(&ctx, height, tip.header.rules_version)?.into();
+    let decided = match check_known_in(ctx.edition.number(), entry) {
         Err(too_early) => Err(too_early),
         Ok(()) => match authenticated(&ctx, entry)? {
             Ok(entry) => decide(&mut ctx, &entry)?,

@@ -24,6 +24,7 @@ use prost::Message;
 
 use self::prepare::prepare_or_withdraw;
 use crate::data::checkpoint::CertifiedCheckpoint;
+use crate::data::edition;
 use crate::data::policy;
 use crate::data::state::{StateError, StateRead};
 use crate::data::{address, keyspace, map};
@@ -227,7 +228,7 @@ fn check_change(
         RejectReason::MembershipUnchanged,
     )?;
     check(ctx, next)?;
-    if ctx.rules_version >= 5 {
+    if edition::CHECKED_ADDRESSES.is_in(ctx.edition) {
         address::check_members(&next.members, &old.members)
             .map_err(|error| Rejection::new(RejectReason::MembershipAddress, error))?;
     }

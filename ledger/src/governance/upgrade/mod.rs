@@ -5,25 +5,9 @@
 //! that was agreed in advance, signed with governance keys of members that satisfy the policy. So
 //! all nodes switch in the same block, a replay applies each block by its own version, and a
 //! program that does not know a version stops before it. Until that height, the change can be
-//! replaced by another one. What a version changes is found where rules use `Ctx::rules_version`, or a lottery's
-//! `rules_version`. Kinds, fields and enum values that came with a version say so in their comments in
-//! the `.proto` files; blocks of earlier versions treat them as unknown ([`crate::canonical`]).
+//! replaced by another one.
 //!
-//! Versions:
-//! - 1: the first.
-//! - 2: the texts of evidence may not contain control characters or invisible ones.
-//! - 3: a lottery keeps the edition with which it was opened (`LotteryState::rules_version`). From 3
-//!   on, an attempt that can only be voided takes no more dice, contributions, results and promotions,
-//!   and objections outlive a void. A lottery can name a contact.
-//! - 4: lotteries with consecutive rounds, a notice period with corrections of the roster, digits called by
-//!   applicants, an order of choice with recorded choices, and test draws.
-//! - 5: the states of orders and appeals contain no health code, and blocks rewrite those that do
-//!   ([`crate::code::rewrite`]). The body of an appeal can be erased. Entries can have
-//!   [`crate::idempotency`] keys. In lotteries opened from then on,
-//!   the closed profile needs two contributing institutions, prizes keep their choices, a unit is taken
-//!   away only after a hearing, units can be listed, records are complete, proofs name the organiser's
-//!   uncertified draws, and certificates confirm when periods begin.
-//!   A change of members can be prepared first, and its addresses must be valid.
+//! `data/edition.rs` lists what each version, or *edition*, changed.
 
 mod deprecated;
 
@@ -103,7 +87,7 @@ fn change(
     change: v1::RulesChange,
 ) -> Result<(), RuleError> {
     members::signed_by_members(ctx, entry)?;
-    let follows = Some(change.rules_version) == ctx.rules_version.checked_add(1);
+    let follows = Some(change.rules_version) == ctx.edition.number().checked_add(1);
     let ahead = change.from_height > ctx.height;
     require(follows && ahead, RejectReason::RulesOutOfOrder)?;
     ctx.map_put(NAMESPACE, &[], canonical::encode(&change));

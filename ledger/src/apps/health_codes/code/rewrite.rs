@@ -14,6 +14,7 @@ use cairn_proto::v1::{self, EntryKind};
 use prost::Message;
 
 use super::{APPEAL_NAMESPACE, ORDER_NAMESPACE};
+use crate::data::edition::NO_CODES_IN_MAP;
 use crate::data::state::{StateError, StateRead};
 use crate::data::{map, records};
 use crate::encoding::canonical;
@@ -24,8 +25,6 @@ use crate::runtime::ctx::Ctx;
 pub const NAMESPACE: &str = "rewrite";
 /// The most leaves that one block looks at. Their bodies are not read.
 pub const LEAVES_PER_BLOCK: u64 = 1_024;
-/// The first edition whose map contains no code.
-pub(super) const EDITION: u32 = 5;
 
 /// A value of the map that contains restricted data in earlier editions.
 pub(super) trait Redacted: Message + Default + Clone + PartialEq {
@@ -63,7 +62,7 @@ impl Redacted for v1::AppealState {
 
 /// Writes the state of an order or an appeal in the form of the block's edition.
 pub(super) fn put<M: Redacted>(ctx: &mut Ctx<'_, '_>, id: &[u8], value: M) {
-    let value = match ctx.rules_version >= EDITION {
+    let value = match NO_CODES_IN_MAP.is_in(ctx.edition) {
         true => value.redacted(),
         false => value,
     };
@@ -72,12 +71,12 @@ pub(super) fn put<M: Redacted>(ctx: &mut Ctx<'_, '_>, id: &[u8], value: M) {
 
 /// Rewrites the values of the next leaves, before the entries of the block after `parent`.
 pub(crate) fn advance(ctx: &mut Ctx<'_, '_>, parent: &v1::Header) -> Result<(), StateError> {
-    if ctx.rules_version < EDITION {
+    if !NO_CODES_IN_MAP.is_in(ctx.edition) {
         return Ok(());
     }
-    let end = match parent.rules_version < EDITION {
-        true => parent.tree_size,
-        false => leaves_left(ctx.map_get(NAMESPACE, &[])?)?,
+    let end = match NO_CODES_IN_MAP.is_in(parent.rules_version) {
+        true => leaves_left(ctx.map_get(NAMESPACE, &[])?)?,
+        false => parent.tree_size,
     };
     if end == 0 {
         return Ok(());
@@ -117,7 +116,7 @@ fn leaves_left(value: Option<Bytes>) -> Result<u64, StateError> {
 
 /// Whether old values may be left in `state`, whose newest block has this edition.
 pub(crate) fn is_unfinished(state: &dyn StateRead, edition: u32) -> Result<bool, StateError> {
-    if edition < EDITION {
+    if !NO_CODES_IN_MAP.is_in(edition) {
         return Ok(false);
     }
     let value = map::get(state, &map::map_key(NAMESPACE, &[]))?;
@@ -133,7 +132,7 @@ pub fn is_pending(edition: u32, namespace: &str, value: &[u8]) -> bool {
         !M::decode(value).is_ok_and(same)
     }
     match namespace {
-        _ if edition < EDITION => false,
+        _ if !NO_CODES_IN_MAP.is_in(edition) => false,
         ORDER_NAMESPACE => differs::<v1::OrderState>(value),
         APPEAL_NAMESPACE => differs::<v1::AppealState>(value),
         _ => false,

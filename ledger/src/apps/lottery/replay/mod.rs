@@ -173,7 +173,7 @@ impl<'a> Record<'a> {
             rosters: &rosters,
         };
         let mut ctx = Ctx::new(self.chain, 0, 0, &mut state, Hash::ZERO, caches);
-        ctx.rules_version = self.rules_version;
+        ctx.edition = self.rules_version.into();
         for author in self.authors {
             signers::register_new(&mut ctx, author);
         }

@@ -9,6 +9,7 @@ use cairn_proto::v1;
 use super::Record;
 use crate::apps::lottery::recorded::Act;
 use crate::apps::lottery::schedule::seed_begins;
+use crate::data::edition;
 
 /// The limits for the time of an entry's block.
 #[derive(Debug, Clone, Copy)]
@@ -61,7 +62,7 @@ impl<'a> Record<'a> {
     /// Whether the states contain the times of freezes, which are also those of voids that began another
     /// attempt.
     fn has_notices(&self) -> bool {
-        self.state.rules_version >= 4
+        edition::NOTICE_PERIODS.applies_to(self.state)
     }
 
     /// These times, oldest first. Each stands for a period that ended with a correction or with its

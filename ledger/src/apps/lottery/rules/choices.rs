@@ -33,6 +33,7 @@ use crate::apps::lottery::{
     LISTED_UNIT_NAMESPACE, UNIT_NAMESPACE, index, listed_unit_key, rounds, unit_key,
 };
 use crate::crypto::hash::Hash;
+use crate::data::edition;
 use crate::data::state::StateError;
 use crate::encoding::canonical;
 use crate::runtime::allowance;
@@ -59,7 +60,7 @@ pub(super) fn choose(
     require_stage(&lottery, LotteryStage::Certified)?;
     require_attempt(&lottery, given.attempt)?;
     require_with(
-        lottery.rules_version >= 4,
+        edition::UNIT_CHOICES.applies_to(&lottery),
         RejectReason::ChoiceNotPossible,
         "the lottery was opened before edition 4 of the rules",
     )?;
@@ -90,7 +91,7 @@ pub(super) fn choose(
         places,
         ..
     } = choosing;
-    lottery.choice_entries += u64::from(lottery.rules_version >= 5);
+    lottery.choice_entries += u64::from(edition::COUNTED_ENTRIES.applies_to(&lottery));
     // The hearing of a contested row begins again with its choice.
     if places.values().any(|place| place.objections_open > 0) {
         periods::begin(ctx, &id, &lottery, rules_of(&lottery)?.objection_window_ms)?;
@@ -182,7 +183,8 @@ impl Choosing {
         place: &mut v1::PlaceState,
         choice: &v1::UnitChoice,
     ) -> Result<(), RuleError> {
-        if self.lottery.rules_version < 5 || choices::is_repeated(place, choice) {
+        if !edition::CHOICE_HISTORY.applies_to(&self.lottery) || choices::is_repeated(place, choice)
+        {
             return Ok(());
         }
         let row = RowName::of(&self.lottery, choice.serial);

@@ -24,6 +24,7 @@ use cairn_proto::v1::{self, LotteryStage, RejectReason, Role};
 use super::{BRIEF_NAMESPACE, CONTRIBUTING_NAMESPACE, Missing, NAMESPACE, close, in_brief, others};
 use crate::apps::evidence;
 use crate::crypto::hash::Hash;
+use crate::data::edition;
 use crate::data::state::StateError;
 use crate::encoding::{canonical, duration};
 use crate::runtime::ctx::{Awaited, Ctx};
@@ -104,12 +105,12 @@ fn not_in_map(id: &[u8]) -> StateError {
 
 /// Writes a lottery's state, and everything that follows from it, so that no rule can forget a part.
 fn save(ctx: &mut Ctx<'_, '_>, id: &Hash, mut lottery: v1::LotteryState) -> Result<(), StateError> {
-    if lottery.rules_version >= 5 {
+    if edition::NAMED_INSTITUTIONS.applies_to(&lottery) {
         let contributors = close::in_seed(rules_of(&lottery)?, &lottery);
         lottery.institutions.get_or_insert_default().contributors = contributors;
         lottery.seen = others::is_seen(&lottery);
     }
-    if ctx.rules_version >= 5 {
+    if edition::UNCERTIFIED_DRAWS.is_in(ctx.edition) {
         let before = load(ctx, id)?.unwrap_or_default();
         uncertified::update(ctx, id, &before, &lottery)?;
     }
@@ -277,7 +278,7 @@ fn require_attempt(lottery: &v1::LotteryState, attempt: u32) -> Decided {
 /// Rejects what only serves the result of an attempt, if that attempt can only be voided. Lotteries opened
 /// before edition 3 still take it.
 fn require_untainted(lottery: &v1::LotteryState) -> Result<(), RejectReason> {
-    let only_void = lottery.tainted && lottery.rules_version >= 3;
+    let only_void = lottery.tainted && edition::TAINT_STOPS_ATTEMPT.applies_to(lottery);
     require(!only_void, RejectReason::AttemptTainted)
 }
 

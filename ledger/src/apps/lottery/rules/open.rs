@@ -14,6 +14,7 @@ use crate::apps::lottery::identity::IdentityRule;
 use crate::apps::lottery::unit::plain_name;
 use crate::apps::lottery::{LISTED_UNIT_NAMESPACE, beacon, listed_unit_key, rounds, units};
 use crate::crypto::bls;
+use crate::data::edition;
 use crate::data::keyspace;
 use crate::data::log::TreeHash;
 use crate::data::state::StateError;
@@ -63,7 +64,7 @@ pub(super) fn open(
     check_rules(&rules).map_err(|error| Rejection::new(RejectReason::FieldOutOfRange, error))?;
     require_field(
         IdentityRule::named(&rules.identity_rule)
-            .is_some_and(|rule| ctx.rules_version >= rule.since_rules_version()),
+            .is_some_and(|rule| rule.feature().is_in(ctx.edition)),
         "identity_rule: one that this version of the ledger's rules has: \"resident-id\" or \"text\"",
     )?;
     let notary = registered(ctx, &rules.notary, Role::Notary)?;
@@ -88,7 +89,8 @@ pub(super) fn open(
         has_outside_member(&rules, &set, &[&author.name, &notary.name]),
         "contributors: one of them a member that is neither the organiser nor the notary",
     )?;
-    if ctx.rules_version >= 5 {
+    let names_institutions = edition::NAMED_INSTITUTIONS.is_in_new_lotteries(ctx.edition);
+    if names_institutions {
         check_closed(&rules, &author.name, &registrar.name)
             .map_err(|error| Rejection::new(RejectReason::FieldOutOfRange, error))?;
     }
@@ -119,12 +121,11 @@ pub(super) fn open(
         roster_root: TreeHash::Blake3.empty_root().to_bytes(),
         rules: Some(units::without_list(&rules)),
         listed_units: rules.units.len() as u32,
-        institutions: (ctx.rules_version >= 5).then_some(institutions),
+        institutions: names_institutions.then_some(institutions),
         organiser: entry.author.clone(),
-        // Earlier editions did not write it.
-        rules_version: match ctx.rules_version {
-            1 | 2 => 0,
-            edition => edition,
+        rules_version: match edition::RECORDED_LOTTERY_EDITION.is_in(ctx.edition) {
+            true => ctx.edition.number(),
+            false => 0,
         },
         ..Default::default()
     };

@@ -17,6 +17,7 @@ use crate::apps::lottery::periods::{MAX_POSTPONEMENTS, TOLERANCE_MS, start};
 use crate::apps::lottery::{UNCONFIRMED_NAMESPACE, beacon, recompute};
 use crate::crypto::hash::Hash;
 use crate::data::checkpoint::CertifiedCheckpoint;
+use crate::data::edition::CONFIRMED_PERIODS;
 use crate::data::state::StateError;
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
@@ -42,7 +43,7 @@ pub(super) fn begin(
     lottery: &v1::LotteryState,
     length_ms: u64,
 ) -> Result<(), StateError> {
-    if lottery.rules_version < 5 || length_ms == 0 {
+    if !CONFIRMED_PERIODS.applies_to(lottery) || length_ms == 0 {
         return Ok(());
     }
     let mut list = list(ctx)?;
@@ -67,7 +68,7 @@ pub(super) fn is_confirmed(
     since_ms: u64,
 ) -> Result<bool, StateError> {
     // A real block would carry the newest certificate, which a dry run does not have.
-    if ctx.rules_version < 5 || ctx.is_dry_run() {
+    if !CONFIRMED_PERIODS.is_in_new_lotteries(ctx.edition) || ctx.is_dry_run() {
         return Ok(true);
     }
     let can_postpone =
@@ -106,7 +107,7 @@ fn confirm(
     (parent_ms, tree_size): (u64, u64),
     (height, certified_by_ms): (u64, u64),
 ) -> Result<(), StateError> {
-    if ctx.rules_version < 5 {
+    if !CONFIRMED_PERIODS.is_in_new_lotteries(ctx.edition) {
         return Ok(());
     }
     let v1::UnconfirmedPeriods { revision, periods } = list(ctx)?;

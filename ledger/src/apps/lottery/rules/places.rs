@@ -17,6 +17,7 @@ use crate::apps::lottery::places::{
 use crate::apps::lottery::rows::RowName;
 use crate::apps::lottery::{PLACE_NAMESPACE, index, place_key, rounds};
 use crate::crypto::hash::Hash;
+use crate::data::edition;
 use crate::data::state::StateError;
 use crate::encoding::canonical;
 use crate::runtime::allowance;
@@ -208,7 +209,7 @@ pub(super) fn promote(
     if walk.through > first_waiting {
         lottery.results[tier].promoted_through = walk.through;
     }
-    lottery.promotion_entries += u64::from(lottery.rules_version >= 5);
+    lottery.promotion_entries += u64::from(edition::COUNTED_ENTRIES.applies_to(&lottery));
     save(ctx, &id, lottery)?;
     Ok(())
 }

@@ -20,6 +20,7 @@ use crate::apps::lottery::rows::{takes_part, taking_part};
 use crate::apps::lottery::rules::open::MAX_TICKETS;
 use crate::apps::lottery::{REMOVED_NAMESPACE, index, rounds, row_key};
 use crate::crypto::hash::Hash;
+use crate::data::edition;
 use crate::data::log::{self, TreeId};
 use crate::encoding::canonical;
 use crate::runtime::allowance;
@@ -103,7 +104,7 @@ pub(super) fn freeze(
     }
     ctx.rosters.forget(&roster_of(&lottery).root);
 
-    if lottery.rules_version >= 4 {
+    if edition::NOTICE_PERIODS.applies_to(&lottery) {
         lottery.frozen_at_ms = ctx.timestamp_ms;
     }
     if with_dice {

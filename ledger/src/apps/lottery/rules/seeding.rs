@@ -19,6 +19,7 @@ use crate::apps::lottery::notice::notice_until;
 use crate::apps::lottery::rows::{takes_part, taking_part};
 use crate::apps::lottery::{beacon, recompute, seed};
 use crate::crypto::hash::Hash;
+use crate::data::edition;
 use crate::data::state::StateError;
 use crate::runtime::allowance;
 use crate::runtime::ctx::Ctx;
@@ -120,7 +121,7 @@ pub(super) fn begin_contributing(
     mut lottery: v1::LotteryState,
 ) -> Result<(), RuleError> {
     lottery.stage = LotteryStage::Contributing as i32;
-    if lottery.rules_version >= 5 {
+    if edition::CONFIRMED_PERIODS.applies_to(&lottery) {
         lottery.contributing_since_ms = ctx.timestamp_ms;
     }
     periods::set_close(ctx, &mut lottery, ctx.timestamp_ms)?;

@@ -13,6 +13,7 @@ use cairn_proto::v1::{self, LotteryStage, PlaceStatus, RejectReason, RulingDecis
 use super::{RuleError, places, require_with};
 use crate::apps::lottery::{OBJECTION_NAMESPACE, STANDING_NAMESPACE};
 use crate::crypto::hash::Hash;
+use crate::data::edition;
 use crate::data::state::StateError;
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
@@ -37,7 +38,8 @@ fn save(ctx: &mut Ctx<'_, '_>, id: &Hash, mut list: v1::StandingObjections) {
 
 /// Whether objections are listed now.
 fn is_listing(lottery: &v1::LotteryState) -> bool {
-    lottery.rules_version >= 3 && lottery.stage() != LotteryStage::Certified
+    edition::OBJECTIONS_OUTLIVE_VOID.applies_to(lottery)
+        && lottery.stage() != LotteryStage::Certified
 }
 
 /// Checks that the list takes one more objection, which names `rows` rows.

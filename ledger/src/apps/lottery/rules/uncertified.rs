@@ -12,6 +12,7 @@ use super::listed;
 use crate::apps::lottery::others::{is_drawn, is_uncertified_draw};
 use crate::apps::lottery::{LISTING_NAMESPACE, UNCERTIFIED_NAMESPACE, prove};
 use crate::crypto::hash::Hash;
+use crate::data::edition::UNCERTIFIED_DRAWS;
 use crate::data::state::StateError;
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
@@ -37,7 +38,9 @@ pub(super) fn unlisted_from(value: Option<Bytes>) -> Result<Option<u64>, StateEr
 
 /// Like [`unlisted_from`], in a block.
 pub(super) fn unlisted(ctx: &Ctx<'_, '_>) -> Result<Option<u64>, StateError> {
-    match ctx.rules_version >= 5 && ctx.chain.genesis.rules_version < 5 {
+    match UNCERTIFIED_DRAWS.is_in(ctx.edition)
+        && !UNCERTIFIED_DRAWS.is_in(ctx.chain.genesis.rules_version)
+    {
         true => unlisted_from(ctx.map_get(LISTING_NAMESPACE, &[])?),
         false => Ok(None),
     }
@@ -45,7 +48,8 @@ pub(super) fn unlisted(ctx: &Ctx<'_, '_>) -> Result<Option<u64>, StateError> {
 
 /// Lists the next lotteries of earlier editions, before the entries of the block after `parent`.
 pub(crate) fn list_earlier(ctx: &mut Ctx<'_, '_>, parent: &v1::Header) -> Result<(), StateError> {
-    let is_first = ctx.rules_version >= 5 && parent.rules_version < 5;
+    let is_first =
+        UNCERTIFIED_DRAWS.is_in(ctx.edition) && !UNCERTIFIED_DRAWS.is_in(parent.rules_version);
     let Some(from) = unlisted(ctx)?.or(is_first.then_some(0)) else {
         return Ok(());
     };

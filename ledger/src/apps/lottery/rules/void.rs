@@ -16,6 +16,7 @@ use super::{
 };
 use crate::apps::lottery::{ATTEMPT_NAMESPACE, attempt_key, close, recompute};
 use crate::crypto::hash::Hash;
+use crate::data::edition;
 use crate::data::state::StateError;
 use crate::encoding::canonical;
 use crate::governance::members;
@@ -95,7 +96,7 @@ pub(super) fn void(
 /// Whether the contributor that a closed lottery waits for can compute the ranking. Before edition 5,
 /// the rules count keys instead of institutions, and only after a first contribution.
 fn last_contributor_knows(lottery: &v1::LotteryState) -> Result<bool, StateError> {
-    if lottery.rules_version >= 5 {
+    if edition::NAMED_INSTITUTIONS.applies_to(lottery) {
         return Ok(close::one_institution_knows(lottery));
     }
     let rules = rules_of(lottery)?;
@@ -171,7 +172,7 @@ fn next_attempt(
     // closed lottery, the last contributor can do it before.
     let is_closed = (1..ctx.timestamp_ms).contains(&ended.contributions_close_ms);
     let is_seen = is_closed || last_knows || !ended.seed.is_empty();
-    let seen_rows = match is_seen && ended.rules_version >= 4 {
+    let seen_rows = match is_seen && edition::NOTICE_PERIODS.applies_to(&ended) {
         true => ended.rows,
         false => ended.seen_rows,
     };

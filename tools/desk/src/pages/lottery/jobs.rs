@@ -10,6 +10,7 @@ use cairn_client::session::{Session, connect, parse_hash};
 use cairn_client::system;
 use cairn_client::text::count;
 use cairn_keys::Purpose;
+use cairn_ledger::edition;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::places::objections_until;
 use cairn_ledger::lottery::rows::{RowName, number_of};
@@ -531,7 +532,8 @@ impl<'a> Context<'a> {
 
 /// Whether an office has to wait at the close of contributions, to prove it. From edition 5 on, the nodes do that.
 fn proves_close(lottery: &Proven) -> bool {
-    lottery.checkpoint.header().rules_version < 5 && !lottery.state.close_certified
+    !edition::BLOCKS_ON_DEMAND.is_in(lottery.checkpoint.header().rules_version)
+        && !lottery.state.close_certified
 }
 
 /// So many applicants of a lottery, in both languages.

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_ledger::edition;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::pending::Ranked;
 use cairn_office::lottery::choices::{Choosers, order_of_choice};
@@ -42,7 +43,8 @@ impl Prizes {
     /// The prizes in this state of a lottery.
     pub async fn of(session: &Session, lottery: &Proven) -> Result<Arc<Prizes>, Failure> {
         let (rules, basis) = (lottery.rules()?, Basis::State.of(&lottery.state));
-        let is_versioned = lottery.state.rules_version >= 5 && rules.redemption_window_ms == 0;
+        let is_versioned =
+            edition::COUNTED_ENTRIES.applies_to(&lottery.state) && rules.redemption_window_ms == 0;
         let last = || LAST.lock().unwrap_or_else(PoisonError::into_inner);
         let known = last().get(&lottery.id).cloned().filter(|known| {
             known.basis == basis && (is_versioned || known.read_at.elapsed() < UNVERSIONED_LIFETIME)

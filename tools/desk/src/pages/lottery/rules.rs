@@ -9,6 +9,7 @@ use axum::response::Response;
 use cairn_client::failure::Failure;
 use cairn_client::session::{Session, connect};
 use cairn_client::text::count;
+use cairn_ledger::edition::UNIT_LISTS;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::beacon::chain_hash;
@@ -141,8 +142,7 @@ fn fields(
         let named = &before.contributors;
         named.is_empty() || named.iter().any(|one| one.seed_key == member.seed_key)
     };
-    let mut known = v1::LotteryOpen::schema().fields.iter();
-    let takes_units = known.any(|field| field.name == "units" && field.since <= edition);
+    let takes_units = UNIT_LISTS.is_in(edition);
     let is_new_form = before.title.is_empty();
     // Short for a test draw; for the real one at least as long as usual.
     let period = |name: &str, label: String, hint: String, ms: u64, (test, real): (u64, u64)| {

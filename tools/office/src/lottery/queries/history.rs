@@ -16,15 +16,12 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::submit::rejection_label;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::edition::Edition;
 use cairn_ledger::lottery::recorded::{Act, Recorded};
 use cairn_ledger::lottery::replay::{self, ReplayError};
 use cairn_proto::v1::{self, RulingDecision};
 
 use crate::lottery::files::record::Record;
-
-/// The edition of the rules for lotteries whose state does not name one: they were opened before
-/// edition 3, and a record does not show whether that was 1 or 2, which do not differ for lotteries.
-const BEFORE_3: u32 = 2;
 
 /// An entry and its body.
 pub type Entry<'a, B> = (&'a Recorded, &'a B);
@@ -144,7 +141,7 @@ fn replayed(chain: &Chain, record: &Record) -> Result<Duration, Failure> {
         authors: &authors,
         epochs: &record.epochs,
         until_ms: lottery.checkpoint.header().timestamp_ms,
-        rules_version: lottery.state.rules_version.max(BEFORE_3),
+        rules_version: Edition::of_lottery(&lottery.state).number(),
     };
     // The roster's root and the draws are independent, so they are computed in parallel.
     let (roster, attempts, took) = std::thread::scope(|scope| {

@@ -1,6 +1,7 @@
 //! The section about one attempt: its seed, the draw, and what followed.
 
 use cairn_client::text::count;
+use cairn_ledger::edition::OBJECTIONS_OUTLIVE_VOID;
 use cairn_ledger::lottery::beacon;
 use cairn_ledger::lottery::journey::{self, Digit};
 use cairn_ledger::lottery::recorded::Recorded;
@@ -325,12 +326,12 @@ fn objections(page: &mut Html, subject: &Subject<'_>, attempt: &Attempt<'_>) {
         page.facts(&objection(subject, objected));
     }
     if attempt.state.objections_open > 0 && attempt.void.is_some() {
-        page.paragraph(match attempt.state.rules_version {
-            0 => Both::of(
+        page.paragraph(match OBJECTIONS_OUTLIVE_VOID.applies_to(attempt.state) {
+            false => Both::of(
                 "本次摇号作废时，未处理的异议随之终止。",
                 "The objections without a ruling ended with this attempt.",
             ),
-            _ => Both::of(
+            true => Both::of(
                 "本次摇号作废时尚未处理的异议，由下一次摇号继续处理。",
                 "The objections without a ruling stay open in the next attempt, if there is one.",
             ),

@@ -11,11 +11,11 @@ use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, new_draft};
 use cairn_client::{drafts, file, single};
 use cairn_ledger::canonical;
+use cairn_ledger::edition::UNIT_LISTS;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::lottery::influence::{Influence, SeedSource, check_closed};
 use cairn_ledger::lottery::others::OtherDraws;
 use cairn_ledger::lottery::units::without_list;
-use cairn_proto::schema::Described as _;
 use cairn_proto::v1::{self, EntryKind, Role, SignaturePurpose};
 
 use super::step::Recorded;
@@ -136,9 +136,7 @@ fn too_few_contributors(
 
 /// Warns if winners choose, and the rules could say from what but do not.
 fn without_units(rules: &v1::LotteryOpen, edition: u32) -> Option<Both> {
-    let mut fields = v1::LotteryOpen::schema().fields.iter();
-    let is_possible = fields.any(|field| field.name == "units" && field.since <= edition);
-    (is_possible && rules.order_of_choice && rules.units.is_empty()).then(|| {
+    (UNIT_LISTS.is_in(edition) && rules.order_of_choice && rules.units.is_empty()).then(|| {
         Both::of(
             "规则中没有房源清单：账本会接受不存在的房号，也会把同一套房源的两种写法当作两套。请在开设前加上房源清单。",
             "the rules have no list of units, so the ledger would accept a flat that does not exist, \

@@ -17,8 +17,9 @@ mod regions;
 
 use cairn_proto::v1::{self, RejectReason, Role};
 
-use super::{MANDATE_NAMESPACE, MAX_CHUNK_CODES, NAMESPACE, mandate_key, rewrite};
+use super::{MANDATE_NAMESPACE, MAX_CHUNK_CODES, NAMESPACE, mandate_key};
 use crate::crypto::hash::Hash;
+use crate::data::edition;
 use crate::data::map;
 use crate::data::state::StateError;
 use crate::runtime::ctx::Ctx;
@@ -56,7 +57,7 @@ pub(crate) static KINDS: [Kind; 13] = [
         .bulk()
         .erasable(),
     kind!(Appeal: Appeal, Restricted, about order_id => appeals::appeal)
-        .erasable_from_edition(rewrite::EDITION),
+        .erasable_since(edition::ERASABLE_APPEALS),
     kind!(Decision: Decision, Public, about appeal_id => appeals::decide),
     kind!(BodyErasure: BodyErasure, Public => erasure::erase),
     kind!(Recognition: Recognition, Public, about genesis_hash => recognition::recognise),

@@ -178,7 +178,7 @@ impl Ledger {
         };
         let (now, height, root) = (self.now, self.height, self.map_root);
         let mut ctx = Ctx::new(&self.chain, now, height, &mut overlay, root, caches);
-        ctx.rules_version = self.edition;
+        ctx.edition = self.edition.into();
         let outcome = act(&mut ctx);
         let changes = ctx.into_map_changes();
         if outcome.is_ok() {
@@ -234,7 +234,7 @@ impl Ledger {
         };
         let (now, height, root) = (self.now, self.height, self.map_root);
         let mut ctx = Ctx::new(&self.chain, now, height, &mut overlay, root, caches);
-        ctx.rules_version = self.edition;
+        ctx.edition = self.edition.into();
         note_certificate(&mut ctx, certificate.0, certificate.1).unwrap();
         ctx.leaf_index = height;
         let signed = signers::authenticate(&ctx, entry).unwrap().unwrap();
