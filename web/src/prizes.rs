@@ -3,7 +3,7 @@
 use cairn_ledger::canonical;
 use cairn_ledger::lottery::choices::ChoiceHistory;
 use cairn_ledger::lottery::pending::{self, Ranked};
-use cairn_ledger::lottery::places::is_contestable;
+use cairn_ledger::lottery::places::{PrizeChanges, is_contestable, possible_changes};
 use cairn_ledger::lottery::unit::plain_name;
 use cairn_ledger::lottery::{PLACE_NAMESPACE, place_key};
 use cairn_proto::v1::{self, PlaceStatus};
@@ -108,13 +108,8 @@ impl Lottery {
     /// Whether a winner can have lost a prize or chosen a flat. If not, nobody has to ask for prizes.
     #[wasm_bindgen(getter, js_name = hasPrizeChanges)]
     pub fn has_prize_changes(&self) -> bool {
-        let state = &self.state;
-        // Rulings outlast a void, and edition 4 does not count choices.
-        state.objections > state.objections_open
-            || state.attempt > 1
-            || state.choice_entries > 0
-            || state.results.iter().any(|tier| tier.promoted_through > 0)
-            || (state.rules_version == 4 && state.certified_at_ms > 0)
+        // The lists of winners show neither objections nor redemptions.
+        possible_changes(&self.state) == PrizeChanges::Anything
     }
 
     /// What it waited for at the time of the certificate.

@@ -22,7 +22,7 @@
 //!   [`publication`] defines which ranks are published.
 //! - Prizes: [`places`] defines which are free and for whom, [`holder`] and [`redemption_code`] how
 //!   they are redeemed, [`unit`](mod@unit) how flats are named, [`units`] which there are, and
-//!   [`choices`] who had which.
+//!   [`choices`] who had which. `objections` says which objections count in an attempt.
 //! - On a node: [`rules`] has the rules of entries, [`index`] what nodes store, and [`prove`] creates
 //!   applicants' proofs.
 //! - Verification: [`check`] verifies an applicant's proof, [`recompute`] repeats the draw, and
@@ -52,6 +52,8 @@ pub mod influence;
 #[doc(alias("history"))]
 pub mod journey;
 mod notice;
+#[doc(hidden)]
+pub mod objections;
 pub mod others;
 pub mod pending;
 pub mod periods;

@@ -10,6 +10,7 @@ use cairn_proto::v1::{self, LotteryStage, PlaceStatus};
 #[allow(deprecated)]
 pub use super::deprecated::{Line, heard_until, is_heard};
 use super::periods;
+use crate::data::edition;
 
 /// The number of ranks that have received a prize, by the draw or by a promotion.
 pub fn reached(result: &v1::TierResult) -> u64 {
@@ -82,6 +83,49 @@ pub fn response_period_is_over(
     let no_objection_window = rules.is_none_or(|rules| rules.objection_window_ms == 0);
     let known = no_objection_window || objection.serials.is_empty() || lottery.completed_at_ms > 0;
     known && now_ms >= response_deadline(lottery, objection.since_ms)
+}
+
+/// How far the states of a lottery's prizes can differ from the draw.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum PrizeChanges {
+    /// Not at all: the map has no state of a prize.
+    Nothing,
+    /// A prize can be contested or redeemed, but nothing else.
+    Notes,
+    /// A row can also have lost or received a prize, chosen a unit, or missed its turn.
+    Anything,
+}
+
+/// What can have happened to the prizes of the current attempt, by the lottery's whole state. Readers
+/// ask this first, because the state of each prize takes a proof.
+#[doc(hidden)]
+pub fn possible_changes(lottery: &v1::LotteryState) -> PrizeChanges {
+    let Some(rules) = &lottery.rules else {
+        return PrizeChanges::Anything;
+    };
+    let is_certified = lottery.stage() == LotteryStage::Certified;
+    // A redemption does not change the lottery's state.
+    let redeemable = is_certified && rules.redemption_window_ms > 0;
+    // Rows that were struck in an earlier attempt can still be struck.
+    let struck = lottery.objections > lottery.objections_open || lottery.attempt > 1;
+    let chosen_or_promoted = if edition::COUNTED_ENTRIES.applies_to(lottery) {
+        lottery.choice_entries > 0 || lottery.promotion_entries > 0
+    } else {
+        // Without a waiting list, a promotion takes an unredeemed prize and leaves no trace here.
+        let mut tiers = rules.tiers.iter().zip(&lottery.results);
+        let lacks_list = tiers.any(|(tier, result)| list_end(tier, result) <= result.winners);
+        lottery.results.iter().any(|it| it.promoted_through > 0)
+            || (redeemable && lacks_list)
+            || (is_certified && edition::UNIT_CHOICES.applies_to(lottery))
+    };
+    if struck || chosen_or_promoted {
+        PrizeChanges::Anything
+    } else if lottery.objections_open > 0 || redeemable {
+        PrizeChanges::Notes
+    } else {
+        PrizeChanges::Nothing
+    }
 }
 
 /// Goes through the waiting list until as many rows are promoted as prizes are free.

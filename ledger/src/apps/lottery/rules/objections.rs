@@ -20,6 +20,7 @@ use super::{
     rules_of, save, standing, time_left,
 };
 use crate::apps::lottery::OBJECTION_NAMESPACE;
+use crate::apps::lottery::objections::{Relevance, relevance};
 use crate::apps::lottery::places::{is_contestable, response_deadline, response_period_is_over};
 use crate::crypto::hash::Hash;
 use crate::data::state::StateError;
@@ -109,10 +110,9 @@ pub(super) fn rule(
     require_field(decided, "decision: upheld or dismissed")?;
     let found = ctx.map_message(OBJECTION_NAMESPACE, &given.objection)?;
     let mut objection: v1::ObjectionState = found.ok_or(RejectReason::ObjectionUnknown)?;
-    // From edition 3 on, every open objection is one of the current attempt.
-    let of_attempt = objection.attempt == given.attempt || lottery.rules_version >= 3;
+    let is_dropped = relevance(&lottery, &objection) == Relevance::Dropped;
     require(
-        objection.lottery_id == given.lottery_id && of_attempt,
+        objection.lottery_id == given.lottery_id && !is_dropped,
         RejectReason::ObjectionUnknown,
     )?;
     require(

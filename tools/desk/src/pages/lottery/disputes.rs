@@ -1,6 +1,7 @@
 //! Objections, rulings and voids, on the page of the lottery that they concern.
 
 use cairn_client::drafts;
+use cairn_ledger::lottery::objections::{Relevance, relevance};
 use cairn_ledger::lottery::places::{objections_until, response_deadline, response_period_is_over};
 use cairn_ledger::lottery::rules::{CONTESTABLE, UNDER_WAY};
 use cairn_ledger::lottery::schedule::Wait;
@@ -34,7 +35,7 @@ pub async fn open_objections(view: &View<'_>) -> Result<Vec<Panel>, DeskError> {
     let state = &view.lottery.state;
     let mut open = all(view).await?;
     open.retain(|one| {
-        let counts = one.state.attempt == state.attempt || state.rules_version >= 3;
+        let counts = relevance(state, &one.state) == Relevance::Counts;
         counts && one.state.decision() == RulingDecision::Unspecified
     });
     Ok(open.iter().map(|one| ruling(view, one)).collect())

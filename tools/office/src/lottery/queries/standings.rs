@@ -8,8 +8,8 @@ use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
 use cairn_ledger::lottery::check::{Verdict, verdict};
-use cairn_ledger::lottery::places::{list_end, reached};
-use cairn_proto::v1::{self, LotteryStage};
+use cairn_ledger::lottery::places::{PrizeChanges, list_end, possible_changes, reached};
+use cairn_proto::v1;
 
 use super::choices::serials_in_order;
 use super::results::certified_ranking;
@@ -63,9 +63,11 @@ pub(crate) async fn read(
         };
         let mut serials = certified_ranking(session, lottery, tier, result).await?;
         serials.truncate(usize::try_from(end).unwrap_or(usize::MAX));
-        let places = match is_as_drawn(state) {
-            true => vec![v1::PlaceState::default(); serials.len()],
-            false => lottery.places(session, &serials, progress).await?,
+        let places = match possible_changes(state) {
+            PrizeChanges::Nothing => vec![v1::PlaceState::default(); serials.len()],
+            PrizeChanges::Notes | PrizeChanges::Anything => {
+                lottery.places(session, &serials, progress).await?
+            }
         };
         for ((rank, serial), place) in (0..).zip(serials).zip(places) {
             // The state of a prize is read later than that of the lottery, and can be of a later promotion.
@@ -81,15 +83,6 @@ pub(crate) async fn read(
         }
     }
     Ok(standings)
-}
-
-/// Whether no prize can have changed hands, which saves a proof for each row. Before the certificate, that takes
-/// an objection, perhaps of an earlier attempt. After it, winners can also miss the period for redemption and,
-/// from edition 4 on, renounce; the lottery's state does not show who did.
-fn is_as_drawn(state: &v1::LotteryState) -> bool {
-    let promoted = state.results.iter().any(|tier| tier.promoted_through > 0);
-    let renounceable = state.stage() == LotteryStage::Certified && state.rules_version >= 4;
-    state.objections == 0 && state.voids.is_empty() && !promoted && !renounceable
 }
 
 fn changed() -> Failure {

@@ -13,6 +13,7 @@ use cairn_ledger::canonical;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::OBJECTION_NAMESPACE;
+use cairn_ledger::lottery::objections::{Relevance, relevance};
 use cairn_ledger::lottery::places::response_deadline;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_proto::v1::{self, EntryKind};
@@ -30,19 +31,6 @@ pub struct Objection {
     pub id: Hash,
     /// What it is about, and the ruling.
     pub state: v1::ObjectionState,
-}
-
-impl Objection {
-    /// Whether the lottery's state counts it: it was recorded in the current attempt, or it was open when
-    /// that attempt began and holds there, too.
-    fn counts_in(&self, lottery: &v1::LotteryState) -> bool {
-        let began = lottery.voids.last().map_or(0, |void| void.leaf_index);
-        let was_open = match self.state.decision() {
-            v1::RulingDecision::Unspecified => true,
-            _ => self.state.ruling_leaf_index > began,
-        };
-        self.state.attempt == lottery.attempt || (lottery.rules_version >= 3 && was_open)
-    }
 }
 
 /// An objection that was recorded.
@@ -115,7 +103,8 @@ pub async fn list(session: &Session, lottery_id: &Hash) -> Result<Listed, Failur
         found.extend(state.map(|state| Objection { id, state }));
     }
     let (attempt, certified) = (lottery.state.attempt, lottery.state.objections as usize);
-    let listed = found.iter().filter(|o| o.counts_in(&lottery.state)).count();
+    let counts = |one: &&Objection| relevance(&lottery.state, &one.state) == Relevance::Counts;
+    let listed = found.iter().filter(counts).count();
     if listed < certified {
         let node = session.node();
         let lists = Failure::InvalidProof(format!(
@@ -148,43 +137,4 @@ pub(super) async fn wait_for(
 ) -> Result<v1::ObjectionState, Failure> {
     let read = || async { Ok::<_, Failure>(read(session, id).await?.filter(|state| holds(state))) };
     wait::certified(session, what, read).await
-}
-
-#[cfg(test)]
-mod tests {
-    use cairn_proto::v1::RulingDecision;
-
-    use super::*;
-
-    #[test]
-    fn an_open_objection_counts_in_the_next_attempt_from_edition_3_on() {
-        let lottery = |rules_version| v1::LotteryState {
-            attempt: 2,
-            voids: vec![v1::AttemptVoid {
-                leaf_index: 50,
-                ..Default::default()
-            }],
-            rules_version,
-            ..Default::default()
-        };
-        for (attempt, ruled, counts) in [
-            (2, None, [true, true]),
-            (1, None, [false, true]),
-            (1, Some(60), [false, true]),
-            (1, Some(40), [false, false]),
-        ] {
-            let mut state = v1::ObjectionState {
-                attempt,
-                ruling_leaf_index: ruled.unwrap_or(0),
-                ..Default::default()
-            };
-            if ruled.is_some() {
-                state.set_decision(RulingDecision::Dismissed);
-            }
-            let id = Hash::default();
-            let objection = Objection { id, state };
-            let found = [0, 3].map(|edition| objection.counts_in(&lottery(edition)));
-            assert_eq!(found, counts, "{attempt} {ruled:?}");
-        }
-    }
 }

@@ -4,8 +4,9 @@
 use super::objections::{objection, objection_body, ruling};
 use super::promotions::promotion;
 use super::*;
-use crate::apps::lottery::STANDING_NAMESPACE;
 use crate::apps::lottery::check::Checked;
+use crate::apps::lottery::objections::{Relevance, relevance};
+use crate::apps::lottery::{OBJECTION_NAMESPACE, STANDING_NAMESPACE};
 use v1::PlaceStatus;
 use v1::RulingDecision::{Dismissed, Upheld};
 
@@ -102,13 +103,13 @@ fn draw(ledger: &mut Ledger, id: &Hash) {
     assert_eq!(ledger.lottery(id).stage(), LotteryStage::Complete);
 }
 
-fn end_attempt(ledger: &mut Ledger, id: &Hash) {
+pub(super) fn end_attempt(ledger: &mut Ledger, id: &Hash) {
     let attempt = ledger.lottery(id).attempt;
     let body = void_body(id, attempt, &PAPER.to_vec().into());
     ledger.accept(&void(id, &body));
 }
 
-fn place(ledger: &Ledger, id: &Hash, attempt: u32, serial: u64) -> v1::PlaceState {
+pub(super) fn place(ledger: &Ledger, id: &Hash, attempt: u32, serial: u64) -> v1::PlaceState {
     let key = place_key(id, attempt, serial);
     map_message(ledger, PLACE_NAMESPACE, &key).unwrap_or_default()
 }
@@ -288,6 +289,47 @@ fn a_lottery_keeps_the_edition_with_which_it_was_opened() {
     assert_eq!(lottery.objections_open, 0);
     let unknown = RejectReason::ObjectionUnknown;
     ledger.reject(&ruling_in(2, &id, &open, Dismissed), unknown);
+}
+
+#[test]
+fn the_objections_that_count_are_those_that_the_state_counts() {
+    use Relevance::{Counts, DecidedEarlier, Dropped};
+    for (edition, expected) in [
+        (2, [Dropped, Dropped, Dropped, Counts]),
+        (3, [DecidedEarlier, Counts, Counts, Counts]),
+    ] {
+        let (mut ledger, id) = frozen_in(edition);
+        let [early, late, open] = [3, 4, 5].map(|serial| objection(&id, vec![serial]));
+        for about in [&early, &late, &open] {
+            ledger.accept(about);
+        }
+        ledger.accept(&ruling(&id, &early, Dismissed));
+        end_attempt(&mut ledger, &id);
+        let body = v1::Objection {
+            attempt: 2,
+            ..objection_body(&id, vec![6])
+        };
+        let new = entry(EntryKind::Objection, NOTARY, &[], &id.0, &body);
+        ledger.accept(&new);
+        let ruled = ledger.apply(&ruling_in(2, &id, &late, Dismissed));
+        assert_eq!(ruled.is_ok(), expected[1] == Counts);
+
+        let check = |ledger: &Ledger| {
+            let lottery = ledger.lottery(&id);
+            let found = [&early, &late, &open, &new].map(|about| {
+                let state = map_message(ledger, OBJECTION_NAMESPACE, &about.id.0);
+                relevance(&lottery, &state.unwrap())
+            });
+            assert_eq!(found, expected, "{edition} {:?}", lottery.stage());
+            let counted = found.iter().filter(|it| **it == Counts).count();
+            assert_eq!(counted, lottery.objections as usize);
+        };
+        check(&ledger);
+        // The void of the last attempt begins no other, so the same objections count.
+        end_attempt(&mut ledger, &id);
+        assert_eq!(ledger.lottery(&id).stage(), LotteryStage::Voided);
+        check(&ledger);
+    }
 }
 
 #[test]

@@ -9,6 +9,7 @@ mod closed;
 mod editions;
 mod housing;
 mod objections;
+mod prize_changes;
 mod promotions;
 mod redemptions;
 mod replays;

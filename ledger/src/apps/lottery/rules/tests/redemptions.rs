@@ -44,7 +44,7 @@ fn signed(ledger: &Ledger, body: v1::Redemption, by: u64, shop: u8) -> v1::Redem
 }
 
 /// What a winner's phone and a shop make together, now.
-fn body(ledger: &Ledger, id: &Hash, serial: u64) -> v1::Redemption {
+pub(super) fn body(ledger: &Ledger, id: &Hash, serial: u64) -> v1::Redemption {
     let row = rows(serial as u32..serial as u32 + 1)[0];
     let count = ledger.lottery(id).rows;
     let leaf = |serial: u64| Some(rows(serial as u32..serial as u32 + 1)[0].leaf_hash());
@@ -66,7 +66,7 @@ fn body(ledger: &Ledger, id: &Hash, serial: u64) -> v1::Redemption {
     signed(ledger, body, serial, SHOP)
 }
 
-fn at(shop: u8, id: &Hash, body: &v1::Redemption) -> Admitted {
+pub(super) fn at(shop: u8, id: &Hash, body: &v1::Redemption) -> Admitted {
     entry(EntryKind::Redemption, shop, &[], &id.0, body)
 }
 
