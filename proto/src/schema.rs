@@ -29,6 +29,30 @@ pub struct Schema {
     pub fields: &'static [Field],
 }
 
+impl Schema {
+    /// The mark that `cairn/v1/labels.toml` gives one of its fields.
+    #[doc(hidden)]
+    pub fn mark(&self, field: &Field) -> Option<Mark> {
+        let mut marks = MARKS.iter();
+        let found = marks.find(|(of, name, _)| (*of, *name) == (self.name, field.name));
+        found.map(|(_, _, mark)| *mark)
+    }
+}
+
+/// How forms enter and show a field, where its type does not say so.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Mark {
+    /// Milliseconds since 1970.
+    Time,
+    /// A number of milliseconds.
+    Duration,
+    /// The ids of several authors in one field of bytes.
+    Several,
+    /// A hash over other content, which programs compare. The person who signs does not see it.
+    Checksum,
+}
+
 /// One field of a message.
 #[derive(Debug)]
 pub struct Field {

@@ -129,7 +129,7 @@ fn schema(
         }
     }
     pins.finish()?;
-    Ok(text)
+    Ok(text + &labels.marks())
 }
 
 /// Numbers of fields in `descriptor.proto`, of which the paths of comments are made.

@@ -1613,3 +1613,23 @@ pub(crate) static TRUSTED_LEDGER: Schema = Schema { name: "TrustedLedger", doc: 
     Field { tag: 3, name: "checkpoint", doc: doc!("The newest known certified checkpoint."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::TrustedLedger { fn schema() -> &'static Schema { &TRUSTED_LEDGER } }
+static MARKS: &[(&str, &str, Mark)] = &[
+    ("CheckIn", "observed_at_ms", Mark::Time),
+    ("CodeIssue", "valid_until_ms", Mark::Time),
+    ("LotteryOpen", "beacon_margin_ms", Mark::Duration),
+    ("LotteryOpen", "contribution_window_ms", Mark::Duration),
+    ("LotteryOpen", "notice_ms", Mark::Duration),
+    ("LotteryOpen", "objection_window_ms", Mark::Duration),
+    ("LotteryOpen", "redemption_window_ms", Mark::Duration),
+    ("Mandate", "max_duration_ms", Mark::Duration),
+    ("MembershipRestart", "base_timestamp_ms", Mark::Time),
+    ("MembershipRestart", "restarted_at_ms", Mark::Time),
+    ("Recognition", "not_after_ms", Mark::Time),
+    ("Redemption", "signed_at_ms", Mark::Time),
+    ("RegionRule", "check_in_delay_ms", Mark::Duration),
+    ("RegionRule", "paper_validity_ms", Mark::Duration),
+    ("RegionRule", "stations", Mark::Several),
+    ("RosterFreeze", "roster_root", Mark::Checksum),
+    ("StatusOrder", "changes_root", Mark::Checksum),
+    ("StatusOrder", "lapses_at_ms", Mark::Time),
+];

@@ -7,11 +7,11 @@ use cairn_client::session::Session;
 use cairn_json::words::word;
 use cairn_ledger::hash::{self, Hash};
 use cairn_office::lottery::state::Proven;
-use cairn_proto::schema::{Field, Kind, Schema};
+use cairn_proto::schema::{Field, Kind, Mark, Schema};
 use maud::{Markup, html};
 use serde_json::{Map, Value};
 
-use super::fields::{Referent, is_timestamp, label};
+use super::fields::{Referent, label};
 use crate::error::DeskError;
 use crate::store::documents;
 use crate::store::folder::Folder;
@@ -67,24 +67,24 @@ impl BodyView {
     pub fn rows(&self, schema: &Schema, fields: &Map<String, Value>) -> Vec<(String, Markup)> {
         let present = schema.fields.iter().filter_map(|field| {
             let value = fields.get(field.name).filter(|value| !is_empty(value))?;
-            // A checksum of other content, which programs compare.
-            if field.doc.contains("root over") {
+            let mark = schema.mark(field);
+            if mark == Some(Mark::Checksum) {
                 return None;
             }
             Some((
                 label(self.msg, &field.label).to_owned(),
-                self.value(field, value),
+                self.value(field, mark, value),
             ))
         });
         present.collect()
     }
 
-    fn value(&self, field: &Field, value: &Value) -> Markup {
+    fn value(&self, field: &Field, mark: Option<Mark>, value: &Value) -> Markup {
         let msg = self.msg;
         match (&field.kind, value) {
             (_, Value::Array(all)) => html! {
                 @if all.len() > MAX_SHOWN { p { (msg.item_count(all.len())) } }
-                ul.inner { @for one in all.iter().take(MAX_SHOWN) { li { (self.value(field, one)) } } }
+                ul.inner { @for one in all.iter().take(MAX_SHOWN) { li { (self.value(field, mark, one)) } } }
             },
             (Kind::Message(inner), Value::Object(fields)) => facts(&self.rows(inner, fields)),
             (Kind::Bool, _) => html! { (msg.yes()) },
@@ -93,9 +93,9 @@ impl BodyView {
                 let known = known.map(|value| label(msg, &value.label));
                 html! { strong { (known.unwrap_or(text)) } }
             }
-            (_, Value::Number(number)) => match number.as_u64() {
-                Some(ms) if field.name.ends_with("_ms") && is_timestamp(field) => time(ms),
-                Some(ms) if field.name.ends_with("_ms") => html! { (msg.duration(ms)) },
+            (_, Value::Number(number)) => match (mark, number.as_u64()) {
+                (Some(Mark::Time), Some(ms)) => time(ms),
+                (Some(Mark::Duration), Some(ms)) => html! { (msg.duration(ms)) },
                 _ => html! { (number) },
             },
             (Kind::Bytes, Value::String(text)) => self.bytes(text),
@@ -154,5 +154,56 @@ fn is_empty(value: &Value) -> bool {
         Value::Array(all) => all.is_empty(),
         Value::Number(number) => number.as_u64() == Some(0),
         _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use cairn_ledger::kinds;
+    use cairn_proto::schema::Described as _;
+    use cairn_proto::v1;
+
+    use super::*;
+
+    /// What the signer sees of a message that has only this field, with a day's milliseconds as its value.
+    fn shown(schema: &Schema, name: &str) -> Option<String> {
+        let view = BodyView {
+            msg: Messages::ENGLISH,
+            names: BTreeMap::new(),
+        };
+        let fields = Map::from_iter([(name.to_owned(), 86_400_000.into())]);
+        let row = view.rows(schema, &fields).pop();
+        row.map(|(_, value)| value.into_string())
+    }
+
+    #[test]
+    fn the_signer_sees_every_field_except_two_checksums() {
+        let mut next: Vec<&Schema> = kinds::all().map(|kind| (kind.body)()).collect();
+        let mut hidden = Vec::new();
+        while let Some(schema) = next.pop() {
+            for field in schema.fields {
+                if let Kind::Message(inner) = field.kind {
+                    next.push(inner);
+                }
+                if shown(schema, field.name).is_none() {
+                    hidden.push(format!("{}.{}", schema.name, field.name));
+                }
+            }
+        }
+        hidden.sort();
+        assert_eq!(
+            hidden,
+            ["RosterFreeze.roster_root", "StatusOrder.changes_root"]
+        );
+    }
+
+    #[test]
+    fn a_number_is_shown_as_its_mark_says() {
+        let (restart, rules) = (v1::MembershipRestart::schema(), v1::LotteryOpen::schema());
+        let time = time(86_400_000).into_string();
+        assert_eq!(shown(restart, "base_timestamp_ms"), Some(time));
+        let day = Messages::ENGLISH.duration(86_400_000);
+        assert_eq!(shown(rules, "notice_ms"), Some(day));
+        assert_eq!(shown(rules, "max_rows").as_deref(), Some("86400000"));
     }
 }

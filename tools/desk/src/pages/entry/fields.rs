@@ -3,7 +3,7 @@
 use cairn_ledger::kinds::Kind;
 use cairn_office::language::Language;
 use cairn_office::terms;
-use cairn_proto::schema::{Field, Label};
+use cairn_proto::schema::{self, Field, Label, Schema};
 
 use crate::ui::messages::Messages;
 
@@ -43,17 +43,27 @@ pub fn label(msg: Messages, label: &Label) -> &'static str {
     msg.pick(label.zh, label.en)
 }
 
-/// What people should know about a field or a message. The English comments begin with the encoding.
-pub fn help(msg: Messages, label: &Label, doc: &'static str) -> String {
+/// What people should know about a message.
+pub fn help(msg: Messages, schema: &Schema) -> String {
+    msg.pick(schema.label.help, schema.doc).to_owned()
+}
+
+/// What people should know about a field. In English that is its comment, without what only programmers
+/// need: the length of bytes at its beginning, and the edition at its end.
+pub fn field_help(msg: Messages, field: &Field) -> String {
     if msg.0 == Language::Chinese {
-        return label.help.to_owned();
+        return field.label.help.to_owned();
     }
-    let plain = match doc.split_once(": ") {
-        Some((encoding, rest)) if encoding.starts_with(|c: char| c.is_ascii_digit()) => rest,
-        _ => doc,
+    let plain = match (&field.kind, field.doc.split_once(": ")) {
+        (schema::Kind::Bytes, Some((length, rest)))
+            if length.starts_with(|c: char| c.is_ascii_digit()) =>
+        {
+            rest
+        }
+        _ => field.doc,
     };
-    let plain = plain.split(" Since edition").next().unwrap_or_default();
-    let mut letters = plain.chars();
+    let edition = format!(" Since edition {}.", field.since);
+    let mut letters = plain.trim_end_matches(&edition).chars();
     let first = letters.next().map(char::to_uppercase);
     first.into_iter().flatten().chain(letters).collect()
 }
@@ -61,9 +71,4 @@ pub fn help(msg: Messages, label: &Label, doc: &'static str) -> String {
 /// What a kind of entry is called.
 pub fn kind_label(msg: Messages, kind: &Kind) -> String {
     terms::kind(kind.kind).in_language(msg.0).to_owned()
-}
-
-/// Whether a number of milliseconds is a time, not a duration.
-pub fn is_timestamp(field: &Field) -> bool {
-    field.doc.contains("since 1970") || field.name.ends_with("timestamp_ms")
 }

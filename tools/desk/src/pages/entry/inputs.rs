@@ -4,11 +4,11 @@ use cairn_client::text;
 use cairn_json::words::word;
 use cairn_ledger::hash::Hash;
 use cairn_office::lottery::state::Proven;
-use cairn_proto::schema::{Enum, Field, Kind, Schema};
+use cairn_proto::schema::{Enum, Field, Kind, Mark, Schema};
 use maud::{Markup, html};
 use serde_json::{Map, Value};
 
-use super::fields::{Referent, help, is_timestamp, label};
+use super::fields::{Referent, field_help, label};
 use crate::error::DeskError;
 use crate::store::documents;
 use crate::store::folder::Folder;
@@ -36,13 +36,15 @@ impl Inputs<'_> {
     /// The inputs for the fields of a message. Their names begin with `path`.
     pub fn of(&self, schema: &Schema, path: &str) -> Markup {
         html! {
-            @for field in schema.fields { (self.field(field, &format!("{path}.{}", field.name))) }
+            @for field in schema.fields {
+                (self.field(field, schema.mark(field), &format!("{path}.{}", field.name)))
+            }
         }
     }
 
-    fn field(&self, field: &Field, path: &str) -> Markup {
+    fn field(&self, field: &Field, mark: Option<Mark>, path: &str) -> Markup {
         let (msg, title) = (self.msg, label(self.msg, &field.label));
-        let hint = help(msg, &field.label, field.doc);
+        let hint = field_help(msg, field);
         match (&field.kind, field.repeated) {
             (Kind::Message(inner), true) => html! {
                 fieldset {
@@ -70,11 +72,11 @@ impl Inputs<'_> {
             (Kind::Bytes, _) if Referent::of(field) == Referent::Document => {
                 widgets::file(msg, path, title, &hint, Need::Optional)
             }
-            _ => widgets::field(title, &hint, &self.input(field, path)),
+            _ => widgets::field(title, &hint, &self.input(field, mark, path)),
         }
     }
 
-    fn input(&self, field: &Field, path: &str) -> Markup {
+    fn input(&self, field: &Field, mark: Option<Mark>, path: &str) -> Markup {
         let msg = self.msg;
         match &field.kind {
             Kind::Enum(of) => html! {
@@ -91,8 +93,8 @@ impl Inputs<'_> {
             },
             Kind::Bytes => match Referent::of(field) {
                 Referent::Authors => html! {
-                    select name=(path) multiple[field.doc.contains("each")] {
-                        @if !field.doc.contains("each") { option value="" { (msg.not_chosen()) } }
+                    select name=(path) multiple[mark == Some(Mark::Several)] {
+                        @if mark != Some(Mark::Several) { option value="" { (msg.not_chosen()) } }
                         @for office in self.offices { option value=(office.id) { (widgets::office_label(msg, office)) } }
                     }
                 },
@@ -108,13 +110,13 @@ impl Inputs<'_> {
                     html! { input name=(path) autocomplete="off" spellcheck="false"; }
                 }
             },
-            Kind::Uint64 | Kind::Uint32 if !field.repeated => match field.name.ends_with("_ms") {
+            Kind::Uint64 | Kind::Uint32 if !field.repeated => match mark {
                 // The script sends it with the machine's offset from UTC.
-                true if is_timestamp(field) => {
+                Some(Mark::Time) => {
                     html! { input type="datetime-local" step="1" name=(path); }
                 }
-                true => widgets::period(msg, path, 0),
-                false => html! { input type="number" min="0" step="1" name=(path); },
+                Some(Mark::Duration) => widgets::period(msg, path, 0),
+                _ => html! { input type="number" min="0" step="1" name=(path); },
             },
             _ => html! { input name=(path) autocomplete="off"; },
         }
@@ -162,7 +164,7 @@ fn message(
                 }
                 (!all.is_empty()).then_some(Value::Array(all))
             }
-            _ => one(folder, form, field, &path, documents)?,
+            _ => one(folder, form, field, schema.mark(field), &path, documents)?,
         };
         fields.extend(value.map(|value| (field.name.to_owned(), value)));
     }
@@ -173,6 +175,7 @@ fn one(
     folder: &Folder,
     form: &Form,
     field: &Field,
+    mark: Option<Mark>,
     path: &str,
     documents: &mut Vec<Hash>,
 ) -> Result<Option<Value>, DeskError> {
@@ -220,13 +223,13 @@ fn one(
             let all = parts.iter().flat_map(|part| part.split_whitespace());
             Value::Array(all.map(number).collect::<Result<_, _>>()?)
         }
-        (Kind::Uint32 | Kind::Uint64, false) if !field.name.ends_with("_ms") => number(first)?,
-        (Kind::Uint32 | Kind::Uint64, false) if is_timestamp(field) => {
-            widgets::with_utc_offset(first).into()
-        }
-        (Kind::Uint32 | Kind::Uint64, false) => match form.period(path)? {
-            0 => return Ok(None),
-            ms => ms.into(),
+        (Kind::Uint32 | Kind::Uint64, false) => match mark {
+            Some(Mark::Time) => widgets::with_utc_offset(first).into(),
+            Some(Mark::Duration) => match form.period(path)? {
+                0 => return Ok(None),
+                ms => ms.into(),
+            },
+            _ => number(first)?,
         },
         (Kind::String, true) => list()?.into(),
         (Kind::Enum(_), true) => {
@@ -241,4 +244,74 @@ fn one(
         }
         _ => first.as_str().into(),
     }))
+}
+
+#[cfg(test)]
+mod tests {
+    use cairn_ledger::kinds;
+    use cairn_proto::schema::Described as _;
+    use cairn_proto::v1;
+
+    use super::*;
+
+    fn form(schema: &Schema) -> String {
+        let inputs = Inputs {
+            msg: Messages::ENGLISH,
+            offices: &[],
+            lotteries: &[],
+        };
+        inputs.of(schema, schema.name).into_string()
+    }
+
+    /// The names of the inputs of all kinds whose tags have `before` and `after` around the name.
+    fn inputs_with(before: &str, after: &str) -> Vec<String> {
+        let forms: String = kinds::all().map(|kind| form((kind.body)())).collect();
+        let before = format!("{before} name=\"");
+        let tags = forms.split(&before).skip(1);
+        let mut names: Vec<String> = tags
+            .filter_map(|tag| tag.split_once('"'))
+            .filter(|(_, rest)| rest.starts_with(after))
+            .map(|(name, _)| name.to_owned())
+            .collect();
+        names.sort();
+        names
+    }
+
+    #[test]
+    fn marked_fields_are_entered_as_several_authors_as_times_or_as_durations() {
+        let several = inputs_with("<select", " multiple");
+        assert_eq!(several, ["RegionRule.stations"]);
+        assert_eq!(
+            inputs_with("type=\"datetime-local\" step=\"1\"", ""),
+            [
+                "CheckIn.observed_at_ms",
+                "CodeIssue.valid_until_ms",
+                "MembershipRestart.base_timestamp_ms",
+                "MembershipRestart.restarted_at_ms",
+                "Recognition.not_after_ms",
+                "Redemption.signed_at_ms",
+                "StatusOrder.lapses_at_ms",
+            ]
+        );
+        assert_eq!(
+            inputs_with("<span class=\"period\"><input", ""),
+            [
+                "LotteryOpen.beacon_margin_ms",
+                "LotteryOpen.contribution_window_ms",
+                "LotteryOpen.notice_ms",
+                "LotteryOpen.objection_window_ms",
+                "LotteryOpen.redemption_window_ms",
+                "Mandate.max_duration_ms",
+                "RegionRule.check_in_delay_ms",
+                "RegionRule.paper_validity_ms",
+            ]
+        );
+    }
+
+    #[test]
+    fn a_hint_loses_only_the_length_of_bytes_and_the_edition() {
+        let rules = form(v1::LotteryOpen::schema());
+        assert!(rules.contains("1 + the index of a later tier"), "{rules}");
+        assert!(!rules.contains("32 bytes: ") && !rules.contains("Since edition"));
+    }
 }

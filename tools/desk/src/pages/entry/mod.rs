@@ -58,7 +58,7 @@ pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
                         @let schema = (kind.body)();
                         li { a href={ "/entry/" (forms::kind_word(kind.kind)) } { span {
                             strong { (kind_label(msg, kind)) }
-                            small { (help(msg, &schema.label, schema.doc)) }
+                            small { (help(msg, schema)) }
                         } } }
                     }
                 }
@@ -103,7 +103,7 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -
         let body = html! {
             div.page {
                 h1 { (kind_label(msg, kind)) }
-                p { (help(msg, &schema.label, schema.doc)) }
+                p { (help(msg, schema)) }
                 (widgets::form(&format!("/entry/{name}"), &html! {
                     (inputs.of(schema, BODY))
                     (visibility::input(msg, kind))

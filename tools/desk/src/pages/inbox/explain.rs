@@ -458,7 +458,7 @@ impl Explainer<'_> {
             return Err(unreadable());
         };
         let view = BodyView::of(msg, &self.desk.folder, self.session, schema, &fields).await?;
-        let mut consequences = vec![help(msg, &schema.label, schema.doc)];
+        let mut consequences = vec![help(msg, schema)];
         let chosen = drafts::envelope(entry)?.visibility();
         consequences.extend(visibility::consequence(msg, kind, chosen));
         Ok(Explanation {
