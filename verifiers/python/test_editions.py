@@ -48,8 +48,8 @@ def verify_preparation(edition: int) -> dict[str, Any]:
 
 class EditionsTest(unittest.TestCase):
     def test_the_program_knows_the_editions_of_the_ledger(self) -> None:
-        source = (VECTORS.parent / "src" / "data" / "chain.rs").read_text(encoding="utf-8")
-        [newest] = re.findall(r"const NEWEST_RULES: u32 = (\d+);", source)
+        source = (VECTORS.parent / "src" / "data" / "edition.rs").read_text(encoding="utf-8")
+        [newest] = re.findall(r"const NEWEST: u32 = (\d+);", source)
         self.assertEqual(RULES_VERSIONS, tuple(range(1, int(newest) + 1)))
 
     def test_a_header_of_an_unknown_edition_is_rejected(self) -> None:
