@@ -105,7 +105,7 @@ macro_rules! kind {
             visibility: cairn_proto::v1::Visibility::$visibility,
             bulk: false,
             erasable: false,
-            erasable_since: Feature::ORIGINAL,
+            erasable_since: $crate::data::edition::Feature::ORIGINAL,
             explainer: None,
             rule: |ctx, entry| {
                 let body: cairn_proto::v1::$body = $crate::runtime::rule::decode_body(ctx, entry)?;

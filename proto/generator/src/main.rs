@@ -74,7 +74,10 @@ fn generate(top: &Path) -> Result<(), Box<dyn Error>> {
     write(out.join("descriptors.bin"), descriptors.encode_to_vec())?;
     let labels = Labels::read(&proto.join("cairn/v1/labels.toml"), &descriptors)?;
     let pins = Pins::parse(&fs::read_to_string(proto.join(pins::PATH))?)?;
-    write(out.join("schema.rs"), schema(&descriptors, &labels, pins)?)?;
+    write(
+        out.join("schema.rs"),
+        schema(&descriptors, &labels, pins.clone())?,
+    )?;
     let terms = fs::read_to_string(proto.join("cairn/v1/terms.toml"))?;
     let terms = Terms::parse(&terms, &descriptors, &labels)
         .map_err(|error| format!("proto/cairn/v1/terms.toml: {error}"))?;
@@ -85,7 +88,7 @@ fn generate(top: &Path) -> Result<(), Box<dyn Error>> {
     write(top.join(page_fields::PATH), fields)?;
     let routes = http::routes(&descriptors)?;
     write(out.join("routes.rs"), http::table(&routes)?)?;
-    let description = openapi::description(&descriptors, &routes)?;
+    let description = openapi::description(&descriptors, &pins, &routes)?;
     write(out.join("openapi.json"), description)?;
     let examples = fs::read_to_string(proto.join("generator/examples.toml"))?;
     write(

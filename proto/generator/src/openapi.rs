@@ -13,14 +13,19 @@ use serde_json::{Value, json};
 use crate::http::Route;
 use crate::openapi_facts::{added_properties, added_schemas};
 use crate::openapi_requests::{body_example, with_example, with_limits};
-use crate::{Docs, ENUMS, FIELDS, MESSAGES, VALUES, constant, held};
+use crate::pins::Pins;
+use crate::{Docs, ENUMS, FIELDS, MESSAGES, VALUES, constant};
 
 /// Messages that JSON has as the text of a proof file.
 const PROOFS: [&str; 3] = ["Receipt", "MapReceipt", "ApplicantProof"];
 
 /// The description, as text.
-pub fn description(set: &FileDescriptorSet, routes: &[Route]) -> Result<String, Box<dyn Error>> {
-    let known = Known::of(set);
+pub fn description(
+    set: &FileDescriptorSet,
+    pins: &Pins,
+    routes: &[Route],
+) -> Result<String, Box<dyn Error>> {
+    let known = Known::of(set, pins);
     let mut paths: BTreeMap<String, serde_json::Map<String, Value>> = BTreeMap::new();
     for route in routes {
         let methods = paths.entry(template(&route.path)).or_default();
@@ -50,10 +55,11 @@ fn template(path: &str) -> String {
 struct Known<'a> {
     messages: BTreeMap<&'a str, (&'a DescriptorProto, String, Vec<String>)>,
     enums: BTreeMap<&'a str, (&'a EnumDescriptorProto, Vec<String>)>,
+    pins: &'a Pins,
 }
 
 impl<'a> Known<'a> {
-    fn of(set: &'a FileDescriptorSet) -> Known<'a> {
+    fn of(set: &'a FileDescriptorSet, pins: &'a Pins) -> Known<'a> {
         let (mut messages, mut enums) = (BTreeMap::new(), BTreeMap::new());
         for file in &set.file {
             let docs = Docs::of(file);
@@ -71,7 +77,11 @@ impl<'a> Known<'a> {
                 enums.insert(of.name(), (of, values.collect()));
             }
         }
-        Known { messages, enums }
+        Known {
+            messages,
+            enums,
+            pins,
+        }
     }
 
     fn operation(&self, route: &Route) -> Result<Value, Box<dyn Error>> {
@@ -238,7 +248,7 @@ impl<'a> Known<'a> {
                     open.push(referred(field));
                 }
                 if field.r#type() == Type::Bytes {
-                    let held = held(doc);
+                    let held = self.pins.holds(name, field.name());
                     open.extend(held);
                     let object = match held {
                         Some(held) => {

@@ -23,7 +23,7 @@ pub struct Pin {
 }
 
 /// The pins that no field or value has taken yet. The first key is always a message or an enum.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Pins {
     editions: BTreeMap<(String, i32), u32>,
     ascending: BTreeMap<String, Vec<String>>,
@@ -44,8 +44,8 @@ impl Pins {
         let file: File = toml::from_str(text).map_err(in_file)?;
         let mut editions = BTreeMap::new();
         for (key, rows) in &file.edition {
-            let edition = key.parse().ok().filter(|edition| *edition > 0);
-            let edition: u32 = edition
+            let edition = key.parse::<u32>().ok().filter(|edition| *edition > 0);
+            let edition = edition
                 .ok_or_else(|| in_file(format!("[edition.{key}] needs a number from 1 on")))?;
             for (of, list) in rows {
                 let numbers = numbers(list).ok_or_else(|| {
@@ -65,6 +65,11 @@ impl Pins {
             ascending: file.ascending,
             holds: file.holds,
         })
+    }
+
+    /// The message whose canonical bytes a field of the message `of` holds.
+    pub fn holds(&self, of: &str, name: &str) -> Option<&str> {
+        Some(self.holds.get(of)?.get(name)?.as_str())
     }
 
     /// Takes the pin of a field or value of the message or enum `of`. Fails if there is none, or if the
