@@ -1,5 +1,5 @@
-//! Dispatches every call: checks access (`access`) and load, runs it on the thread for its kind of work
-//! (`pools`) within the client's deadline, and counts the bytes of request and response
+//! Dispatches every call: finds its row in `methods`, checks access and load, runs it on the thread for
+//! its kind of work (`pools`) within the client's deadline, and counts the bytes of request and response
 //! (`request_budget`, `response_budget`). For each client address, only a few long reads run at once.
 //! Errors that tonic or the runtime returns get an `ErrorInfo`, too. Browsers' calls (`grpc_web`) and
 //! calls with JSON (`json`) are converted first, and other HTTP requests go to the pages.
@@ -19,7 +19,7 @@ use tonic::service::Routes;
 use tonic::{Code, Status};
 use tower::Service;
 
-use super::access::{Callers, replica_answers};
+use super::access::Callers;
 use super::errors::{Failure, members_only, overloaded, reason};
 use super::http::grpc_web::{self, BrowserRequest};
 use super::http::json::{self, HttpApi, RoutedRequest};
@@ -28,16 +28,11 @@ use super::limits::deadline::call_timeout;
 use super::limits::pools::{SchedulingDelay, Work, WorkerPools};
 use super::limits::request_budget::{self, Messages};
 use super::limits::response_budget;
+use super::methods::{Method, Nodes, OTHER, Responses};
 use crate::monitoring::metrics::Metrics;
 
 /// Where tonic puts details.
 const DETAILS: &str = "grpc-status-details-bin";
-
-/// A stream that is not ours, and lasts as long as its client likes.
-const HEALTH_WATCH: &str = "/grpc.health.v1.Health/Watch";
-
-/// The method of calls that are not ours.
-const OTHER: &str = "(other)";
 
 /// What answers the calls of one listener.
 pub struct Dispatcher {
@@ -152,7 +147,10 @@ impl Dispatcher {
             Ok(routed) => routed,
             Err(answer) => return self.counted(*answer, &connection),
         };
-        let work = match Work::of(method(routed.method())) {
+        let Some(method) = Method::at(routed.method()) else {
+            return self.counted(json::error_response(&unknown_method()), &connection);
+        };
+        let work = match method.work {
             Work::Read => Work::Export,
             work => work,
         };
@@ -174,10 +172,9 @@ impl Dispatcher {
                     api.answer(&routed, answer).await
                 }
                 Err(status) => {
-                    let method = method(routed.method());
                     dispatcher
                         .metrics
-                        .call(method, status.code(), Duration::ZERO);
+                        .call(method.label(), status.code(), Duration::ZERO);
                     json::error_response(&status)
                 }
             };
@@ -207,18 +204,22 @@ impl Dispatcher {
         B: HttpBody<Data = Bytes> + Send + 'static,
         B::Error: Into<StdError>,
     {
-        let path = request.uri().path();
-        let method = method(path).to_owned();
-        if let Err(status) = self.callers.may_call(path) {
+        let refuse = |status: Status| {
             self.metrics.call(OTHER, status.code(), Duration::ZERO);
-            return with_error_info(status.into_http());
+            status.into_http()
+        };
+        let Some(method) = Method::at(request.uri().path()) else {
+            return refuse(unknown_method());
+        };
+        if let Err(status) = self.callers.may_call(method) {
+            return refuse(status);
         }
-        if self.on_replica && !replica_answers(path) {
+        if self.on_replica && method.nodes == Nodes::Members {
             self.metrics
-                .call(&method, Code::Unavailable, Duration::ZERO);
+                .call(method.label(), Code::Unavailable, Duration::ZERO);
             return members_only().into_http();
         }
-        let work = Work::of(&method);
+        let work = method.work;
         if self.delay.rejects(work) {
             let code = Code::ResourceExhausted;
             self.metrics.call("(rejected)", code, Duration::ZERO);
@@ -226,7 +227,7 @@ impl Dispatcher {
         }
         let dispatcher = self.clone();
         // In a box, so that it is not copied each time that it is moved.
-        let response = Box::pin(async move { dispatcher.call(request, connection, &method).await });
+        let response = Box::pin(async move { dispatcher.call(request, connection, method).await });
         match self.pools.as_ref().and_then(|pools| pools.of(work)) {
             None => response.await,
             Some(pool) => {
@@ -279,7 +280,7 @@ impl Dispatcher {
         &self,
         mut request: Request<B>,
         connection: Connection,
-        method: &str,
+        method: &Method,
     ) -> Response<Body>
     where
         B: HttpBody<Data = Bytes> + Send + 'static,
@@ -287,19 +288,19 @@ impl Dispatcher {
     {
         let began = Instant::now();
         let timeout = call_timeout(request.headers());
-        let stream = match request.uri().path() {
-            HEALTH_WATCH => match connection.stream() {
+        let stream = match method.responses {
+            Responses::ManyWithPermit => match connection.stream() {
                 Ok(permit) => Some(permit),
                 Err(status) => return status.into_http(),
             },
-            _ => None,
+            Responses::One | Responses::Many => None,
         };
         request.extensions_mut().insert(connection.clone());
         let bounded = |body| {
             let body = Body::new(body);
             Body::new(
                 self.requests
-                    .bound(body, connection.limits(), messages(method)),
+                    .bound(body, connection.limits(), method.requests),
             )
         };
         let mut routes = self.routes.clone();
@@ -307,7 +308,7 @@ impl Dispatcher {
         let response = async {
             let exports = &connection.limits().exports;
             // What waits for its place has arrived whole, within its budget and its time.
-            let _permit = match Work::of(method) {
+            let _permit = match method.work {
                 Work::Export => {
                     request = buffered(request).await?;
                     exports.acquire().await.ok()
@@ -326,10 +327,10 @@ impl Dispatcher {
         };
         // A stream's status comes at its end; here it has begun well.
         let code = Status::from_header_map(answer.headers()).map_or(Code::Ok, |s| s.code());
-        // A stranger may make up any number of names.
+        // A method that this node does not serve gets no series of its own.
         let known = code != Code::Unimplemented;
-        let method = if known { method } else { OTHER };
-        self.metrics.call(method, code, began.elapsed());
+        let label = if known { method.label() } else { OTHER };
+        self.metrics.call(label, code, began.elapsed());
         let (head, body) = answer.into_parts();
         Response::from_parts(head, self.responses.count(body, connection, stream).await)
     }
@@ -360,21 +361,9 @@ fn is_grpc(headers: &HeaderMap) -> bool {
     kind.is_some_and(|kind| kind.starts_with(b"application/grpc"))
 }
 
-/// `/cairn.v1.LedgerService/GetEntry` as `LedgerService/GetEntry`.
-fn method(path: &str) -> &str {
-    match path.strip_prefix("/cairn.v1.") {
-        Some(name) if name.len() < 64 => name,
-        _ => OTHER,
-    }
-}
-
-/// Our own calls have one message, but for one.
-fn messages(method: &str) -> Messages {
-    if method == OTHER || method == "LedgerService/SubmitEntries" {
-        Messages::Many
-    } else {
-        Messages::One
-    }
+fn unknown_method() -> Status {
+    let message = "there is no such method";
+    Failure::new(Code::Unimplemented, reason::METHOD_UNKNOWN, message).into()
 }
 
 fn deadline_exceeded() -> Status {
@@ -441,6 +430,24 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn a_method_without_a_row_is_refused_though_it_has_a_handler() {
+        for path in [
+            "/",
+            "/cairn.v1.LedgerService/",
+            "/cairn.v1.AdminService/Stop",
+            "/grpc.health.v1.Health/List",
+        ] {
+            let anything = axum::Router::new().fallback(async || ());
+            let dispatcher = Dispatcher {
+                callers: Callers::Operator,
+                routes: anything.into(),
+                ..dispatcher()
+            };
+            assert_eq!(reason_of(dispatcher, path).await, "METHOD_UNKNOWN");
+        }
+    }
+
+    #[tokio::test]
     async fn a_browsers_call_is_judged_as_any_other_and_no_listener_but_the_publics_takes_it() {
         let send = async |callers: Callers, request: Request<Body>| {
             let dispatcher = Dispatcher {
@@ -493,19 +500,5 @@ mod tests {
         assert_eq!(reason_of(dispatcher(), path).await, "OVERLOADED");
         let path = "/cairn.v1.LedgerService/SubmitEntry";
         assert_eq!(reason_of(dispatcher(), path).await, "METHOD_UNKNOWN");
-    }
-
-    #[test]
-    fn only_our_own_methods_have_names_in_the_metrics() {
-        let own = "/cairn.v1.LedgerService/GetEntry";
-        assert_eq!(method(own), "LedgerService/GetEntry");
-        for strange in [
-            "/",
-            "/x",
-            "/grpc.health.v1.Health/Check",
-            &format!("{own}{own}{own}"),
-        ] {
-            assert_eq!(method(strange), "(other)");
-        }
     }
 }

@@ -10,7 +10,8 @@
 //! - `services`: the gRPC methods. Or `http`: JSON, gRPC-web, the page for browsers, tiles, probes.
 //!
 //! They share:
-//! - `access`: who may call what; `audit_log`: the log of reads of restricted data.
+//! - `methods`: the table of methods, with their callers and their kind of work.
+//! - `access`: the groups of callers; `audit_log`: the log of reads of restricted data.
 //! - `limits`: connections, bytes, deadlines and worker threads.
 //! - `readiness`: whether clients should be sent to this node.
 //! - `errors`: status codes and stable reasons.
@@ -22,6 +23,7 @@ mod errors;
 mod http;
 mod limits;
 mod listener;
+mod methods;
 mod read_threads;
 mod readiness;
 mod services;
@@ -172,7 +174,7 @@ impl ApiServer {
         Ok(())
     }
 
-    /// All methods. `access` decides who may call them.
+    /// All methods. The table in `methods` decides who may call them.
     fn routes(&self, callers: Callers) -> anyhow::Result<Routes> {
         let (backend, chain) = (&self.backend, &self.chain);
         let restricted = match callers.see_restricted() {

@@ -31,45 +31,12 @@ pub enum Work {
     Export,
 }
 
-const WRITES: [&str; 6] = [
-    // These verify signatures, too, and a crowd of readers must not keep offices from their drafts.
-    "InboxService/SendMessage",
-    "InboxService/ListMessages",
-    "InboxService/GetMessage",
-    "LedgerService/SubmitEntry",
-    "LedgerService/SubmitEntries",
-    "LedgerService/CheckEntry",
-];
-const EXPORTS: [&str; 10] = [
-    "LedgerService/ListEntries",
-    "LedgerService/BatchGetInclusionProofs",
-    "LedgerService/GetBlock",
-    "LedgerService/StreamBlocks",
-    "LotteryService/ListLotteries",
-    "LotteryService/ListResults",
-    "LedgerService/ListEquivocations",
-    "CodeStatusService/BatchGetStatus",
-    "CodeStatusService/GetHistory",
-    "CodeStatusService/ListOrders",
-];
-
 impl Work {
     /// Of a page, such as `/tile/0/000`.
     pub fn of_page(path: &str) -> Work {
         match path.starts_with("/tile/") {
             true => Work::Export,
             false => Work::Read,
-        }
-    }
-
-    /// Of a method, such as `LedgerService/GetEntry`.
-    pub fn of(method: &str) -> Work {
-        if WRITES.contains(&method) {
-            Work::Write
-        } else if EXPORTS.contains(&method) {
-            Work::Export
-        } else {
-            Work::Read
         }
     }
 }
@@ -152,24 +119,7 @@ impl SchedulingDelay {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use prost::Message as _;
-
     use super::*;
-
-    #[test]
-    fn every_method_that_is_listed_exists() {
-        let set = prost_types::FileDescriptorSet::decode(cairn_proto::FILE_DESCRIPTOR_SET).unwrap();
-        let services = set.file.iter().flat_map(|file| &file.service);
-        let methods: Vec<String> = services
-            .flat_map(|service| {
-                let name = |method: &str| format!("{}/{method}", service.name());
-                service.method.iter().map(move |method| name(method.name()))
-            })
-            .collect();
-        for listed in WRITES.iter().chain(&EXPORTS) {
-            assert!(methods.iter().any(|method| method == listed), "{listed}");
-        }
-    }
 
     #[test]
     fn who_reads_much_comes_back_first_and_who_writes_never_has_to() {

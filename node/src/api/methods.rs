@@ -1,0 +1,340 @@
+//! The table of gRPC methods: who may call each, and how it is run.
+//!
+//! A row has no defaults, and a method without a row is refused to everybody.
+
+use super::access::{ALL, COPIERS, Callers, INSIDERS, OPERATOR, WRITERS};
+use super::limits::pools::Work::{self, Export, Read, Write};
+use super::limits::request_budget::Messages;
+use Nodes::{Any, Members};
+
+/// The label in metrics of all calls that are not Cairn's own methods.
+pub const OTHER: &str = "(other)";
+
+/// A gRPC method.
+#[derive(Debug)]
+pub struct Method {
+    /// The path of its calls, such as `/cairn.v1.LedgerService/GetEntry`.
+    pub path: &'static str,
+    /// Who may call it.
+    pub callers: &'static [Callers],
+    /// Selects its thread, and the load at which it is rejected.
+    pub work: Work,
+    /// Which nodes answer it.
+    pub nodes: Nodes,
+    /// Whether the client streams.
+    pub requests: Messages,
+    /// Whether the node streams.
+    pub responses: Responses,
+}
+
+/// The nodes that answer a method.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Nodes {
+    /// Members only. A replica would answer as if the ledger had no entries.
+    Members,
+    /// Replicas, too. They have the map, the log's hashes and the changes of members.
+    Any,
+}
+
+/// What the answer to a call consists of.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Responses {
+    /// One message.
+    One,
+    /// A stream. If it can outlast its requests, the handler takes a permit with `Connection::stream`.
+    Many,
+    /// A stream whose handler is in a library, so the dispatcher takes the permit.
+    ManyWithPermit,
+}
+
+#[rustfmt::skip]
+static METHODS: &[Method] = &[
+    row("/cairn.v1.LedgerService/SubmitEntry",             WRITERS,  Write,  Members, Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/CheckEntry",              WRITERS,  Write,  Members, Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/SubmitEntries",           WRITERS,  Write,  Members, Messages::Many, Responses::Many),
+    row("/cairn.v1.LedgerService/GetEntryStatus",          ALL,      Read,   Members, Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetGenesis",              ALL,      Read,   Any,     Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetCheckpoint",           ALL,      Read,   Any,     Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetEpochChanges",         ALL,      Read,   Any,     Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/ListEquivocations",       ALL,      Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/WatchCheckpoints",        ALL,      Read,   Any,     Messages::One,  Responses::Many),
+    row("/cairn.v1.LedgerService/GetEntry",                ALL,      Read,   Members, Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/ListEntries",             ALL,      Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetInclusionProof",       ALL,      Read,   Members, Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/BatchGetInclusionProofs", ALL,      Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetConsistencyProof",     ALL,      Read,   Any,     Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetReceipt",              ALL,      Read,   Members, Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/GetBlock",                ALL,      Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.LedgerService/StreamBlocks",            ALL,      Export, Members, Messages::One,  Responses::Many),
+    row("/cairn.v1.LedgerService/GetMapProof",             ALL,      Read,   Any,     Messages::One,  Responses::One),
+
+    row("/cairn.v1.LotteryService/GetLottery",             ALL,      Read,   Any,     Messages::One,  Responses::One),
+    row("/cairn.v1.LotteryService/ListLotteries",          ALL,      Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.LotteryService/GetApplicantProof",      ALL,      Read,   Members, Messages::One,  Responses::One),
+    row("/cairn.v1.LotteryService/ListResults",            ALL,      Export, Members, Messages::One,  Responses::One),
+
+    row("/cairn.v1.CodeStatusService/GetStatus",           ALL,      Read,   Any,     Messages::One,  Responses::One),
+    row("/cairn.v1.CodeStatusService/BatchGetStatus",      ALL,      Export, Any,     Messages::One,  Responses::One),
+    // The history of a person's health code is not public.
+    row("/cairn.v1.CodeStatusService/GetHistory",          INSIDERS, Export, Members, Messages::One,  Responses::One),
+    row("/cairn.v1.CodeStatusService/ListOrders",          ALL,      Export, Members, Messages::One,  Responses::One),
+
+    // Each request is signed by an author, which the method checks. Reading is `Write` work, too, so that a
+    // crowd of readers cannot keep offices from their drafts.
+    row("/cairn.v1.InboxService/SendMessage",              WRITERS,  Write,  Members, Messages::One,  Responses::One),
+    row("/cairn.v1.InboxService/ListMessages",             WRITERS,  Write,  Members, Messages::One,  Responses::One),
+    row("/cairn.v1.InboxService/GetMessage",               WRITERS,  Write,  Members, Messages::One,  Responses::One),
+
+    row("/cairn.v1.ReplicaService/StreamMap",              COPIERS,  Read,   Any,     Messages::One,  Responses::Many),
+
+    row("/cairn.v1.AdminService/GetNodeStatus",            OPERATOR, Read,   Any,     Messages::One,  Responses::One),
+    row("/cairn.v1.AdminService/InitializeCluster",        OPERATOR, Read,   Members, Messages::One,  Responses::One),
+    row("/cairn.v1.AdminService/SetLogLevels",             OPERATOR, Read,   Any,     Messages::One,  Responses::One),
+    row("/cairn.v1.AdminService/SetSnapshotAside",         OPERATOR, Read,   Members, Messages::One,  Responses::One),
+
+    row("/cairn.v1.ReplicaAdminService/GetReplicaStatus",  OPERATOR, Read,   Any,     Messages::One,  Responses::One),
+
+    row("/grpc.health.v1.Health/Check",                    ALL,      Read,   Any,     Messages::One,  Responses::One),
+    row("/grpc.health.v1.Health/Watch",                    ALL,      Read,   Any,     Messages::One,  Responses::ManyWithPermit),
+    row("/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
+                                                           ALL,      Read,   Any,     Messages::Many, Responses::Many),
+    row("/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
+                                                           ALL,      Read,   Any,     Messages::Many, Responses::Many),
+];
+
+const fn row(
+    path: &'static str,
+    callers: &'static [Callers],
+    work: Work,
+    nodes: Nodes,
+    requests: Messages,
+    responses: Responses,
+) -> Method {
+    Method {
+        path,
+        callers,
+        work,
+        nodes,
+        requests,
+        responses,
+    }
+}
+
+impl Method {
+    /// The method with this path, if the table has it.
+    pub fn at(path: &str) -> Option<&'static Method> {
+        METHODS.iter().find(|method| method.path == path)
+    }
+
+    /// Its label in metrics, such as `LedgerService/GetEntry`.
+    pub fn label(&self) -> &'static str {
+        self.path.strip_prefix("/cairn.v1.").unwrap_or(OTHER)
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use prost::Message as _;
+    use prost_types::FileDescriptorSet;
+
+    use super::*;
+    use Callers::{Auditors, Offices, Operator, Public, Replicas};
+
+    #[test]
+    fn the_table_has_the_methods_and_streams_of_the_descriptors() {
+        let sets = [
+            cairn_proto::FILE_DESCRIPTOR_SET,
+            tonic_health::pb::FILE_DESCRIPTOR_SET,
+            tonic_reflection::pb::v1::FILE_DESCRIPTOR_SET,
+            tonic_reflection::pb::v1alpha::FILE_DESCRIPTOR_SET,
+        ];
+        let sets = sets.map(|bytes| FileDescriptorSet::decode(bytes).unwrap());
+        let mut declared = 0;
+        for file in sets.iter().flat_map(|set| &set.file) {
+            for service in &file.service {
+                for method in &service.method {
+                    let path = format!("/{}.{}/{}", file.package(), service.name(), method.name());
+                    let row = Method::at(&path).unwrap_or_else(|| panic!("add a row for {path}"));
+                    assert_eq!(
+                        (
+                            row.requests == Messages::Many,
+                            row.responses != Responses::One
+                        ),
+                        (method.client_streaming(), method.server_streaming()),
+                        "{path}: whether requests and responses are streams"
+                    );
+                    declared += 1;
+                }
+            }
+        }
+        assert_eq!(
+            METHODS.len(),
+            declared,
+            "a row is repeated, or names no method"
+        );
+    }
+
+    #[test]
+    fn auditors_change_nothing_and_the_node_is_run_by_its_operator_alone() {
+        let changes = |method: &str| {
+            let name = method.rsplit('/').next().unwrap();
+            !["Get", "List", "BatchGet", "Stream", "Watch"]
+                .iter()
+                .any(|read| name.starts_with(read))
+        };
+        let paths = METHODS.iter().map(|method| method.path);
+        for method in paths.filter(|path| path.starts_with("/cairn.")) {
+            let may = |callers: Callers| callers.may_call(Method::at(method).unwrap()).is_ok();
+            let of_the_node = method.contains("AdminService");
+            assert!(may(Operator), "{method}");
+            let copies = method.ends_with("/StreamMap");
+            assert_eq!(may(Replicas), copies, "{method}");
+            assert!(!copies || !may(Public) && !may(Auditors), "{method}");
+            assert_eq!(may(Public), may(Offices), "{method}");
+            assert!(!of_the_node || !may(Public) && !may(Auditors), "{method}");
+            assert!(!changes(method) || !may(Auditors), "{method}");
+        }
+        let history = Method::at("/cairn.v1.CodeStatusService/GetHistory").unwrap();
+        assert!(Public.may_call(history).is_err());
+    }
+
+    #[test]
+    fn only_our_own_methods_have_names_in_the_metrics() {
+        let label = |path| Method::at(path).unwrap().label();
+        assert_eq!(
+            label("/cairn.v1.LedgerService/GetEntry"),
+            "LedgerService/GetEntry"
+        );
+        assert_eq!(label("/grpc.health.v1.Health/Check"), "(other)");
+    }
+
+    // ONCE-BEGIN
+    /// The callers that may use a method, such as `/cairn.v1.LedgerService/GetEntry`; none for an
+    /// unknown method.
+    fn callers_of(path: &str) -> &'static [Callers] {
+        let Some((service, method)) = path.strip_prefix('/').and_then(|path| path.split_once('/'))
+        else {
+            return &[];
+        };
+        match (service, method) {
+            ("cairn.v1.LedgerService", "SubmitEntry" | "SubmitEntries" | "CheckEntry") => WRITERS,
+            (
+                "cairn.v1.LedgerService",
+                "GetEntryStatus"
+                | "GetGenesis"
+                | "GetCheckpoint"
+                | "GetEpochChanges"
+                | "ListEquivocations"
+                | "WatchCheckpoints"
+                | "GetEntry"
+                | "ListEntries"
+                | "GetInclusionProof"
+                | "BatchGetInclusionProofs"
+                | "GetConsistencyProof"
+                | "GetReceipt"
+                | "GetBlock"
+                | "StreamBlocks"
+                | "GetMapProof",
+            ) => ALL,
+            (
+                "cairn.v1.LotteryService",
+                "GetLottery" | "ListLotteries" | "GetApplicantProof" | "ListResults",
+            ) => ALL,
+            ("cairn.v1.CodeStatusService", "GetStatus" | "BatchGetStatus" | "ListOrders") => ALL,
+            // Each request is signed by an author, which the method checks.
+            ("cairn.v1.InboxService", "SendMessage" | "ListMessages" | "GetMessage") => WRITERS,
+            // The history of a person's health code is not public.
+            ("cairn.v1.CodeStatusService", "GetHistory") => INSIDERS,
+            (
+                "cairn.v1.AdminService",
+                "GetNodeStatus" | "InitializeCluster" | "SetLogLevels" | "SetSnapshotAside",
+            ) => &[Operator],
+            ("cairn.v1.ReplicaAdminService", "GetReplicaStatus") => &[Operator],
+            ("cairn.v1.ReplicaService", "StreamMap") => &[Replicas, Operator],
+            ("grpc.health.v1.Health", _) => ALL,
+            (service, _) if service.starts_with("grpc.reflection.") => ALL,
+            _ => &[],
+        }
+    }
+
+    /// Whether a replica has what the method at `path` needs: the map, the log's hashes and the changes of
+    /// members. Any other method would answer as if the ledger had no entries.
+    pub fn replica_answers(path: &str) -> bool {
+        let Some(method) = path.strip_prefix("/cairn.v1.") else {
+            // Health checks and reflection.
+            return true;
+        };
+        matches!(
+            method,
+            "LedgerService/GetGenesis"
+                | "LedgerService/GetEpochChanges"
+                | "LedgerService/GetCheckpoint"
+                | "LedgerService/WatchCheckpoints"
+                | "LedgerService/GetConsistencyProof"
+                | "LedgerService/GetMapProof"
+                | "CodeStatusService/GetStatus"
+                | "CodeStatusService/BatchGetStatus"
+                | "LotteryService/GetLottery"
+                | "ReplicaService/StreamMap"
+                | "ReplicaAdminService/GetReplicaStatus"
+                | "AdminService/GetNodeStatus"
+                | "AdminService/SetLogLevels"
+        )
+    }
+
+    const WRITES: [&str; 6] = [
+        // These verify signatures, too, and a crowd of readers must not keep offices from their drafts.
+        "InboxService/SendMessage",
+        "InboxService/ListMessages",
+        "InboxService/GetMessage",
+        "LedgerService/SubmitEntry",
+        "LedgerService/SubmitEntries",
+        "LedgerService/CheckEntry",
+    ];
+    const EXPORTS: [&str; 10] = [
+        "LedgerService/ListEntries",
+        "LedgerService/BatchGetInclusionProofs",
+        "LedgerService/GetBlock",
+        "LedgerService/StreamBlocks",
+        "LotteryService/ListLotteries",
+        "LotteryService/ListResults",
+        "LedgerService/ListEquivocations",
+        "CodeStatusService/BatchGetStatus",
+        "CodeStatusService/GetHistory",
+        "CodeStatusService/ListOrders",
+    ];
+
+    #[test]
+    fn once_old_and_new_agree() {
+        assert_eq!(METHODS.len(), 39);
+        for m in METHODS {
+            let name = match m.path.strip_prefix("/cairn.v1.") {
+                Some(name) if name.len() < 64 => name,
+                _ => OTHER,
+            };
+            assert_eq!(m.label(), name);
+            assert_eq!(m.callers, callers_of(m.path), "{name}");
+            assert_eq!(m.nodes == Any, replica_answers(m.path), "{name}");
+            let work = if WRITES.contains(&name) {
+                Write
+            } else if EXPORTS.contains(&name) {
+                Export
+            } else {
+                Read
+            };
+            assert_eq!(m.work, work, "{name}");
+            let many = name == OTHER || name == "LedgerService/SubmitEntries";
+            assert_eq!(
+                m.requests == Messages::Many,
+                many && !m.path.starts_with("/grpc.health."),
+                "{name}"
+            );
+            assert_eq!(
+                m.responses == Responses::ManyWithPermit,
+                m.path == "/grpc.health.v1.Health/Watch"
+            );
+        }
+    }
+    // ONCE-END
+}
