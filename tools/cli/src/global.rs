@@ -11,6 +11,7 @@ use cairn_ledger::hash::Hash;
 use clap::{Args, ValueEnum};
 
 use crate::exit::Failure;
+use crate::profile::Defaults;
 
 /// Address of the first node of a local testnet.
 pub const DEFAULT_NODE: &str = "127.0.0.1:7401";
@@ -60,6 +61,9 @@ pub struct Global {
     /// TOML file with default values for flags, such as genesis = "genesis.bin"
     #[arg(long, global = true, value_name = "FILE", env = "CAIRN_PROFILE")]
     pub profile: Option<PathBuf>,
+    /// What the command took from the profile.
+    #[arg(skip)]
+    pub defaults: Defaults,
     /// Give up if there is no answer after this time
     #[arg(
         long,

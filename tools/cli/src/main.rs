@@ -51,10 +51,10 @@ use exit::Failure;
 use global::{Format, Global};
 
 fn main() -> ExitCode {
-    let args = std::env::args_os().collect();
+    let mut args = std::env::args_os().collect();
     let mut command = cli::command();
-    let args = profile::complete(&command, args);
-    let args = args.unwrap_or_else(|error| {
+    let defaults = profile::complete(&command, &mut args);
+    let defaults = defaults.unwrap_or_else(|error| {
         let kind = clap::error::ErrorKind::ValueValidation;
         command.error(kind, error).exit()
     });
@@ -65,6 +65,11 @@ fn main() -> ExitCode {
         subject,
     } = cli.unwrap_or_else(|error| error.exit());
     global.split_nodes();
+    global.defaults = defaults;
+    // With JSON, the notes wait for success: scripts parse the stderr of a failure.
+    if global.output == Format::Table {
+        global.defaults.note();
+    }
     if !global.quiet && global.output == Format::Table {
         nodes::show_waiting(|text| output::note(format_args!("note: {text}")));
     }
@@ -76,7 +81,10 @@ fn main() -> ExitCode {
         .map_err(|error| Failure::Failed(format!("cannot start: {error}")));
     let runtime = overwrite::check(&matches).and(runtime);
     match runtime.and_then(|runtime| runtime.block_on(run(subject, &global))) {
-        Ok(()) => ExitCode::SUCCESS,
+        Ok(()) => {
+            global.defaults.note();
+            ExitCode::SUCCESS
+        }
         Err(failure) => {
             let failure = passphrase::advise(failure, global.passphrase_file.as_deref());
             output::failure(&global, &failure);

@@ -30,6 +30,7 @@ mod online;
 mod outputs;
 mod overlapping;
 mod passes;
+mod profiles;
 mod proofs;
 mod public_list;
 mod saved;

@@ -9,6 +9,7 @@ use cairn_office::code::codes_file;
 use cairn_office::code::handout::{Handout, page_address};
 use cairn_office::code::issue::{self, People};
 use cairn_office::key_file;
+use cairn_office::table::Table;
 use cairn_proto::v1::EntryKind;
 use clap::{ArgGroup, Args};
 use serde::Serialize;
@@ -72,11 +73,28 @@ impl Issue {
         let column = self.identity_column.as_deref();
         column.unwrap_or(codes_file::ID_CARD)
     }
+
+    /// Whether the list of holders has the default column, and not the one that is named.
+    fn has_only_default_column(&self) -> bool {
+        // Standard input can be read only once.
+        let Some(path) = self.holders.as_ref().filter(|path| path.is_file()) else {
+            return false;
+        };
+        let has = |column: &str| {
+            let table = Table::read(&self.workbook.of(path), None);
+            table.is_ok_and(|table| table.headed(&[column]).has(column))
+        };
+        !has(self.identity_column()) && has(codes_file::ID_CARD)
+    }
 }
 
 /// Issues codes.
-pub async fn run(global: &Global, args: Issue) -> Result<(), Failure> {
+pub async fn run(global: &Global, mut args: Issue) -> Result<(), Failure> {
     let started = Instant::now();
+    // A profile may name the column for the lists of lotteries.
+    if global.defaults.has("identity-column") && args.has_only_default_column() {
+        args.identity_column = None;
+    }
     let authority = key_file::author(&args.key)?;
     let (lines, people) = people(&args)?;
     let what = issue::Issue {

@@ -161,8 +161,12 @@ struct Tally {
 
 impl List {
     /// Prints the entries, and then what is proven of the list.
-    pub async fn run(self, global: &Global) -> Result<(), Failure> {
-        if self.with_body && self.format.is_none() && global.output == Format::Table {
+    pub async fn run(mut self, global: &Global) -> Result<(), Failure> {
+        let is_table = self.format.is_none() && global.output == Format::Table;
+        if is_table && global.defaults.has("with-body") {
+            self.with_body = false;
+        }
+        if is_table && self.with_body {
             return Err(Failure::Usage(
                 "a table has no room for bodies; add --format csv or --format jsonl, or read one \
                  entry with cairn entry get"
@@ -206,6 +210,8 @@ impl List {
         } else if self.format.is_none() {
             self.print(global, &listed);
         }
+        // The statement below stays the last line.
+        global.defaults.note();
         self.end.note();
         if self.with_body && tally.without_body > 0 {
             output::note(format_args!(

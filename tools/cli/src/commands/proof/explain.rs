@@ -133,7 +133,7 @@ impl Explanation {
 }
 
 /// The hash of the document in a verified proof that it was recorded as evidence.
-fn recorded_hash(file: &v1::ProofFile) -> Option<Bytes> {
+pub fn recorded_hash(file: &v1::ProofFile) -> Option<Bytes> {
     if let Some(receipt) = &file.receipt {
         let envelope: v1::Envelope = canonical::decode(&receipt.envelope).ok()?;
         return (envelope.kind() == v1::EntryKind::Evidence).then_some(envelope.subject);

@@ -284,7 +284,8 @@ impl Verify {
             let (chain, file) = answered.into_file();
             return self.explain(global, &chain, &file);
         }
-        if self.document.is_some() || self.steps || self.receipts.is_some() || self.salt.is_some() {
+        let has_document = self.document.is_some() && !global.defaults.has("file");
+        if has_document || self.steps || self.receipts.is_some() || self.salt.is_some() {
             return Err(Failure::Usage(format!(
                 "{name} is a checkpoint; omit the flags for entries, documents and applicants"
             )));
@@ -294,7 +295,7 @@ impl Verify {
     }
 
     fn explain(&self, global: &Global, chain: &Chain, file: &v1::ProofFile) -> Result<(), Failure> {
-        if self.held.is_some() {
+        if self.held.is_some() && !global.defaults.has("held") {
             return Err(Failure::Usage(
                 "--held is only for an answer of GetCheckpoint; with a node, use cairn checkpoint \
                  show --held"
@@ -306,7 +307,10 @@ impl Verify {
         let now_ms = self.now_ms.unwrap_or_else(system::now_ms);
         let explanation = explain_file(chain, file, opening.as_ref(), now_ms);
         let mut explanation = explanation.map_err(|failure| failure.during(&name))?;
-        if let Some(document) = &self.document {
+        // A profile's document is compared only with proofs that are about a document.
+        if let Some(document) = &self.document
+            && (!global.defaults.has("file") || explain::recorded_hash(file).is_some())
+        {
             explanation.match_document(file, document)?;
         }
         if self.steps {

@@ -198,6 +198,16 @@ fn a_consistency_proof_is_verified_against_a_held_checkpoint() {
 
     record(&mut fork, &["a", "b", "x"]);
     verify(&consistency(&fork, 3)).code(12);
+    // A checkpoint that a profile names is compared, too.
+    let profile = folder.path().join("profile.toml");
+    fs::write(&profile, "held = 'monday.json'\nfile = 'minutes.pdf'").unwrap();
+    let today = save(
+        &folder,
+        "today.json",
+        &[&genesis(&ledger), &consistency(&fork, 3)],
+    );
+    let mut command = cairn(&["proof", "verify", &today, "--chain-id", &chain_id]);
+    command.env("CAIRN_PROFILE", profile).assert().code(12);
     record(&mut fork, &["d", "e"]);
     verify(&consistency(&fork, 3)).code(10);
 }

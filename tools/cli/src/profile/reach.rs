@@ -1,0 +1,179 @@
+//! Which keys of a profile reach which command, and which of them are named to the user.
+//!
+//! A key reaches every flag of its name. Some commands got such a flag in a later release than other
+//! commands, so a profile may have the key for those alone. [`CONDITIONS`] keeps these profiles working.
+//! `flags.txt` lists all flags, so that a new one fails a test until somebody has made this decision.
+//!
+//! Four more keys depend on a command's input or output, so the command asks [`super::Defaults::has`]:
+//! `with-body` in `entry list`, `file` and `held` in `proof verify`, and `identity-column` in `code issue`.
+
+use Condition::{Never, NextTo, Requires, Valid};
+
+/// When a key reaches the flag of its name.
+#[derive(Debug, Clone, Copy)]
+pub enum Condition {
+    /// With one of these flags, without which it has no meaning.
+    Requires(&'static [&'static str]),
+    /// With one of these flags, which are no older than it. Alone, it would change an older command line.
+    NextTo(&'static [&'static str]),
+    /// If the flag accepts the value. Other commands take another kind of value.
+    Valid,
+    /// Only the command line sets the flag.
+    Never,
+}
+
+/// The flags that make `entry list` a search or an export.
+const SEARCH: &[&str] = &[
+    "author",
+    "approver",
+    "signer",
+    "kind",
+    "subject",
+    "since",
+    "rejected",
+    "only-rejected",
+    "format",
+    "as-object",
+];
+
+/// Command, key and condition. Each comment names the command for which older profiles have the key.
+const CONDITIONS: &[(&str, &str, Condition)] = &[
+    // `lottery recompute` and others, where it is a file.
+    ("audit report", "from", Valid),
+    // `lottery register`.
+    ("code issue", "identity-column", Requires(&["holders"])),
+    // `lottery receipt`.
+    ("code issue", "page", Requires(&["links", "sheets"])),
+    // `pass verify`.
+    ("code status", "now-ms", Never),
+    // `lottery receipt`. Searches and exports list all entries anyway.
+    ("entry list", "all", NextTo(&["as-object"])),
+    // `audit authority` and others, where it is a time or a file.
+    ("entry list", "from", Valid),
+    // `audit authority`.
+    ("entry list", "to", NextTo(SEARCH)),
+    // `lottery register`.
+    ("lottery open", "encoding", Requires(&["rules"])),
+    // `audit authority`, where it is a time.
+    ("lottery sms", "to", Valid),
+    // `lottery correct`, where it names rows of a roster.
+    ("member propose", "remove", Never),
+    // `member recover`.
+    ("member propose", "threshold", Never),
+    // `pass verify`.
+    ("proof verify", "now-ms", Never),
+];
+
+/// The flags with which a command shows less than it would otherwise.
+const FILTERS: &[(&str, &[&str])] = &[
+    ("audit authority", &["from", "to", "through"]),
+    ("audit replay", &["until"]),
+    (
+        "audit report",
+        &[
+            "office", "file", "hash", "code", "from", "to", "through", "limit",
+        ],
+    ),
+    ("audit spikes", &["from", "to", "through", "times", "least"]),
+    (
+        "entry list",
+        &[
+            "author",
+            "approver",
+            "signer",
+            "kind",
+            "subject",
+            "since",
+            "to",
+            "through",
+            "only-rejected",
+            "from",
+            "limit",
+        ],
+    ),
+    ("intake list", &["open"]),
+    ("lottery results", &["attempt", "tier", "ranks"]),
+    ("lottery sms", &["to"]),
+];
+
+/// The condition for a key in a command such as `entry list`, if there is one.
+pub fn condition(command: &str, key: &str) -> Option<Condition> {
+    let row = CONDITIONS
+        .iter()
+        .find(|row| (row.0, row.1) == (command, key));
+    row.map(|row| row.2)
+}
+
+/// Whether the key filters what the command shows.
+pub fn is_filter(command: &str, key: &str) -> bool {
+    FILTERS
+        .iter()
+        .any(|(name, keys)| *name == command && keys.contains(&key))
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use clap::{Arg, Command, CommandFactory as _};
+
+    use super::*;
+    use crate::cli::Cli;
+
+    /// The pairs of command and flag, for `command` and its subcommands.
+    fn flags(command: &Command, path: &str) -> BTreeSet<(String, String)> {
+        let own = command.get_arguments().filter_map(Arg::get_long);
+        let own = own.map(|flag| (path.to_owned(), flag.to_owned()));
+        let inner = command.get_subcommands();
+        own.chain(inner.flat_map(|inner| flags(inner, &format!("{path} {}", inner.get_name()))))
+            .collect()
+    }
+
+    #[test]
+    fn a_new_flag_takes_no_key_of_existing_profiles_unnoticed() {
+        let lines = include_str!("flags.txt").lines();
+        let mut listed = BTreeSet::new();
+        for line in lines.filter(|line| !line.starts_with('#')) {
+            let (command, keys) = line.split_once(": ").unwrap();
+            listed.extend(
+                keys.split(' ')
+                    .map(|key| (command.to_owned(), key.to_owned())),
+            );
+        }
+        let actual = flags(&Cli::command(), "cairn");
+        let new = actual.difference(&listed).map(|(command, flag)| {
+            let others = listed.iter().filter(|(_, key)| key == flag);
+            let others: Vec<&String> = others.map(|(command, _)| command).collect();
+            format!("{command} --{flag} is new; profiles may have this key for {others:?}")
+        });
+        let gone = listed.difference(&actual);
+        let gone = gone.map(|(command, flag)| format!("{command} --{flag} is gone"));
+        let changes: Vec<String> = new.chain(gone).collect();
+        assert!(
+            changes.is_empty(),
+            "follow the head of tools/cli/src/profile/flags.txt:\n{}",
+            changes.join("\n")
+        );
+    }
+
+    #[test]
+    fn conditions_and_filters_name_flags_that_exist() {
+        let actual = flags(&Cli::command(), "cairn");
+        let check = |command: &str, keys: &[&str]| {
+            for key in keys {
+                let flag = (format!("cairn {command}"), (*key).to_owned());
+                assert!(actual.contains(&flag), "{flag:?}");
+            }
+        };
+        for (command, key, condition) in CONDITIONS {
+            check(command, &[key]);
+            if let Requires(others) | NextTo(others) = condition {
+                check(command, others);
+            }
+        }
+        for (command, keys) in FILTERS {
+            check(command, keys);
+        }
+    }
+}
