@@ -35,6 +35,8 @@
 //!
 //! A lottery's seed is made in [`lottery::seed`]. [`lottery`] has a map of its own modules.
 
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
 mod apps;
 mod crypto;
 mod data;

@@ -1,5 +1,7 @@
 //! The program `cairn-node`. All but its allocator is in the library of this crate.
 
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
 use std::process::ExitCode;
 
 /// Applying a block of 100,000 changes allocates and frees some hundred thousand buffers of about 1

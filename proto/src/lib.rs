@@ -12,6 +12,8 @@
 //! | [`chinese`] | reasons of rejections in Chinese |
 //! | `deprecated` | what only programs of the first release use |
 
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
 pub mod chinese;
 mod deprecated;
 pub mod http;

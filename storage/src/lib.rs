@@ -24,6 +24,7 @@
 //! Key files (`keys/`) and file operations that differ between systems (`platform/`) are crates of
 //! their own, so that clients do not link RocksDB.
 
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
 pub mod database_versions;

@@ -19,6 +19,8 @@
 //!   `proof_file` verifies files.
 //! - Shared: `certificate`, `error` and `text`.
 
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
 mod acts;
 mod certificate;
 mod draw;

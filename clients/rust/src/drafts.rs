@@ -67,6 +67,10 @@ fn signer_of(signature: &v1::Signature) -> (Bytes, i32) {
 }
 
 /// Writes a draft to a file, whatever it contains. Where others may sign it too, use [`merge`].
+#[expect(
+    clippy::disallowed_methods,
+    reason = "its callers say why they need no lock"
+)]
 pub fn write(path: &Path, entry: &v1::SignedEntry) -> Result<(), Failure> {
     file::write(path, &entry::write_draft(entry))
 }

@@ -35,6 +35,10 @@ fn unreadable(error: text_file::Error) -> Failure {
 
 /// Replaces the content of a file, or creates it, like [`replace`]. The failure names it. If the
 /// content depends on what the file contained, use [`lock`] and [`update`].
+#[expect(
+    clippy::disallowed_methods,
+    reason = "its callers say why they need no lock"
+)]
 pub fn write(path: &Path, bytes: &[u8]) -> std::result::Result<(), Failure> {
     replace(path, bytes).map_err(|error| failed("write", path, &error))
 }
@@ -46,6 +50,7 @@ pub fn lock(path: &Path) -> std::result::Result<Locked, Failure> {
 }
 
 /// Replaces the content of a locked file, or creates it, like [`write()`].
+#[expect(clippy::disallowed_methods, reason = "the file is locked")]
 pub fn update(file: &Locked, bytes: &[u8]) -> std::result::Result<(), Failure> {
     write(file.path(), bytes)
 }
@@ -62,6 +67,10 @@ fn failed(what: &str, path: &Path, error: &std::io::Error) -> Failure {
 /// The bytes are written to a temporary file beside it, synced, and renamed. Until then the old
 /// content stays. Permissions and symbolic links stay, too. Only devices, pipes, and files in a
 /// folder where no other can be created are written in place.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "implements the writes that others use"
+)]
 pub fn replace(path: &Path, bytes: &[u8]) -> Result<()> {
     let found = fs::metadata(path).ok();
     let is_special = match &found {
@@ -96,6 +105,7 @@ pub fn replace(path: &Path, bytes: &[u8]) -> Result<()> {
 
 /// Creates a file. Fails if there is one, and leaves none behind if it cannot be written.
 pub fn create(path: &Path, bytes: &[u8]) -> Result<()> {
+    #[expect(clippy::disallowed_methods, reason = "only creates a new file")]
     let mut file = File::options().write(true).create_new(true).open(path)?;
     let written = file.write_all(bytes).and_then(|()| file.sync_all());
     if written.is_err() {
@@ -105,6 +115,10 @@ pub fn create(path: &Path, bytes: &[u8]) -> Result<()> {
 }
 
 fn write_synced(path: &Path, permissions: Option<Permissions>, bytes: &[u8]) -> Result<()> {
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "implements the writes that others use"
+    )]
     let mut file = File::options().write(true).create_new(true).open(path)?;
     if let Some(permissions) = permissions {
         file.set_permissions(permissions)?;

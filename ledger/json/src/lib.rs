@@ -17,6 +17,8 @@
 //! - Single values: [`words`] for enums and kinds of entries, [`duration`] for times, [`peer_id`] for
 //!   peer ids.
 
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
 pub mod code;
 pub mod duration;
 pub mod gate_policy;

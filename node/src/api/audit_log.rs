@@ -42,6 +42,7 @@ impl AuditLog {
         line.push_str(&escaped);
         line.push('\n');
         // In one piece: others write at the same time.
+        #[expect(clippy::disallowed_methods, reason = "the system appends whole lines")]
         let mut options = File::options();
         let options = options.create(true).append(true).mode(0o600);
         let mut file = options.open(&self.0)?;

@@ -23,6 +23,7 @@ pub fn acquire(data: &Path) -> anyhow::Result<File> {
     }
     let path = data.join(LOCK);
     let cannot = || format!("cannot use {}", path.display());
+    #[expect(clippy::disallowed_methods, reason = "opens the lock file")]
     let file = File::options()
         .create(true)
         .write(true)

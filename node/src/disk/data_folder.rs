@@ -65,6 +65,7 @@ impl DataFolder {
         };
         make_private(path).map_err(failed(path))?;
         let lock_path = path.join("lock");
+        #[expect(clippy::disallowed_methods, reason = "opens the lock file")]
         let lock = File::options()
             .create(true)
             .write(true)
@@ -153,6 +154,7 @@ pub fn make_private(path: &Path) -> io::Result<()> {
 }
 
 /// Replaces a file in a folder by one with this line: whatever happens, it is there whole, old or new.
+#[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 pub fn write_durably(folder: &Path, path: &Path, line: &str) -> io::Result<()> {
     // Commands write some of these files beside a running node, and share the temporary name.
     let folder = own_file::open(folder)?;

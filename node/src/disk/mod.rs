@@ -48,6 +48,7 @@ pub fn sync_time(folder: &Path) -> io::Result<Duration> {
 /// A file that is gone when it is closed, whatever happens.
 fn tempfile_in(folder: &Path) -> io::Result<File> {
     let path = folder.join(format!(".cairn-{}", std::process::id()));
+    #[expect(clippy::disallowed_methods, reason = "only creates a new file")]
     let file = File::create_new(&path)?;
     std::fs::remove_file(&path)?;
     Ok(file)

@@ -264,6 +264,7 @@ impl Store {
     /// A file has the hash of the stored message, which also covers its readers, and then the message.
     fn write_file(&self, id: &Hash, stored: &StoredInboxMessage) -> io::Result<()> {
         let bytes = stored.encode_to_vec();
+        #[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
         let mut file = private_file().open(self.path(id))?;
         file.write_all(hash::plain(&bytes).as_bytes())?;
         file.write_all(&bytes)?;

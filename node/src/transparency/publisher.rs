@@ -206,6 +206,7 @@ impl Publisher {
 }
 
 /// Replaces `file`, so that a crash leaves the old or the new note.
+#[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 fn write_atomically(file: &Path, note: &str) -> std::io::Result<()> {
     let new = file.with_extension("new");
     let mut written = File::create(&new)?;

@@ -96,6 +96,7 @@ pub fn create_token(path: &Path, key: &TokenKey) -> io::Result<()> {
 }
 
 fn write(path: &Path, text: &[u8]) -> io::Result<()> {
+    #[expect(clippy::disallowed_methods, reason = "only creates a new file")]
     let mut file = cairn_platform::private_file().open(path)?;
     file.write_all(text)?;
     file.sync_all()?;

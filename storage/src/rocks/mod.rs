@@ -22,6 +22,11 @@
 //! writes), `manifest` and `records` (what these read of RocksDB's files), `latch` (no writes after
 //! a failed one), `files` (durable small files), `open` (closing before the process exits).
 
+#![expect(
+    clippy::disallowed_methods,
+    reason = "only the node uses these files, under the lock of its data folder"
+)]
+
 mod database_versions;
 mod files;
 mod latch;

@@ -52,6 +52,7 @@ pub use options::Options;
 pub async fn run(options: Options, open: impl Fn(&Path) + Send + Sync) -> Result<(), Failure> {
     let folder = Folder::open(&options.folder)?;
     let lock = folder.path().join("desk.lock");
+    #[expect(clippy::disallowed_methods, reason = "opens the lock file")]
     let file = std::fs::File::options()
         .write(true)
         .create(true)

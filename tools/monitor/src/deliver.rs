@@ -111,6 +111,7 @@ fn append(path: &Path, events: impl Iterator<Item = Event>) -> io::Result<()> {
     let mut lines: String = events
         .map(|event| line(&event))
         .collect::<io::Result<_>>()?;
+    #[expect(clippy::disallowed_methods, reason = "the system appends whole events")]
     let mut file = OpenOptions::new()
         .read(true)
         .append(true)

@@ -3,6 +3,8 @@
 //! It is the part of the command `wasm-bindgen` that `web/build` needs, in the version that `Cargo.lock` names, and
 //! compiles in a third of that command's time.
 
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
 use anyhow::{Context as _, bail};
 use wasm_bindgen_cli_support::Bindgen;
 

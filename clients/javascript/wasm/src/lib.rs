@@ -8,6 +8,8 @@
 //! - `offline`: hashes, signed entries as files, and proofs.
 //! - `passes`: makes passes, and verifies them as a gate does.
 
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
 mod ledger;
 mod offline;
 mod passes;

@@ -210,6 +210,7 @@ fn check_listed(setup: &Setup, me: u64, restart: &v1::MembershipRestart) -> anyh
 }
 
 /// Makes a backup the ledger of a new node.
+#[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> anyhow::Result<()> {
     // The genesis does not list it.
     if let Role::Member(member) = &mut config.role {
@@ -285,6 +286,7 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
 }
 
 /// Replaces the damaged state of a node by that of a backup. Its votes and its sign guard stay.
+#[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
     let chain = setup::chain(config)?;
     let data = config.data.display();

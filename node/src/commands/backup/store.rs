@@ -372,6 +372,7 @@ struct FileCopy {
 }
 
 impl FileCopy {
+    #[expect(clippy::disallowed_methods, reason = "only creates a new file")]
     fn into(path: Option<PathBuf>, bar: ProgressBar) -> anyhow::Result<FileCopy> {
         let create = |path: PathBuf| {
             File::create_new(&path).with_context(|| format!("cannot write {}", path.display()))

@@ -30,6 +30,7 @@ pub struct UncertifiedArgs {
 }
 
 /// Lists and saves the entries.
+#[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 pub fn uncertified(config: &Config, args: &UncertifiedArgs) -> anyhow::Result<()> {
     let chain = setup::chain(config)?;
     let folder = DataFolder::open(&config.data, &chain.id, config.member()?.raft_id)

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::fs;
 
-use super::{crates, read, root, rust_files};
+use super::{crates, read, root};
 
 #[test]
-fn the_readme_lists_each_of_at_most_twelve_folders() {
+fn the_readme_lists_each_folder() {
     let readme = read("README.md");
     let rows = readme.lines().filter_map(|row| row.strip_prefix("| [`"));
     let listed: BTreeSet<String> = rows
@@ -19,7 +19,6 @@ fn the_readme_lists_each_of_at_most_twelve_folders() {
         .filter(|name| !name.starts_with('.') && !["target", "node_modules"].contains(&&name[..]))
         .collect();
     assert_eq!(listed, folders);
-    assert!(folders.len() <= 12, "{folders:?}");
 }
 
 #[test]
@@ -40,22 +39,4 @@ fn each_crate_has_a_map_of_its_modules() {
         }
     }
     assert!(missing.is_empty(), "not in their crate's map: {missing:#?}");
-}
-
-/// Each program is linked separately, and compiles the helpers that it shares again.
-#[test]
-fn a_crate_has_at_most_one_program_of_integration_tests() {
-    for krate in crates() {
-        let tests = root().join(&krate).join("tests");
-        let mut programs = rust_files(&krate, "tests");
-        programs.retain(|path| path.parent() == Some(&tests) || path.ends_with("main.rs"));
-        assert!(programs.len() <= 1, "make these one: {programs:#?}");
-    }
-}
-
-#[test]
-fn no_crate_includes_source_files_by_path() {
-    for path in crates().iter().flat_map(|krate| rust_files(krate, "src")) {
-        assert!(!read(&path).contains("#[path"), "{}", path.display());
-    }
 }

@@ -6,7 +6,6 @@ mod layers;
 mod layout;
 mod terms;
 mod visibility;
-mod writes;
 
 use std::fs;
 use std::path::{Path, PathBuf};

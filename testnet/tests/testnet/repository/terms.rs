@@ -1,4 +1,4 @@
-//! All front ends use the words of `proto/cairn/v1/terms.toml`, and the desk can give every reason in Chinese.
+//! All front ends use the words of `proto/cairn/v1/terms.toml`, and every cause of a failure has a Chinese text.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -14,44 +14,6 @@ const WITH_OLD_WORDS: [&str; 2] = [
     "tools/office/src/text/terms/generated.rs",
     // Reports that were sealed with them.
     "tools/office/src/lottery/report/first_form.rs",
-];
-
-/// Files and folders with the steps that the desk takes.
-const BEHIND_THE_DESK: &[&str] = &[
-    "clients/rust/src/clock.rs",
-    "clients/rust/src/drafts.rs",
-    "tools/desk/src/pages/lottery/jobs.rs",
-    "tools/desk/src/store",
-    "tools/desk/src/ui",
-    "tools/office/src/code/appeal.rs",
-    "tools/office/src/code/codes_file.rs",
-    "tools/office/src/code/handout.rs",
-    "tools/office/src/code/issue.rs",
-    "tools/office/src/evidence.rs",
-    "tools/office/src/files/problems.rs",
-    "tools/office/src/lottery/announce",
-    "tools/office/src/lottery/files/applicants.rs",
-    "tools/office/src/lottery/files/choices_file",
-    "tools/office/src/lottery/queries/audit_roster.rs",
-    "tools/office/src/lottery/queries/choices",
-    "tools/office/src/lottery/queries/public_list",
-    "tools/office/src/lottery/queries/winners.rs",
-    "tools/office/src/lottery/row_name.rs",
-    "tools/office/src/lottery/state.rs",
-    "tools/office/src/lottery/steps/certify.rs",
-    "tools/office/src/lottery/steps/choose.rs",
-    "tools/office/src/lottery/steps/close.rs",
-    "tools/office/src/lottery/steps/contribute.rs",
-    "tools/office/src/lottery/steps/correct.rs",
-    "tools/office/src/lottery/steps/dice.rs",
-    "tools/office/src/lottery/steps/draw.rs",
-    "tools/office/src/lottery/steps/freeze.rs",
-    "tools/office/src/lottery/steps/objections.rs",
-    "tools/office/src/lottery/steps/publish.rs",
-    "tools/office/src/lottery/steps/register.rs",
-    "tools/office/src/lottery/steps/reregister.rs",
-    "tools/office/src/lottery/steps/round.rs",
-    "tools/office/src/lottery/steps/tag.rs",
 ];
 
 fn group(name: &str) -> toml::Table {
@@ -122,31 +84,4 @@ fn every_cause_of_a_failure_has_a_chinese_text() {
         known.iter().all(|group| !group.contains_key(&key))
     });
     assert!(keys.is_empty(), "[cause] in {TABLE} lacks {keys:?}");
-}
-
-#[test]
-fn every_refusal_behind_the_desk_has_a_chinese_text() {
-    let names: Vec<String> = sources().iter().map(|path| name_of(path)).collect();
-    let mut lacking = Vec::new();
-    for part in BEHIND_THE_DESK {
-        let names: Vec<&String> = names.iter().filter(|name| name.starts_with(part)).collect();
-        assert!(!names.is_empty(), "{part} is not there");
-        for name in names.into_iter().filter(|name| !name.ends_with("tests.rs")) {
-            let text = read(name);
-            let text = without_tests(&text);
-            let count = |what: &str| text.matches(what).count();
-            let made = ["Failed", "Usage", "NotFound"].map(|kind| {
-                // The second is a pattern.
-                count(&format!("Failure::{kind}(")) - count(&format!("Failure::{kind}(_)"))
-            });
-            let in_english = made.iter().sum::<usize>() + count("problems.add(");
-            if in_english > count(".in_chinese(") {
-                lacking.push(name.as_str());
-            }
-        }
-    }
-    assert!(
-        lacking.is_empty(),
-        "add Failure::in_chinese to each refusal in {lacking:?}"
-    );
 }

@@ -85,6 +85,10 @@ async fn show(global: &Global, out: Option<&Path>, held: Option<&Path>) -> Resul
         None => None,
     };
     if let Some(path) = out {
+        #[expect(
+            clippy::disallowed_methods,
+            reason = "a result, which does not depend on the old content"
+        )]
         file::write(path, &canonical::encode(&checkpoint.to_proto()))?;
     }
     let view = Certificate::of(&checkpoint);

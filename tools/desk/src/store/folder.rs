@@ -143,6 +143,7 @@ impl Upload {
     }
 
     /// Keeps the file at this path, also through a power loss.
+    #[expect(clippy::disallowed_methods, reason = "the desk's folder is locked")]
     pub fn move_to(&self, path: &Path) -> Result<(), Failure> {
         // Windows syncs only files that are open for writing.
         let file = fs::File::options().write(true).open(&self.path);
@@ -173,6 +174,7 @@ pub struct Settings {
 
 /// Writes a file that only this user can read.
 pub fn write(path: &Path, content: &[u8]) -> Result<(), Failure> {
+    #[expect(clippy::disallowed_methods, reason = "the desk's folder is locked")]
     let written = private_file::write(path, |file| file.write_all(content));
     written.map_err(|error| file_error(path, &error))
 }

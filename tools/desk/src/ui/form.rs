@@ -211,6 +211,7 @@ async fn write(
     part: &mut axum::extract::multipart::Field<'_>,
 ) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
     tokio::fs::create_dir(dir).await?;
+    #[expect(clippy::disallowed_methods, reason = "only creates a new file")]
     let mut file = File::from_std(cairn_platform::private_file().open(path)?);
     while let Some(chunk) = part.chunk().await? {
         file.write_all(&chunk).await?;

@@ -136,14 +136,15 @@ pub fn error_notice(msg: Messages, error: &DeskError) -> Markup {
     let headline = error.headline();
     let mut lines = headline.told(msg.0).lines();
     let first = lines.next().unwrap_or_default();
-    let is_open = msg.0 == Language::English || !error.has_chinese_reason();
+    let is_english_only = !error.has_chinese_reason();
+    let is_open = msg.0 == Language::English || is_english_only;
     notice(
         kind,
         &html! {
             p { strong { (untrusted_str(first)) } }
             @for line in lines { p { (untrusted_str(line.trim())) } }
             @if let Some(details) = error.details() {
-                details open[is_open] { summary { (msg.details()) } pre lang="en" { (visible::escape_lines(&details)) } }
+                details open[is_open] data-english-only[is_english_only] { summary { (msg.details()) } pre lang="en" { (visible::escape_lines(&details)) } }
             }
         },
     )

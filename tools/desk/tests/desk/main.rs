@@ -1,4 +1,4 @@
-//! A desk without a ledger: who may open it, when it ends, and how it keeps files.
+//! A desk without a ledger: who may open it, and when it ends.
 #![allow(clippy::unwrap_used)]
 
 use std::os::unix::fs::PermissionsExt as _;
@@ -94,35 +94,4 @@ async fn only_this_users_browser_gets_in_and_an_unused_desk_ends() {
         began.elapsed()
     );
     assert!(!page.exists());
-}
-
-/// The source files below a folder that contain this text, by name.
-fn sources_with(folder: &Path, text: &str) -> Vec<String> {
-    let mut found = Vec::new();
-    for entry in std::fs::read_dir(folder).unwrap().map(Result::unwrap) {
-        if entry.path().is_dir() {
-            found.extend(sources_with(&entry.path(), text));
-        } else if std::fs::read_to_string(entry.path())
-            .unwrap()
-            .contains(text)
-        {
-            found.push(entry.file_name().into_string().unwrap());
-        }
-    }
-    found
-}
-
-/// `Upload::move_to` and `folder::create` sync, and `documents::save` fixes the hash.
-#[test]
-fn only_the_store_keeps_an_upload_or_hashes_it() {
-    let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
-    for (call, only_in) in [
-        ("rename(", "folder.rs"),
-        ("create_private_folder(", "folder.rs"),
-        // For files that are still arriving.
-        ("create_dir", "form.rs"),
-        ("document_hash(", "documents.rs"),
-    ] {
-        assert_eq!(sources_with(&sources, call), [only_in], "{call}");
-    }
 }

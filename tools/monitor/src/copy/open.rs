@@ -44,6 +44,7 @@ fn create_tables(db: &Connection) -> rusqlite::Result<()> {
 
 /// Keeps other monitors out. The lock is a file of its own, because SQLite locks the copy.
 fn lock(path: &Path) -> Result<File> {
+    #[expect(clippy::disallowed_methods, reason = "opens the lock file")]
     let mut options = private_file();
     options.create_new(false).create(true);
     let lock = options.open(beside(path, ".lock"))?;
@@ -58,6 +59,7 @@ fn lock(path: &Path) -> Result<File> {
 }
 
 /// The file gets its name when it is complete, so a crash leaves a copy or none.
+#[expect(clippy::disallowed_methods, reason = "the copy is locked")]
 pub(super) fn create(path: &Path, chain: &Chain) -> Result<()> {
     let _lock = lock(path)?;
     if path.try_exists()? {

@@ -120,6 +120,10 @@ impl Handout {
     pub fn write_links(&self, path: &Path) -> Result<(), Failure> {
         let has_holders = self.holders.iter().any(|it| !it.beside[1].is_empty());
         let added = if has_holders { 2 } else { 0 };
+        #[expect(
+            clippy::disallowed_methods,
+            reason = "a result, which does not depend on the old content"
+        )]
         let written = private_file::write(path, |file| {
             let mut lines = csv::Writer::from_writer(file);
             lines.write_record([LINK].iter().chain(&beside::COLUMNS[..added]))?;
@@ -169,6 +173,10 @@ impl Handout {
     }
 
     /// Writes all sheets into a folder, and returns the files. The progress counts sheets.
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "a result, which does not depend on the old content"
+    )]
     pub async fn write_sheets(
         &self,
         session: &Session,

@@ -54,6 +54,10 @@ fn write_synced(
     sync_folder(path)
 }
 
+#[expect(
+    clippy::disallowed_methods,
+    reason = "implements the writes that others use"
+)]
 fn write_as(
     path: &Path,
     partial: &Path,

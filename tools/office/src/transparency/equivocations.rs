@@ -54,6 +54,10 @@ pub async fn list(session: &Session) -> Result<Listed, Failure> {
 }
 
 /// Writes verified records, with the membership changes that prove whose keys they are.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "a result, which does not depend on the old content"
+)]
 pub fn write(
     session: &Session,
     path: &Path,

@@ -107,6 +107,10 @@ impl Report {
         let report = report::write(&session, &subject, options, &bar).await;
         bar.finish();
         let report = report.map_err(|failure| self.end.advise(failure))?;
+        #[expect(
+            clippy::disallowed_methods,
+            reason = "a result, which does not depend on the old content"
+        )]
         file::write(&self.out, report.html.as_bytes())?;
         let written = Written {
             file: self.out.display().to_string(),

@@ -202,6 +202,10 @@ pub async fn get(
     Ok(())
 }
 
+#[expect(
+    clippy::disallowed_methods,
+    reason = "a result, which does not depend on the old content"
+)]
 fn write_body(path: &Path, missing: Option<Missing>, body: &[u8]) -> Result<(), Failure> {
     if let Some(missing) = missing {
         return Err(missing.into());

@@ -171,6 +171,10 @@ async fn compose(
         let entry = entries::propose(session, kind, body, &organiser).await?;
         if args.notary_key.is_some() {
             // In a folder that is read-only, an interrupted command cannot be continued.
+            #[expect(
+                clippy::disallowed_methods,
+                reason = "overlapping runs open two lotteries, like consecutive ones"
+            )]
             let _ = drafts::write(&pending, &entry);
         }
         return Ok((entry, rules));

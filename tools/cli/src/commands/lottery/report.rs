@@ -79,6 +79,10 @@ pub async fn run(global: &Global, args: Report) -> Result<(), Failure> {
         Some(part) => report::part(part.into(), &chain, &record, &history, page)?,
         None => html_in(form, &chain, &record, &history, page)?,
     };
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "a result, which does not depend on the old content"
+    )]
     file::write(&args.out, text.as_bytes())?;
     assurance::warn(&record.facts(&chain));
     if form == Form::First {

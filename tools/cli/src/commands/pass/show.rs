@@ -96,6 +96,10 @@ fn code_of(qr: Option<Qr>) -> Result<Qr, Failure> {
 
 fn write(path: Option<&Path>, bytes: impl FnOnce() -> Vec<u8>) -> Result<(), Failure> {
     let Some(path) = path else { return Ok(()) };
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "a result, which does not depend on the old content"
+    )]
     let written = private_file::write_lazily(path, |file| file.write_all(&bytes()));
     written.map_err(|error| Failure::Failed(format!("{}: {error}", path.display())))
 }

@@ -258,6 +258,10 @@ pub async fn applicant(
 /// Writes a proof file. Returns its size.
 pub fn write(path: &Path, file: v1::ProofFile) -> Result<usize, Failure> {
     let bytes = verify::write_file(&file);
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "a result, which does not depend on the old content"
+    )]
     file::write(path, &bytes)?;
     Ok(bytes.len())
 }

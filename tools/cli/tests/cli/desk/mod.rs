@@ -176,6 +176,11 @@ impl Desk {
             .unwrap();
         let mut answer = String::new();
         stream.read_to_string(&mut answer).unwrap();
+        // `DeskError::has_chinese_reason`, for every refusal that any test provokes, in either language.
+        if let Some((_, details)) = answer.split_once("data-english-only") {
+            let details = details.split("</details>").next().unwrap();
+            panic!("{method} {path}: add Failure::in_chinese to this refusal: {details}");
+        }
         answer
     }
 }

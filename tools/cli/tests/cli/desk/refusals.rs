@@ -11,17 +11,13 @@ use crate::fake::genesis::chain;
 use crate::scene::live::Live;
 use crate::scene::lottery::Lottery;
 
-/// Checks that a page refuses with these words, and that nobody has to read its English details.
+/// Checks that a page refuses with these words. `Desk` itself checks that each refusal has a Chinese reason.
 #[track_caller]
 fn says(page: &str, words: &str) {
     let (_, notice) = page.split_once("class=\"notice no\"").expect(page);
     let reason = notice.split("<details").next().unwrap();
     let reason = reason.split("</div>").next().unwrap();
     assert!(reason.contains(words), "{notice}");
-    assert!(
-        !notice.contains("<details open><summary>详细说明"),
-        "{notice}"
-    );
 }
 
 #[test]

@@ -476,6 +476,7 @@ impl Task {
     }
 
     /// Takes the signatures of the draft in the inbox, if it came back with more.
+    #[expect(clippy::disallowed_methods, reason = "the desk's folder is locked")]
     fn import_approval(&self, folder: &Folder, draft: &Path) -> Result<(), Failure> {
         let Some(id) = parse_hash(&self.draft)
             .ok()

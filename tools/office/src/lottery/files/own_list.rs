@@ -122,12 +122,20 @@ pub(crate) fn column(
 }
 
 /// Writes a file with lines of the list, which only its owner can read.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "a result, which does not depend on the old content"
+)]
 pub(crate) fn write_bytes(out: &Path, bytes: &[u8]) -> std::io::Result<()> {
     private_file::write(out, |file| file.write_all(bytes))
 }
 
 /// Writes a CSV file for spreadsheet programs, which only its owner can read. `fill` turns a line into
 /// fields.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "a result, which does not depend on the old content"
+)]
 pub(crate) fn write<L>(
     out: &Path,
     header: &[&str],

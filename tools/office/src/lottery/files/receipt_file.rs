@@ -106,6 +106,10 @@ impl ReceiptFile {
     }
 
     /// Writes the file. Replaces an existing one.
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "a result, which does not depend on the old content"
+    )]
     pub fn write(&self, path: &Path) -> std::io::Result<()> {
         let text = serde_json::to_vec_pretty(&self.fields())?;
         private_file::write_lazily(path, |file| {

@@ -215,6 +215,10 @@ pub fn without_secrets(lottery_id: &Hash, from: &Path, to: &Path) -> Result<u64,
     let mut copied = 0;
     // An invalid line cannot be returned as an I/O error, so it is stored here.
     let mut first_error = None;
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "a result, which does not depend on the old content"
+    )]
     let written = private_file::write(to, |file| {
         let mut out = Writer::new(file, &lines.about, false)?;
         loop {

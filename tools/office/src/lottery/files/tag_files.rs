@@ -206,6 +206,10 @@ fn write(
     inner_tags: &[[u8; 32]],
     tags: &[[u8; 32]],
 ) -> Result<(), TagFileError> {
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "a result, which does not depend on the old content"
+    )]
     let written = private_file::write(path, |file| {
         let (chain, lottery, rows) = (of.chain_id, of.lottery_id, inner_tags.len());
         writeln!(file, "{format},{chain},{lottery},{rows}")?;

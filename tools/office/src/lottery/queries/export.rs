@@ -25,6 +25,10 @@ pub struct Exported {
 }
 
 /// Writes the record of the lottery `id` to `path`. The progress counts blocks.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "a result, which does not depend on the old content"
+)]
 pub async fn export(
     session: &Session,
     id: &Hash,

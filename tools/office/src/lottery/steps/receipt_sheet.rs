@@ -98,6 +98,10 @@ impl Sheets<'_> {
     }
 
     /// Like [`Sheets::write`], with the applicant's name, by which the office hands the sheet out.
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "a result, which does not depend on the old content"
+    )]
     pub fn write_for(&self, name: &str, file: &ReceiptFile, path: &Path) -> Result<(), Failure> {
         let path = path.with_extension("html");
         let failed =
@@ -319,6 +323,10 @@ impl<'a> Stack<'a> {
         self.write(std::mem::take(&mut *sheets))
     }
 
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "a result, which does not depend on the old content"
+    )]
     fn write(&self, sheets: Vec<(u64, String)>) -> io::Result<()> {
         let (serials, sheets): (Vec<u64>, Vec<String>) = sheets.into_iter().unzip();
         let (Some(first), Some(last)) = (serials.first(), serials.last()) else {

@@ -197,6 +197,10 @@ impl Mirror<'_> {
     }
 
     /// Gives the lost tiles their names again.
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "the mirror's checkpoint is locked"
+    )]
     fn accept_lost(&self) -> Result<(), Failure> {
         if !self.lost.is_empty() {
             sync(self.folder)?;
@@ -347,6 +351,10 @@ fn write_error(path: &Path, error: &std::io::Error) -> Failure {
 }
 
 /// Writes a file atomically.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "the mirror's checkpoint is locked"
+)]
 fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     let written = || {
         let folder = path.parent().unwrap_or(Path::new("."));
