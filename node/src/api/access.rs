@@ -7,7 +7,6 @@
 use tonic::{Code, Status};
 
 use super::errors::{Failure, reason};
-use super::methods::Method;
 
 /// The group of callers that a listener serves.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,13 +54,13 @@ impl Callers {
         INSIDERS.contains(&self)
     }
 
-    /// Returns an error if these callers may not use the method.
-    pub fn may_call(self, method: &Method) -> Result<(), Status> {
-        if method.callers.contains(&self) {
+    /// Returns an error if these callers are not among those `allowed` for the method at `path`.
+    pub fn check(self, path: &str, allowed: &[Callers]) -> Result<(), Status> {
+        if allowed.contains(&self) {
             return Ok(());
         }
-        let name = method.path.rsplit('/').next().unwrap_or_default();
-        let advice = match method.callers {
+        let name = path.rsplit('/').next().unwrap_or_default();
+        let advice = match allowed {
             [Operator] => {
                 "the operator alone: ask on the node's machine, as cairn-node status does"
             }

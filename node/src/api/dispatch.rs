@@ -211,7 +211,7 @@ impl Dispatcher {
         let Some(method) = Method::at(request.uri().path()) else {
             return refuse(unknown_method());
         };
-        if let Err(status) = self.callers.may_call(method) {
+        if let Err(status) = method.admit(self.callers) {
             return refuse(status);
         }
         if self.on_replica && method.nodes == Nodes::Members {

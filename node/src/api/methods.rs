@@ -2,6 +2,8 @@
 //!
 //! A row has no defaults, and a method without a row is refused to everybody.
 
+use tonic::Status;
+
 use super::access::{ALL, COPIERS, Callers, INSIDERS, OPERATOR, WRITERS};
 use super::limits::pools::Work::{self, Export, Read, Write};
 use super::limits::request_budget::Messages;
@@ -126,6 +128,11 @@ impl Method {
         METHODS.iter().find(|method| method.path == path)
     }
 
+    /// Returns an error if these callers may not use it.
+    pub fn admit(&self, callers: Callers) -> Result<(), Status> {
+        callers.check(self.path, self.callers)
+    }
+
     /// Its label in metrics, such as `LedgerService/GetEntry`.
     pub fn label(&self) -> &'static str {
         self.path.strip_prefix("/cairn.v1.").unwrap_or(OTHER)
@@ -185,7 +192,7 @@ mod tests {
         };
         let paths = METHODS.iter().map(|method| method.path);
         for method in paths.filter(|path| path.starts_with("/cairn.")) {
-            let may = |callers: Callers| callers.may_call(Method::at(method).unwrap()).is_ok();
+            let may = |callers: Callers| Method::at(method).unwrap().admit(callers).is_ok();
             let of_the_node = method.contains("AdminService");
             assert!(may(Operator), "{method}");
             let copies = method.ends_with("/StreamMap");
@@ -196,7 +203,7 @@ mod tests {
             assert!(!changes(method) || !may(Auditors), "{method}");
         }
         let history = Method::at("/cairn.v1.CodeStatusService/GetHistory").unwrap();
-        assert!(Public.may_call(history).is_err());
+        assert!(history.admit(Public).is_err());
     }
 
     #[test]

@@ -363,7 +363,7 @@ mod tests {
                 let path = format!("/cairn.v1.{}/{}", service.name(), method.name());
                 let is_stream = method.client_streaming() || method.server_streaming();
                 let row = crate::api::methods::Method::at(&path).unwrap();
-                let public = crate::api::Callers::Public.may_call(row).is_ok();
+                let public = row.admit(crate::api::Callers::Public).is_ok();
                 let offered = ROUTES.iter().any(|route| route.method == path);
                 // Each of its requests has a signature over protobuf bytes, which JSON does not simplify.
                 let is_signed = service.name() == "InboxService";
