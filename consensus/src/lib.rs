@@ -27,7 +27,7 @@
 //! | `ordering` | the write path: submitting, forwarding, the sequencer |
 //! | `leadership` | heartbeats, elections after a lost leader, stepping down, leadership transfer |
 //! | `recovery` | detection of a disk that was rolled back; [`backup`], [`fsck`], [`stopped`] |
-//! | `raft` | the adapter to openraft: log, forks, state machine, snapshot transfer, membership |
+//! | `raft` | the adapter to openraft: log, forks, requests of the leader, state machine, snapshot transfer, membership |
 //! | `apply` | applying committed entries, installing snapshots |
 //! | `pending` | entries without an outcome: the leader's queue, waiting clients, rejections |
 //! | `cosign` | cosignatures, certificates, epochs, evidence of equivocation |
@@ -35,6 +35,7 @@
 //! | `peers` | checks of other members' messages; links, quorum, clocks |
 //! | `ledger_state` | the state store, its caches, and the newest view |
 //! | `map_changes` | [`MapChanges`]: the keys that the latest blocks changed, for read replicas |
+//! | `stop` | [`StopSignal`]: stops the node, and keeps the reason |
 //! | `types`, [`network`], `threads` | openraft's types; the interfaces to peers and time; blocking work |
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
@@ -53,6 +54,7 @@ mod pending;
 mod raft;
 mod recovery;
 mod snapshot;
+mod stop;
 mod threads;
 mod types;
 
@@ -71,6 +73,7 @@ pub use crate::raft::snapshot_transfer::receive::STALLED_AFTER;
 pub use crate::raft::timing::Timing;
 pub use crate::recovery::{backup, fsck, stopped};
 pub use crate::snapshot::rules::{SNAPSHOT_EVERY_BLOCKS, SNAPSHOT_EVERY_BYTES, SnapshotRules};
+pub use crate::stop::{StopCause, StopSignal};
 pub use crate::threads::{Io, SIMULATED_ENTRY_CACHE_BYTES};
 
 use std::hash::{BuildHasher as _, RandomState};

@@ -14,6 +14,7 @@ use crate::cosign::CosignError;
 use crate::network::{Clock, Network};
 use crate::raft::timing::Timing;
 use crate::snapshot::rules::SnapshotRules;
+use crate::stop::StopCause;
 use crate::threads::Io;
 
 /// The parts and settings of a node's consensus.
@@ -113,6 +114,18 @@ pub enum StartError {
         /// The block size that a frame can hold.
         most: usize,
     },
+    /// The log entries that the state lacks are purged, and no snapshot replaces them.
+    #[error(
+        "the ledger's state is behind the Raft log: it needs entry {needed} next, but the log is purged up to \
+         entry {purged}, and no snapshot covers the gap. If ledger/ in the data folder was moved or replaced, put \
+         it back. Otherwise run cairn-node repair with a recent backup of any member. Do not delete raft/"
+    )]
+    StateBehindLog {
+        /// The index of the first entry that the state lacks.
+        needed: u64,
+        /// The last index that the log no longer has.
+        purged: u64,
+    },
     /// The Raft log could not be opened.
     #[error("the Raft log: {0}")]
     Log(#[from] LogError),
@@ -131,9 +144,28 @@ pub enum StartError {
     /// The timing settings cannot work, such as election timeouts shorter than heartbeats.
     #[error("timing: {0}")]
     Timing(#[from] openraft::ConfigError),
-    /// Raft did not start.
-    #[error("Raft: {0}")]
-    Raft(String),
+    /// Raft did not start, for example because a committed entry could not be applied again.
+    #[error("Raft: {reason}")]
+    Raft {
+        /// The kind of failure.
+        cause: StopCause,
+        /// The failure in words.
+        reason: String,
+    },
+}
+
+impl StartError {
+    /// The cause for which the same failure stops a running node. `None`: it occurs only at a start.
+    pub fn cause(&self) -> Option<StopCause> {
+        match self {
+            Self::Log(_) | Self::Store(_) | Self::State(_) | Self::Io(_) => {
+                Some(StopCause::Storage)
+            }
+            Self::Cosign(error) => Some(error.cause()),
+            Self::Raft { cause, .. } => Some(*cause),
+            _ => None,
+        }
+    }
 }
 
 /// Why the cluster was not formed.

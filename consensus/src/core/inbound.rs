@@ -1,7 +1,7 @@
 //! Handles requests of other members, for each lane.
 //!
 //! - A vote request or an append must name its sender as the candidate or leader, and contain
-//!   plausible numbers (`peers::message_checks`).
+//!   plausible numbers (`peers::message_checks`). An append must fit the log (`raft::follower`).
 //! - Leaders whose clocks or timestamps differ too much from this node's time are rejected, so that
 //!   they cannot commit.
 //! - Requests of nodes that are not members (any more) are rejected, so they can neither be elected
@@ -20,11 +20,11 @@ use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use cairn_storage::DISK_FULL;
+use openraft::EntryPayload;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, TransferLeaderRequest, VoteRequest,
 };
-use openraft::{EntryPayload, LogIdOptionExt as _};
 use prost::Message as _;
 use serde::Serialize;
 
@@ -34,7 +34,7 @@ use crate::leadership::lost_leader;
 use crate::network::Lane;
 use crate::ordering::sequencer::timestamp_of;
 use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
-use crate::peers::message_checks::{Claim as _, Sent, check_sender, clocks, contradicts};
+use crate::peers::message_checks::{Sent, check_sender, clocks};
 use crate::peers::request_kind::RequestKind;
 use crate::raft::handle::read_state;
 use crate::types::{LogId, Membership, Types, VoteMessage, to_bytes};
@@ -48,7 +48,7 @@ const NOT_READY: &str =
     "not ready: this node still asks the other members what it voted for and signed before";
 
 /// The answer of a node that has stopped taking part, for `reason`.
-fn stopped_for(reason: Option<&String>) -> String {
+fn stopped_for(reason: Option<String>) -> String {
     match reason.is_some_and(|reason| reason.contains(DISK_FULL)) {
         true => format!("its node has stopped taking part: {DISK_FULL}"),
         false => "its node has stopped taking part; its log says why".to_owned(),
@@ -121,25 +121,8 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
         mut request,
     }: Sent<AppendEntriesRequest<Types>> = shared.checks.read(from, body)?;
     check_sender(&request.vote, from, true)?;
-    let committed = shared.raft.metrics().borrow_watched().local_committed;
-    if let Some(id) = request.log_ids().find(|id| contradicts(**id, committed)) {
-        let why = format!("log entry {id}, but another one is committed at that index");
-        return Err(shared.checks.reject(from, why));
-    }
     let (mut newest, mut voters, mut unexpected) = (None, None, None);
-    let mut before = request.prev_log_id;
-    if let Some(id) = request.leader_commit
-        && shared.hashes.denies(before, id)
-    {
-        let why = format!("it says that {id} is committed, but its log has another entry there");
-        return Err(shared.checks.reject(from, why));
-    }
     for entry in &request.entries {
-        let log_id = entry.log_id;
-        if log_id.index() != before.next_index() || Some(log_id) < before {
-            return Err(format!("entry {log_id} behind {before:?}"));
-        }
-        before = Some(log_id);
         match &entry.payload {
             EntryPayload::Blank => {}
             EntryPayload::Normal(payload) => {
@@ -160,13 +143,13 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
     shared.checks.observe_term(from, leader.1)?;
     end_disputed_term(shared, leader).await;
     let Some(unexpected) = unexpected else {
-        return answer(shared.raft.append_entries(request).await);
+        return answer(shared.follower.append(request).await);
     };
     // A leader that looks for the end of this node's log sends entries from anywhere in its own, and
     // these may be several changes ahead. It has to be told that they do not follow.
     request.entries.clear();
     request.leader_commit = None;
-    let probed = shared.raft.append_entries(request).await;
+    let probed = shared.follower.append(request).await;
     if matches!(probed, Ok(AppendEntriesResponse::Conflict)) {
         return answer(probed);
     }
@@ -287,9 +270,7 @@ fn cosignature(shared: &Shared, from: u64, body: Bytes) -> Result<Bytes, String>
     }
     match shared.cosigner.receive(from, &notice) {
         // Members that answer count as taking part.
-        Ok(_) if shared.stopped.borrow().is_some() => {
-            Err(stopped_for(shared.stopped.borrow().as_ref()))
-        }
+        Ok(_) if shared.stopped.cause().is_some() => Err(stopped_for(shared.stopped.reason())),
         Ok(answer) => Ok(answer.encode_to_vec().into()),
         Err(error) => {
             gossip::stop(&shared.stopped, &error);
@@ -338,13 +319,8 @@ async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
             "{from} never was a member, as far as this node knows"
         ));
     }
-    if shared.stopped.borrow().is_some() {
-        return Err(stopped_for(shared.stopped.borrow().as_ref()));
-    }
-    if !shared.submitter.presence.votes(from) {
-        // A learner may begin again with an empty folder: no commit has counted on its log. This
-        // fails, and is not needed, unless this node leads.
-        let _ = shared.raft.trigger().allow_next_revert(&from, true).await;
+    if shared.stopped.cause().is_some() {
+        return Err(stopped_for(shared.stopped.reason()));
     }
     let term = read_state(&shared.raft, |state| state.vote_ref().leader_id.term).await;
     let answer = v1::RollbackCheckResponse {

@@ -53,6 +53,7 @@ use crate::network::{Clock as _, Inbound, Lane};
 use crate::peers::quorum::Quorum;
 use crate::pending::rejected::SubmitRejected;
 use crate::recovery::backup;
+use crate::stop::StopSignal;
 
 /// How long forming a cluster waits for the other members, which may still be starting.
 const INITIALIZE_TIMEOUT: Duration = Duration::from_secs(15);
@@ -314,6 +315,11 @@ impl Core {
         self.shared.stopped.subscribe()
     }
 
+    /// Stops this node from outside, and has the cause of its stop.
+    pub fn stop_signal(&self) -> &StopSignal {
+        &self.shared.stopped
+    }
+
     /// How many members answer. `None`: the cluster is not formed yet, or the node has just started.
     pub fn quorum(&self) -> watch::Receiver<Option<Quorum>> {
         self.shared.quorum.subscribe()
@@ -358,6 +364,8 @@ impl Core {
             raft_id: shared.me,
             raft_state: match metrics.state {
                 ServerState::Shutdown => "shutdown",
+                // After a panic, the metrics keep their last values.
+                _ if shared.stopped.cause().is_some() => "shutdown",
                 _ if !*shared.ready.borrow() => "asking",
                 ServerState::Leader => "leader",
                 ServerState::Follower => "follower",
@@ -382,7 +390,7 @@ impl Core {
             equivocations: shared.cosigner.conflicts(),
             log_fork: shared.hashes.fork(),
             rules: RulesSchedule::of(&*shared.store).unwrap_or_default(),
-            stopped: shared.stopped.borrow().clone(),
+            stopped: shared.stopped.reason(),
         }
     }
 

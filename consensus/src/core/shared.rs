@@ -23,11 +23,13 @@ use crate::peers::quorum::Quorum;
 use crate::pending::queue::Queue;
 use crate::pending::tracker::Tracker;
 use crate::raft::commit_notice::CommitNotices;
+use crate::raft::follower::Follower;
 use crate::raft::handle::RaftHandle;
 use crate::raft::log::SyncTimes;
 use crate::raft::log_hashes::LogHashes;
 use crate::raft::snapshot_transfer::receive::Receiver;
 use crate::snapshot::Snapshots;
+use crate::stop::StopSignal;
 
 /// The parts of a running member, which use each other.
 pub(crate) struct Shared {
@@ -40,13 +42,14 @@ pub(crate) struct Shared {
     pub(crate) store: Arc<StateStore>,
     pub(crate) network: Arc<dyn Network>,
     pub(crate) raft: RaftHandle,
+    pub(crate) follower: Follower,
     pub(crate) cosigner: Arc<Cosigner>,
     pub(crate) snapshots: Arc<Snapshots>,
     pub(crate) receiver: Arc<Receiver>,
     pub(crate) submitter: Arc<Submitter>,
     pub(crate) tracker: Arc<Tracker>,
     pub(crate) queue: Arc<Queue>,
-    pub(crate) stopped: watch::Sender<Option<String>>,
+    pub(crate) stopped: StopSignal,
     /// Whether enough others have answered what this node voted for and signed before. Until then,
     /// it does not take part.
     pub(crate) ready: watch::Sender<bool>,

@@ -10,6 +10,8 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::epochs::{Epochs, Standing};
 use cairn_ledger::members;
 use cairn_storage::{Durability, LogError, LogStore, SignGuard, Slot, StateStore, StoreError};
+use futures::future::BoxFuture;
+use openraft::LogIdOptionExt as _;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
@@ -36,6 +38,7 @@ use crate::pending::admitted::AdmittedCache;
 use crate::pending::queue::Queue;
 use crate::pending::tracker::Tracker;
 use crate::raft::commit_notice::CommitNotices;
+use crate::raft::follower::Follower;
 use crate::raft::handle::{self, Leadership, RaftHandle};
 use crate::raft::log::{Durable, RaftLog, SyncTimes};
 use crate::raft::log_hashes::LogHashes;
@@ -47,6 +50,7 @@ use crate::raft::snapshot_transfer::receive::Receiver;
 use crate::raft::state_machine::StateMachine;
 use crate::recovery::rollback::RollbackCheck;
 use crate::snapshot::Snapshots;
+use crate::stop::{StopCause, StopSignal};
 use crate::types::Runtime;
 
 /// The largest block that fits into an append with its other fields.
@@ -66,12 +70,13 @@ pub(super) async fn start(config: CoreConfig, mode: StartMode) -> Result<Shared,
     let epochs = stored_epochs(&config.chain, &stores.state)?;
     let ledger = open_ledger(&config, stores)?;
     check_member(&config, mode, &epochs, &ledger)?;
-    let raft = start_raft(&config, &ledger).await?;
+    check_state_reaches_log(&ledger)?;
+    let (raft, follow_leader) = start_raft(&config, &ledger).await?;
     let durable = raft.durable.clone();
     let (publisher, leadership) = watch::channel(Leadership::default());
     let mut shared = assemble(&config, ledger, raft, &leadership);
 
-    let mut tasks = Vec::new();
+    let mut tasks = vec![tokio::spawn(follow_leader)];
     tasks.extend(spawn_raft_watchers(&shared, publisher));
     tasks.extend(spawn_monitors(&config, &shared, &leadership, durable));
     tasks.extend(spawn_write_path(&config, &shared, &leadership));
@@ -162,6 +167,8 @@ fn open_ledger(config: &CoreConfig, stores: Stores) -> Result<LedgerParts, Start
 /// A running Raft, and what other parts share with its log and its network.
 struct RaftParts {
     handle: RaftHandle,
+    follower: Follower,
+    stopped: StopSignal,
     checks: MessageChecks,
     hashes: Arc<LogHashes>,
     notices: CommitNotices,
@@ -169,8 +176,12 @@ struct RaftParts {
     durable: watch::Receiver<Durable>,
 }
 
-/// Starts Raft with its log, state machine and network. It starts no election yet.
-async fn start_raft(config: &CoreConfig, ledger: &LedgerParts) -> Result<RaftParts, StartError> {
+/// Starts Raft with its log, state machine and network. It starts no election yet. Also returns the
+/// task of the [`Follower`].
+async fn start_raft(
+    config: &CoreConfig,
+    ledger: &LedgerParts,
+) -> Result<(RaftParts, BoxFuture<'static, ()>), StartError> {
     let (me, io) = (config.raft_id, config.io);
     let installer = Arc::new(Installer {
         snapshots: ledger.snapshots.clone(),
@@ -181,16 +192,17 @@ async fn start_raft(config: &CoreConfig, ledger: &LedgerParts) -> Result<RaftPar
         tracker: ledger.tracker.clone(),
     });
     let raft_config = Arc::new(config.timing.raft(&format!("cairn {}", config.chain.id))?);
-    let log = RaftLog::new(ledger.log.clone(), io)?;
+    let mut log = RaftLog::new(ledger.log.clone(), io)?;
+    log.end_leadership_of(me).await?;
     let (hashes, sync_times, durable) = (log.hashes(), log.sync_times(), log.durable());
-    let machine = StateMachine::new(ledger.applier.clone(), log.durable(), installer, io)?;
+    let (applier, stopped) = (ledger.applier.clone(), StopSignal::default());
+    let machine = StateMachine::new(applier, log.durable(), installer, stopped.clone(), io)?;
     let checks = MessageChecks::new(me, config.chain.clone(), ledger.clock.clone());
     let notices = CommitNotices::default();
     let networks = RaftNetworks::new(
         checks.clone(),
         config.network.clone(),
         ledger.snapshots.clone(),
-        hashes.clone(),
         notices.clone(),
         io,
     );
@@ -200,15 +212,22 @@ async fn start_raft(config: &CoreConfig, ledger: &LedgerParts) -> Result<RaftPar
     let raft = openraft::Raft::new(me, raft_config, networks, log, machine);
     let handle = Runtime::scope(seed, raft)
         .await
-        .map_err(|error| StartError::Raft(error.to_string()))?;
-    Ok(RaftParts {
+        .map_err(|error| StartError::Raft {
+            cause: stopped.cause().unwrap_or(StopCause::Storage),
+            reason: error.to_string(),
+        })?;
+    let (follower, task) = Follower::new(handle.clone(), checks.clone());
+    let parts = RaftParts {
         handle,
+        follower,
+        stopped,
         checks,
         hashes,
         notices,
         sync_times,
         durable,
-    })
+    };
+    Ok((parts, task))
 }
 
 /// Connects the parts. No task of this crate runs yet.
@@ -219,7 +238,7 @@ fn assemble(
     leadership: &watch::Receiver<Leadership>,
 ) -> Shared {
     let (me, store) = (config.raft_id, ledger.state.store.clone());
-    let stopped = watch::Sender::new(None);
+    let stopped = raft.stopped;
     let quorum = watch::Sender::new(None);
     let links = Arc::new(Links::new(config.timing.longest_round_trip()));
     let presence = Presence {
@@ -255,6 +274,7 @@ fn assemble(
         applier: ledger.applier,
         cosigner: ledger.cosigner.clone(),
         raft: raft.handle.clone(),
+        follower: raft.follower.clone(),
         checks: raft.checks.clone(),
         io: config.io,
         transfers: Arc::default(),
@@ -266,6 +286,7 @@ fn assemble(
         store,
         network: config.network.clone(),
         raft: raft.handle,
+        follower: raft.follower,
         cosigner: ledger.cosigner,
         snapshots: ledger.snapshots,
         receiver: Arc::new(receiver),
@@ -469,6 +490,19 @@ fn check_member(
         Standing::NotListed if mode == StartMode::Joining || node.is_in(&recorded) => Ok(()),
         Standing::NotListed if epochs.has(raft_id) => Err(StartError::WrongKey { raft_id }),
         Standing::NotListed => Err(StartError::NotAMember { raft_id }),
+    }
+}
+
+/// Checks that the log has every entry after the state, or after the snapshot that Raft will restore
+/// it from. openraft would start without them, and panic at the next commit.
+fn check_state_reaches_log(ledger: &LedgerParts) -> Result<(), StartError> {
+    let snapshot = ledger.snapshots.newest();
+    let restored = snapshot.and_then(|snapshot| snapshot.meta.last_log_id);
+    let applied = ledger.applier.position().last_applied;
+    let needed = applied.max(restored).next_index();
+    match ledger.log.purged()? {
+        Some((purged, _)) if needed <= purged => Err(StartError::StateBehindLog { needed, purged }),
+        _ => Ok(()),
     }
 }
 

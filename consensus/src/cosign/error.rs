@@ -4,6 +4,8 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::state::StateError;
 use cairn_storage::{GuardError, LogError, StoreError};
 
+use crate::stop::StopCause;
+
 /// Why a node must stop.
 #[derive(Debug, thiserror::Error)]
 pub enum CosignError {
@@ -56,6 +58,20 @@ pub enum CosignError {
     /// The state could not be written.
     #[error(transparent)]
     Store(#[from] StoreError),
+}
+
+impl CosignError {
+    pub(crate) fn cause(&self) -> StopCause {
+        match self {
+            Self::Log(_) | Self::Guard(GuardError::Log(_)) | Self::State(_) | Self::Store(_) => {
+                StopCause::Storage
+            }
+            Self::Contradiction { .. } | Self::Diverged { .. } | Self::Guard(_) => {
+                StopCause::Diverged
+            }
+            Self::Older { .. } => StopCause::RolledBack,
+        }
+    }
 }
 
 /// Where the newer data of a node may be, and what to do.

@@ -11,13 +11,13 @@ use std::time::Duration;
 
 use cairn_proto::v1;
 use prost::Message as _;
-use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::cosign::{CosignError, Cosigner};
 use crate::network::{Lane, Network, NetworkError};
 use crate::peers::links::Links;
 use crate::peers::request_kind::RequestKind;
+use crate::stop::StopSignal;
 
 /// A cosignature without an answer after this time is sent again.
 const DEADLINE: Duration = Duration::from_secs(1);
@@ -33,7 +33,7 @@ pub(crate) async fn send_to(
     cosigner: Arc<Cosigner>,
     network: Arc<dyn Network>,
     links: Arc<Links>,
-    failed: watch::Sender<Option<String>>,
+    failed: StopSignal,
 ) {
     let mut notices = cosigner.notice();
     let mut pause = BACKOFF.0;
@@ -83,11 +83,7 @@ pub(crate) async fn send_to(
 }
 
 /// Renews this member's newest cosignature while there is no newer one.
-pub(crate) async fn renew(
-    cosigner: Arc<Cosigner>,
-    every: Duration,
-    failed: watch::Sender<Option<String>>,
-) {
+pub(crate) async fn renew(cosigner: Arc<Cosigner>, every: Duration, failed: StopSignal) {
     loop {
         tokio::time::sleep(every).await;
         if let Err(error) = cosigner.renew(every) {
@@ -98,7 +94,7 @@ pub(crate) async fn renew(
 }
 
 /// Stops the node after a cosigning error.
-pub(crate) fn stop(failed: &watch::Sender<Option<String>>, error: &CosignError) {
+pub(crate) fn stop(failed: &StopSignal, error: &CosignError) {
     tracing::error!(%error, "cosigning failed; this node stops");
-    failed.send_replace(Some(error.to_string()));
+    failed.stop(error.cause(), error);
 }

@@ -27,10 +27,9 @@ pub(crate) async fn run(
 
 /// Whether this leader has committed and applied an entry of its own term.
 ///
-/// A heartbeat contains the commit index. Until then, it is the one that the previous leader sent,
-/// and openraft does not check it: a malicious leader's false index would reach members that never
-/// followed it. Until the first commit, the first entry of the term keeps the followers from
-/// electing another leader.
+/// A heartbeat contains the commit index. Until then, it is the one that the previous leader sent:
+/// a malicious leader's false index would reach members that never followed it. Until the first
+/// commit, the first entry of the term keeps the followers from electing another leader.
 fn has_committed(raft: &RaftHandle) -> bool {
     let metrics = raft.metrics();
     let metrics = metrics.borrow_watched();

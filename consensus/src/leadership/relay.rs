@@ -25,6 +25,7 @@ use crate::network::{Lane, Network};
 use crate::peers::links::Links;
 use crate::peers::request_kind::RequestKind;
 use crate::raft::handle::Leadership;
+use crate::stop::StopSignal;
 
 /// How long to wait for a certificate before asking the others. Over the slowest link that the
 /// default settings allow, a certificate takes three round trips.
@@ -47,7 +48,7 @@ pub(crate) struct Relay {
     pub(crate) links: Arc<Links>,
     pub(crate) transfer: Arc<LeadershipTransfer>,
     pub(crate) leadership: watch::Receiver<Leadership>,
-    pub(crate) stopped: watch::Sender<Option<String>>,
+    pub(crate) stopped: StopSignal,
 }
 
 /// A member, and the members that it reaches.

@@ -7,12 +7,14 @@ use openraft::ServerState;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::errors::Fatal;
 use openraft::raft::VoteRequest;
+use openraft::storage::RaftStateMachine;
 use openraft::type_config::alias::CommittedLeaderIdOf;
 use tokio::sync::{oneshot, watch};
 
 use crate::peers::message_checks::MessageChecks;
 use crate::raft::log_hashes::LogHashes;
 use crate::raft::state_machine::StateMachine;
+use crate::stop::{StopCause, StopSignal};
 use crate::types::{LogId, Types, Vote};
 
 /// openraft's handle.
@@ -26,7 +28,7 @@ pub(crate) type RaftState = openraft::RaftState<Types>;
 /// The call may be cancelled, as it is when a peer disconnects. openraft's `with_raft_state` would
 /// log that as an error.
 pub(crate) async fn read_state<T: Send + 'static>(
-    raft: &RaftHandle,
+    raft: &openraft::Raft<Types, impl RaftStateMachine<Types>>,
     read: impl FnOnce(&RaftState) -> T + Send + 'static,
 ) -> Result<T, Fatal<Types>> {
     let (sender, receiver) = oneshot::channel();
@@ -50,7 +52,7 @@ pub(crate) async fn follow(
     checks: MessageChecks,
     hashes: Arc<LogHashes>,
     leadership: watch::Sender<Leadership>,
-    stopped: watch::Sender<Option<String>>,
+    stopped: StopSignal,
 ) {
     let mut metrics = raft.metrics();
     loop {
@@ -80,28 +82,31 @@ pub(crate) async fn follow(
             }
             changed
         });
-        if let Err(fatal) = running {
-            tracing::error!(%fatal, "Raft has stopped; this node serves reads until it is restarted");
-            first_reason(&stopped, fatal.to_string());
-            return;
-        }
-        if metrics.changed().await.is_err() {
-            first_reason(&stopped, "Raft was shut down".to_owned());
-            return;
+        if running.is_err() || metrics.changed().await.is_err() {
+            break;
         }
     }
+    // After a panic, the metrics keep their last values.
+    leadership.send_if_modified(|known| std::mem::take(&mut known.leading));
+    let (cause, reason) = why_ended(&raft).await;
+    tracing::error!(fatal = %reason, "Raft has stopped; this node serves reads until it is restarted");
+    stopped.stop(cause, reason);
 }
 
-/// Notes why this node stopped, unless there is a reason already: Raft also ends because another
-/// part of the node stopped it.
-fn first_reason(stopped: &watch::Sender<Option<String>>, reason: String) {
-    stopped.send_if_modified(|known| {
-        let first = known.is_none();
-        if first {
-            *known = Some(reason);
-        }
-        first
-    });
+/// Why Raft has ended. The metrics do not show a panic; only a call that fails does.
+pub(super) async fn why_ended(
+    raft: &openraft::Raft<Types, impl RaftStateMachine<Types>>,
+) -> (StopCause, String) {
+    let reported = raft.metrics().borrow_watched().running_state.clone();
+    let fatal = match reported {
+        Err(fatal) => Some(fatal),
+        Ok(()) => raft.external_request(|_| ()).await.err(),
+    };
+    match fatal {
+        Some(Fatal::StorageError(error)) => (StopCause::Storage, error.to_string()),
+        Some(Fatal::Panicked) => (StopCause::Panic, "Raft panicked".to_owned()),
+        Some(Fatal::Stopped) | None => (StopCause::ShutDown, "Raft was shut down".to_owned()),
+    }
 }
 
 /// Shuts Raft down as soon as another part of the node reports that it must stop.

@@ -161,6 +161,17 @@ impl RaftLog {
         Ok(())
     }
 
+    /// If the node `me` led when it stopped, turns its vote into that of a candidate. openraft does
+    /// this only in a part of its state, and panics if another member then claims to lead that term.
+    pub(crate) async fn end_leadership_of(&mut self, me: u64) -> io::Result<()> {
+        match self.read_vote().await? {
+            Some(vote) if vote.committed && vote.leader_id.voted_for == me => {
+                self.save_vote(&Vote::new(vote.leader_id.term, me)).await
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// The hashes of the newest proposals in this log.
     pub(crate) fn hashes(&self) -> Arc<LogHashes> {
         self.hashes.clone()

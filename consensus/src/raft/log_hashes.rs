@@ -21,7 +21,7 @@ use cairn_ledger::hash::{self, Hash};
 use openraft::EntryPayload;
 
 use crate::locked;
-use crate::types::{Entry, LogId};
+use crate::types::Entry;
 
 /// How many proposals are remembered for the comparison: more than can be in flight.
 const COMPARED: usize = 64;
@@ -35,18 +35,15 @@ struct Proposed {
     hash: Hash,
 }
 
-/// The newest proposals and terms in this node's log, and the leaders.
+/// The newest proposals in this node's log, and the leaders.
 #[derive(Debug, Default)]
 struct Inner {
     proposals: BTreeMap<u64, Proposed>,
-    /// The terms in the log, by the index of their first entry, as far as this process has seen the
-    /// log.
-    terms: BTreeMap<u64, u64>,
     leaders: BTreeMap<u64, u64>,
     fork: Option<String>,
 }
 
-/// The newest proposals and terms in this node's log.
+/// The newest proposals in this node's log.
 #[derive(Debug, Default)]
 pub(crate) struct LogHashes(Mutex<Inner>);
 
@@ -74,13 +71,6 @@ impl LogHashes {
     /// Notes an entry that will be appended, and compares the proposal that it names.
     pub(crate) fn appended(&self, entry: &Entry) {
         let (index, term) = (entry.log_id.index, *entry.log_id.leader_id);
-        {
-            let terms = &mut locked(&self.0).terms;
-            if terms.last_key_value().is_none_or(|(_, last)| *last != term) {
-                terms.insert(index, term);
-                keep_last(terms, TERMS);
-            }
-        }
         let EntryPayload::Normal(payload) = &entry.payload else {
             return;
         };
@@ -108,34 +98,7 @@ impl LogHashes {
 
     /// Notes that the log was truncated: entries from `index` on are removed.
     pub(crate) fn keep_below(&self, index: u64) {
-        let inner = &mut *locked(&self.0);
-        drop(inner.proposals.split_off(&index));
-        drop(inner.terms.split_off(&index));
-    }
-
-    /// Whether a leader claims that an entry is `committed` that its own log does not contain. This
-    /// is known if its log is the same as this one up to `before`, and this one has another entry
-    /// at that index. Raft does not check this, and a follower that believed it would repeat the
-    /// claim once it leads.
-    pub(crate) fn denies(&self, before: Option<LogId>, committed: LogId) -> bool {
-        let inner = locked(&self.0);
-        let term_at = |index: u64| Some(*inner.terms.range(..=index).next_back()?.1);
-        let same = before.is_some_and(|before| {
-            committed.index <= before.index && term_at(before.index) == Some(*before.leader_id)
-        });
-        same && term_at(committed.index).is_some_and(|term| term != *committed.leader_id)
-    }
-
-    /// Whether this log may contain the entry `id`. False if it has another entry at that index.
-    pub(crate) fn may_have(&self, id: LogId) -> bool {
-        let inner = locked(&self.0);
-        let mut up_to = inner.terms.range(..=id.index);
-        match (up_to.next_back(), inner.terms.first_key_value()) {
-            (Some((_, term)), _) => *term == *id.leader_id,
-            // The entry is older than the known terms. Terms never decrease in a log.
-            (None, Some((_, first))) => *id.leader_id <= *first,
-            (None, None) => true,
-        }
+        drop(locked(&self.0).proposals.split_off(&index));
     }
 
     /// A description of the first fork that was detected.
@@ -151,7 +114,7 @@ mod tests {
     use openraft::type_config::alias::CommittedLeaderIdOf;
 
     use super::*;
-    use crate::types::{Payload, Types};
+    use crate::types::{LogId, Payload, Types};
 
     /// A proposal with its own timestamp, which names the newest one in `log`.
     fn proposal(log: &LogHashes, term: u64, index: u64, timestamp_ms: u64) -> Entry {
@@ -167,43 +130,6 @@ mod tests {
         Entry {
             log_id: LogId::new(CommittedLeaderIdOf::<Types>::new(term), index),
             payload: EntryPayload::Normal(Payload(canonical::encode(&proposal))),
-        }
-    }
-
-    #[test]
-    fn what_a_leader_calls_committed_is_in_its_log() {
-        let log = LogHashes::default();
-        for (term, index) in [(1, 4), (1, 5), (3, 6), (3, 7)] {
-            log.appended(&proposal(&log, term, index, index));
-        }
-        let id = |term, index| LogId::new(CommittedLeaderIdOf::<Types>::new(term), index);
-        for (term, index, lie) in [(1, 5, false), (3, 5, true), (3, 6, false), (1, 6, true)] {
-            let denied = log.denies(Some(id(3, 7)), id(term, index));
-            assert_eq!(denied, lie, "{term} {index}");
-        }
-        assert!(!log.denies(Some(id(4, 7)), id(3, 5)), "its log may differ");
-        assert!(!log.denies(Some(id(3, 7)), id(3, 2)), "unknown here");
-        log.keep_below(6);
-        assert!(!log.denies(Some(id(3, 7)), id(3, 6)));
-    }
-
-    #[test]
-    fn entries_of_another_term_are_not_in_the_log() {
-        let log = LogHashes::default();
-        let id = |term, index| LogId::new(CommittedLeaderIdOf::<Types>::new(term), index);
-        assert!(log.may_have(id(9, 9)), "nothing is known");
-        for (term, index) in [(1, 4), (1, 5), (3, 6)] {
-            log.appended(&proposal(&log, term, index, index));
-        }
-        for (term, index, may) in [
-            (1, 0, true),
-            (7, 0, false),
-            (1, 4, true),
-            (3, 5, false),
-            (1, 6, false),
-            (3, 6, true),
-        ] {
-            assert_eq!(log.may_have(id(term, index)), may, "{term} {index}");
         }
     }
 

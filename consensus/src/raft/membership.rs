@@ -30,6 +30,7 @@ use crate::peers::request_kind::RequestKind;
 use crate::raft::configuration::Configuration;
 use crate::raft::handle::RaftHandle;
 use crate::raft::presence::Presence;
+use crate::stop::StopSignal;
 
 /// How often the configuration is checked if no change was reported.
 const CHECK_INTERVAL: Duration = Duration::from_millis(200);
@@ -48,7 +49,7 @@ pub(crate) struct MembershipFollower {
     pub(crate) links: Arc<Links>,
     pub(crate) store: Arc<StateStore>,
     pub(crate) presence: Presence,
-    pub(crate) stopped: watch::Sender<Option<String>>,
+    pub(crate) stopped: StopSignal,
     pub(crate) reachable: watch::Sender<Arc<v1::MemberSet>>,
 }
 

@@ -4,6 +4,7 @@
 //! - `handle`: the running Raft, and the current leader.
 //! - `timing`: timeouts, and openraft's configuration.
 //! - `log`, with `entry_cache` and `log_hashes`: the Raft log, its syncs, and detection of forks.
+//! - `follower`: compares the leader's appends and snapshots with the log before Raft gets them.
 //! - `state_machine`: passes committed entries to `apply`, on other threads.
 //! - `network`: sends votes and appends. `commit_notice`: when the commit index may wait for an append.
 //! - `snapshot_transfer`: sends and receives snapshots.
@@ -14,6 +15,7 @@
 pub(crate) mod commit_notice;
 pub(crate) mod configuration;
 mod entry_cache;
+pub(crate) mod follower;
 pub(crate) mod handle;
 pub(crate) mod log;
 pub(crate) mod log_hashes;

@@ -32,7 +32,6 @@ use crate::network::{Lane, Network, NetworkError};
 use crate::peers::message_checks::{Claim, MessageChecks, Sent};
 use crate::peers::request_kind::RequestKind;
 use crate::raft::commit_notice::CommitNotices;
-use crate::raft::log_hashes::LogHashes;
 use crate::raft::snapshot_transfer::send;
 use crate::snapshot::{SnapshotData, Snapshots};
 use crate::threads::Io;
@@ -50,7 +49,6 @@ pub struct RaftNetworks {
     checks: MessageChecks,
     network: Arc<dyn Network>,
     snapshots: Arc<Snapshots>,
-    log: Arc<LogHashes>,
     notices: CommitNotices,
     io: Io,
 }
@@ -61,7 +59,6 @@ impl RaftNetworks {
         checks: MessageChecks,
         network: Arc<dyn Network>,
         snapshots: Arc<Snapshots>,
-        log: Arc<LogHashes>,
         notices: CommitNotices,
         io: Io,
     ) -> Self {
@@ -69,7 +66,6 @@ impl RaftNetworks {
             checks,
             network,
             snapshots,
-            log,
             notices,
             io,
         }
@@ -81,7 +77,6 @@ impl RaftNetworks {
             target,
             network: self.network.clone(),
             snapshots: self.snapshots.clone(),
-            log: self.log.clone(),
             notices: self.notices.clone(),
             io: self.io,
             appends,
@@ -108,7 +103,6 @@ pub struct Peer {
     target: u64,
     network: Arc<dyn Network>,
     snapshots: Arc<Snapshots>,
-    log: Arc<LogHashes>,
     notices: CommitNotices,
     io: Io,
     /// The lane for appends. One stream must use one lane, because requests on different lanes may
@@ -155,17 +149,23 @@ impl Peer {
 
     fn append(
         &self,
-        mut request: AppendEntriesRequest<Types>,
+        request: AppendEntriesRequest<Types>,
         deadline: Duration,
     ) -> impl Future<Output = Answer> + Send + use<> {
-        // Until a leader has committed an entry of its own term, openraft repeats the commit index
-        // of the previous leader, which may be false.
-        request.leader_commit = request.leader_commit.filter(|id| self.log.may_have(*id));
         let peer = self.clone();
         async move {
             let (lane, kind) = (peer.appends, RequestKind::Append);
-            peer.call(lane, kind, RPCTypes::AppendEntries, &request, deadline)
-                .await
+            let call = peer.call(lane, kind, RPCTypes::AppendEntries, &request, deadline);
+            // Raft would panic at these answers, which no honest member gives.
+            let why = match call.await? {
+                AppendEntriesResponse::PartialSuccess(_) => "a partial success of an append",
+                AppendEntriesResponse::Conflict if request.prev_log_id.is_none() => {
+                    "a conflict before the first entry"
+                }
+                answer => return Ok(answer),
+            };
+            let rejected = peer.checks.reject(peer.target, why.to_owned());
+            Err(Unreachable::from_string(rejected).into())
         }
     }
 }
@@ -328,16 +328,7 @@ impl<S: Stream<Item = AppendEntriesRequest<Types>> + Unpin> Pipeline<'_, S> {
             Ok(answer) => answer,
             Err(error) => return Some((Err(error), false)),
         };
-        let complete = match &answer {
-            AppendEntriesResponse::PartialSuccess(upto) => *upto == last,
-            AppendEntriesResponse::Success => true,
-            AppendEntriesResponse::Conflict | AppendEntriesResponse::HigherVote(_) => false,
-        };
-        if matches!(answer, AppendEntriesResponse::Conflict) && prev.is_none() {
-            // There is nothing before the first entry that could conflict, so the peer is faulty.
-            let error = RaftNetworkError::from_string("a conflict before the first entry");
-            return Some((Err(error.into()), false));
-        }
+        let complete = matches!(answer, AppendEntriesResponse::Success);
         Some((Ok(answer.into_stream_result(prev, last)), complete))
     }
 }

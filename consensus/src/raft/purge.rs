@@ -4,12 +4,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use openraft::async_runtime::watch::WatchReceiver as _;
+use openraft::errors::Fatal;
 use tokio::sync::watch;
 
 use crate::raft::handle::RaftHandle;
 use crate::snapshot::Snapshots;
+use crate::stop::{StopCause, StopSignal};
 use crate::threads::{Io, run_blocking};
-use crate::types::LogId;
+use crate::types::{LogId, Types};
 
 /// How long to wait for the end of a purge, which is only logged.
 const PURGE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -20,7 +22,7 @@ pub(crate) async fn run(
     raft: RaftHandle,
     mut certified: watch::Receiver<Option<Arc<cairn_ledger::checkpoint::CertifiedCheckpoint>>>,
     io: Io,
-    failed: watch::Sender<Option<String>>,
+    failed: StopSignal,
 ) {
     loop {
         tokio::select! {
@@ -29,27 +31,25 @@ pub(crate) async fn run(
             () = snapshots.made.notified() => {}
         }
         let settled = snapshots.clone();
-        let result = match run_blocking(io, move || settled.settle()).await {
-            Ok(None) => continue,
-            Ok(Some(upto)) => purge(&snapshots, &raft, upto).await,
-            Err(error) => Err(error.to_string()),
-        };
-        if let Err(error) = result {
-            tracing::error!(%error, "snapshots of the state cannot be kept; this node stops");
-            failed.send_replace(Some(error));
-            return;
+        match run_blocking(io, move || settled.settle()).await {
+            Ok(None) => {}
+            // If Raft has ended, this is reported elsewhere.
+            Ok(Some(upto)) => drop(purge(&snapshots, &raft, upto).await),
+            Err(error) => {
+                tracing::error!(%error, "snapshots of the state cannot be kept; this node stops");
+                return failed.stop(StopCause::Storage, error);
+            }
         }
     }
 }
 
-async fn purge(snapshots: &Snapshots, raft: &RaftHandle, upto: u64) -> Result<(), String> {
-    let fatal = |error: openraft::errors::Fatal<crate::types::Types>| error.to_string();
+async fn purge(snapshots: &Snapshots, raft: &RaftHandle, upto: u64) -> Result<(), Fatal<Types>> {
     let covers = |last: Option<LogId>| last.is_some_and(|last| last.index >= upto);
     let mut metrics = raft.metrics();
     if covers(metrics.borrow_watched().purged) {
         return Ok(());
     }
-    raft.trigger().snapshot().await.map_err(fatal)?;
+    raft.trigger().snapshot().await?;
     // Raft purges only what its newest snapshot covers, and is informed of the new one
     // asynchronously.
     while !covers(metrics.borrow_watched().snapshot) {
@@ -57,7 +57,7 @@ async fn purge(snapshots: &Snapshots, raft: &RaftHandle, upto: u64) -> Result<()
             return Ok(());
         }
     }
-    raft.trigger().purge_log(upto).await.map_err(fatal)?;
+    raft.trigger().purge_log(upto).await?;
     let purged = async {
         while !covers(metrics.borrow_watched().purged) {
             if metrics.changed().await.is_err() {

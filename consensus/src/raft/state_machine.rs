@@ -20,8 +20,10 @@ use tokio::sync::{mpsc, oneshot, watch};
 
 use crate::apply::applier::{Applier, ReadEntry};
 use crate::apply::installer::Installer;
+use crate::cosign::CosignError;
 use crate::raft::log::Durable;
 use crate::snapshot::{RaftSnapshot, SnapshotData, Snapshots};
+use crate::stop::{StopCause, StopSignal};
 use crate::threads::{Io, run_blocking};
 use crate::types::{Applied, Entry, LogId, SnapshotMeta, StoredMembership, Types};
 
@@ -52,6 +54,7 @@ pub struct StateMachine {
     thread: Option<mpsc::Sender<Job<Entry>>>,
     durable: watch::Receiver<Durable>,
     installer: Arc<Installer>,
+    stopped: StopSignal,
     io: Io,
 }
 
@@ -62,6 +65,7 @@ impl StateMachine {
         applier: Arc<Applier>,
         durable: watch::Receiver<Durable>,
         installer: Arc<Installer>,
+        stopped: StopSignal,
         io: Io,
     ) -> io::Result<Self> {
         let thread = match io {
@@ -73,6 +77,7 @@ impl StateMachine {
             thread,
             durable,
             installer,
+            stopped,
             io,
         })
     }
@@ -214,7 +219,8 @@ impl RaftStateMachine<Types> for StateMachine {
             let Some(InFlight { done, responders }) = in_flight.pop_front() else {
                 return Ok(());
             };
-            let applied = done.await.map_err(|_| ended())??;
+            let applied = done.await.map_err(|_| ended())?;
+            let applied = applied.inspect_err(|error| self.stop(error))?;
             for (responder, applied) in responders.into_iter().zip(applied) {
                 if let Some(responder) = responder {
                     responder.send(applied);
@@ -238,7 +244,8 @@ impl RaftStateMachine<Types> for StateMachine {
         snapshot: SnapshotData,
     ) -> io::Result<()> {
         let (installer, meta) = (self.installer.clone(), meta.clone());
-        run_blocking(self.io, move || installer.install(&meta, snapshot)).await
+        let installed = run_blocking(self.io, move || installer.install(&meta, snapshot)).await;
+        installed.inspect_err(|error| self.stop(error))
     }
 
     async fn get_current_snapshot(&mut self) -> io::Result<Option<RaftSnapshot>> {
@@ -247,6 +254,13 @@ impl RaftStateMachine<Types> for StateMachine {
 }
 
 impl StateMachine {
+    /// Stops the node here, because openraft keeps only the text of an error.
+    fn stop(&self, error: &io::Error) {
+        let cosigning = error.get_ref().and_then(|inner| inner.downcast_ref());
+        let cause = cosigning.map_or(StopCause::Apply, CosignError::cause);
+        self.stopped.stop(cause, error);
+    }
+
     fn builder(&self) -> Builder {
         Builder {
             snapshots: self.installer.snapshots.clone(),

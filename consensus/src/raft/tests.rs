@@ -28,6 +28,7 @@ use crate::raft::log::{Durable, RaftLog};
 use crate::raft::state_machine::StateMachine;
 use crate::snapshot::Snapshots;
 use crate::snapshot::rules::SnapshotRules;
+use crate::stop::StopSignal;
 use crate::threads::{Io, SIMULATED_ENTRY_CACHE_BYTES};
 use crate::types::{Runtime, Types};
 
@@ -82,7 +83,14 @@ fn build(
     };
     // The suite applies entries that it never appended.
     let (_, durable) = watch::channel(Durable::ALL);
-    let machine = StateMachine::new(applier, durable, Arc::new(installer), io).unwrap();
+    let machine = StateMachine::new(
+        applier,
+        durable,
+        Arc::new(installer),
+        StopSignal::default(),
+        io,
+    )
+    .unwrap();
     Ok((RaftLog::new(log_store, io).unwrap(), machine))
 }
 

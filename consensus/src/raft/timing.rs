@@ -77,6 +77,10 @@ impl Timing {
             // A restarted leader must be elected again, because the first proposal of a leadership
             // requests a checkpoint.
             enable_leader_restore: Some(false),
+            // A follower may deny entries that it has acknowledged: a learner that began again with an
+            // empty folder, or a member that lies. The leader then sends them again. What is
+            // committed stays so, and a voter that lost its log stops by itself (`recovery::rollback`).
+            allow_log_reversion: Some(true),
             // Apply makes the snapshots, and purging follows them (`snapshot`), not openraft's
             // counters.
             snapshot_policy: SnapshotPolicy::Never,

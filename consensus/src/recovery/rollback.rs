@@ -31,6 +31,7 @@ use crate::network::{Lane, Network};
 use crate::peers::message_checks::MessageChecks;
 use crate::peers::request_kind::RequestKind;
 use crate::raft::handle::{RaftHandle, vote_for_nobody};
+use crate::stop::{StopCause, StopSignal};
 use crate::types::place_of;
 
 /// The deadline for an answer, after which the member is asked again.
@@ -47,7 +48,7 @@ pub(crate) struct RollbackCheck {
     pub(crate) cosigner: Arc<Cosigner>,
     pub(crate) network: Arc<dyn Network>,
     pub(crate) ready: watch::Sender<bool>,
-    pub(crate) stopped: watch::Sender<Option<String>>,
+    pub(crate) stopped: StopSignal,
 }
 
 /// What enough members have answered.
@@ -79,7 +80,7 @@ impl RollbackCheck {
                      raft_id = {known}, and start it with an empty data folder"
                 );
                 tracing::error!("{reason}");
-                self.stopped.send_replace(Some(reason));
+                self.stopped.stop(StopCause::WrongRaftId, reason);
                 return;
             }
             Err(error) => return gossip::stop(&self.stopped, &error),

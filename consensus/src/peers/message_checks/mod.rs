@@ -7,7 +7,7 @@
 //! [`MessageChecks::read`] therefore reads all Raft messages, requests and answers, and rejects
 //! numbers that an honest ledger of this age cannot have reached. Other messages are checked with
 //! [`Bounds`]. A member that sends the highest accepted number does no lasting harm, because the
-//! bounds grow every millisecond. Whether a number is true is up to Raft.
+//! bounds grow every millisecond. Log ids are compared with the log in `raft::follower`.
 
 pub(crate) mod clocks;
 pub(crate) mod configuration;
@@ -267,13 +267,6 @@ impl MessageChecks {
     }
 }
 
-/// Whether `id` contradicts the committed entries: its term is later than that of the last
-/// committed entry, but its index is not. No honest leader has such an entry. Raft does not check
-/// this, because it compares terms first.
-pub(crate) fn contradicts(id: LogId, committed: Option<LogId>) -> bool {
-    committed.is_some_and(|committed| id > committed && id.index <= committed.index)
-}
-
 /// Checks that a member sends a vote in its own name: a candidate an uncommitted one, and a leader
 /// a committed one.
 pub(crate) fn check_sender(vote: &Vote, from: u64, leads: bool) -> Result<(), String> {
@@ -341,10 +334,7 @@ impl Claim for AppendEntriesResponse<Types> {
     }
 
     fn log_ids(&self) -> impl Iterator<Item = &LogId> {
-        match self {
-            AppendEntriesResponse::PartialSuccess(upto) => upto.iter(),
-            _ => Option::iter(&None),
-        }
+        None.into_iter()
     }
 }
 

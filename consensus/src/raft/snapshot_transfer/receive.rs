@@ -26,8 +26,9 @@ use tokio::time::Instant;
 
 use crate::apply::applier::Applier;
 use crate::cosign::Cosigner;
+use crate::peers::message_checks::MessageChecks;
 use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
-use crate::peers::message_checks::{MessageChecks, contradicts};
+use crate::raft::follower::Follower;
 use crate::raft::handle::{RaftHandle, read_state};
 use crate::raft::snapshot_transfer::{Answer, Request};
 use crate::snapshot::{Checked, RaftSnapshot, SnapshotData, verify};
@@ -53,6 +54,7 @@ pub(crate) struct Receiver {
     pub(crate) applier: Arc<Applier>,
     pub(crate) cosigner: Arc<Cosigner>,
     pub(crate) raft: RaftHandle,
+    pub(crate) follower: Follower,
     pub(crate) checks: MessageChecks,
     pub(crate) io: Io,
     /// The lock is granted in the order of requests, so that frames stay in order.
@@ -352,23 +354,12 @@ impl Receiver {
         let checked = Checked {
             certificate: now.certificate,
         };
-        let committed = read_state(&self.raft, |state| state.local_committed().copied());
-        let committed = committed.await.map_err(text)?;
-        let place = now.meta.last_log_id;
-        if place.is_some_and(|place| contradicts(place, committed)) {
-            // Raft would panic.
-            let why = "a snapshot that contradicts committed entries of this node";
-            return Err(self.checks.reject(now.from, why.to_owned()));
-        }
         let snapshot: RaftSnapshot = Snapshot {
             meta: now.meta,
             snapshot: SnapshotData::Checked(checked),
         };
-        let answer = self.raft.install_full_snapshot(vote, snapshot).await;
-        match answer.map_err(text)?.vote == vote {
-            true => Ok(Answer::Done),
-            false => Err("another member leads now".to_owned()),
-        }
+        self.follower.install(vote, snapshot).await?;
+        Ok(Answer::Done)
     }
 
     fn check(&self, now: &Incoming) -> Result<JoinHandle<io::Result<()>>, String> {
