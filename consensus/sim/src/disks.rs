@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use bytes::Bytes;
 use cairn_ledger::{canonical, keyspace};
@@ -68,6 +68,8 @@ pub struct FaultyDisk {
     /// Whether the next sync does nothing.
     pub skips: Arc<AtomicBool>,
     pub old_blocks: OldBlocks,
+    /// The error of the first write or sync that failed.
+    pub error: Arc<OnceLock<DiskError>>,
 }
 
 impl FaultyDisk {
@@ -77,7 +79,12 @@ impl FaultyDisk {
             tamper,
             skips: Arc::default(),
             old_blocks: OldBlocks::default(),
+            error: Arc::default(),
         }
+    }
+
+    fn noted(&self, result: Result<(), DiskError>) -> Result<(), DiskError> {
+        result.inspect_err(|error| drop(self.error.set(error.clone())))
     }
 
     fn tampered<T>(&self, read: Result<T, DiskError>, absent: T) -> Result<T, DiskError> {
@@ -233,7 +240,7 @@ impl Disk for FaultyDisk {
         let rewritten = self.rewritten(batch);
         let batch = rewritten.as_ref().unwrap_or(batch);
         let buffered = Durability::Buffered;
-        match self.tamper.planted {
+        let written = match self.tamper.planted {
             Planted::OldBlocksStay => {
                 self.old_blocks.keep(batch);
                 self.disk.write(batch, durability)
@@ -281,7 +288,8 @@ impl Disk for FaultyDisk {
                 written => written,
             },
             _ => self.disk.write(batch, durability),
-        }
+        };
+        self.noted(written)
     }
 
     fn sync(&self) -> Result<(), DiskError> {
@@ -296,7 +304,7 @@ impl Disk for FaultyDisk {
                 }
                 Ok(())
             }
-            _ => self.disk.sync(),
+            _ => self.noted(self.disk.sync()),
         }
     }
 
@@ -327,7 +335,7 @@ impl Disk for FaultyDisk {
             | Planted::VoteNotSynced
             | Planted::GuardNotSynced
             | Planted::NoTailMarker => Ok(()),
-            _ => self.disk.set_tail_marker(marker, durability),
+            _ => self.noted(self.disk.set_tail_marker(marker, durability)),
         }
     }
 }

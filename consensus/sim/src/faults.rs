@@ -2,6 +2,7 @@
 //! restarts nodes that stopped.
 
 use cairn_consensus::Core;
+use cairn_storage::DiskError;
 
 use crate::invariants::{Violation, no_reply_leaves_before_it_is_durable as durable};
 use crate::notes::Mark;
@@ -25,6 +26,7 @@ impl World {
         let mut dead = Vec::new();
         for id in ids {
             self.compare(*id);
+            self.check_stop(*id);
             let mut nodes = locked(&self.nodes);
             let Some(node) = nodes.get_mut(id) else {
                 continue;
@@ -65,7 +67,7 @@ impl World {
                 }
             };
             node.ledger = node.ledger.crash(keep_state);
-            node.compared = 0;
+            (node.compared, node.allowed_stop) = (0, None);
             dead.push(core);
         }
         self.trace
@@ -189,6 +191,9 @@ impl World {
     /// Switches off nodes whose power failed at a failpoint.
     pub async fn reap_triggered(&self) {
         if let Some(id) = self.network.failpoints.take_triggered() {
+            if let Some(node) = locked(&self.nodes).get_mut(&id) {
+                node.lost_power = true;
+            }
             self.crash(&[id], self.rng.per_mille(500)).await;
         }
     }
@@ -207,63 +212,51 @@ impl World {
             .is_some_and(|node| node.adopted.at() > 0)
     }
 
-    /// Switches off nodes that stopped, and notes the reason.
+    /// Switches off nodes that stopped. An unexpected stop is a violation.
     pub async fn reap(&self) {
         self.reap_triggered().await;
         for (id, core) in self.running() {
-            let Some(why) = core.status().stopped else {
+            if core.stop_signal().cause().is_none() {
                 continue;
-            };
-            self.trace.event(format_args!("{id} has stopped"));
-            if self.is_damaged(id) {
-                self.notes.mark(Mark::DamageStoppedANode);
-            } else if why.contains("full") {
-                if locked(&self.nodes)
-                    .get(&id)
-                    .is_some_and(|n| n.led_when_full)
-                {
-                    self.notes.mark(Mark::FullDiskOnLeader);
-                }
-            } else if why.contains("syncing") {
-                self.notes.mark(Mark::FailedSyncStoppedANode);
             }
+            self.trace.event(format_args!("{id} has stopped"));
+            let mark = {
+                let node = &locked(&self.nodes)[&id];
+                match node.disk_error.get() {
+                    Some(DiskError::Full { .. }) if node.led_when_full => {
+                        Some(Mark::FullDiskOnLeader)
+                    }
+                    Some(DiskError::Io {
+                        doing: "syncing", ..
+                    }) => Some(Mark::FailedSyncStoppedANode),
+                    Some(_) => None,
+                    None => node.damaged.then_some(Mark::DamageStoppedANode),
+                }
+            };
+            mark.into_iter().for_each(|mark| self.notes.mark(mark));
             self.crash(&[id], self.rng.per_mille(500)).await;
         }
     }
 
-    /// Starts a node that is down. It may refuse if a record is damaged, the disk is full or it is
-    /// no longer a member.
+    /// Starts a node that is down. It may refuse only for a cause that its faults explain.
     pub async fn try_start(&self, id: u64) -> Result<(), Violation> {
-        let excused = {
-            let nodes = locked(&self.nodes);
-            nodes.get(&id).is_none_or(|n| n.damaged || n.raft.is_full())
+        let Err(error) = self.start(id).await else {
+            return Ok(());
         };
-        let started = self.start(id).await;
-        if started.is_err()
-            && let Some(node) = locked(&self.nodes).get_mut(&id)
-        {
-            // The next process opens the files again, which drops what the previous one had not
-            // synced.
-            node.raft = node.raft.crash(|unsynced| unsynced);
-            node.ledger = node.ledger.crash(|unsynced| unsynced);
+        let mut nodes = locked(&self.nodes);
+        let node = nodes.get_mut(&id).unwrap();
+        // The next process opens the files again, which drops what the previous one had not synced.
+        node.raft = node.raft.crash(|unsynced| unsynced);
+        node.ledger = node.ledger.crash(|unsynced| unsynced);
+        if !(error.cause()).is_some_and(|cause| self.explains(id, node, cause)) {
+            let what = format!("{id} does not start again: {error}");
+            return Err(Violation::of("a_node_starts_again", what));
         }
-        let in_the_dark = self.network.failpoints.has_triggered(id);
-        match started {
-            Ok(()) => Ok(()),
-            Err(_) if in_the_dark => {
-                self.network.failpoints.take_triggered();
-                Ok(())
-            }
-            Err(_) if excused => {
-                if self.is_damaged(id) {
-                    self.notes.mark(Mark::DamageStoppedANode);
-                }
-                Ok(())
-            }
-            Err(error) => Err(Violation::of(
-                "a_node_starts_again",
-                format!("{id} does not start again: {error}"),
-            )),
+        if self.network.failpoints.has_triggered(id) {
+            self.network.failpoints.take_triggered();
+        } else if node.damaged {
+            self.notes.mark(Mark::DamageStoppedANode);
         }
+        Ok(())
     }
 }

@@ -1,9 +1,14 @@
 //! Runs one simulation from its seed: a runtime with simulated time, a world and a scenario.
 
-use std::future::Future;
+use std::future::{Future, poll_fn};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::pin::pin;
 use std::sync::Arc;
+use std::task::Poll;
 use std::time::Duration;
 
+use crate::invariants::nothing_panics::Panics;
+use crate::invariants::{Violation, no_node_stops_unexpectedly};
 use crate::notes::Notes;
 use crate::world::{Setup, World};
 
@@ -31,7 +36,7 @@ where
     (ran.answer, ran.hash)
 }
 
-/// Runs one simulation, and also returns its notes.
+/// Runs one simulation, and also returns its notes. Panics where [`try_simulate`] has no answer.
 pub fn simulate_noted<T, F>(
     seed: u64,
     setup: Setup,
@@ -40,21 +45,63 @@ pub fn simulate_noted<T, F>(
 where
     F: Future<Output = T>,
 {
+    let ran = try_simulate(seed, setup, scenario);
+    SimulationResult {
+        answer: (ran.answer).unwrap_or_else(|violation| panic!("seed {seed}: {violation}")),
+        hash: ran.hash,
+        events: ran.events,
+        simulated: ran.simulated,
+        notes: ran.notes,
+    }
+}
+
+/// Runs one simulation. Whatever the scenario checks, it has no answer if anything panicked, or if a
+/// node stopped unexpectedly.
+pub fn try_simulate<T, F>(
+    seed: u64,
+    setup: Setup,
+    scenario: impl FnOnce(Arc<World>) -> F,
+) -> SimulationResult<Result<T, Violation>>
+where
+    F: Future<Output = T>,
+{
+    let panics = Panics::default();
+    panics.watch_this_thread();
+    let of_workers = panics.clone();
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_time()
         .start_paused(true)
         .rng_seed(tokio::runtime::RngSeed::from_bytes(&seed.to_be_bytes()))
+        .on_thread_start(move || of_workers.watch_this_thread())
         .build()
         .unwrap();
-    runtime.block_on(async {
-        let world = Arc::new(World::new(seed, setup));
-        let answer = scenario(world.clone()).await;
-        SimulationResult {
-            answer,
-            hash: world.trace.hash(),
-            events: world.trace.events(),
-            simulated: world.start.elapsed(),
-            notes: world.notes.clone(),
-        }
-    })
+    let world = runtime.block_on(async { Arc::new(World::new(seed, setup)) });
+    let played = catch_unwind(AssertUnwindSafe(|| {
+        runtime.block_on(async {
+            let mut scenario = pin!(scenario(world.clone()));
+            // The scenario might wait for ever for a task that has panicked.
+            poll_fn(|context| match panics.check() {
+                Ok(()) => scenario.as_mut().poll(context).map(Ok),
+                Err(violation) => Poll::Ready(Err(violation)),
+            })
+            .await
+        })
+    }));
+    let answer = played.unwrap_or_else(|panic| match panics.check() {
+        Err(violation) => Err(violation),
+        // The program has replaced the panic hook.
+        Ok(()) => resume_unwind(panic),
+    });
+    let stops = no_node_stops_unexpectedly::check(&world);
+    let (hash, events) = (world.trace.hash(), world.trace.events());
+    let simulated = runtime.block_on(async { world.start.elapsed() });
+    // Tasks may also panic when they are dropped.
+    drop(runtime);
+    SimulationResult {
+        answer: panics.check().and(stops).and(answer),
+        hash,
+        events,
+        simulated,
+        notes: world.notes.clone(),
+    }
 }

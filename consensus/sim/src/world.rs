@@ -6,25 +6,25 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use cairn_consensus::{
     Clock as _, Core, CoreConfig, Io, SIMULATED_ENTRY_CACHE_BYTES, SnapshotRules, StartError,
-    Timing,
+    StopCause, Timing,
 };
 use cairn_ledger::admission::Admitted;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::{apply, checkpoint};
 use cairn_proto::v1;
-use cairn_storage::{LogStore, SimDatabaseVersions, SimDisk, StateStore};
+use cairn_storage::{DiskError, LogStore, SimDatabaseVersions, SimDisk, StateStore};
 use tokio::time::Instant;
 
 use crate::clock::SimClock;
 use crate::database_versions::{Adopted, FaultyDatabaseVersions, Power};
 use crate::disks::{FaultyDisk, Tamper};
 use crate::fixture::{CHECKPOINT_EVERY, Ledger};
-use crate::invariants::freshness_is_never_overstated;
+use crate::invariants::{Violation, freshness_is_never_overstated};
 use crate::network::SimNetwork;
 use crate::notes::{Mark, Notes};
 use crate::observer::{Disks, Observer};
@@ -70,6 +70,12 @@ pub(crate) struct Node {
     /// Whether a record was damaged. The node may then stop, and refuse to start.
     pub(crate) damaged: bool,
     pub(crate) led_when_full: bool,
+    /// The first error of its Raft disk since its start.
+    pub(crate) disk_error: Arc<OnceLock<DiskError>>,
+    /// Whether its power failed at a failpoint since its start.
+    pub(crate) lost_power: bool,
+    /// A cause for which the scenario lets it stop.
+    pub(crate) allowed_stop: Option<StopCause>,
     /// Whether it lies, or applied entries of a lying leader, so that its blocks may differ.
     pub(crate) deceived: bool,
     pub(crate) clock: SimClock,
@@ -102,6 +108,7 @@ pub struct World {
     pub network: SimNetwork,
     pub tamper: Tamper,
     pub(crate) nodes: Mutex<BTreeMap<u64, Node>>,
+    pub(crate) unexpected_stop: OnceLock<Violation>,
     seen: Arc<Mutex<Seen>>,
 }
 
@@ -117,6 +124,9 @@ impl Node {
             adopted: Adopted::default(),
             damaged: false,
             led_when_full: false,
+            disk_error: Arc::default(),
+            lost_power: false,
+            allowed_stop: None,
             deceived: false,
             clock: SimClock::new(start, 0),
             sync: SYNC,
@@ -160,6 +170,7 @@ impl World {
             start,
             network,
             tamper,
+            unexpected_stop: OnceLock::new(),
             seen: Arc::default(),
         }
     }
@@ -227,6 +238,7 @@ impl World {
     /// Replaces all nodes by others with these states, which continue after the block at `height`.
     /// What the old nodes sent and certified after that block no longer counts.
     pub(crate) fn restart_from(&self, height: u64, others: Vec<(u64, SimDatabaseVersions)>) {
+        self.ids().into_iter().for_each(|id| self.check_stop(id));
         self.network.observer.reset();
         {
             let seen = &mut *locked(&self.seen);
@@ -251,8 +263,8 @@ impl World {
     /// Starts a node that is down.
     pub async fn start(&self, id: u64) -> Result<(), StartError> {
         let (config, port, config_disk) = {
-            let nodes = locked(&self.nodes);
-            let node = &nodes[&id];
+            let mut nodes = locked(&self.nodes);
+            let node = nodes.get_mut(&id).unwrap();
             if node.running.is_some() {
                 return Ok(());
             }
@@ -260,6 +272,7 @@ impl World {
             let config_disk = node.raft.clone();
             let tamper = self.tamper.clone();
             let raft_disk = FaultyDisk::new(node.raft.clone(), tamper.clone());
+            (node.disk_error, node.lost_power) = (raft_disk.error.clone(), false);
             let ledger = FaultyDatabaseVersions {
                 disks: node.ledger.clone(),
                 tamper,

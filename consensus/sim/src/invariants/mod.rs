@@ -5,8 +5,10 @@ pub mod a_leader_counts_only_its_own_term;
 pub mod acknowledged_is_never_lost;
 pub mod freshness_is_never_overstated;
 pub mod no_altered_proof_is_believed;
+pub mod no_node_stops_unexpectedly;
 pub mod no_reply_leaves_before_it_is_durable;
 pub mod no_two_certified_headers_conflict;
+pub mod nothing_panics;
 pub mod one_vote_one_leader_one_cosignature;
 pub mod same_log_same_roots;
 

@@ -4,7 +4,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use cairn_consensus::{StartError, StopCause};
 use cairn_proto::v1;
+use cairn_storage::LogError;
 use tokio::time::Instant;
 
 use crate::invariants::{Violation, acknowledged_is_never_lost};
@@ -67,9 +69,9 @@ pub async fn lost_tail(world: Arc<World>) -> Result<(), Violation> {
     }
     world.crash_losing_synced(id, world.rng.between(1, 5)).await;
     match world.start(id).await {
-        Err(_) => world.settle().await,
-        Ok(()) => {
-            let what = format!("{id} starts, though its log lost what it had synced");
+        Err(StartError::Log(LogError::LostTail { .. })) => world.settle().await,
+        started => {
+            let what = format!("{id} does not notice that its log lost synced writes: {started:?}");
             Err(Violation::of(NAME, what))
         }
     }
@@ -141,8 +143,7 @@ pub async fn full(world: Arc<World>) -> Result<(), Violation> {
     let leader = world.leader().unwrap();
     world.set_full(leader, true);
     client.await.unwrap();
-    let status = world.core(leader).unwrap().status();
-    if status.stopped.is_none() {
+    if world.stop_cause(leader) != Some(StopCause::Storage) {
         return Err(Violation::of(
             NAME,
             format!("{leader} has no space and goes on"),
@@ -163,7 +164,7 @@ pub async fn failed_sync(world: Arc<World>) -> Result<(), Violation> {
     world.fail_next_sync(leader);
     let broken = world.core(leader).unwrap();
     let rejected = record(&world, leader, 1).await;
-    if rejected.is_some() || broken.status().stopped.is_none() {
+    if rejected.is_some() || world.stop_cause(leader) != Some(StopCause::Storage) {
         let what = format!(
             "{leader} goes on after a failed sync: {:?}",
             broken.status()

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_consensus::{Inbound as _, Lane};
+use cairn_consensus::{Inbound as _, Lane, StopCause};
 use cairn_ledger::canonical;
 use cairn_proto::v1;
 use tokio::time::Instant;
@@ -15,6 +15,7 @@ use tokio::time::Instant;
 use crate::frames::{self, Ballot, Frame};
 use crate::invariants::Violation;
 use crate::network::{Delivery, MessageTamper};
+use crate::notes::Mark;
 use crate::oracle::Oracle;
 use crate::raft_frames::Payload;
 use crate::storm::{begin, check};
@@ -195,6 +196,42 @@ pub async fn fallen_commit(world: Arc<World>) -> Result<(), Violation> {
     world.crash(&world.ids(), false).await;
     world.start_all().await;
     records_soon(&world, 2, "a restart").await?;
+    world.settle().await?;
+    check(&world, &Oracle::default())
+}
+
+/// The leader tells one follower that a proposal is committed which no other member has. Raft cannot
+/// notice this. The follower must stop at the next certificate, and the others must continue.
+pub async fn false_commit(world: Arc<World>) -> Result<(), Violation> {
+    begin(&world).await;
+    records_soon(&world, 1, "the start").await?;
+    // Until nothing is in flight, so that the forged entry is the next one.
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    let (liar, id) = (world.leader().unwrap(), follower(&world));
+    world.notes.fault("forged commits");
+    world.set_deceived(id);
+    let core = world.core(id).unwrap();
+    let (status, now_ms) = (core.status(), world.now_ms());
+    let last = (status.term, status.last_log_index.unwrap());
+    let proposal = canonical::encode(&v1::Proposal {
+        timestamp_ms: now_ms,
+        ..v1::Proposal::default()
+    });
+    let (ballot, payload) = ((status.term, liar), Payload::Normal(&proposal[..]));
+    let lie = tampering::append(now_ms, ballot, Some(last), payload);
+    let lie = tampering::committing(&lie).unwrap();
+    core.handle(liar, Lane::Append, lie).await.unwrap();
+    // The second proposal contains the certificate of the first.
+    for number in [2, 3] {
+        records_soon(&world, number, "a false commit").await?;
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+    if world.stop_cause(id) != Some(StopCause::Diverged) {
+        let what = format!("{id} goes on with a block that no other member has");
+        return Err(Violation::of("a_deceived_member_stops", what));
+    }
+    world.notes.mark(Mark::DeceivedMemberStopped);
+    world.retire(id).await;
     world.settle().await?;
     check(&world, &Oracle::default())
 }

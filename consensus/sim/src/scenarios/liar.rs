@@ -14,7 +14,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_consensus::{Inbound as _, Lane};
+use cairn_consensus::{Inbound as _, Lane, StopCause};
 use tokio::time::Instant;
 
 use crate::invariants::Violation;
@@ -26,7 +26,6 @@ use crate::planted::Planted;
 use crate::storm::{begin, check};
 use crate::world::World;
 
-const NAME: &str = "a_liar_gets_nothing_and_ends_nothing";
 /// How long it lies, in simulated time.
 const LIES_FOR: Duration = Duration::from_secs(20);
 /// The pause between two of its requests, in milliseconds.
@@ -147,13 +146,12 @@ fn check_nodes(world: &World, liar: u64) -> Result<bool, Violation> {
         if id != liar && status.leader == Some(liar) {
             world.notes.mark(Mark::LiarLed);
         }
-        if let Some(why) = status.stopped.filter(|_| id != liar) {
-            if why.contains("members certified") {
-                world.notes.mark(Mark::DeceivedMemberStopped);
-                return Ok(true);
-            }
-            return Err(Violation::of(NAME, format!("{id} has stopped: {why}")));
+        if id != liar && world.stop_cause(id) == Some(StopCause::Diverged) {
+            world.set_deceived(id);
+            world.notes.mark(Mark::DeceivedMemberStopped);
+            return Ok(true);
         }
+        world.check_stop(id);
     }
     world.notes.check().map(|()| false)
 }

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_consensus::Lane;
+use cairn_consensus::{Lane, StopCause};
 use cairn_ledger::{canonical, checkpoint};
 use cairn_proto::v1;
 use prost::Message as _;
@@ -115,16 +115,16 @@ pub async fn conflicting_copy(world: Arc<World>) -> Result<u64, Violation> {
     if signed.is_ok() {
         write_beyond(&world, &oracle, last + 10).await;
         // It may refuse to start.
-        let stopped = match world.start(id).await {
-            Err(_) => true,
+        let cause = match world.start(id).await {
+            Err(error) => error.cause(),
             Ok(()) => {
                 tokio::time::sleep(Duration::from_secs(20)).await;
-                let core = world.core(id).unwrap();
-                core.status().stopped.is_some()
+                world.stop_cause(id)
             }
         };
-        if !stopped {
-            let what = format!("{id} goes on with another history than the one it signed");
+        if cause != Some(StopCause::Diverged) {
+            let what =
+                format!("{id} does not stop for another history than the one it signed: {cause:?}");
             return Err(Violation::of("a_conflicting_copy_is_rejected", what));
         }
         world.notes.mark(Mark::ConflictingCopyRejected);

@@ -18,13 +18,12 @@ pub mod reconfigure;
 pub mod torn;
 pub mod unfit;
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::Duration;
 
 use crate::invariants::Violation;
 use crate::notes::Notes;
-use crate::run::{SimulationResult, simulate_noted};
+use crate::run::try_simulate;
 use crate::storm;
 use crate::world::{Setup, World};
 
@@ -54,10 +53,11 @@ pub enum Scenario {
     Clocks,
     TornLog,
     Reconfigure,
+    FalseCommit,
 }
 
 /// The scenarios of a campaign, by seed.
-const TURNS: [Scenario; 30] = [
+const TURNS: [Scenario; 31] = [
     Scenario::Storm,
     Scenario::Members,
     Scenario::Storm,
@@ -88,6 +88,7 @@ const TURNS: [Scenario; 30] = [
     Scenario::Clocks,
     Scenario::Reconfigure,
     Scenario::Reconfigure,
+    Scenario::FalseCommit,
 ];
 
 impl Scenario {
@@ -121,6 +122,7 @@ impl Scenario {
             Scenario::Lost => lost::scenario(world).await,
             Scenario::Clocks => clocks::any(world).await.map(|()| 0),
             Scenario::Reconfigure => reconfigure::scenario(world).await.map(|()| 0),
+            Scenario::FalseCommit => forged::false_commit(world).await.map(|()| 0),
             Scenario::TornLog => torn::torn_log(world).await,
         }
     }
@@ -135,41 +137,15 @@ pub struct Run {
     pub notes: Notes,
 }
 
-/// Runs one seed. A panic counts as a violation.
+/// Runs one seed.
 pub fn run(seed: u64, setup: Setup, scenario: Scenario) -> Run {
-    let ran = catch_unwind(AssertUnwindSafe(|| {
-        simulate_noted(seed, setup, |world| scenario.play(world))
-    }));
-    match ran {
-        Ok(SimulationResult {
-            answer,
-            hash,
-            events,
-            simulated,
-            notes,
-        }) => {
-            // Violations that were noted during the run come first, because they are closer to the
-            // cause.
-            let outcome = notes.check().and(answer);
-            Run {
-                outcome,
-                hash,
-                events,
-                simulated,
-                notes,
-            }
-        }
-        Err(panic) => {
-            let text = panic.downcast_ref::<String>().map(String::as_str);
-            let text = text.or_else(|| panic.downcast_ref::<&str>().copied());
-            let what = text.unwrap_or("no message");
-            Run {
-                outcome: Err(Violation::of("nothing_panics", what)),
-                hash: String::new(),
-                events: 0,
-                simulated: Duration::ZERO,
-                notes: Notes::default(),
-            }
-        }
+    let ran = try_simulate(seed, setup, |world| scenario.play(world));
+    Run {
+        // Violations that were noted during the run are closer to the cause than the scenario's.
+        outcome: (ran.answer).and_then(|answer| ran.notes.check().and(answer)),
+        hash: ran.hash,
+        events: ran.events,
+        simulated: ran.simulated,
+        notes: ran.notes,
     }
 }

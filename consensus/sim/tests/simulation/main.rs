@@ -12,6 +12,7 @@ mod membership;
 mod planted;
 mod rollback;
 mod status;
+mod stops;
 mod torn;
 mod unfit;
 

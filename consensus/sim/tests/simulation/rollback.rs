@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
-use cairn_consensus::Lane;
+use cairn_consensus::{Lane, StopCause};
 use cairn_ledger::checkpoint;
 use cairn_proto::v1;
 use cairn_sim::folders::Folders;
@@ -97,12 +97,14 @@ async fn crash(world: &World, id: u64) {
     world.crash(&[id], false).await;
 }
 
-/// Waits until the member has stopped; why.
+/// Waits until the member has stopped because its data are old, and returns the reason in words.
 async fn stopped(world: &World, id: u64) -> String {
+    world.allow_stop(id, StopCause::RolledBack);
     let core = world.core(id).unwrap();
     let mut stopped = core.stopped();
     let seen = tokio::time::timeout(TIMEOUT, stopped.wait_for(Option::is_some)).await;
     let seen = seen.unwrap_or_else(|_| panic!("{:?}", core.status()));
+    assert_eq!(world.stop_cause(id), Some(StopCause::RolledBack));
     seen.unwrap().clone().unwrap()
 }
 
