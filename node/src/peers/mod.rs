@@ -40,6 +40,9 @@ use lane::{LaneTask, keep_open};
 use link::Link;
 use streams::{LANES, LaneQueue, protocol, rules, serve};
 use transport::Transport;
+#[cfg(test)]
+pub use transport::connection_task;
+pub use transport::is_connection_task;
 
 /// Why the peers' side did not start.
 #[derive(Debug, thiserror::Error)]

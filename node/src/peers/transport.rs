@@ -14,6 +14,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
 use futures::StreamExt;
+use futures::future::BoxFuture;
 use libp2p::swarm::dial_opts::{DialOpts, PeerCondition};
 use libp2p::swarm::{DialError, SwarmEvent};
 use libp2p::{Multiaddr, PeerId, Swarm, SwarmBuilder, identity, noise, tcp, yamux};
@@ -153,10 +154,27 @@ fn build(
         .map_err(|e| failed(e.to_string()))?
         .with_behaviour(|_| behaviour)
         .map_err(|e| failed(e.to_string()))?
-        .with_swarm_config(|config| config.with_idle_connection_timeout(NEVER_IDLE))
+        .with_swarm_config(|_| {
+            let spawn = |task: BoxFuture<'static, ()>| drop(tokio::spawn(connection_task(task)));
+            libp2p::swarm::Config::with_executor(spawn).with_idle_connection_timeout(NEVER_IDLE)
+        })
         .with_connection_timeout(DIAL_DEADLINE)
         .build();
     Ok(swarm)
+}
+
+tokio::task_local! {
+    static CONNECTION_TASK: ();
+}
+
+/// Marks a task in which libp2p runs one connection or handshake.
+pub fn connection_task(task: impl Future<Output = ()>) -> impl Future<Output = ()> {
+    CONNECTION_TASK.scope((), task)
+}
+
+/// Whether the caller runs in such a task. If it panics, only that connection is lost.
+pub fn is_connection_task() -> bool {
+    CONNECTION_TASK.try_with(|()| ()).is_ok()
 }
 
 /// Listens, and returns the address with its real port. libp2p shares ports with whoever else

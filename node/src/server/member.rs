@@ -14,6 +14,7 @@ use ed25519_dalek::SigningKey;
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::oneshot;
 
+use super::panics;
 use crate::disk::data_folder::{self, DataFolder};
 use crate::peers::{Peers, PeersConfig};
 
@@ -131,6 +132,7 @@ impl Member {
         } else {
             Core::start(config).await?
         };
+        panics::stop(core.stop_signal().clone());
         tokio::spawn(follow_members(core.clone(), peers.clone(), self.data));
         tokio::spawn(log_standing(core.clone()));
         let notified = core.clone();

@@ -25,7 +25,7 @@ use super::listeners::{CLOSE_TIMEOUT, ListenerErrors, Listeners, join};
 pub use super::member::runtime;
 use super::member::{Disks, Member, RaftThread};
 use super::replica::FollowerThread;
-use super::systemd;
+use super::{panics, systemd};
 use crate::api::MemberParts;
 use crate::backend::Backend;
 use crate::config::setup::{self, Setup};
@@ -49,6 +49,7 @@ enum Exit {
 
 /// Runs the node until a signal.
 pub fn run(config: Config) -> anyhow::Result<()> {
+    panics::log();
     tracing::info!(
         version = crate::config::VERSION,
         member = config.member().ok().map(|member| member.raft_id),
