@@ -12,6 +12,7 @@ use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use cairn_ledger::apply::ApplyError;
 use futures::stream::Fuse;
 use futures::{FutureExt as _, Stream, StreamExt as _};
 use openraft::storage::{ApplyResponder, EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
@@ -256,8 +257,12 @@ impl RaftStateMachine<Types> for StateMachine {
 impl StateMachine {
     /// Stops the node here, because openraft keeps only the text of an error.
     fn stop(&self, error: &io::Error) {
-        let cosigning = error.get_ref().and_then(|inner| inner.downcast_ref());
-        let cause = cosigning.map_or(StopCause::Apply, CosignError::cause);
+        let inner = error.get_ref();
+        let cause = match inner.and_then(|inner| inner.downcast_ref()) {
+            Some(ApplyError::CertifiedOtherwise { .. }) => StopCause::Diverged,
+            _ => (inner.and_then(|inner| inner.downcast_ref()))
+                .map_or(StopCause::Apply, CosignError::cause),
+        };
         self.stopped.stop(cause, error);
     }
 
