@@ -252,7 +252,13 @@ impl RaftLogReader<Types> for RaftLog {
     }
 
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<Entry>> {
-        self.entries(start..end, MAX_APPEND_BYTES)
+        let mut entries = self.entries(start..end, MAX_APPEND_BYTES)?;
+        // After a member has claimed to have lost its log, a stream that Raft has given up may
+        // still ask for purged entries. Raft would send later ones in their place.
+        if (entries.first()).is_some_and(|first| first.log_id.index != start) {
+            entries.clear();
+        }
+        Ok(entries)
     }
 
     async fn entries_stream<RB>(

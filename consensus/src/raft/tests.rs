@@ -15,6 +15,7 @@ use cairn_storage::{
     SimDatabaseVersions, SimDisk, StateStore, wait_until_closed,
 };
 use openraft::StorageError;
+use openraft::storage::{RaftLogReader as _, RaftLogStorage as _};
 use openraft::testing::log::{StoreBuilder, Suite};
 use tokio::sync::watch;
 
@@ -181,4 +182,17 @@ fn openrafts_suite_passes_on_rocksdb() {
     drop(runtime);
     // If the process ended while RocksDB's threads still work, it would abort.
     assert_eq!(wait_until_closed(Duration::from_secs(60)), 0);
+}
+
+#[tokio::test]
+async fn no_later_entries_are_sent_in_place_of_purged_ones() {
+    let test = async |mut log: RaftLog, _| {
+        Tests::<OnSimDisk>::feed_10_logs_vote_self(&mut log).await?;
+        let fifth = log.try_get_log_entries(5..=5).await?.remove(0);
+        log.purge(fifth.log_id).await?;
+        assert_eq!(log.limited_get_log_entries(3, 9).await?.len(), 0);
+        assert_eq!(log.limited_get_log_entries(6, 9).await?.len(), 3);
+        Ok(())
+    };
+    assert_eq!(Runtime::scope(1, one(&OnSimDisk, test)).await, None);
 }

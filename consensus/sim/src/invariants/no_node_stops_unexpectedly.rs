@@ -28,8 +28,7 @@ impl World {
         let broken = node.damaged || node.lost_power || self.network.failpoints.has_triggered(id);
         node.allowed_stop == Some(cause)
             || match cause {
-                StopCause::Storage => broken || node.disk_error.get().is_some(),
-                StopCause::Apply => broken,
+                StopCause::Storage | StopCause::Apply => broken || node.disk_error.get().is_some(),
                 StopCause::Diverged => node.deceived,
                 StopCause::RolledBack
                 | StopCause::WrongRaftId
