@@ -68,7 +68,7 @@ fn main() -> ExitCode {
     global.defaults = defaults;
     // With JSON, the notes wait for success: scripts parse the stderr of a failure.
     if global.output == Format::Table {
-        global.defaults.note();
+        global.defaults.take_notes().for_each(output::note);
     }
     if !global.quiet && global.output == Format::Table {
         nodes::show_waiting(|text| output::note(format_args!("note: {text}")));
@@ -82,7 +82,7 @@ fn main() -> ExitCode {
     let runtime = overwrite::check(&matches).and(runtime);
     match runtime.and_then(|runtime| runtime.block_on(run(subject, &global))) {
         Ok(()) => {
-            global.defaults.note();
+            global.defaults.take_notes().for_each(output::note);
             ExitCode::SUCCESS
         }
         Err(failure) => {

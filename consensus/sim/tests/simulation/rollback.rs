@@ -272,11 +272,9 @@ fn a_claim_without_this_nodes_own_signature_stops_nobody() {
         record(&world, 3).await;
         crash(&world, 1).await;
         // Member 2 shows its own cosignature of a later block as if it were member 1's.
-        let height = record(&world, 3).await;
-        // Another member may have had the certificate first.
-        tokio::time::sleep(Duration::from_millis(100)).await;
-        let later = world.core(2).unwrap().checkpoint_at(height);
-        let later = later.unwrap().unwrap();
+        record(&world, 3).await;
+        let later = world.core(2).unwrap().certified().borrow().clone().unwrap();
+        let (height, later) = (later.header().height, later.to_proto());
         let key = world.ledger.cosign_key(2).verifying_key().to_bytes();
         let cosignature = later.cosignatures.iter().find(|c| c.public_key[..] == key);
         let lie = v1::RollbackCheckResponse {

@@ -17,7 +17,6 @@ use clap::parser::ValueSource;
 use clap::{Arg, ArgMatches, Command};
 use toml::{Table, Value};
 
-use crate::output;
 use reach::Condition;
 
 /// Environment variable that names the profile.
@@ -39,10 +38,10 @@ impl Defaults {
         self.keys.contains(flag)
     }
 
-    /// Names the profile's filters on stderr, and the keys that were left out. Only the first call prints.
-    pub fn note(&self) {
-        self.noted
-            .get_or_init(|| self.notes.iter().for_each(output::note));
+    /// Notes that name the profile's filters, and the keys that were left out. Only the first call returns them.
+    pub fn take_notes(&self) -> impl Iterator<Item = &String> {
+        let is_first = self.noted.set(()).is_ok();
+        self.notes.iter().filter(move |_| is_first)
     }
 }
 

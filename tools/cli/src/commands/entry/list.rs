@@ -211,7 +211,7 @@ impl List {
             self.print(global, &listed);
         }
         // The statement below stays the last line.
-        global.defaults.note();
+        global.defaults.take_notes().for_each(output::note);
         self.end.note();
         if self.with_body && tally.without_body > 0 {
             output::note(format_args!(
