@@ -283,6 +283,15 @@ mod tests {
     }
 
     #[test]
+    fn sixteen_members_are_allowed_and_seventeen_are_not() {
+        let names: Vec<_> = (0..=MAX_MEMBERS).map(|n| n.to_string()).collect();
+        let all: Vec<_> = names.iter().map(|name| (&name[..], Role::Notary)).collect();
+        assert_eq!(check(&set(&all[1..], 16, 1)), Ok(()));
+        let error = PolicyError::TooManyMembers(17);
+        assert_eq!(check(&set(&all, 17, 1)), Err(error));
+    }
+
+    #[test]
     fn the_default_thresholds_are_the_least_safe_ones() {
         for (members, threshold) in [(3, 3), (4, 3), (5, 4), (6, 4), (7, 5)] {
             assert_eq!(default_threshold(members), threshold);

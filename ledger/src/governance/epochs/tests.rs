@@ -91,6 +91,45 @@ fn receipts_of_every_epoch_verify_from_the_genesis_alone_and_old_ones_stay_valid
 }
 
 #[test]
+fn the_members_are_known_for_each_leaf_and_by_number() {
+    let Followed { ledger, receipts } = followed();
+    let epochs = Epochs::follow(&ledger.chain, &receipts[3].epoch_changes).unwrap();
+    for (epoch, receipt) in (0..).zip(&receipts) {
+        let entry = verify::receipt(&ledger.chain, receipt, None).unwrap();
+        assert_eq!(Some(epochs.at_leaf(entry.leaf_index)), epochs.set(epoch));
+    }
+    let [rotated, _, left, _] = &ledger.chain.members.members[..] else {
+        unreachable!();
+    };
+    let member = epochs.member(rotated.raft_id).unwrap();
+    assert_eq!(member.cosign_key, public(KEYS[3][0]));
+    assert!(!epochs.has(left.raft_id) && epochs.had(left.raft_id));
+}
+
+#[test]
+fn a_change_with_too_few_cosignatures_is_distinguished_from_a_forgery() {
+    let Followed { ledger, receipts } = followed();
+    let mut change = receipts[1].epoch_changes[0].clone();
+    change.checkpoint.as_mut().unwrap().cosignatures.pop();
+    let error = Epochs::follow(&ledger.chain, std::slice::from_ref(&change)).unwrap_err();
+    assert!(error.is_quorum_not_met(), "{error}");
+    change.checkpoint.as_mut().unwrap().cosignatures[0].cosigned_at_ms += 1;
+    let error = Epochs::follow(&ledger.chain, &[change]).unwrap_err();
+    assert!(!error.is_quorum_not_met(), "{error}");
+}
+
+#[test]
+fn a_certificate_says_that_earlier_members_only_detected_forks() {
+    let Followed { ledger, receipts } = followed();
+    let mut epochs = Epochs::follow(&ledger.chain, &receipts[3].epoch_changes).unwrap();
+    let checkpoint = receipts[3].checkpoint.as_ref().unwrap();
+    assert!(!epochs.certify(checkpoint).unwrap().members_detect_only());
+    epochs.sets[1].policy.as_mut().unwrap().detect_only = true;
+    let certified = epochs.certify(checkpoint).unwrap();
+    assert!(certified.members_detect_only() && !certified.detect_only());
+}
+
+#[test]
 fn an_epoch_is_certified_by_its_own_members_only() {
     let Followed { ledger, receipts } = followed();
     let header = receipts[3].checkpoint.as_ref().unwrap().header.clone();

@@ -147,24 +147,23 @@ fn read(pinned: &Hash, bytes: &[u8]) -> Option<Statement> {
 
 /// One of a receipt with everybody's cosignature, one of an absence.
 fn files(ledger: &mut Ledger) -> Vec<v1::ProofFile> {
-    let genesis = ledger.chain.bytes.clone();
     let checkpoint = ledger.checkpoint(ALL);
     let entry = records::signed_entry(&ledger.state, LEAF, Bodies::All)
         .unwrap()
         .unwrap();
-    let with_receipt = v1::ProofFile {
-        genesis: genesis.clone(),
-        receipt: Some(ledger.receipt(LEAF, checkpoint)),
-        body: entry.body,
-        ..Default::default()
-    };
+    let receipt = ledger.receipt(LEAF, checkpoint);
+    let with_receipt = entry_file(&ledger.chain, receipt, entry.body.clone());
+    assert_eq!(with_receipt.body, entry.body);
     let [_, absent, _] = one_of_each_kind(ledger);
-    let with_absence = v1::ProofFile {
-        genesis,
-        map_receipt: Some(absent),
-        ..Default::default()
-    };
-    vec![with_receipt, with_absence]
+    vec![with_receipt, map_file(&ledger.chain, absent)]
+}
+
+#[test]
+fn the_file_of_an_applicant_holds_the_proof_and_the_genesis() {
+    let chain = ledger().chain;
+    let file = applicant_file(&chain, v1::ApplicantProof::default());
+    let opened = open_file(&chain.id, &write_file(&file)).unwrap();
+    assert_eq!(opened.applicant, Some(v1::ApplicantProof::default()));
 }
 
 #[test]

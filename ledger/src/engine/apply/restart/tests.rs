@@ -371,3 +371,32 @@ fn a_certificate_of_the_abandoned_branch_stops_nobody() {
     let next = lost.ledger.run(&proposal);
     assert_eq!(next.header.epoch, 1);
 }
+
+#[test]
+fn a_restart_names_the_hash_the_height_and_the_time_of_its_block() {
+    let mut lost = lost();
+    let offices = [OFFICES[0], OFFICES[1], OFFICES[2]];
+    let entry = lost.agreed(&offices);
+    let (before, genesis) = (lost.ledger.clone(), epochs(&lost.ledger));
+    let block = restarted(&lost, &entry).unwrap();
+    lost.ledger.commit(block);
+    let mut changes = members::changes_after(&lost.ledger.state, 0, 9).unwrap();
+    let change = changes.remove(0);
+
+    let edits: [fn(&mut v1::MembershipRestart); 3] = [
+        |body| body.base_hash = vec![7; 32].into(),
+        |body| body.base_height += 1,
+        |body| body.base_timestamp_ms += 1,
+    ];
+    for edit in edits {
+        let mut body = canonical::decode(&entry.body).unwrap();
+        edit(&mut body);
+        let draft = before.draft(EntryKind::MembershipRestart, &[], &body);
+        let other = v1::EpochChange {
+            restart: Some(before.compose(draft, offices[0], &offices[1..])),
+            ..change.clone()
+        };
+        let refused = genesis.clone().extend(&other).unwrap_err().to_string();
+        assert!(refused.contains("the block shown is not"), "{refused}");
+    }
+}
