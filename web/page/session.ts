@@ -8,7 +8,8 @@
 
 import { type Certificate, Ledger, type Lottery, type Value, askCheckpoint, askLottery, askValue } from "../generated/cairn.js";
 import { type Answer, Unknown, fault, telling } from "./answer.js";
-import { CallError, MembersOnly, call, stream } from "./grpc.js";
+import { CallError, MembersOnly } from "./grpc.js";
+import { Nodes } from "./nodes.js";
 import { LedgerTime, OLD_MS } from "./time.js";
 
 /** The timeout of a node; then the next one is asked. */
@@ -27,7 +28,8 @@ const LATER_MS = 1_000;
 const KEPT = "cairn.ledger";
 const MAP_PROOF = "LedgerService/GetMapProof";
 
-type Known = { chain: string; nodes: string[]; genesis?: string };
+/** `trusted` are nodes that a host listed or the visitor agreed to. Earlier pages stored `nodes`, also from addresses. */
+type Known = { chain: string; trusted?: string[]; nodes?: string[]; genesis?: string };
 
 /** What is proven as of the time of a certificate. */
 export type Dated = { readonly certificate: Certificate };
@@ -58,7 +60,7 @@ export class Session {
 
   private constructor(
     readonly ledger: Ledger,
-    readonly nodes: string[],
+    private readonly calls: Nodes,
     /** Whether the page's server or an earlier visit named the ledger. */
     readonly pinned: boolean,
     /** Whether an earlier visit found another one here. */
@@ -71,24 +73,25 @@ export class Session {
     const named = new URLSearchParams(location.search);
     const served = await siblings();
     const pin = served?.chain ?? named.get("chain") ?? kept?.chain ?? "";
-    const nodes = [...new Set([...named.getAll("node"), ...(served?.nodes ?? []), ...(kept?.nodes ?? [])])];
+    const others = [...named.getAll("node"), ...(kept?.nodes ?? [])];
+    const nodes = new Nodes(served?.nodes, kept?.trusted ?? [], others, (trusted) => write({ chain: pin, ...read(), trusted }));
     // A link names a ledger, too, but nobody has to believe it.
     const pinned = Boolean(served) || (kept !== null && kept.chain === pin);
     const start = (genesis: Uint8Array, chain: string) =>
       new Session(new Ledger(genesis, chain), nodes, pinned, Boolean(kept && kept.chain !== pin));
     const earlier = kept?.genesis && (!pin || pin === kept.chain) ? restored(kept.genesis, kept.chain, start) : null;
     if (kept && earlier) {
-      write({ ...kept, nodes });
+      write({ ...kept, trusted: nodes.lasting, nodes: served ? [] : (kept.nodes ?? []) });
       await Promise.race([earlier.learn(), pause(HEAD_START_MS)]);
       return earlier;
     }
     let why: Unknown | undefined;
     let found = false;
-    const asked = nodes.map(async (node, at) => {
+    const asked = nodes.all.map(async (node, at) => {
       await pause(at * HEAD_START_MS);
       try {
         if (found) throw new Error("another node was faster");
-        const answer = await call(node, "LedgerService/GetGenesis", new Uint8Array(), timer());
+        const answer = await nodes.call(node, "LedgerService/GetGenesis", new Uint8Array(), timer);
         const session = start(answer, pin);
         found = true;
         return { at, answer, session };
@@ -102,8 +105,13 @@ export class Session {
     const { at, answer, session } = first;
     session.at = at;
     await session.learn();
-    write({ chain: session.ledger.chainId, nodes, genesis: btoa(String.fromCharCode(...answer)) });
+    write({ chain: session.ledger.chainId, trusted: nodes.lasting, genesis: btoa(String.fromCharCode(...answer)) });
     return session;
+  }
+
+  /** The addresses of all nodes. */
+  get nodes(): string[] {
+    return this.calls.all;
   }
 
   /** The node that is asked at present. */
@@ -195,7 +203,7 @@ export class Session {
 
   /** The messages of a stream of the present node; whoever reads goes on at the next one. */
   stream(method: string, message: Uint8Array, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    return stream(this.node, method, message, signal);
+    return this.calls.stream(this.node, method, message, signal);
   }
 
   /** Switches to the next node, unless that has already happened. */
@@ -255,7 +263,7 @@ export class Session {
     patience = PATIENCE_MS,
   ): Promise<Answer<T>> {
     try {
-      const answer = await this.turn(() => call(node, method, message, timer(patience)));
+      const answer = await this.turn(() => this.calls.call(node, method, message, () => timer(patience)));
       try {
         return judge(answer);
       } catch (error) {
@@ -277,7 +285,7 @@ export class Session {
   private async learn(node = this.node): Promise<Answer<boolean>> {
     try {
       const asked = this.ledger.askNewer();
-      const answer = await this.turn(() => call(node, "LedgerService/GetEpochChanges", asked, timer()));
+      const answer = await this.turn(() => this.calls.call(node, "LedgerService/GetEpochChanges", asked, timer));
       return this.ledger.learn(answer);
     } catch (error) {
       return unanswered(error);
@@ -328,7 +336,7 @@ function restored(genesis: string, chain: string, start: (genesis: Uint8Array, c
 }
 
 /** What lies beside the page on its server. The empty address is that server, where it is a node. */
-async function siblings(): Promise<Known | null> {
+async function siblings(): Promise<{ chain: string; nodes: string[] } | null> {
   if (!location.protocol.startsWith("http")) return null;
   try {
     const answer = await fetch("nodes.json", { signal: timer(), credentials: "omit" });

@@ -5,10 +5,12 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import decodeQR from "qr/decode.js";
 import { after, before, test } from "./time-limit.mjs";
 import { PHONE, barriers, closeAll, launch, open, scanned, shot } from "./browser.mjs";
 import { Office } from "./desk.mjs";
+import { stranger } from "./servers.mjs";
 import { Testnet } from "./testnet.mjs";
 
 const [REGION, REASON, BASIS] = ["湖滨区", "密切接触者", "《传染病防治法》第三十九条"];
@@ -126,6 +128,45 @@ async function isUsable(page, name) {
   await shot(page, name);
   await shot(page, `${name}-whole`, true);
 }
+
+test("a link to the genuine page sends nothing to a node that its host does not list", async (t) => {
+  const [{ link }, other] = [holders[0], await stranger(net.nodes()[0])];
+  t.after(other.stop);
+  const context = await phone("en-GB");
+  const first = await open(context, link);
+  await shows(first, "green");
+  // Earlier versions of the page stored the nodes of links.
+  await first.evaluate((node) => {
+    localStorage.setItem("cairn.ledger", JSON.stringify({ ...JSON.parse(localStorage.getItem("cairn.ledger")), nodes: [node] }));
+  }, other.address);
+  const page = await open(context, `${net.nodes()[0]}/?node=${other.address}#/code`);
+  await shows(page, "green");
+  assert.equal(other.received().length, 0);
+  assert.ok(!(await page.evaluate(() => JSON.stringify(localStorage))).includes(other.address));
+  await context.close();
+});
+
+test("a saved page sends a code to the node in its address only if the holder agrees", async (t) => {
+  const [{ link, code }, other] = [holders[0], await stranger(net.nodes()[0])];
+  t.after(other.stop);
+  const context = await phone("en-GB");
+  const file = pathToFileURL("dist/index.html").href;
+  for (const agrees of [false, true]) {
+    const page = await context.newPage();
+    const asked = page.waitForEvent("dialog").then(async (dialog) => {
+      assert.ok(dialog.message().includes(other.address));
+      await (agrees ? dialog.accept() : dialog.dismiss());
+    });
+    await Promise.all([asked, page.goto(`${file}?node=${other.address}${new URL(link).hash}`, { waitUntil: "commit" })]);
+    await (agrees ? shows(page, "green") : page.waitForSelector(".notice.unknown"));
+    assert.equal(other.received().includes(Buffer.from(code, "hex")), agrees);
+    assert.equal((await page.evaluate(() => JSON.stringify(localStorage))).includes(other.address), agrees);
+    await page.close();
+  }
+  // It is not asked again.
+  await shows(await open(context, `${file}#/code`), "green");
+  await context.close();
+});
 
 test("each sheet of the desk has its holder's name, and its QR code is that holder's link", async () => {
   await authority.go("/codes");

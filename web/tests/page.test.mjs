@@ -9,7 +9,7 @@ import { explorer } from "./explorer.mjs";
 import { housingDay } from "./housing-day.mjs";
 import { housing } from "./housing.mjs";
 import { phone as applicantsPhone } from "./phone.mjs";
-import { liar } from "./servers.mjs";
+import { files, liar } from "./servers.mjs";
 import { Testnet } from "./testnet.mjs";
 
 const APPLICANTS = Number(process.env.CAIRN_TEST_APPLICANTS);
@@ -171,8 +171,11 @@ test("who knows a number and has no receipt finds it on the lottery's page", asy
 test("a node that lies is passed over, and named", async (t) => {
   const lies = await liar(net.nodes()[0]);
   t.after(lies.stop);
+  const { chain_id } = await (await fetch(`${net.nodes()[1]}/nodes.json`)).json();
+  const site = await files(chain_id, [lies.address, net.nodes()[1]]);
+  t.after(site.stop);
   const context = await phone();
-  const page = await open(context, `${net.nodes()[1]}/?node=${lies.address}&chain=${"0".repeat(64)}#/receipt`);
+  const page = await open(context, `${site.address}/?chain=${"0".repeat(64)}#/receipt`);
   const result = await choose(page, await net.receipt(lottery, winner));
   assert.equal(await result.getAttribute("data-verdict"), "won");
   assert.match(await result.textContent(), /gave an answer that is not proven/);

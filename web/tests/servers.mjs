@@ -37,6 +37,16 @@ export function liar(node) {
   );
 }
 
+/** A stranger's server, which answers like a node. `received` has all requests. */
+export async function stranger(node) {
+  const received = [];
+  const server = await serve((asked, answer) => {
+    asked.on("data", (part) => received.push(part));
+    pass(node, asked.url, asked, answer, (bytes) => bytes);
+  });
+  return { ...server, received: () => Buffer.concat(received) };
+}
+
 /** A node that is behind: it repeats its first answer to each question. */
 export function behind(node) {
   const known = new Map();
