@@ -18,7 +18,7 @@ use tokio::time::{sleep, timeout};
 
 use crate::config::Config;
 use crate::context::{Console, Context};
-use crate::copy::{LedgerCopy, outbox};
+use crate::copy::{LedgerCopy, erased, outbox};
 use crate::event::EventType;
 use crate::feed::Tolerated;
 use crate::health::Health;
@@ -33,6 +33,9 @@ const POLL_EVERY: Duration = Duration::from_secs(1);
 const EQUIVOCATIONS_EVERY: Duration = Duration::from_secs(60);
 /// The pause between checks of lotteries. Results come in many batches, and one draw checks them all.
 const DRAWS_EVERY: Duration = Duration::from_secs(10);
+/// The shortest time between two rewrites of the copy, so that many erasures share one.
+const VACUUM_EVERY: Duration = Duration::from_secs(1_800);
+const ERASED_IN_USE: &str = "erased bodies stay in the copy's files while a query is open; they are removed after it has ended";
 
 /// What a monitor works with.
 #[derive(Debug)]
@@ -94,6 +97,8 @@ impl<'a> Monitor<'a> {
         options: Options,
         console: &'a dyn Console,
     ) -> Result<Monitor<'a>, Failure> {
+        // Replicas have no blocks.
+        let settings = &settings.without_replicas();
         let mut peers: Vec<Peer> = Vec::new();
         for address in &settings.nodes {
             if peers.iter().all(|peer| peer.address != *address) {
@@ -188,6 +193,7 @@ impl<'a> Monitor<'a> {
             watching.boxed_local(),
             keep_syncing(context).boxed_local(),
             keep_drawing(context).boxed_local(),
+            keep_purging(context).boxed_local(),
         ];
         let (peers, outputs) = (context.peers.iter(), context.config.outputs.iter());
         tasks.extend(peers.map(|peer| keep_polling(context, peer).boxed_local()));
@@ -214,6 +220,10 @@ impl<'a> Monitor<'a> {
             Ok(context.height() >= height)
         };
         let undrawn = draws::check_all(context, reach).await?;
+        vacuum(context).await;
+        if !context.copy.with(erased::replace_pages).await? {
+            context.console.note(ERASED_IN_USE);
+        }
         let views: Vec<_> = context.peers.iter().filter_map(Peer::view).collect();
         try_join_all(views.iter().map(|it| compare::equivocations(context, it))).await?;
         Health::new(true).check(context).await?;
@@ -279,6 +289,34 @@ async fn keep_syncing(context: &Context<'_>) -> Result<(), Failure> {
             let _ = timeout(POLL_EVERY, context.polled.notified()).await;
         }
     }
+}
+
+async fn keep_purging(context: &Context<'_>) -> Result<(), Failure> {
+    let (mut vacuum_at, mut is_noted) = (Instant::now(), false);
+    loop {
+        sleep(POLL_EVERY).await;
+        // The first copy of a ledger may meet many erasures.
+        if context.has_caught_up.get() && vacuum_at <= Instant::now() && vacuum(context).await {
+            vacuum_at = Instant::now() + VACUUM_EVERY;
+        }
+        let is_in_use = !context.copy.with(erased::replace_pages).await?;
+        if is_in_use && !is_noted {
+            context.console.note(ERASED_IN_USE);
+        }
+        is_noted = is_in_use;
+    }
+}
+
+/// Returns whether there was something to do. A failure, such as too little space, does not end the monitor.
+async fn vacuum(context: &Context<'_>) -> bool {
+    let done = context.copy.with(erased::vacuum).await;
+    done.unwrap_or_else(|failure| {
+        let text = format!(
+            "erased bodies may still be in the copy's files, and are removed later: {failure}"
+        );
+        context.console.note(&text);
+        true
+    })
 }
 
 async fn keep_drawing(context: &Context<'_>) -> Result<(), Failure> {

@@ -1,11 +1,10 @@
 //! Adds blocks to the copy. Their rows, the state after them and their events are one transaction.
 
-use std::time::Duration;
-
 use cairn_client::failure::Failure;
 use cairn_ledger::apply;
 use cairn_ledger::blocks::Cursor;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::disclosure::is_served;
 use cairn_ledger::epochs::Epochs;
 use cairn_office::audit::replay::{Replayer, Store as _};
 use rusqlite::{Connection, params};
@@ -14,7 +13,7 @@ use serde_json::json;
 use super::acts::{Acts, OrderStates};
 use super::error::{CopyError, Result};
 use super::state::DiskState;
-use super::{outbox, read, rows};
+use super::{erased, outbox, read, rows};
 use crate::config::Config;
 use crate::event::{Event, EventType};
 use crate::feed::{self, Batch, Fault, Replay, Verified};
@@ -54,23 +53,12 @@ pub(super) fn append(
             batch.fault = Some(feed::dispute(&mut batch.blocks, at, why));
             continue;
         }
-        let has_erased = acts.finish()?;
+        acts.finish()?;
         transaction.commit()?;
-        if has_erased {
-            // The log still has the pages with the bodies.
-            empty_log(db)?;
-        }
+        erased::replace_pages(db)?;
         break;
     }
     Ok(batch.fault)
-}
-
-/// Moves the write-ahead log into the file. If a long query needs the log, it is overwritten later.
-pub(super) fn empty_log(db: &Connection) -> Result<()> {
-    let patience: u64 = db.query_row("PRAGMA busy_timeout", [], |row| row.get(0))?;
-    db.busy_timeout(Duration::from_secs(1))?;
-    db.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)")?;
-    Ok(db.busy_timeout(Duration::from_millis(patience))?)
 }
 
 /// Writes the batch. Returns the position of the first block that the rules do not compute, and why.
@@ -144,9 +132,8 @@ fn move_tip(db: &Connection, blocks: &[Verified]) -> Result<()> {
     let is_replayed = |block: &&Verified| matches!(block.replay, Replay::Yes(_));
     let replayed = blocks.iter().rfind(is_replayed);
     let mut entries = blocks.iter().filter(is_replayed).flat_map(|it| &it.entries);
-    let has_restricted = entries.any(|entry| match entry.envelope.visibility() {
-        cairn_proto::v1::Visibility::Restricted => !entry.signed.body.is_empty(),
-        _ => false,
+    let has_restricted = entries.any(|entry| {
+        !entry.signed.body.is_empty() && !is_served(&entry.envelope, entry.outcome.rejected == 0)
     });
     db.execute(
         "UPDATE copy SET height = ?, log_path = ?, replayed_height = coalesce(?, replayed_height),

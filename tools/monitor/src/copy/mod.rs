@@ -10,11 +10,13 @@
 //! | `read` | the last block, earlier ones, and lotteries |
 //! | `outbox` | events, and which outputs have got them |
 //! | `state` | the state of the replay |
+//! | `erased` | removes erased bodies from the files |
 //! | `error` | failures |
 
 mod acts;
 mod append;
 mod check;
+pub(crate) mod erased;
 mod error;
 mod open;
 pub(crate) mod outbox;
@@ -125,7 +127,7 @@ impl LedgerCopy {
     pub async fn build_indexes(&self) -> std::result::Result<(), Failure> {
         let built = self.with(|db| {
             db.execute_batch(CAUGHT_UP)?;
-            append::empty_log(db)
+            erased::empty_log(db).map(drop)
         });
         built.await
     }

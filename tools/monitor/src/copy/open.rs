@@ -11,7 +11,7 @@ use cairn_platform::{own_file, private_file};
 use rusqlite::{Connection, OpenFlags, TransactionBehavior};
 
 use super::error::{CopyError, Result};
-use super::{append, check, read, state};
+use super::{append, check, erased, read, state};
 
 /// SQLite's `application_id`, which is at byte 68 of the file.
 const APPLICATION_ID: [u8; 4] = *b"CRNM";
@@ -122,6 +122,7 @@ pub(super) fn open(path: &Path, pin: &Hash, checks_all: bool) -> Result<(Chain, 
     db.set_transaction_behavior(TransactionBehavior::Immediate);
     db.execute_batch(SETTINGS)?;
     db.execute_batch(state::CACHE_SIZE)?;
+    db.execute_batch(erased::SCHEMA)?;
     db.set_prepared_statement_cache_capacity(64);
     Ok((chain, db, lock))
 }

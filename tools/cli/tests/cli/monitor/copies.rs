@@ -181,6 +181,47 @@ fn a_body_that_the_ledger_erases_leaves_the_file() {
 }
 
 #[test]
+fn an_erased_body_leaves_the_files_after_the_query_that_was_open_meanwhile() {
+    const SECRET: &str = "A complaint by a named person";
+    for restarts in [false, true] {
+        let mut ledger = city();
+        let entry = document(&mut ledger, SECRET, Restricted);
+        let auditor = Auditor::of(&ledger);
+        // Another process: closing a file would end this one's locks on it.
+        let is_stored = || {
+            let mut grep = std::process::Command::new("grep");
+            let files = ["copy", "copy-wal"].map(|name| auditor.path(name));
+            grep.args(["-qs", SECRET])
+                .args(files)
+                .status()
+                .unwrap()
+                .success()
+        };
+        auditor.once(&[&Node::for_auditors(&ledger).url], &[], 0);
+        let reader = auditor.db();
+        reader.execute_batch("BEGIN").unwrap();
+        let rows = reader.query_row("SELECT count(*) FROM records", [], |row| {
+            row.get::<_, i64>(0)
+        });
+        assert_eq!(rows, Ok(3));
+
+        erase(&mut ledger, &entry);
+        let node = Node::for_auditors(&ledger);
+        let mut running = auditor.start(&[&node.url], &[]);
+        wait_until(|| auditor.read("stderr").contains("while a query is open"));
+        assert!(is_stored());
+        if restarts {
+            drop(running);
+            running = auditor.start(&[&node.url], &[]);
+        }
+        reader.execute_batch("COMMIT").unwrap();
+        wait_until(|| auditor.query("SELECT count(*) FROM unpurged") == ["0"]);
+        assert!(!is_stored());
+        drop(running);
+    }
+}
+
+#[test]
 fn a_body_that_was_erased_earlier_comes_from_a_folder_or_ends_the_replay() {
     let mut ledger = city();
     let entry = document(&mut ledger, "A letter", Restricted);

@@ -179,12 +179,8 @@ fn set_key(act: &Act<'_>, key: Option<String>) -> Result<()> {
 /// Removes the bodies from their rows. The rules remove them from the state of the replay.
 pub(super) fn erasure(act: &Act<'_>) -> Result<()> {
     let erasure = act.body::<v1::BodyErasure>().unwrap_or_default();
-    let mut erase = act.db().prepare_cached(
-        "UPDATE records SET body = NULL, body_bytes = NULL, body_status = 'erased'
-        WHERE id = ? AND visibility = 'restricted'",
-    )?;
     for id in erasure.entry_ids.chunks(32) {
-        erase.execute([hex::encode(id)])?;
+        crate::copy::erased::erase(act.db(), &hex::encode(id))?;
     }
     let message = match act.is_public() {
         true => {

@@ -35,7 +35,6 @@ pub(super) struct Acts<'a> {
     reporter: Reporter<'a>,
     /// The days on which orders took effect, each with the header of its last such block.
     busy_days: BTreeMap<orders::Day, v1::Header>,
-    has_erased: bool,
 }
 
 impl<'a> Acts<'a> {
@@ -43,7 +42,6 @@ impl<'a> Acts<'a> {
         Acts {
             reporter: Reporter { db, chain, config },
             busy_days: BTreeMap::new(),
-            has_erased: false,
         }
     }
 
@@ -76,10 +74,7 @@ impl<'a> Acts<'a> {
                 self.busy_days.extend(day.map(|day| (day, header.clone())));
                 Ok(())
             }
-            (EntryKind::BodyErasure, None) => {
-                self.has_erased = true;
-                governance::erasure(&act)
-            }
+            (EntryKind::BodyErasure, None) => governance::erasure(&act),
             _ => {
                 governance::entry(&act)?;
                 lotteries::entry(&act, matches!(states, OrderStates::Replayed(_)))
@@ -87,12 +82,12 @@ impl<'a> Acts<'a> {
         }
     }
 
-    /// Reports what depends on all entries together. Returns whether bodies were erased.
-    pub fn finish(self) -> Result<bool> {
+    /// Reports what depends on all entries together.
+    pub fn finish(self) -> Result<()> {
         for (day, header) in &self.busy_days {
             orders::unusual_day(&self.reporter, day, header)?;
         }
-        Ok(self.has_erased)
+        Ok(())
     }
 }
 

@@ -1,0 +1,64 @@
+//! Removes erased bodies from the copy's files.
+//!
+//! A deleted row is overwritten, but older versions of its page stay in the write-ahead log, and moving rows
+//! between pages leaves fragments. `VACUUM` writes every page anew, and a checkpoint then replaces the old
+//! ones. The table `unpurged` lists the bodies for which that has not happened, also across a restart.
+
+use std::time::Duration;
+
+use rusqlite::Connection;
+
+use super::error::Result;
+
+/// A copy of an earlier release lacks the table, and may have any body that was erased.
+pub(super) const SCHEMA: &str = "
+    CREATE TABLE IF NOT EXISTS unpurged AS
+    SELECT id, FALSE AS is_vacuumed FROM records WHERE body_status = 'erased'";
+
+/// Removes the body of the entry `id` from its row, if it has one.
+pub(super) fn erase(db: &Connection, id: &str) -> Result<()> {
+    let note = "INSERT INTO unpurged SELECT id, FALSE FROM records
+        WHERE id = ? AND visibility = 'restricted' AND body_bytes NOT NULL";
+    let erase = "UPDATE records SET body = NULL, body_bytes = NULL, body_status = 'erased'
+        WHERE id = ? AND visibility = 'restricted'";
+    for statement in [note, erase] {
+        db.prepare_cached(statement)?.execute([id])?;
+    }
+    Ok(())
+}
+
+/// Writes all pages anew if a body was erased since the last time. Returns whether it did.
+pub(crate) fn vacuum(db: &Connection) -> Result<bool> {
+    let is_needed = "SELECT EXISTS (SELECT 1 FROM unpurged WHERE NOT is_vacuumed)";
+    let is_needed = db.query_row(is_needed, [], |row| row.get(0))?;
+    if is_needed {
+        db.execute_batch("VACUUM; UPDATE unpurged SET is_vacuumed = TRUE;")?;
+    }
+    Ok(is_needed)
+}
+
+/// Replaces the old pages after an erasure, and again after [`vacuum`]. Returns false if a query still
+/// reads them.
+pub(crate) fn replace_pages(db: &Connection) -> Result<bool> {
+    let is_needed = "SELECT EXISTS (SELECT 1 FROM unpurged)";
+    if !db.query_row(is_needed, [], |row| row.get::<_, bool>(0))? {
+        return Ok(true);
+    }
+    let is_empty = empty_log(db)?;
+    if is_empty {
+        db.execute("DELETE FROM unpurged WHERE is_vacuumed", [])?;
+    }
+    Ok(is_empty)
+}
+
+/// Moves the write-ahead log into the file. Returns false if a query still needs the log.
+pub(super) fn empty_log(db: &Connection) -> Result<bool> {
+    let patience: u64 = db.query_row("PRAGMA busy_timeout", [], |row| row.get(0))?;
+    db.busy_timeout(Duration::from_millis(100))?;
+    // SQLite reports "busy" in the result, not as an error.
+    let is_busy = db.query_row("PRAGMA wal_checkpoint(TRUNCATE)", [], |row| {
+        row.get::<_, bool>(0)
+    });
+    db.busy_timeout(Duration::from_millis(patience))?;
+    Ok(!is_busy?)
+}
