@@ -25,13 +25,14 @@ AUTHOR = "authority"
 class FrontEnd:
     """`test` is a class with a ledger. In fields, a path stands for the hash of the file."""
 
-    def __init__(self, test, nodes: Sequence[str] = ()) -> None:
+    def __init__(self, test, nodes: Sequence[str] = (), replicas: Sequence[str] = ()) -> None:
         self.test = test
         self.ledger = test.ledger
         self.folder = Path(tempfile.mkdtemp(prefix=type(self).__name__, dir=test.data))
         self.environment = {
             **{name: value for name, value in os.environ.items() if name != "CAIRN_PROFILE"},
             "CAIRN_NODE": ",".join(nodes or test.nodes[:1]),
+            "CAIRN_REPLICA": ",".join(replicas),
             "CAIRN_CHAIN_ID": test.chain_id,
         }
 
@@ -133,8 +134,8 @@ class Forms(HTMLParser):
 class Desk(FrontEnd):
     """The desk of the authority, used by plain requests."""
 
-    def __init__(self, test, nodes: Sequence[str] = ()) -> None:
-        super().__init__(test, nodes)
+    def __init__(self, test, nodes: Sequence[str] = (), replicas: Sequence[str] = ()) -> None:
+        super().__init__(test, nodes, replicas)
         office = self.folder / "office"
         (office / "keys").mkdir(parents=True)
         shutil.copy(test.key(AUTHOR), office / "keys")

@@ -32,7 +32,9 @@ class Silent:
 class Proxy:
     """Passes connections on to a node. What the node sends goes through `answer`."""
 
-    def __init__(self, node: str, answer: Answer) -> None:
+    def __init__(self, node: str, answer: Answer = bytes) -> None:
+        #: What clients have sent, by connection.
+        self.received: list[bytearray] = []
         self._node = node
         self._answer = answer
         self._listener = socket.create_server(("127.0.0.1", 0))
@@ -53,7 +55,13 @@ class Proxy:
     def _connect(self, client: socket.socket) -> None:
         host, port = self._node.split(":")
         with client, contextlib.suppress(OSError), socket.create_connection((host, int(port))) as node:
-            requests = threading.Thread(target=_pass_on, args=(client, node, bytes), daemon=True)
+            self.received.append(received := bytearray())
+
+            def note(sent: bytes) -> bytes:
+                received.extend(sent)
+                return sent
+
+            requests = threading.Thread(target=_pass_on, args=(client, node, note), daemon=True)
             requests.start()
             _pass_on(node, client, self._answer)
             requests.join()

@@ -1,12 +1,14 @@
 """Fills a ledger through every front end with its defaults, and checks that a stranger learns nothing personal.
 
-The secrets are all bytes in bodies of restricted kinds, as an operator reads them, and identities and salts in files.
+The secrets are all bytes in restricted bodies, as an operator reads them, except in the fields of which signers are
+told that they become public, and identities and salts in files. test_parties.py is about others than strangers.
 """
 
 from __future__ import annotations
 
 import base64
 import csv
+import functools
 import json
 import os
 import re
@@ -22,13 +24,6 @@ from protos import KINDS, MESSAGES, Kind
 from stranger import Seen, Stranger, attempts, find, values_of
 from support import ROOT, LedgerTest
 
-#: Fields of restricted bodies that are public on purpose, besides their subjects.
-PUBLIC_FIELDS = {
-    # The map repeats an order.
-    "status-order": {field.name for field in MESSAGES["StatusOrder"]},
-    # They are parts of the roster.
-    "redemption": {"tag", "path"},
-}
 RESTRICTED = [kind for kind in KINDS.values() if kind.restricted]
 #: What every order of the command has.
 ORDER = f"code order --key @{AUTHOR} --region lakeside --basis law --status yellow --lapses-days 7 --on-lapse green"
@@ -104,8 +99,13 @@ class Scene(LedgerTest):
         return lines
 
     @classmethod
+    def public_fields(cls, kind: Kind) -> set[str]:
+        """What the signer of a restricted body is told."""
+        return set(cls.python.sign({kind.name: {}}, public=False)[0].fields["public_fields"])
+
+    @classmethod
     def note_body(cls, kind: Kind, body: dict) -> None:
-        public = {kind.subject, *PUBLIC_FIELDS.get(kind.name, [])}
+        public = cls.public_fields(kind)
         for name, value in values_of({name: body[name] for name in body.keys() - public}):
             for digits in re.findall("[0-9a-f]{64}", str(value)):
                 # A text is stored with its digits.
@@ -140,7 +140,8 @@ class Scene(LedgerTest):
         """Fetches all that a stranger can, and the logs. Returns where each secret was found."""
         cls.recorded = list(cairn.connect([f"unix:{cls.socket}"], cls.chain_id).entries())
         for entry in cls.recorded:
-            if (kind := KINDS[entry["envelope"]["kind"]]).restricted:
+            kind = KINDS[entry["envelope"]["kind"]]
+            if entry.get("body") and (kind.restricted or entry["envelope"]["visibility"] == "restricted"):
                 cls.note_body(kind, entry["body"])
         codes = [secret for secret, what in cls.secrets.items() if re.search(r"\.codes?$", what)]
         stranger = Stranger(cls.nodes[0], codes)
@@ -175,7 +176,7 @@ class NewestEdition(Scene):
         for front_end in (cls.python, cls.javascript, cls.command, cls.desk):
             done = cls.record_codes(front_end)
         decision = {"appeal_id": done["appeal"], "reasons_commitment": new_value()}
-        cls.python.record("decision", decision, author="author-1")
+        cls.restrict_public_kinds(decision)
         cls.use_the_commands_for_codes()
         cls.use_the_desks_page_for_codes()
         cls.draw_and_redeem()
@@ -185,6 +186,13 @@ class NewestEdition(Scene):
             issue = {"region": "lakeside", "codes": new_value(), "valid_until_ms": in_days(30)}
             cls.published[front_end.record("code-issue", issue, public=True)] = bytes.fromhex(issue["codes"])
         cls.stranger, cls.found = cls.search()
+
+    @classmethod
+    def restrict_public_kinds(cls, decision: dict) -> None:
+        record = functools.partial(cls.python.record, public=False, author="author-1")
+        documents = [record("evidence", {name: new_value() for name in ("hash", "title", "custodian")}) for _ in "12"]
+        erasure = record("body-erasure", {"entry_ids": documents[0], "legal_basis": new_value()}, ["author-2"])
+        cls.restricted = {*documents, erasure, record("decision", decision)}
 
     @classmethod
     def use_the_commands_for_codes(cls) -> None:
@@ -290,6 +298,30 @@ class NewestEdition(Scene):
             for place in (f"GET /api/v1/entries/{entry}", "GET /api/v1/blocks/", "gRPC GetEntry", "gRPC StreamBlocks"):
                 self.assertTrue(any(found.startswith(place) for found in self.found.get(code, [])), place)
 
+    def test_a_stranger_reads_what_signers_are_told_for_every_kind(self) -> None:
+        compared = set()
+        for entry in self.recorded:
+            if entry["envelope"]["visibility"] == "restricted" and entry.get("body"):
+                kind = KINDS[entry["envelope"]["kind"]]
+                compared.add(kind.name)
+                # That the other fields stay hidden is the result of test_a_stranger_finds_nothing_personal.
+                told = {name: entry["body"][name] for name in self.public_fields(kind)}
+                for name, value in values_of(told):
+                    if isinstance(value, str) and value:
+                        self.assertTrue(any(value.encode() in one.content for one in self.stranger.seen), (kind, name))
+        for kind in (kind for kind in KINDS.values() if kind.name not in compared):
+            if self.public_fields(kind) != {field.name for field in MESSAGES[kind.body]}:
+                with self.assertRaisesRegex(cairn.Refused, "MUST_BE_PUBLIC", msg=f"record a restricted {kind.name}"):
+                    self.ledger.check(self.python.sign({kind.name: {}}, public=False)[0])
+
+    def test_command_packages_and_desk_tell_signers_the_same(self) -> None:
+        draft = self.command.folder / "told.draft"
+        for kind in KINDS.values():
+            self.python.sign({kind.name: {}}, public=False)[0].save(draft)
+            told = self.command("entry show", draft)["public_fields"]
+            self.assertEqual(set(told), self.public_fields(kind), kind)
+        self.assertRegex(self.desk.get("/entry/status-order"), "任何人都能看到这条记录的全部内容|anybody can read all fields")
+
     def test_every_public_method_has_answered(self) -> None:
         # The inbox answers only requests that a registered author has signed.
         inbox = {("gRPC", name) for name in ("SendMessage", "ListMessages", "GetMessage")}
@@ -310,7 +342,8 @@ class NewestEdition(Scene):
     def test_every_recorded_body_has_the_visibility_of_its_kind(self) -> None:
         for entry in self.recorded:
             envelope = entry["envelope"]
-            restricted = KINDS[envelope["kind"]].restricted and entry["entry_id"] not in self.published
+            chosen = entry["entry_id"] in {*self.published, *self.restricted}
+            restricted = KINDS[envelope["kind"]].restricted != chosen
             self.assertEqual(envelope["visibility"], "restricted" if restricted else "public", entry)
 
     def test_packages_sign_every_kind_with_its_default_or_as_chosen(self) -> None:

@@ -27,11 +27,11 @@
 //! | `ordering` | the write path: submitting, forwarding, the sequencer |
 //! | `leadership` | heartbeats, elections after a lost leader, stepping down, leadership transfer |
 //! | `recovery` | detection of a disk that was rolled back; [`backup`], [`fsck`], [`stopped`] |
-//! | `raft` | the adapter to openraft: log, forks, requests of the leader, state machine, snapshot transfer, membership |
+//! | `raft` | the adapter to openraft: log, forks, requests of the leader, state machine, snapshot transfer, membership, removal of erased bodies |
 //! | `apply` | applying committed entries, installing snapshots |
 //! | `pending` | entries without an outcome: the leader's queue, waiting clients, rejections |
 //! | `cosign` | cosignatures, certificates, epochs, evidence of equivocation |
-//! | `snapshot` | making, keeping and verifying snapshots of the state |
+//! | `snapshot` | making, keeping and verifying snapshots of the state; pending erasures |
 //! | `peers` | checks of other members' messages; links, quorum, clocks |
 //! | `ledger_state` | the state store, its caches, and the newest view |
 //! | `map_changes` | [`MapChanges`]: the keys that the latest blocks changed, for read replicas |
@@ -72,6 +72,7 @@ pub use crate::pending::rejected::SubmitRejected;
 pub use crate::raft::snapshot_transfer::receive::STALLED_AFTER;
 pub use crate::raft::timing::Timing;
 pub use crate::recovery::{backup, fsck, stopped};
+pub use crate::snapshot::erasures::{ErasureStep, PendingErasures};
 pub use crate::snapshot::rules::{SNAPSHOT_EVERY_BLOCKS, SNAPSHOT_EVERY_BYTES, SnapshotRules};
 pub use crate::stop::{StopCause, StopSignal};
 pub use crate::threads::{Io, SIMULATED_ENTRY_CACHE_BYTES};

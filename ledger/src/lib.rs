@@ -14,7 +14,7 @@
 //! |---|---|---|
 //! | `crypto` | hashes and signatures | [`hash`], [`ed25519`], [`bls`] |
 //! | `encoding` | byte and text forms | [`canonical`], [`file`](mod@file), [`base45`], [`visible`], [`duration`] |
-//! | `data` | entries, blocks, Merkle trees, the state | [`entry`], [`admission`], [`inbox`], [`chain`], `edition`, [`header`], [`checkpoint`], [`policy`], [`log`], [`map`], [`tlog`], [`state`], [`keyspace`], `records` |
+//! | `data` | entries, blocks, Merkle trees, the state | [`entry`], [`admission`], `disclosure`, [`inbox`], [`chain`], `edition`, [`header`], [`checkpoint`], [`policy`], [`log`], [`map`], [`tlog`], [`state`], [`keyspace`], `records` |
 //! | `runtime` | what a rule runs in | `rule`, `ctx`, `rejection`, [`signers`], [`allowance`], [`idempotency`], `roster_tags` |
 //! | `governance` | members, authors, rules versions | [`members`], [`epochs`], [`authors`], [`upgrade`] |
 //! | `apps` | the applications | [`lottery`]; health codes: [`code`], [`intake`]; [`evidence`]; [`spelling`] |
@@ -49,12 +49,12 @@ mod verifier;
 pub use apps::health_codes::{code, intake};
 pub use apps::{evidence, lottery, spelling};
 pub use crypto::{bls, ed25519, hash};
-#[doc(hidden)]
-pub use data::edition;
 pub use data::{
     address, admission, chain, checkpoint, entry, header, inbox, keyspace, log, map, policy, state,
     tlog,
 };
+#[doc(hidden)]
+pub use data::{disclosure, edition};
 pub use encoding::{base45, canonical, duration, file, visible};
 pub use engine::{apply, genesis, inbox_access, kinds};
 pub use governance::{authors, epochs, members, upgrade};

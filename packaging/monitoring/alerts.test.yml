@@ -484,3 +484,19 @@ tests:
         exp_samples:
           - labels: '{alertname="CairnReplicaInvalidSteps", severity="warning"}'
             value: 1
+
+  - name: an erasure does not end
+    interval: 1m
+    input_series:
+      - series: up{job="cairn", ledger="housing", instance="one"}
+        values: 1x40
+      - series: cairn_erasure_running_seconds{job="cairn", ledger="housing", instance="one"}
+        values: 0+60x40
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 29m
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 32m
+        exp_samples:
+          - labels: '{alertname="CairnErasureSlow", severity="warning"}'
+            value: 1

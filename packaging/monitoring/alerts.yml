@@ -261,6 +261,17 @@ groups:
             one by hand, and see that its target has space.
           runbook: docs/operations.md#backup
 
+      # With the default delay of 30 minutes, the promised hour is then over.
+      - alert: CairnErasureSlow
+        expr: cairn_erasure_running_seconds > 1800
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.instance }} has been removing erased bodies for {{ $value | humanizeDuration }}.
+          description: >-
+            The bodies are not served, but are still on its disk. This names the step that waits: cairn-node status
+          runbook: docs/operations.md#erasures
+
   - name: cairn-ledger
     rules:
       # A node counts and remembers these two until it restarts. People should be told for longer.

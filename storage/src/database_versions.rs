@@ -17,6 +17,9 @@ use crate::disk::{Disk, DiskError};
 /// The folder of the snapshot for a backup.
 pub const BACKUP_FOLDER: &str = "aside";
 
+/// The file in the data folder that a backup locks while it uses [`BACKUP_FOLDER`].
+pub const BACKUP_LOCK: &str = "backup.lock";
+
 /// The versions of the ledger's database, and the snapshots kept for other nodes.
 pub trait DatabaseVersions: Send + Sync + 'static {
     /// The version in use. It is empty at first.
@@ -27,6 +30,12 @@ pub trait DatabaseVersions: Send + Sync + 'static {
 
     /// Drops the version that was begun, if there is one, and frees its space.
     fn abort(&self);
+
+    /// Removes earlier versions, and a snapshot that an interrupted backup has left. Returns false if
+    /// one of them is still in use.
+    fn remove_unused(&self) -> Result<bool, DiskError> {
+        Ok(true)
+    }
 
     /// Free bytes on the disk with the versions.
     fn free_bytes(&self) -> Result<u64, DiskError>;

@@ -210,6 +210,17 @@ pub trait Disk: DiskRead {
     /// About how many bytes the database takes.
     fn approximate_bytes(&self) -> Result<u64, DiskError>;
 
+    /// About how many bytes the keys from `first` to `last` take in files.
+    fn approximate_bytes_between(&self, _first: &[u8], _last: &[u8]) -> u64 {
+        0
+    }
+
+    /// Removes from all files the overwritten and deleted values of the keys from `first` to `last`,
+    /// both included. Values that a snapshot can still read stay. A disk without files has nothing to do.
+    fn compact(&self, _first: &[u8], _last: &[u8]) -> Result<(), DiskError> {
+        Ok(())
+    }
+
     /// The tail marker: a few bytes stored beside the database. Every write also contains a copy of
     /// it, and the newest copy found counts.
     fn tail_marker(&self) -> Result<Option<Bytes>, DiskError>;

@@ -19,6 +19,7 @@
 //! - **The database `raft/` of a data folder.** `raft_log`: the Raft log and the vote. `guard`: the sign guard,
 //!   which permits one cosigned header per height.
 //! - **The database `ledger/`.** `state_store`: blocks, entries and certificates are stored here.
+//!   `erased`: removing erased bodies from its files.
 //!   `evidence`: proofs of equivocation. `view`: a certified state, from which reads are answered.
 //!
 //! Key files (`keys/`) and file operations that differ between systems (`platform/`) are crates of
@@ -29,6 +30,7 @@
 
 pub mod database_versions;
 pub mod disk;
+pub mod erased;
 pub mod evidence;
 pub mod guard;
 pub mod raft_log;

@@ -406,6 +406,11 @@ impl LogStore {
         Ok(())
     }
 
+    /// Removes purged and truncated records from the files.
+    pub fn compact(&self) -> Result<(), LogError> {
+        Ok(self.disk.compact(&record_key(0), &record_key(u64::MAX))?)
+    }
+
     /// The index of the first record.
     pub fn first_index(&self) -> Option<u64> {
         self.extent().first

@@ -22,6 +22,7 @@ use cairn_proto::v1;
 use prost::Message;
 
 use crate::disk::{Batch, Disk, DiskError, DiskRead, Durability, Limit};
+use crate::erased::{self, Purged, Readers};
 
 /// The first byte of this module's own keys. Keys of the ledger begin with a letter.
 pub(crate) const OWN: u8 = 0;
@@ -29,6 +30,8 @@ pub(crate) const OWN: u8 = 0;
 const CHAIN_ID: [u8; 2] = [OWN, b'i'];
 /// The raft position after the last block.
 const APPLIED: [u8; 2] = [OWN, b'a'];
+/// A [`Purged`]: next height (8) ‖ whether there was an erasure (1).
+const PURGED: [u8; 2] = [OWN, b'p'];
 /// Certified checkpoints: height (8).
 const CHECKPOINTS: [u8; 2] = [OWN, b'c'];
 
@@ -92,6 +95,7 @@ impl From<StoreError> for StateError {
 #[derive(Clone)]
 pub struct StateStore {
     disk: Arc<RwLock<Arc<dyn Disk>>>,
+    readers: Arc<Readers>,
 }
 
 impl std::fmt::Debug for StateStore {
@@ -130,15 +134,14 @@ impl StateStore {
                 });
             }
         }
-        Ok(Self {
-            disk: Arc::new(RwLock::new(disk)),
-        })
+        Ok(Self::new_unchecked(disk))
     }
 
     /// Opens the state on a disk that is known to belong to this ledger.
     pub fn new_unchecked(disk: Arc<dyn Disk>) -> Self {
         Self {
             disk: Arc::new(RwLock::new(disk)),
+            readers: Arc::default(),
         }
     }
 
@@ -152,8 +155,40 @@ impl StateStore {
             batch.put(key.as_slice(), &value[..]);
         }
         batch.put(&APPLIED[..], applied);
-        self.disk().write(&batch, Durability::Buffered)?;
+        if !erased::any_in(writes) {
+            return Ok(self.disk().write(&batch, Durability::Buffered)?);
+        }
+        // A synced write passes the write-back buffer. Otherwise the snapshots of later blocks could be
+        // older on disk than the erasure, and would keep its bodies.
+        self.disk().write(&batch, Durability::Synced)?;
+        self.readers.note_erasure();
         Ok(())
+    }
+
+    /// Whether a snapshot from before an erasure is still in use. No compaction removes what it can read.
+    pub fn erased_bodies_are_readable(&self) -> bool {
+        self.readers.any_before_erasure()
+    }
+
+    /// How far erased bodies are gone from this node's files. A state without this record has everything to do.
+    pub fn purged(&self) -> Result<Purged, StoreError> {
+        let record = self.disk().get(&PURGED)?.unwrap_or_default();
+        let parts = record.split_first_chunk();
+        Ok(parts.map_or_else(Purged::default, |(height, any)| Purged {
+            below: u64::from_be_bytes(*height),
+            has_erasures: any == [1],
+        }))
+    }
+
+    /// Records how far erased bodies are gone. If a crash loses this, the work is repeated.
+    pub fn set_purged(&self, purged: Purged) -> Result<(), StoreError> {
+        let mut batch = Batch::new();
+        let record = [
+            &purged.below.to_be_bytes()[..],
+            &[purged.has_erasures.into()],
+        ];
+        batch.put(&PURGED[..], record.concat());
+        Ok(self.disk().write(&batch, Durability::Buffered)?)
     }
 
     /// The Raft position of the state.
@@ -219,6 +254,8 @@ impl StateStore {
     /// A snapshot of the current state, which later blocks do not change.
     pub fn snapshot(&self) -> Result<StateSnapshot, StoreError> {
         Ok(StateSnapshot {
+            // First, so that a snapshot that races with an erasure counts as older.
+            _reader: self.readers.add(),
             disk: self.disk().snapshot()?,
         })
     }
@@ -283,7 +320,9 @@ impl StateRead for StateStore {
 /// The state after one block.
 #[derive(Clone)]
 pub struct StateSnapshot {
+    // Dropped in this order.
     disk: Arc<dyn DiskRead>,
+    _reader: Arc<()>,
 }
 
 impl std::fmt::Debug for StateSnapshot {

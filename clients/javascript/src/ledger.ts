@@ -24,6 +24,8 @@ export type Options = {
    * the newest certificate is older. By default 30 seconds; Infinity accepts any age.
    */
   maxAgeMs?: number;
+  /** Addresses of read replicas, by default those in CAIRN_REPLICA. They are asked first, and get no bodies of entries. */
+  replicas?: string | string[];
 };
 
 export type Recording = {
@@ -65,9 +67,13 @@ export type Recorded = Entry & {
 
 declare const process: { env?: Record<string, string | undefined> } | undefined;
 
+function environment(variable: string): string | undefined {
+  return typeof process === "undefined" ? undefined : process.env?.[variable];
+}
+
 /** What was given, or an environment variable of Node.js. */
 function setting(what: string, given: string | undefined, variable: string): string {
-  const value = given || (typeof process === "undefined" ? undefined : process.env?.[variable]);
+  const value = given || environment(variable);
   if (!value) throw new Usage(`${what} is missing: pass it to connect, or set the environment variable ${variable}`);
   return value;
 }
@@ -85,13 +91,14 @@ function rejection({ reason, detail }: { reason: string; detail: string }): stri
 export async function connect(
   nodes?: string | string[],
   chainId?: string,
-  { timeoutMs = 60_000, maxAgeMs = 30_000 }: Options = {},
+  { timeoutMs = 60_000, maxAgeMs = 30_000, replicas = environment("CAIRN_REPLICA") ?? [] }: Options = {},
 ): Promise<Ledger> {
   const named = Array.isArray(nodes) ? nodes : setting("the address of a node", nodes, "CAIRN_NODE").split(",");
   const pinned = id("the chain id", setting("the chain id", chainId, "CAIRN_CHAIN_ID"));
   const asked = new Nodes(
     named.map((node) => node.trim()),
     timeoutMs,
+    (Array.isArray(replicas) ? replicas : replicas.split(",")).map((replica) => replica.trim()).filter(Boolean),
   );
   const genesis: Judge<Known> = (answer) => checked(InvalidProof, () => new Known(answer, pinned));
   await loading;

@@ -16,11 +16,14 @@ const PASSING = ["UNAVAILABLE", "CANCELLED", "ABORTED", "DEADLINE_EXCEEDED", "RE
 export type Question = {
   /** Such as `/api/v1/entries/17`. */
   path: string;
-  /** What is sent, by POST. */
+  /** An entry, which is sent by POST. No replica gets it. */
   body?: string;
   /** How long the node may wait, if it waits for something. */
   waitsMs?: number;
 };
+
+/** A harmless question that only members answer. */
+const FOR_MEMBERS: Question = { path: `/api/v1/entries/${"0".repeat(64)}/status` };
 
 /** Decides whether an answer is accepted. With `more`, it asks the same node for what belongs to the answer. */
 export type Judge<T> = (answer: string, more: (question: Question) => Promise<string>) => T | Promise<T>;
@@ -35,15 +38,19 @@ export class TooLarge extends Refused {
 
 export class Nodes {
   readonly #nodes: string[];
+  readonly #replicas: Set<string>;
+  /** The nodes that have answered as members, and have not failed since. */
+  readonly #members = new Set<string>();
   readonly #timeoutMs: number;
   #at = 0;
 
-  /** `timeoutMs` limits each call, with all its retries. */
-  constructor(nodes: string[], timeoutMs: number) {
+  /** `timeoutMs` limits each call, with all its retries. `replicas` are asked first. */
+  constructor(nodes: string[], timeoutMs: number, replicas: string[] = []) {
     if (!(timeoutMs > 0 && timeoutMs <= LONGEST_MS)) {
       throw new Usage(`timeoutMs must be a number of milliseconds, from 1 to ${LONGEST_MS}`);
     }
-    this.#nodes = [...new Set(nodes.map(address))];
+    this.#replicas = new Set(replicas.map(address));
+    this.#nodes = [...new Set([...this.#replicas, ...nodes.map(address)])];
     if (this.#nodes.length === 0) throw new Usage("no node is named");
     this.#timeoutMs = timeoutMs;
   }
@@ -92,6 +99,7 @@ export class Nodes {
         // What a node says about itself explains more than another one's silence.
         else if (error.cause !== Unknown.usualCause) cause = error.cause;
         failed.set(node, error.message);
+        this.#members.delete(node);
       }
       if (worst && unproven.size === this.#nodes.length) throw worst;
       if (Date.now() + pause >= until) {
@@ -128,7 +136,23 @@ export class Nodes {
     }
   }
 
+  /** Throws `Unknown` for a replica, which would refuse an entry only after it has received it. */
+  async #requireMember(node: string, until: number): Promise<void> {
+    if (this.#replicas.has(node)) {
+      throw new Unknown("this node is named as a replica, and gets no entries; name a member's node, too", "MEMBERS_ONLY");
+    }
+    if (this.#members.has(node)) return;
+    try {
+      await this.#once(node, FOR_MEMBERS, until);
+    } catch (error) {
+      // A member that sheds reads still takes entries. A replica looks at the method before its load.
+      if (!(error instanceof Unknown && error.reason === "OVERLOADED")) throw error;
+    }
+    this.#members.add(node);
+  }
+
   async #once(node: string, { path, body, waitsMs = 0 }: Question, until: number): Promise<string> {
+    if (body !== undefined) await this.#requireMember(node, until);
     // Each node gets its share of the time, so that the last one is asked, too.
     const share = this.#timeoutMs / this.#nodes.length;
     const most = this.#nodes.length > 1 ? Math.min(share, waitsMs + ANSWER_MS) : share;

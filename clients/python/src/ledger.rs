@@ -74,6 +74,7 @@ impl Session {
         timeout: f64,
         authority: Option<Vec<u8>>,
         identity: Option<(Vec<u8>, Vec<u8>)>,
+        replicas: Vec<String>,
     ) -> PyResult<Session> {
         let timeout = Duration::try_from_secs_f64(timeout);
         let settings = Settings {
@@ -85,6 +86,7 @@ impl Session {
             pin: id(py, "the chain id", chain_id)?,
             timeout: timeout.map_err(|_| usage(py, "the timeout must be seconds"))?,
         };
+        let settings = settings.with_replicas(replicas);
         let session = wait(py, settings.timeout, session::connect(&settings))?;
         Ok(Session {
             session: Arc::new(session),

@@ -9,7 +9,6 @@ use cairn_json::{proof, write};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::check::Opening;
 use cairn_ledger::{admission, canonical, entry, hash};
-use cairn_proto::schema::Described as _;
 use cairn_proto::v1;
 use pyo3::prelude::*;
 use serde_json::{Map, Value};
@@ -114,8 +113,7 @@ pub fn write_draft(py: Python<'_>, entry: &[u8]) -> PyResult<Vec<u8>> {
 #[pyfunction]
 pub fn show_entry(py: Python<'_>, entry: &[u8]) -> PyResult<String> {
     decoded(py, entry)?;
-    let shown = write::message(v1::SignedEntry::schema(), entry).unwrap_or_default();
-    Ok(shown.to_string())
+    Ok(write::draft(entry).unwrap_or_default().to_string())
 }
 
 /// The entry with one more approval.

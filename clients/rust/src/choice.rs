@@ -11,7 +11,6 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use futures::StreamExt as _;
 use futures::future::BoxFuture;
-use tonic::transport::Channel;
 use tonic::{Code, Status};
 
 use crate::age::{LastAnswer, is_old};
@@ -70,7 +69,7 @@ impl Choice {
         &self,
         what: &str,
         probe: &dyn Probe,
-        mut call: impl FnMut(Channel) -> F,
+        mut call: impl FnMut(Link) -> F,
     ) -> Result<(Link, T), Failure>
     where
         F: Future<Output = Result<T, Status>>,
@@ -78,7 +77,7 @@ impl Choice {
         let mut patience = Patience::new(self.nodes.timeout());
         loop {
             let link = self.choose(what, probe, &mut patience).await?;
-            let answer = call(self.nodes.channel(link));
+            let answer = call(link);
             let status = match self.nodes.attempt(&patience, answer).await {
                 Ok(answer) => {
                     self.answered(link);
@@ -90,16 +89,15 @@ impl Choice {
                 self.pass_over(what, link, &status, &mut patience).await?;
                 continue;
             }
-            if status.code() == Code::NotFound {
-                let ask = |other| call(self.nodes.channel(other));
-                if let Some((other, answer)) = self.nodes.first_of_others(link, ask).await {
-                    // It has more than the first node, so it is at least as recent.
-                    self.time(other)
-                        .fetch_max(self.as_of(link), Ordering::Relaxed);
-                    self.nodes.use_link(other);
-                    self.answered(other);
-                    return Ok((other, answer));
-                }
+            if status.code() == Code::NotFound
+                && let Some((other, answer)) = self.nodes.first_of_others(link, &mut call).await
+            {
+                // It has more than the first node, so it is at least as recent.
+                self.time(other)
+                    .fetch_max(self.as_of(link), Ordering::Relaxed);
+                self.nodes.use_link(other);
+                self.answered(other);
+                return Ok((other, answer));
             }
             self.answered(link);
             return Err(Failure::from(status).during(what));

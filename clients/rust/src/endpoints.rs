@@ -13,7 +13,7 @@ use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 use crate::attempts::error_message;
 use crate::cause::Cause;
 use crate::failure::Failure;
-use crate::settings::{Settings, Tls};
+use crate::settings::{REPLICA, Settings, Tls};
 
 /// Timeout for a connection; after it, the next node is tried.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
@@ -33,6 +33,7 @@ pub(crate) fn of(settings: &Settings) -> Result<Vec<(String, Endpoint)>, Failure
         return Err(nothing.because(Cause::NoNode));
     }
     let all = settings.nodes.iter().map(|named| {
+        let named = named.strip_prefix(REPLICA).unwrap_or(named);
         let url = url_of(named)?;
         let endpoint = Endpoint::from_shared(url.clone()).map_err(|_| no_address(named))?;
         let endpoint = match url.starts_with("https://") {

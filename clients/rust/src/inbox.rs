@@ -13,15 +13,19 @@ use cairn_proto::v1::{self, DraftAction, RejectReason};
 use ed25519_dalek::SigningKey;
 use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
+use tonic_types::StatusExt as _;
 
 pub use cairn_ledger::inbox::{Content, Credential};
 
 use crate::failure::Failure;
+use crate::members_only::MemberChannel;
 use crate::session::Session;
 use crate::{authors, drafts, system};
 
 /// How long the credential of [`sign_in`] is valid.
 const SIGN_IN_MS: u64 = 3_600_000;
+/// How often a query is sent to one address: enough to meet one member again among all behind a load balancer.
+const QUERY_ATTEMPTS: usize = 64;
 
 /// A verified message.
 #[derive(Debug, Clone)]
@@ -86,11 +90,14 @@ pub async fn send(
     let request = v1::SendMessageRequest {
         message: Some(message),
     };
-    call(session, "sending to the inbox", |mut client| {
-        let request = request.clone();
-        async move { client.send_message(request).await }
-    })
-    .await
+    let sent = session.ask_member("sending to the inbox", |_, member| {
+        let (mut client, request) = (InboxServiceClient::new(member.channel), request.clone());
+        #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
+        async move {
+            client.send_message(request).await.map_err(has_no_inbox)
+        }
+    });
+    answer_of("sending to the inbox", sent.await)
 }
 
 /// Fetches and verifies the author's messages, except for the `known` ones.
@@ -99,15 +106,11 @@ pub async fn fetch(
     of: &Credential,
     known: &BTreeSet<Hash>,
 ) -> Result<Fetched, Failure> {
-    let what = "reading the inbox";
-    let query = Some(of.query(&session.chain.id, system::now_ms())?);
-    let listed = call(session, what, |mut client| {
-        let query = query.clone();
-        async move {
-            client
-                .list_messages(v1::ListMessagesRequest { query })
-                .await
-        }
+    #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
+    let listed = query(session, of, |mut client, query| async move {
+        client
+            .list_messages(v1::ListMessagesRequest { query })
+            .await
     });
     let mut fetched = Fetched::default();
     let listed = listed.await?.ids;
@@ -116,13 +119,12 @@ pub async fn fetch(
             fetched.ids.insert(id);
             continue;
         }
-        let request = v1::GetMessageRequest {
-            query: query.clone(),
-            id: id.to_bytes(),
-        };
-        let answer = call(session, what, |mut client| {
-            let request = request.clone();
-            async move { client.get_message(request).await }
+        #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
+        let answer = query(session, of, |mut client, query| async move {
+            let id = id.to_bytes();
+            client
+                .get_message(v1::GetMessageRequest { query, id })
+                .await
         });
         // It may have been replaced since it was listed.
         let Some(signed) = answer.await?.message else {
@@ -208,26 +210,59 @@ pub fn is_expired(draft: &v1::SignedEntry) -> Result<bool, Failure> {
     Ok(drafts::envelope(draft)?.not_after_ms <= system::now_ms())
 }
 
-/// Calls a node that has an inbox. Replicas and nodes of older versions have none.
-async fn call<T, F>(
+/// Makes a call with a query that is signed for the node that gets it, so that nobody can repeat it elsewhere.
+async fn query<T, F>(
     session: &Session,
-    what: &str,
-    call: impl Fn(InboxServiceClient<Channel>) -> F,
+    of: &Credential,
+    call: impl Fn(InboxServiceClient<Channel>, Option<v1::InboxQuery>) -> F,
 ) -> Result<T, Failure>
 where
     F: Future<Output = Result<Response<T>, Status>>,
 {
-    let answer = session.retry(what, |channel| {
-        let answer = call(InboxServiceClient::new(channel));
-        async {
-            // After this code, the session asks its other nodes.
-            answer.await.map_err(|status| match status.code() {
-                Code::Unimplemented => Status::not_found(""),
-                _ => status,
-            })
+    let (what, nodes, call) = ("reading the inbox", &session.choice().nodes, &call);
+    let ask = |link, mut node: MemberChannel| async move {
+        let mut attempt = 0;
+        loop {
+            let (chain, now_ms) = (&session.chain.id, system::now_ms());
+            let query = match node.member {
+                Some(member) => of.query_at_member(chain, now_ms, member),
+                None => of.query(chain, now_ms),
+            };
+            let query = query.map_err(|error| Status::failed_precondition(error.to_string()))?;
+            let answer = call(InboxServiceClient::new(node.channel.clone()), Some(query)).await;
+            attempt += 1;
+            match answer {
+                // A load balancer has passed the call to another member, this once or from now on.
+                Err(status)
+                    if is_invalid(&status) && node.member.is_some() && attempt < QUERY_ATTEMPTS =>
+                {
+                    if attempt == QUERY_ATTEMPTS / 2 {
+                        nodes.role(link).forget();
+                        node = nodes.member_channel(link).await?;
+                    }
+                }
+                answer => return answer.map_err(has_no_inbox),
+            }
         }
-    });
-    match answer.await {
+    };
+    answer_of(what, session.ask_member(what, ask).await)
+}
+
+fn is_invalid(status: &Status) -> bool {
+    let info = status.get_details_error_info();
+    info.is_some_and(|info| info.reason == "MESSAGE_INVALID")
+}
+
+/// Nodes of older versions have no inbox. After "not found", the session asks its other nodes.
+fn has_no_inbox(status: Status) -> Status {
+    match status.code() {
+        Code::Unimplemented => Status::not_found(""),
+        _ => status,
+    }
+}
+
+fn answer_of<T>(what: &str, answer: Result<Response<T>, Failure>) -> Result<T, Failure> {
+    match answer {
         Ok(answer) => Ok(answer.into_inner()),
         Err(Failure::NotFound(_)) => Err(Failure::Refused {
             reason: "METHOD_UNKNOWN".to_owned(),

@@ -25,6 +25,7 @@
 //! | session | `session` | the pinned ledger, and the verification of answers |
 //! | | `choice`, `age` | which node answers; whether an answer is old |
 //! | | `nodes`, `endpoints`, `settings` | connections, retries and failover |
+//! | | `members_only` | keeps bodies and requests of the inbox from replicas |
 //! | | `attempts`, `faults` | what went wrong at each node; faults that no retry fixes |
 //! | base | `failure`, `cause` | errors, and causes to which a program adds its own advice |
 //! | | `cause_key` | the cause of an error for programs, and whether a retry can help |
@@ -58,6 +59,7 @@ pub mod in_order;
 pub mod inbox;
 #[doc(alias = "idempotency")]
 pub mod keyed;
+mod members_only;
 pub mod nodes;
 pub mod progress;
 pub mod proofs;

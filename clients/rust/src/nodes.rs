@@ -18,7 +18,8 @@ use tonic_types::StatusExt as _;
 use crate::attempts::AttemptLog;
 use crate::endpoints;
 use crate::failure::Failure;
-use crate::settings::Settings;
+use crate::members_only::{MemberChannel, Role};
+use crate::settings::{REPLICA, Settings};
 use crate::system;
 
 /// Connections to each address. The second is opened only if the first has an old answer or none of what was
@@ -83,6 +84,8 @@ impl From<Failure> for CallError {
 pub struct Nodes {
     /// By link: the first connection of each node, then the second of each.
     all: Vec<(String, Channel)>,
+    /// By link.
+    roles: Vec<Role>,
     /// The link in use.
     asked: AtomicUsize,
     timeout: Duration,
@@ -96,8 +99,12 @@ impl Nodes {
         let endpoints = endpoints::of(settings)?;
         let all = (0..CONNECTIONS).flat_map(|_| &endpoints);
         let all = all.map(|(url, endpoint)| (url.clone(), endpoint.connect_lazy()));
+        let named = (0..CONNECTIONS).flat_map(|_| &settings.nodes);
         Ok(Nodes {
             all: all.collect(),
+            roles: named
+                .map(|node| Role::new(node.starts_with(REPLICA)))
+                .collect(),
             asked: AtomicUsize::new(0),
             timeout: settings.timeout,
             notified: AtomicBool::new(false),
@@ -188,6 +195,17 @@ impl Nodes {
 
     pub(crate) fn channel(&self, link: Link) -> Channel {
         self.all[link.0].1.clone()
+    }
+
+    /// The channel for a body or a request of the inbox. Fails for a replica.
+    pub(crate) async fn member_channel(&self, link: Link) -> Result<MemberChannel, Status> {
+        let timeout = self.answer_timeout(&Patience::new(self.timeout));
+        let confirmed = self.role(link).confirm(self.channel(link), timeout);
+        confirmed.await
+    }
+
+    pub(crate) fn role(&self, link: Link) -> &Role {
+        &self.roles[link.0]
     }
 
     /// A link to each other node, beginning with the next one.
@@ -291,6 +309,7 @@ impl Nodes {
         status: &Status,
         backoff: &mut Patience,
     ) -> Result<(), Failure> {
+        self.role(link).forget();
         backoff.attempts.note(self.url(link), status);
         let waited = backoff.failed.get_or_insert_with(Instant::now).elapsed();
         let attempts = &backoff.attempts;

@@ -38,6 +38,7 @@ use crate::cause_key::HISTORY_CHANGED;
 use crate::choice::{Choice, Dated, Probe, UNCERTIFIED};
 use crate::failure::Failure;
 use crate::file;
+use crate::members_only::MemberChannel;
 use crate::nodes::{CallError, Link, Nodes};
 use crate::settings::Settings;
 
@@ -204,12 +205,27 @@ impl Session {
     pub(crate) async fn ask<T, F>(
         &self,
         what: &str,
-        call: impl FnMut(Channel) -> F,
+        mut call: impl FnMut(Channel) -> F,
     ) -> Result<(Link, T), Failure>
     where
         F: Future<Output = Result<T, Status>>,
     {
+        let call = |link| call(self.choice.nodes.channel(link));
         self.choice.ask(what, self, call).await
+    }
+
+    /// Like [`Session::retry`], for a call that no replica may get.
+    pub(crate) async fn ask_member<T, F>(
+        &self,
+        what: &str,
+        call: impl Fn(Link, MemberChannel) -> F,
+    ) -> Result<T, Failure>
+    where
+        F: Future<Output = Result<T, Status>>,
+    {
+        let (nodes, call) = (&self.choice.nodes, &call);
+        let call = |link| async move { call(link, nodes.member_channel(link).await?).await };
+        Ok(self.choice.ask(what, self, call).await?.1)
     }
 
     /// Does `work`, whose answers prove something. If an answer does not, it is done again with the next

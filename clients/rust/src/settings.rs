@@ -8,11 +8,14 @@ use cairn_proto::v1;
 /// The timeout of a call, unless the caller sets another one.
 pub const TIMEOUT: Duration = Duration::from_secs(60);
 
+/// Marks a replica in [`Settings::nodes`]. No address has a space.
+pub(crate) const REPLICA: &str = "replica ";
+
 /// Settings of a session.
 #[derive(Debug, Clone)]
 pub struct Settings {
     /// Addresses of nodes: `HOST:PORT`, `https://HOST:PORT` or `unix:PATH`. The first that answers
-    /// with a recent certificate is used.
+    /// with a recent certificate is used. [`Settings::with_replicas`] adds replicas.
     pub nodes: Vec<String>,
     /// How nodes named with `https://` are contacted.
     pub tls: Tls,
@@ -42,6 +45,27 @@ impl Settings {
         }
     }
 
+    /// Adds the addresses of read replicas, which are asked before the other nodes. They get no bodies of entries
+    /// and no requests of the inbox, whatever they say of themselves.
+    pub fn with_replicas(
+        mut self,
+        replicas: impl IntoIterator<Item = impl Into<String>>,
+    ) -> Settings {
+        let marked = replicas
+            .into_iter()
+            .map(|it| format!("{REPLICA}{}", it.into()));
+        self.nodes.splice(..0, marked);
+        self
+    }
+
+    /// The same settings without the replicas.
+    #[doc(hidden)]
+    pub fn without_replicas(&self) -> Settings {
+        let mut settings = self.clone();
+        settings.nodes.retain(|node| !node.starts_with(REPLICA));
+        settings
+    }
+
     /// The same settings for `node` alone, with a timeout of at most `within`.
     pub fn alone(&self, node: &str, within: Duration) -> Settings {
         Settings {
@@ -56,7 +80,8 @@ impl Settings {
     /// The ledger records only where members dial each other. These are their hosts, with the scheme and the port of
     /// the first node in the settings, so a person has to confirm them.
     pub fn other_members(&self, members: &v1::MemberSet) -> Vec<(String, String)> {
-        let named = self.nodes.iter().filter(|node| !node.starts_with("unix:"));
+        let nodes = self.without_replicas().nodes;
+        let named = nodes.iter().filter(|node| !node.starts_with("unix:"));
         let named: Vec<_> = named.map(|node| parts(node)).collect();
         let Some((scheme, _, port)) = named.first() else {
             return Vec::new();

@@ -173,8 +173,12 @@ impl Session {
         let request = v1::CheckEntryRequest {
             entry: canonical::encode(entry),
         };
-        let answer = self.retry("checking the entry against the rules", async |channel| {
-            ledger_client(channel).check_entry(request.clone()).await
+        let answer = self.ask_member("checking the entry against the rules", |_, member| {
+            let request = request.clone();
+            #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
+            async move {
+                ledger_client(member.channel).check_entry(request).await
+            }
         });
         Ok(answer.await?.into_inner())
     }
@@ -242,8 +246,12 @@ impl Session {
             });
             request.set_timeout(backoff.left().min(CALL_TIMEOUT));
             let link = self.choice().nodes.link();
-            let mut client = ledger_client(self.choice().nodes.channel(link));
-            match client.submit_entry(request).await {
+            #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
+            let answer = async {
+                let member = self.choice().nodes.member_channel(link).await?;
+                ledger_client(member.channel).submit_entry(request).await
+            };
+            match answer.await {
                 Ok(answer) => {
                     let status = answer.into_inner().status.unwrap_or_default();
                     self.check_status_of(entry, &status)?;
@@ -358,11 +366,13 @@ impl Session {
     where
         I: Iterator<Item = v1::SignedEntry>,
     {
+        let member = self.choice().nodes.member_channel(link).await?;
         let (out, requests) = mpsc::channel(IN_FLIGHT);
         let mut out = Some(out);
         queue.again(out.as_ref(), wait);
         queue.fill(&mut out, wait);
-        let mut client = ledger_client(self.choice().nodes.channel(link));
+        let mut client = ledger_client(member.channel);
+        #[expect(clippy::disallowed_methods, reason = "the channel is a member's")]
         let call = client.submit_entries(ReceiverStream::new(requests));
         let mut answers = call.await?.into_inner();
         while !queue.waiting.is_empty() {

@@ -40,6 +40,7 @@ const SYNC: Duration = Duration::from_millis(2);
 const SNAPSHOTS: SnapshotRules = SnapshotRules {
     every_blocks: 25,
     every_bytes: u64::MAX,
+    after_erasure: Duration::from_secs(20),
 };
 
 /// The settings of a simulation, beside its seed.

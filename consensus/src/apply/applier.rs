@@ -196,6 +196,7 @@ impl Applier {
         // Before the block can become a view.
         let heights = block.header.height.saturating_sub(1)..block.header.height;
         self.ledger.map_changes.record(heights, &block.writes);
+        (self.snapshots.erasures).block_applied(&self.store, block.header.height, &block.writes)?;
         self.cosigner
             .block_applied(&block.header, bytes)
             .map_err(io::Error::other)?;

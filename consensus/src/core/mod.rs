@@ -18,7 +18,6 @@ mod start;
 pub(crate) mod status;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -390,6 +389,7 @@ impl Core {
             equivocations: shared.cosigner.conflicts(),
             log_fork: shared.hashes.fork(),
             rules: RulesSchedule::of(&*shared.store).unwrap_or_default(),
+            erasures: shared.snapshots.pending_erasures(shared.clock.now_ms()),
             stopped: shared.stopped.reason(),
         }
     }
@@ -409,9 +409,14 @@ impl Core {
     }
 
     /// Makes a backup of the certified state, of the current one if possible. See [`backup`].
-    pub async fn stage_backup(&self) -> io::Result<Option<v1::Checkpoint>> {
+    pub async fn stage_backup(&self) -> Result<v1::Checkpoint, backup::StageError> {
         let shared = &self.shared;
         backup::stage_running(&shared.snapshots, &shared.store, shared.receiver.io).await
+    }
+
+    /// Begins at once to remove erased bodies from this node's files. [`Core::status`] shows the progress.
+    pub fn purge_erased(&self) {
+        self.shared.snapshots.erasures.request();
     }
 
     /// How many snapshots from other members were installed since the start.

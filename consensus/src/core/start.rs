@@ -14,6 +14,7 @@ use futures::future::BoxFuture;
 use openraft::LogIdOptionExt as _;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
+use tokio::time::Instant;
 
 use super::config::{CoreConfig, StartError};
 use super::lag::{self, Lag};
@@ -38,6 +39,8 @@ use crate::pending::admitted::AdmittedCache;
 use crate::pending::queue::Queue;
 use crate::pending::tracker::Tracker;
 use crate::raft::commit_notice::CommitNotices;
+use crate::raft::eraser::Eraser;
+use crate::raft::erasure_guard::ErasureGuard;
 use crate::raft::follower::Follower;
 use crate::raft::handle::{self, Leadership, RaftHandle};
 use crate::raft::log::{Durable, RaftLog, SyncTimes};
@@ -72,7 +75,7 @@ pub(super) async fn start(config: CoreConfig, mode: StartMode) -> Result<Shared,
     check_member(&config, mode, &epochs, &ledger)?;
     check_state_reaches_log(&ledger)?;
     let (raft, follow_leader) = start_raft(&config, &ledger).await?;
-    let durable = raft.durable.clone();
+    let (durable, log) = (raft.durable.clone(), ledger.log.clone());
     let (publisher, leadership) = watch::channel(Leadership::default());
     let mut shared = assemble(&config, ledger, raft, &leadership);
 
@@ -83,6 +86,7 @@ pub(super) async fn start(config: CoreConfig, mode: StartMode) -> Result<Shared,
     tasks.extend(spawn_maintenance(&config, &shared));
     tasks.extend(spawn_membership(&shared));
     tasks.push(spawn_rollback_check(&shared));
+    tasks.push(spawn_eraser(&config, &shared, log));
     shared.tasks = Mutex::new(tasks);
     Ok(shared)
 }
@@ -199,10 +203,17 @@ async fn start_raft(
     let machine = StateMachine::new(applier, log.durable(), installer, stopped.clone(), io)?;
     let checks = MessageChecks::new(me, config.chain.clone(), ledger.clock.clone());
     let notices = CommitNotices::default();
+    let guard = ErasureGuard {
+        snapshots: ledger.snapshots.clone(),
+        store: ledger.state.store.clone(),
+        certified: ledger.cosigner.certified(),
+        clock: ledger.clock.clone(),
+        started: Instant::now(),
+    };
     let networks = RaftNetworks::new(
         checks.clone(),
         config.network.clone(),
-        ledger.snapshots.clone(),
+        Arc::new(guard),
         notices.clone(),
         io,
     );
@@ -401,6 +412,7 @@ fn spawn_write_path(
         queue: shared.queue.clone(),
         cosigner: shared.cosigner.clone(),
         ledger: shared.ledger.clone(),
+        snapshots: shared.snapshots.clone(),
         clock: shared.clock.clone(),
         hashes: shared.hashes.clone(),
         notices: shared.notices.clone(),
@@ -458,6 +470,19 @@ fn spawn_rollback_check(shared: &Shared) -> JoinHandle<()> {
         stopped: shared.stopped.clone(),
     };
     tokio::spawn(check.run())
+}
+
+/// Removes erased bodies from this node's files.
+fn spawn_eraser(config: &CoreConfig, shared: &Shared, log: Arc<LogStore>) -> JoinHandle<()> {
+    let eraser = Eraser {
+        snapshots: shared.snapshots.clone(),
+        store: shared.store.clone(),
+        log,
+        raft: shared.raft.clone(),
+        clock: shared.clock.clone(),
+        io: config.io,
+    };
+    tokio::spawn(eraser.run(shared.stopped.clone()))
 }
 
 /// Checks that the largest block that the genesis allows can be sent to other members.

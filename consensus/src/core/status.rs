@@ -6,6 +6,7 @@ use cairn_ledger::upgrade::RulesSchedule;
 
 use crate::core::lag::Lag;
 use crate::peers::quorum::Quorum;
+use crate::snapshot::erasures::PendingErasures;
 
 /// One other member, as this node sees it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -66,6 +67,8 @@ pub struct CoreStatus {
     pub log_fork: Option<String>,
     /// The ledger's current and coming rules.
     pub rules: RulesSchedule,
+    /// The erasures whose bodies may still be in this node's files.
+    pub erasures: PendingErasures,
     /// Why this node stopped taking part, if it did.
     pub stopped: Option<String>,
 }

@@ -9,8 +9,9 @@
 //! - The last checkpoint has had no certificate for a second.
 //! - It is the first one of a leadership.
 //! - It is long, and the queue is empty after it.
-//! - It is empty. Empty proposals are made only on an idle ledger: to certify committed entries, and
-//!   when the rules wait for a block, for example because a lottery's contributions have closed.
+//! - It is empty. Empty proposals are made only on an idle ledger: to certify committed entries, when
+//!   the rules wait for a block, for example because a lottery's contributions have closed, and so that
+//!   nodes can make a snapshot after an erasure.
 //!
 //! If too much is committed without a certificate, nothing is proposed, and new entries are
 //! rejected. Apply decides which blocks *must* be checkpoints.
@@ -25,6 +26,7 @@ use cairn_ledger::edition;
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use futures::stream::{FuturesUnordered, StreamExt};
+use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::impls::ProgressResponder;
 use prost::Message as _;
 use tokio::time::Instant;
@@ -37,6 +39,7 @@ use crate::pending::queue::{LONG_PROPOSAL, Queue, Queued};
 use crate::raft::commit_notice::CommitNotices;
 use crate::raft::handle::{Leadership, RaftHandle};
 use crate::raft::log_hashes::LogHashes;
+use crate::snapshot::Snapshots;
 use crate::types::Payload;
 
 /// The most proposals in flight. With only one, the disk would be idle during apply. While one is
@@ -70,6 +73,7 @@ pub(crate) struct Sequencer {
     pub(crate) queue: Arc<Queue>,
     pub(crate) cosigner: Arc<Cosigner>,
     pub(crate) ledger: Arc<LedgerState>,
+    pub(crate) snapshots: Arc<Snapshots>,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) hashes: Arc<LogHashes>,
     pub(crate) notices: CommitNotices,
@@ -199,6 +203,20 @@ impl Sequencer {
         }
     }
 
+    /// Whether some node may wait for a block. To finish an erasure, a node makes a snapshot, which is
+    /// possible only while the Raft log ends with a block, and not after an election or a change of voters.
+    fn block_for_snapshots(&self) -> bool {
+        let Some(view) = self
+            .ledger
+            .view()
+            .filter(|_| self.snapshots.erasures.has_any())
+        else {
+            return false;
+        };
+        let last = self.raft.metrics().borrow_watched().last_log_index;
+        last > Some(view.checkpoint().header().raft_index)
+    }
+
     /// When to propose an empty checkpoint: for blocks that no checkpoint covers, or for the rules. Those
     /// for the rules wait for each other's certificates, so that they cannot pile up.
     fn empty_checkpoint_due(&self, leader_term: &mut LeaderTerm, nothing_in_flight: bool) -> Due {
@@ -206,7 +224,7 @@ impl Sequencer {
         if !nothing_in_flight || !(progress.uncovered() || progress.settled()) {
             return Due::Never;
         }
-        if !progress.uncovered() {
+        if !progress.uncovered() && !self.block_for_snapshots() {
             match self.block_for_rules(leader_term) {
                 Due::Now => {}
                 later => return later,

@@ -154,17 +154,22 @@ impl MembershipFollower {
     }
 
     /// Sends this member's newest cosignature to each other member. Those that left with the newest
-    /// change still get it, because they may need it to learn of the change.
+    /// change still get it, because they may need it to learn of the change. The nodes of a prepared
+    /// change get it, because they need the newest certificate to finish an erasure.
     async fn send_cosignatures(self) {
         let mut epochs = self.cosigner.epochs();
+        let mut reachable = self.reachable.subscribe();
         let mut current = BTreeSet::new();
         let mut tasks = JoinSet::new();
         loop {
             let known = epochs.borrow_and_update().clone();
             let before = known.before().map(|set| set.members.clone());
             let leaving = before.unwrap_or_default().into_iter().map(|m| m.raft_id);
+            let nodes = reachable.borrow_and_update().clone();
+            let nodes = nodes.members.iter().map(|member| member.raft_id);
+            let prepared = nodes.filter(|id| !known.had(*id));
             let peers: BTreeSet<u64> = others(&known, self.me)
-                .chain(leaving.filter(|id| *id != self.me))
+                .chain(leaving.chain(prepared).filter(|id| *id != self.me))
                 .collect();
             if peers != current {
                 tasks.shutdown().await;
@@ -179,8 +184,10 @@ impl MembershipFollower {
                 }
                 current = peers;
             }
-            if epochs.changed().await.is_err() {
-                return;
+            tokio::select! {
+                biased;
+                changed = epochs.changed() => if changed.is_err() { return },
+                _ = reachable.changed() => {}
             }
         }
     }

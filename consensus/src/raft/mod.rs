@@ -9,12 +9,16 @@
 //! - `network`: sends votes and appends. `commit_notice`: when the commit index may wait for an append.
 //! - `snapshot_transfer`: sends and receives snapshots.
 //! - `purge`: keeps the log short.
+//! - `eraser`: removes erased bodies from the log and all other files. Until then, `erasure_guard`
+//!   keeps them from other nodes.
 //! - `membership`: makes Raft's voters follow the certified members, in the steps of
 //!   `configuration`. `presence` says which nodes run and have caught up.
 
 pub(crate) mod commit_notice;
 pub(crate) mod configuration;
 mod entry_cache;
+pub(crate) mod eraser;
+pub(crate) mod erasure_guard;
 pub(crate) mod follower;
 pub(crate) mod handle;
 pub(crate) mod log;

@@ -32,8 +32,9 @@ use crate::network::{Lane, Network, NetworkError};
 use crate::peers::message_checks::{Claim, MessageChecks, Sent};
 use crate::peers::request_kind::RequestKind;
 use crate::raft::commit_notice::CommitNotices;
+use crate::raft::erasure_guard::ErasureGuard;
 use crate::raft::snapshot_transfer::send;
-use crate::snapshot::{SnapshotData, Snapshots};
+use crate::snapshot::SnapshotData;
 use crate::threads::Io;
 use crate::types::{Entry, LogId, Types, Vote, VoteMessage, to_bytes};
 
@@ -48,7 +49,7 @@ pub const PROGRESS_DEADLINE: Duration = Duration::from_secs(5);
 pub struct RaftNetworks {
     checks: MessageChecks,
     network: Arc<dyn Network>,
-    snapshots: Arc<Snapshots>,
+    guard: Arc<ErasureGuard>,
     notices: CommitNotices,
     io: Io,
 }
@@ -58,14 +59,14 @@ impl RaftNetworks {
     pub(crate) fn new(
         checks: MessageChecks,
         network: Arc<dyn Network>,
-        snapshots: Arc<Snapshots>,
+        guard: Arc<ErasureGuard>,
         notices: CommitNotices,
         io: Io,
     ) -> Self {
         Self {
             checks,
             network,
-            snapshots,
+            guard,
             notices,
             io,
         }
@@ -76,7 +77,7 @@ impl RaftNetworks {
             checks: self.checks.clone(),
             target,
             network: self.network.clone(),
-            snapshots: self.snapshots.clone(),
+            guard: self.guard.clone(),
             notices: self.notices.clone(),
             io: self.io,
             appends,
@@ -102,7 +103,7 @@ pub struct Peer {
     checks: MessageChecks,
     target: u64,
     network: Arc<dyn Network>,
-    snapshots: Arc<Snapshots>,
+    guard: Arc<ErasureGuard>,
     notices: CommitNotices,
     io: Io,
     /// The lane for appends. One stream must use one lane, because requests on different lanes may
@@ -154,6 +155,8 @@ impl Peer {
     ) -> impl Future<Output = Answer> + Send + use<> {
         let peer = self.clone();
         async move {
+            let is_connected = peer.network.connected(peer.target);
+            peer.guard.check_entries(&request.entries, is_connected)?;
             let (lane, kind) = (peer.appends, RequestKind::Append);
             let call = peer.call(lane, kind, RPCTypes::AppendEntries, &request, deadline);
             // Raft would panic at these answers, which no honest member gives.
@@ -246,7 +249,7 @@ impl RaftNetworkV2<Types> for Peer {
         let peer = send::Destination {
             target: self.target,
             network: self.network.clone(),
-            snapshots: self.snapshots.clone(),
+            guard: self.guard.clone(),
             io: self.io,
         };
         send::send(&peer, vote, snapshot, cancel).await

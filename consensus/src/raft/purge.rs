@@ -43,7 +43,12 @@ pub(crate) async fn run(
     }
 }
 
-async fn purge(snapshots: &Snapshots, raft: &RaftHandle, upto: u64) -> Result<(), Fatal<Types>> {
+/// Purges the log up to an index that the newest snapshot covers.
+pub(crate) async fn purge(
+    snapshots: &Snapshots,
+    raft: &RaftHandle,
+    upto: u64,
+) -> Result<(), Fatal<Types>> {
     let covers = |last: Option<LogId>| last.is_some_and(|last| last.index >= upto);
     let mut metrics = raft.metrics();
     if covers(metrics.borrow_watched().purged) {

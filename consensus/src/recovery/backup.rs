@@ -29,8 +29,8 @@ use crate::apply::applier::ensure_genesis;
 use crate::cosign;
 use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
 use crate::recovery::replay::{Replay, log_id, position_of};
+use crate::snapshot::Snapshots;
 use crate::snapshot::verify::{check_state, invalid_data};
-use crate::snapshot::{Snapshots, certificate_in};
 use crate::threads::{Io, run_blocking};
 use crate::types::{Membership, Position, StoredMembership, place_of, to_bytes};
 
@@ -40,13 +40,39 @@ const CHECKPOINT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The interval between two checks for it.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
+/// How long one call waits until erased bodies are gone from the state.
+const ERASURE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Why a running node made no backup.
+#[derive(Debug, thiserror::Error)]
+pub enum StageError {
+    /// The node has no certified state.
+    #[error("nothing is certified yet")]
+    NothingCertified,
+    /// The node is removing erased bodies from its state. Ask again.
+    #[error(
+        "this node is removing erased bodies from its state, so that the backup does not contain them"
+    )]
+    Erasing,
+    /// The only certified snapshot has erased bodies.
+    #[error(
+        "the ledger certifies no new blocks, and this node's last snapshot has erased bodies; start the members \
+         that are away, or stop this node and run the backup again"
+    )]
+    SnapshotHasErased,
+    /// The disk failed.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+}
+
 /// Makes a backup of a running node: of its state right after a checkpoint or, if none is certified
-/// in time, of its newest snapshot. `None`: it has neither.
+/// in time, of its newest snapshot. It has no body of an erasure that was certified before this call.
 pub(crate) async fn stage_running(
     snapshots: &Arc<Snapshots>,
     store: &Arc<StateStore>,
     io: Io,
-) -> io::Result<Option<v1::Checkpoint>> {
+) -> Result<v1::Checkpoint, StageError> {
+    let erasure = wait_for_compaction(snapshots, store).await?;
     let until = Instant::now() + CHECKPOINT_TIMEOUT;
     let mut staged = None;
     while Instant::now() < until {
@@ -57,13 +83,43 @@ pub(crate) async fn stage_running(
         };
         let certificate;
         (staged, certificate) = run_blocking(io, poll).await?;
-        if certificate.is_some() {
+        if let Some(certificate) = certificate {
             return Ok(certificate);
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
-    let versions = snapshots.versions().clone();
-    run_blocking(io, move || stage_newest_snapshot(&*versions)).await
+    let newest = snapshots.newest().ok_or(StageError::NothingCertified)?;
+    if newest.compacted < erasure {
+        return Err(StageError::SnapshotHasErased);
+    }
+    let (versions, source) = (
+        snapshots.versions().clone(),
+        BackupSource::Kept(newest.height),
+    );
+    run_blocking(io, move || {
+        versions.stage_backup(source).map_err(io::Error::other)
+    })
+    .await?;
+    Ok(newest.certificate.clone())
+}
+
+/// Waits until the state's files have no body of a certified erasure. Returns the height of the newest one
+/// that is pending, or 0.
+async fn wait_for_compaction(snapshots: &Snapshots, store: &StateStore) -> Result<u64, StageError> {
+    let certified = store.latest_checkpoint().map_err(io::Error::other)?;
+    let erasures = &snapshots.erasures;
+    let Some(erasure) = certified.and_then(|(height, _)| erasures.newest_up_to(height)) else {
+        return Ok(0);
+    };
+    let until = Instant::now() + ERASURE_TIMEOUT;
+    while erasures.compacted() < erasure.height {
+        if Instant::now() >= until {
+            return Err(StageError::Erasing);
+        }
+        erasures.request();
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    Ok(erasure.height)
 }
 
 /// Stages the current state as a backup if its last block is a checkpoint. Returns the block's height.
@@ -91,17 +147,6 @@ fn certificate_of(
     let newest = store.latest_checkpoint().map_err(io::Error::other)?;
     let passed = newest.is_some_and(|(newest, _)| newest > height);
     Ok(((!passed).then_some(height), None))
-}
-
-fn stage_newest_snapshot(versions: &dyn DatabaseVersions) -> io::Result<Option<v1::Checkpoint>> {
-    let kept = versions.snapshots().map_err(io::Error::other)?;
-    let Some((height, note)) = kept.last() else {
-        return Ok(None);
-    };
-    let certificate = certificate_in(note)?;
-    let staged = versions.stage_backup(BackupSource::Kept(*height));
-    staged.map_err(io::Error::other)?;
-    Ok(Some(certificate))
 }
 
 /// The result of preparing a backup for a new member.

@@ -3,7 +3,7 @@
 //! After a power loss, the state may be behind the Raft log, so both are read. The newest
 //! certificate may be in the state or in a later proposal. If the state of its block no longer
 //! exists, it is computed again from a snapshot and the log. Nothing in the node's folders changes,
-//! except for a temporary database version. Backups are in `backup`, and the check of all records
+//! except for a temporary database version, and the compaction that keeps erased bodies from a backup. Backups are in `backup`, and the check of all records
 //! is in `fsck`.
 
 use std::collections::BTreeSet;
@@ -16,12 +16,13 @@ use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::{canonical, checkpoint, header};
 use cairn_proto::v1;
 use cairn_storage::database_versions::BackupSource;
-use cairn_storage::{DatabaseVersions, Disk, LogStore, StateStore};
+use cairn_storage::{DatabaseVersions, Disk, LogStore, StateStore, erased};
 use openraft::EntryPayload;
 
 use crate::apply::applier::ensure_genesis;
 use crate::cosign;
 use crate::recovery::replay::{Replay, each_entry, position_of};
+use crate::snapshot::erasures;
 use crate::snapshot::verify::invalid_data;
 
 /// The disks of a stopped node.
@@ -73,17 +74,22 @@ impl<'a> Stopped<'a> {
         };
         let tip = apply::tip(&self.state).map_err(io::Error::other)?;
         if tip.is_some_and(|tip| tip.header.height == height) {
-            let staged = self.versions.stage_backup(BackupSource::Current);
-            staged.map_err(io::Error::other)?;
+            self.stage(&self.state, BackupSource::Current)?;
             return Ok(Some(certificate));
         }
         let made = self.begin_at(height, &certificate);
-        let staged = made.and_then(|_| {
-            let staged = self.versions.stage_backup(BackupSource::Begun);
-            staged.map_err(io::Error::other)
-        });
+        let staged = made.and_then(|made| self.stage(&made, BackupSource::Begun));
         self.versions.abort();
         staged.map(|()| Some(certificate))
+    }
+
+    /// Sets `state` aside for a backup, without the bodies that it has erased.
+    fn stage(&self, state: &StateStore, source: BackupSource) -> io::Result<()> {
+        let mut keys = erasures::body_keys(&erasures::unfinished(state)?);
+        while !keys.is_empty() {
+            keys = erased::compact_next(&*state.disk(), keys).map_err(io::Error::other)?;
+        }
+        self.versions.stage_backup(source).map_err(io::Error::other)
     }
 
     /// Begins a database version with the state right after the block of a certificate.

@@ -10,9 +10,11 @@
 //! `raft::snapshot_transfer`, installing in `apply::installer`, and purging in `raft::purge`.
 //!
 //! - `rules`: how often snapshots are made.
-//! - `fresh`: a new snapshot for a member that needs one.
+//! - `fresh`: a new snapshot for a member that needs one, or in place of those with erased bodies.
+//! - `erasures`: the erasures whose bodies may still be in this node's files.
 //! - `verify`: verifies a received snapshot or a backup.
 
+pub(crate) mod erasures;
 mod fresh;
 pub(crate) mod rules;
 pub(crate) mod verify;
@@ -30,6 +32,7 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 
 use crate::locked;
+use crate::snapshot::erasures::{Erasures, PendingErasures};
 use crate::snapshot::rules::SnapshotRules;
 use crate::types::{Position, SnapshotMeta, from_bytes, to_bytes};
 
@@ -42,6 +45,8 @@ pub(crate) struct StoredSnapshot {
     pub(crate) height: u64,
     pub(crate) meta: SnapshotMeta,
     pub(crate) certificate: v1::Checkpoint,
+    /// Its files have no body of the pending erasures up to this height.
+    pub(crate) compacted: u64,
 }
 
 impl StoredSnapshot {
@@ -55,12 +60,6 @@ impl StoredSnapshot {
 struct Note {
     position: Position,
     certificate: Vec<u8>,
-}
-
-/// The certificate in a snapshot's note.
-pub(crate) fn certificate_in(note: &[u8]) -> io::Result<v1::Checkpoint> {
-    let note: Note = from_bytes(note)?;
-    v1::Checkpoint::decode(&note.certificate[..]).map_err(io::Error::other)
 }
 
 /// openraft's snapshot data. It refers to a state on disk, and does not contain it.
@@ -102,8 +101,9 @@ struct Inner {
     bytes: u64,
     /// Whether the next checkpoint makes a snapshot, because a member needs one.
     wanted: bool,
-    /// A snapshot whose block is not certified yet.
-    pending: Option<(u64, Position)>,
+    /// A snapshot whose block is not certified yet: its height, its position, and
+    /// [`StoredSnapshot::compacted`].
+    pending: Option<(u64, Position, u64)>,
     /// The certified snapshots, by ascending height.
     snapshots: Vec<Arc<StoredSnapshot>>,
     /// Snapshots that are no longer kept but may still be being sent.
@@ -132,6 +132,7 @@ pub(crate) struct Snapshots {
     inner: Mutex<Inner>,
     /// Notified when a snapshot was made, whether or not it waits for its certificate.
     pub(crate) made: Notify,
+    pub(crate) erasures: Erasures,
 }
 
 pub(crate) fn meta_of(position: &Position) -> SnapshotMeta {
@@ -160,6 +161,7 @@ impl Snapshots {
                 height,
                 meta: meta_of(&note.position),
                 certificate: certificate.map_err(io::Error::other)?,
+                compacted: 0,
             };
             if purged.is_some_and(|purged| snapshot.index() < purged) {
                 tracing::info!(
@@ -186,7 +188,9 @@ impl Snapshots {
                 ..Inner::default()
             }),
             made: Notify::new(),
+            erasures: Erasures::default(),
         };
+        snapshots.erasures.load(&snapshots.store)?;
         if purged.is_some() && snapshots.newest().is_none() {
             snapshots.snapshot_idle_tip()?;
             // Otherwise the next checkpoint makes one.
@@ -215,14 +219,20 @@ impl Snapshots {
             }
             inner.reset_counters();
         }
-        self.versions
-            .create_snapshot(header.height)
-            .map_err(io::Error::other)?;
+        let compacted = self.create(header.height)?;
         tracing::info!(height = header.height, "a snapshot of the state was made");
-        locked(&self.inner).pending = Some((header.height, position.clone()));
+        locked(&self.inner).pending = Some((header.height, position.clone(), compacted));
         // The block may have been certified while the snapshot was made.
         self.made.notify_one();
         Ok(())
+    }
+
+    /// Makes the files of a snapshot, and returns its [`StoredSnapshot::compacted`].
+    fn create(&self, height: u64) -> io::Result<u64> {
+        // Read first, because a compaction may end while the files are linked.
+        let compacted = self.erasures.compacted();
+        let created = self.versions.create_snapshot(height);
+        created.map(|()| compacted).map_err(io::Error::other)
     }
 
     /// Checks whether the block of the waiting snapshot is certified. Returns the index up to which
@@ -242,12 +252,12 @@ impl Snapshots {
     }
 
     fn settle_pending(&self) -> io::Result<()> {
-        let Some((height, position)) = locked(&self.inner).pending.clone() else {
+        let Some((height, position, compacted)) = locked(&self.inner).pending.clone() else {
             return Ok(());
         };
         let certificate = self.store.checkpoint_at(height).map_err(io::Error::other)?;
         if let Some(certificate) = certificate {
-            return self.certified(height, position, certificate);
+            return self.certified(height, position, certificate, compacted);
         }
         let newest = self.store.latest_checkpoint().map_err(io::Error::other)?;
         if newest.is_some_and(|(newest, _)| newest > height) {
@@ -268,6 +278,7 @@ impl Snapshots {
         height: u64,
         position: Position,
         certificate: v1::Checkpoint,
+        compacted: u64,
     ) -> io::Result<()> {
         let note = to_bytes(&Note {
             position: position.clone(),
@@ -278,10 +289,13 @@ impl Snapshots {
             .map_err(io::Error::other)?;
         let inner = &mut *locked(&self.inner);
         inner.pending = None;
+        // After an erasure on an idle ledger, the new files have replaced those of the same height.
+        inner.snapshots.retain(|snapshot| snapshot.height != height);
         inner.snapshots.push(Arc::new(StoredSnapshot {
             height,
             meta: meta_of(&position),
             certificate,
+            compacted,
         }));
         while inner.snapshots.len() > SNAPSHOTS {
             let old = inner.snapshots.remove(0);
@@ -306,8 +320,9 @@ impl Snapshots {
         position: Position,
         certificate: v1::Checkpoint,
     ) -> io::Result<()> {
+        self.erasures.load(&self.store)?;
         let pending = locked(&self.inner).pending.take();
-        if let Some((pending, _)) = pending {
+        if let Some((pending, ..)) = pending {
             self.versions
                 .remove_snapshot(pending)
                 .map_err(io::Error::other)?;
@@ -317,10 +332,7 @@ impl Snapshots {
             .iter()
             .any(|snapshot| snapshot.height == height);
         if !known {
-            self.versions
-                .create_snapshot(height)
-                .map_err(io::Error::other)?;
-            self.certified(height, position, certificate)?;
+            self.certified(height, position, certificate, self.create(height)?)?;
         }
         let inner = &mut *locked(&self.inner);
         inner.reset_counters();
@@ -359,6 +371,10 @@ impl Snapshots {
             meta,
             snapshot: SnapshotData::Awaited,
         }
+    }
+
+    pub(crate) fn pending_erasures(&self, now_ms: u64) -> PendingErasures {
+        self.erasures.status(self.rules.after_erasure, now_ms)
     }
 
     pub(crate) fn versions(&self) -> &Arc<dyn DatabaseVersions> {

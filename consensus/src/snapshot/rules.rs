@@ -1,11 +1,16 @@
 //! How often snapshots are made.
 
+use std::time::Duration;
+
 /// The number of blocks between two snapshots: a few minutes at some 50 blocks per second. This
 /// keeps the Raft log of small blocks short.
 pub const SNAPSHOT_EVERY_BLOCKS: u64 = 5_000;
 /// The bytes of proposals between two snapshots. The Raft log holds at most about twice as much.
 /// Each snapshot flushes a memtable, which takes the apply thread about 0.2 s.
 pub const SNAPSHOT_EVERY_BYTES: u64 = 64 << 20;
+
+/// How long an erasure waits for others. The other half of an hour is for the work.
+const AFTER_ERASURE: Duration = Duration::from_secs(1_800);
 
 /// When snapshots are made.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -14,6 +19,8 @@ pub struct SnapshotRules {
     pub every_blocks: u64,
     /// Bytes of proposals since the last snapshot.
     pub every_bytes: u64,
+    /// The time from an erasure until the node begins to remove its bodies from its files.
+    pub after_erasure: Duration,
 }
 
 impl Default for SnapshotRules {
@@ -21,6 +28,7 @@ impl Default for SnapshotRules {
         Self {
             every_blocks: SNAPSHOT_EVERY_BLOCKS,
             every_bytes: SNAPSHOT_EVERY_BYTES,
+            after_erasure: AFTER_ERASURE,
         }
     }
 }

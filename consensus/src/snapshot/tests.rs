@@ -74,7 +74,7 @@ fn the_log_may_be_purged_below_the_older_of_two_snapshots_however_they_were_made
         versions.create_snapshot(height).unwrap();
         let certificate = v1::Checkpoint::default();
         snapshots
-            .certified(height, position(index), certificate)
+            .certified(height, position(index), certificate, 0)
             .unwrap();
     };
     certified(5, 12);

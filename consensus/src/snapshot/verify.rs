@@ -11,6 +11,7 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::{self, CertifiedCheckpoint};
 use cairn_ledger::epochs::Epochs;
 use cairn_ledger::foreign::{self, Checked};
+use cairn_storage::erased::Purged;
 use cairn_storage::{Disk, StateStore};
 
 use super::meta_of;
@@ -60,7 +61,8 @@ pub(crate) fn check(
     Ok(())
 }
 
-/// Verifies everything in a state that this or another certificate covers.
+/// Verifies everything in a state that this or another certificate covers, and marks its erasures as
+/// unfinished.
 pub(crate) fn check_state(
     chain: &Chain,
     state: &StateStore,
@@ -68,6 +70,9 @@ pub(crate) fn check_state(
 ) -> io::Result<Checked> {
     let checked = foreign::check(chain, state, certified, &secret()).map_err(invalid_data)?;
     check_certificates(&checked.epochs, state)?;
+    // What another node has removed from its files says nothing about this node's.
+    let unknown = state.set_purged(Purged::default());
+    unknown.map_err(io::Error::other)?;
     Ok(checked)
 }
 

@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use cairn_ledger::canonical;
+use cairn_ledger::{canonical, kinds};
 use cairn_proto::schema::{Described as _, Field, Kind, Schema};
 use cairn_proto::v1;
 use prost::encoding::decode_varint;
@@ -21,6 +21,20 @@ pub enum Unshown {
     /// It has more values than are allowed. A value takes some hundred bytes of memory, even if it has
     /// only two bytes in the message.
     TooManyValues,
+}
+
+/// A signed entry for those who are asked to sign it: its fields, and under `public_fields` the names of
+/// those in its body that everybody can read once it is recorded.
+#[doc(hidden)]
+pub fn draft(bytes: &[u8]) -> Option<Value> {
+    let mut shown = message(v1::SignedEntry::schema(), bytes)?;
+    let entry: v1::SignedEntry = canonical::decode(bytes).ok()?;
+    let envelope: v1::Envelope = canonical::decode(&entry.envelope).unwrap_or_default();
+    if let Some(kind) = kinds::of(envelope.kind()) {
+        let public = kind.disclosure(envelope.visibility()).public;
+        shown["public_fields"] = public.iter().map(|field| field.name).collect();
+    }
+    Some(shown)
 }
 
 /// A message as JSON, from its bytes. `None` if they are none. Fields that the schema does not know

@@ -22,9 +22,14 @@ pub const MAX_DELEGATION_MS: u64 = 30 * DAY_MS;
 /// How far the time of a message or a query may be from a node's clock.
 pub const CLOCK_TOLERANCE_MS: u64 = 300_000;
 
+/// The response header in which a member's node gives its number, on all methods that replicas lack.
+#[doc(hidden)]
+pub const MEMBER_HEADER: &str = "cairn-member";
+
 const DAY_MS: u64 = 86_400_000;
 const MESSAGE_TAG: &[u8] = b"cairn v1 inbox message";
 const QUERY_TAG: &[u8] = b"cairn v1 inbox query";
+const MEMBER_QUERY_TAG: &[u8] = b"cairn v1 inbox member query";
 const DELEGATION_TAG: &[u8] = b"cairn v1 inbox delegation";
 
 /// Why a message or a query is not valid.
@@ -171,7 +176,20 @@ impl Credential {
         })
     }
 
-    /// Signs a query.
+    /// Signs a query that only the node of this member accepts.
+    pub fn query_at_member(
+        &self,
+        chain_id: &Hash,
+        at_ms: u64,
+        member: u64,
+    ) -> Result<v1::InboxQuery, NotSigned> {
+        let data = [at_ms.to_be_bytes(), member.to_be_bytes()].concat();
+        let signature = Some(self.sign(MEMBER_QUERY_TAG, chain_id, &data)?);
+        Ok(v1::InboxQuery { at_ms, signature })
+    }
+
+    /// Signs a query that every node accepts, so whoever gets it can repeat it elsewhere. It is for nodes
+    /// that do not name their member.
     pub fn query(&self, chain_id: &Hash, at_ms: u64) -> Result<v1::InboxQuery, NotSigned> {
         let signature = Some(self.sign(QUERY_TAG, chain_id, &at_ms.to_be_bytes())?);
         Ok(v1::InboxQuery { at_ms, signature })
@@ -246,6 +264,18 @@ pub fn verify_query(chain_id: &Hash, query: &v1::InboxQuery) -> Result<(), Inbox
     let signature = query.signature.as_ref().ok_or(InboxError::Signature)?;
     let data = query.at_ms.to_be_bytes();
     verify(QUERY_TAG, chain_id, signature, &data, query.at_ms)
+}
+
+/// Like [`verify_query`], and also accepts a query that was signed for the node of `member`.
+pub(crate) fn verify_query_at(
+    chain_id: &Hash,
+    query: &v1::InboxQuery,
+    member: u64,
+) -> Result<(), InboxError> {
+    let signature = query.signature.as_ref().ok_or(InboxError::Signature)?;
+    let data = [query.at_ms.to_be_bytes(), member.to_be_bytes()].concat();
+    verify(MEMBER_QUERY_TAG, chain_id, signature, &data, query.at_ms)
+        .or_else(|_| verify_query(chain_id, query))
 }
 
 fn verify(

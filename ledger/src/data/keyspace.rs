@@ -42,6 +42,12 @@ pub const HISTORY: u8 = b's';
 /// Membership changes: the new epoch (8) → EpochChange, once the chain contains its certificate.
 pub const EPOCH: u8 = b'm';
 
+/// Whether this write erases a body.
+#[doc(hidden)]
+pub fn erases(key: &[u8], value: &[u8]) -> bool {
+    key.first() == Some(&BODY) && value.is_empty()
+}
+
 /// Builds a key from the kind of record and `parts`.
 pub fn key(record: u8, parts: &[&[u8]]) -> Vec<u8> {
     let mut key = Vec::with_capacity(1 + parts.iter().map(|p| p.len()).sum::<usize>());

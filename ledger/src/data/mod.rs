@@ -1,7 +1,7 @@
 //! The ledger's data structures. They know no rules and no applications.
 //!
 //! - Entries: `entry` signs them, `admission` checks them without the state. `inbox` signs the
-//!   messages in which drafts travel.
+//!   messages in which drafts travel. `disclosure` says what becomes public of a restricted body.
 //! - Blocks: `chain` has the immutable facts of a ledger, `header` parses headers, `checkpoint`
 //!   cosigns and certifies them, and `policy` defines the quorums. `address` parses where members'
 //!   nodes listen. `edition` names what each edition of the rules changed.
@@ -14,6 +14,8 @@ pub mod address;
 pub mod admission;
 pub mod chain;
 pub mod checkpoint;
+#[doc(hidden)]
+pub mod disclosure;
 #[doc(hidden)]
 pub mod edition;
 pub mod entry;

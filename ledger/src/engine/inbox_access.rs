@@ -100,16 +100,29 @@ impl Readers {
     }
 }
 
-/// The author who has signed a query.
+/// The author who has signed a query that every node accepts.
 pub fn caller(
     chain_id: &Hash,
     state: &dyn StateRead,
     query: &v1::InboxQuery,
     now_ms: u64,
 ) -> Result<Caller, Denied> {
+    // No member has this number.
+    caller_at(chain_id, state, query, now_ms, 0)
+}
+
+/// The author who has signed a query for every node, or for that of `member`.
+#[doc(hidden)]
+pub fn caller_at(
+    chain_id: &Hash,
+    state: &dyn StateRead,
+    query: &v1::InboxQuery,
+    now_ms: u64,
+    member: u64,
+) -> Result<Caller, Denied> {
     let caller = author_of(state, query.signature.as_ref())?;
     check_time(query.at_ms, now_ms)?;
-    inbox::verify_query(chain_id, query)?;
+    inbox::verify_query_at(chain_id, query, member)?;
     Ok(caller)
 }
 

@@ -128,6 +128,24 @@ mod tests {
     }
 
     #[test]
+    fn a_restricted_body_discloses_its_subject_and_nothing_personal() {
+        for row in all() {
+            let disclosure = row.disclosure(Visibility::Restricted);
+            let public: Vec<&str> = disclosure.public.iter().map(|field| field.name).collect();
+            assert!(
+                row.about.is_none_or(|name| public.contains(&name)),
+                "{row:?}"
+            );
+            let body = (row.body)();
+            assert!(
+                !is_personal(body) || !disclosure.restricted.is_empty(),
+                "{row:?}"
+            );
+            assert!(row.disclosure(Visibility::Public).restricted.is_empty());
+        }
+    }
+
+    #[test]
     fn only_mismatched_batches_and_rejected_codes_have_an_explainer() {
         let mut explained = Vec::new();
         for row in all() {

@@ -9,6 +9,7 @@ use cairn_proto::v1::{self, EntryKind, RejectReason, Visibility};
 use prost::Message;
 
 use crate::crypto::hash::Hash;
+use crate::data::disclosure::Disclosure;
 use crate::data::edition::Feature;
 use crate::data::state::{StateError, StateRead};
 use crate::encoding::canonical::{self, CanonicalError};
@@ -66,6 +67,12 @@ impl Kind {
     /// The subject that the envelope must have for this `body`.
     pub fn subject(&self, body: &Bytes) -> Bytes {
         subject((self.body)(), self.about, body)
+    }
+
+    /// Who can read each field of a body with this visibility.
+    #[doc(hidden)]
+    pub fn disclosure(&self, visibility: Visibility) -> Disclosure {
+        Disclosure::of(self.kind, (self.body)(), visibility)
     }
 
     pub(crate) const fn bulk(self) -> Kind {

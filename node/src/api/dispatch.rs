@@ -8,12 +8,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use axum::response::IntoResponse as _;
+use cairn_ledger::inbox::MEMBER_HEADER;
 use http_body::Body as HttpBody;
 use http_body_util::{BodyExt as _, Full};
 use tokio_util::task::AbortOnDropHandle;
 use tonic::body::Body;
 use tonic::codegen::http::header::{CONTENT_TYPE, RETRY_AFTER};
-use tonic::codegen::http::{HeaderMap, Request, Response, StatusCode};
+use tonic::codegen::http::{HeaderMap, HeaderValue, Request, Response, StatusCode};
 use tonic::codegen::{Bytes, StdError};
 use tonic::service::Routes;
 use tonic::{Code, Status};
@@ -37,7 +38,8 @@ const DETAILS: &str = "grpc-status-details-bin";
 /// What answers the calls of one listener.
 pub struct Dispatcher {
     callers: Callers,
-    on_replica: bool,
+    /// The number of this node's member. A replica has none.
+    member: Option<HeaderValue>,
     routes: Routes,
     pages: axum::Router,
     /// Only for the public.
@@ -60,7 +62,7 @@ impl Dispatcher {
     ) -> Self {
         Self {
             callers,
-            on_replica: false,
+            member: None,
             routes: routes.prepare(),
             pages: pages.with_state(()),
             http_api: None,
@@ -82,10 +84,10 @@ impl Dispatcher {
         }
     }
 
-    /// Refuses what a replica cannot answer. It is not forwarded, or a surge would reach the members.
-    pub fn on_replica(self) -> Self {
+    /// Also answers the methods that only members have.
+    pub fn of_member(self, raft_id: u64) -> Self {
         Self {
-            on_replica: true,
+            member: Some(raft_id.into()),
             ..self
         }
     }
@@ -214,11 +216,31 @@ impl Dispatcher {
         if let Err(status) = method.admit(self.callers) {
             return refuse(status);
         }
-        if self.on_replica && method.nodes == Nodes::Members {
+        if method.nodes == Nodes::Any {
+            return self.run(request, connection, method).await;
+        }
+        // A replica forwards nothing, or a surge would reach the members.
+        let Some(member) = self.member.clone() else {
             self.metrics
                 .call(method.label(), Code::Unavailable, Duration::ZERO);
             return members_only().into_http();
-        }
+        };
+        let mut response = self.run(request, connection, method).await;
+        response.headers_mut().insert(MEMBER_HEADER, member);
+        response
+    }
+
+    /// Runs a call on the thread for its kind of work, unless the node is overloaded.
+    async fn run<B>(
+        self: Arc<Self>,
+        request: Request<B>,
+        connection: Connection,
+        method: &'static Method,
+    ) -> Response<Body>
+    where
+        B: HttpBody<Data = Bytes> + Send + 'static,
+        B::Error: Into<StdError>,
+    {
         let work = method.work;
         if self.delay.rejects(work) {
             let code = Code::ResourceExhausted;

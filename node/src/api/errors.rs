@@ -73,6 +73,10 @@ pub mod reason {
     pub const MESSAGE_REPLACED: &str = "MESSAGE_REPLACED";
     /// A message for the inbox could not be written to the disk.
     pub const MESSAGE_NOT_STORED: &str = "MESSAGE_NOT_STORED";
+    /// The entry is restricted, although the public record of a lottery needs its body.
+    pub const MUST_BE_PUBLIC: &str = "MUST_BE_PUBLIC";
+    /// The node's files still have erased bodies, which no backup may get.
+    pub const ERASURE_PENDING: &str = "ERASURE_PENDING";
     /// The cluster is formed already, or cannot be.
     pub const INITIALIZE_REJECTED: &str = "INITIALIZE_REJECTED";
 }

@@ -94,6 +94,8 @@ static METHODS: &[Method] = &[
     row("/cairn.v1.AdminService/SetLogLevels",             OPERATOR, Read,   Any,     Messages::One,  Responses::One),
     row("/cairn.v1.AdminService/SetSnapshotAside",         OPERATOR, Read,   Members, Messages::One,  Responses::One),
 
+    row("/cairn.v1.MaintenanceService/PurgeErased",        OPERATOR, Read,   Members, Messages::One,  Responses::One),
+
     row("/cairn.v1.ReplicaAdminService/GetReplicaStatus",  OPERATOR, Read,   Any,     Messages::One,  Responses::One),
 
     row("/grpc.health.v1.Health/Check",                    ALL,      Read,   Any,     Messages::One,  Responses::One),
@@ -193,7 +195,7 @@ mod tests {
         let paths = METHODS.iter().map(|method| method.path);
         for method in paths.filter(|path| path.starts_with("/cairn.")) {
             let may = |callers: Callers| Method::at(method).unwrap().admit(callers).is_ok();
-            let of_the_node = method.contains("AdminService");
+            let of_the_node = method.contains("AdminService") || method.contains("Maintenance");
             assert!(may(Operator), "{method}");
             let copies = method.ends_with("/StreamMap");
             assert_eq!(may(Replicas), copies, "{method}");

@@ -19,7 +19,7 @@
 mod access;
 mod audit_log;
 mod dispatch;
-mod errors;
+pub(crate) mod errors;
 mod http;
 mod limits;
 mod listener;
@@ -37,6 +37,7 @@ use cairn_proto::v1::code_status_service_server::CodeStatusServiceServer;
 use cairn_proto::v1::inbox_service_server::InboxServiceServer;
 use cairn_proto::v1::ledger_service_server::LedgerServiceServer;
 use cairn_proto::v1::lottery_service_server::LotteryServiceServer;
+use cairn_proto::v1::maintenance_service_server::MaintenanceServiceServer;
 use cairn_proto::v1::replica_admin_service_server::ReplicaAdminServiceServer;
 use cairn_proto::v1::replica_service_server::ReplicaServiceServer;
 use tokio_util::sync::CancellationToken;
@@ -139,8 +140,8 @@ impl ApiServer {
             pages = pages.merge(site::routes(self.site.clone()));
         }
         let mut dispatcher = Dispatcher::new(callers, routes, pages, self.metrics.clone());
-        if let Backend::Replica(_) = self.backend {
-            dispatcher = dispatcher.on_replica();
+        if let Ok(member) = self.config.member() {
+            dispatcher = dispatcher.of_member(member.raft_id);
         }
         let (dispatcher, max_concurrent_calls) = match callers {
             Callers::Public => {
@@ -214,12 +215,14 @@ impl ApiServer {
             (Callers::Operator, Backend::Member(core), Some(member)) => {
                 let admin = admin::AdminApi {
                     core: core.clone(),
+                    inbox: member.inbox.clone(),
                     chain: chain.clone(),
                     peers: member.peers.clone(),
                     config: self.config.clone(),
                 };
-                routes = routes.add_service(AdminServiceServer::new(admin));
-                services.push("cairn.v1.AdminService");
+                routes = routes.add_service(AdminServiceServer::new(admin.clone()));
+                routes = routes.add_service(MaintenanceServiceServer::new(admin));
+                services.extend(["cairn.v1.AdminService", "cairn.v1.MaintenanceService"]);
             }
             (Callers::Operator, Backend::Replica(replica), _) => {
                 let admin = replica_admin::ReplicaAdminApi {

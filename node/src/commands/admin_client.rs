@@ -2,18 +2,25 @@
 //! in `monitoring::faults`.
 
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
 use cairn_proto::v1;
 use cairn_proto::v1::admin_service_client::AdminServiceClient;
+use cairn_proto::v1::maintenance_service_client::MaintenanceServiceClient;
 use cairn_proto::v1::replica_admin_service_client::ReplicaAdminServiceClient;
 use tonic::Code;
 use tonic::transport::{Channel, Endpoint};
+use tonic_types::StatusExt as _;
+
+use crate::api::errors::reason;
+use crate::log;
 
 /// Forming the cluster takes a round trip to a majority, and a snapshot waits for its certificate; all else is
 /// answered at once.
 const CALL_TIMEOUT: Duration = Duration::from_secs(60);
+/// How long a backup waits for the removal of erased bodies.
+const ERASURE_TIMEOUT: Duration = Duration::from_secs(3_600);
 /// Between attempts to reach a node that is still starting.
 const RETRY_DELAY: Duration = Duration::from_millis(200);
 
@@ -78,11 +85,29 @@ impl AdminClient {
             .map_err(|status| rejected(&status))
     }
 
-    /// Has it set a certified snapshot of its state aside for a backup; the certificate.
+    /// Has the node begin to remove erased bodies from its files.
+    pub async fn purge_erased(&self) -> anyhow::Result<()> {
+        let mut client = MaintenanceServiceClient::new(self.1.clone());
+        let answer = client.purge_erased(v1::PurgeErasedRequest {}).await;
+        answer.map(drop).map_err(|status| rejected(&status))
+    }
+
+    /// Has it set a certified snapshot of its state aside for a backup; the certificate. Waits while the
+    /// node removes erased bodies from its state.
     pub async fn set_snapshot_aside(&mut self) -> anyhow::Result<v1::Checkpoint> {
-        let request = v1::SetSnapshotAsideRequest {};
-        let answer = self.0.set_snapshot_aside(request).await;
-        let answer = answer.map_err(|status| rejected(&status))?;
+        let (began, mut is_noted) = (Instant::now(), false);
+        let answer = loop {
+            let request = v1::SetSnapshotAsideRequest {};
+            match self.0.set_snapshot_aside(request).await {
+                Ok(answer) => break answer,
+                Err(status) if is_erasing(&status) && began.elapsed() < ERASURE_TIMEOUT => {
+                    if !std::mem::replace(&mut is_noted, true) {
+                        log::print(format_args!("waiting    {}", status.message()));
+                    }
+                }
+                Err(status) => return Err(rejected(&status)),
+            }
+        };
         let checkpoint = answer.into_inner().checkpoint;
         checkpoint.context("the node named no certificate: it is of another version")
     }
@@ -95,6 +120,12 @@ impl AdminClient {
             .map(|answer| answer.into_inner().before)
             .map_err(|status| rejected(&status))
     }
+}
+
+fn is_erasing(status: &tonic::Status) -> bool {
+    let info = status.get_details_error_info();
+    status.code() == Code::Unavailable
+        && info.is_some_and(|it| it.reason == reason::ERASURE_PENDING)
 }
 
 fn rejected(status: &tonic::Status) -> anyhow::Error {

@@ -6,6 +6,7 @@
 //! - `admin_client`: calls to the running node, over its socket.
 //! - `status`, `doctor`: report problems of the node and of its machine, in a format of `output`.
 //! - `replica_status`: what `status` prints on a replica.
+//! - `purge_erased`: finishes pending erasures at once.
 //! - `rehearse`: measures the node's capacity.
 //! - `backup`: makes, lists and restores backups; also the subcommands repair and uncertified.
 //! - `fsck`: checks the data of a stopped node.
@@ -15,6 +16,7 @@ mod backup;
 mod doctor;
 mod fsck;
 mod output;
+mod purge_erased;
 mod rehearse;
 mod replica_status;
 mod status;
@@ -94,6 +96,18 @@ enum Command {
         levels: String,
         #[command(flatten)]
         flags: Flags,
+    },
+    /// Remove erased bodies from the data folder of the running node now, and wait until they are gone
+    #[command(
+        after_help = "The node does this by itself within an hour of an erasure. It goes on recording entries \
+                      meanwhile.\n\n  cairn-node purge-erased --config node.toml"
+    )]
+    PurgeErased {
+        #[command(flatten)]
+        flags: Flags,
+        /// Seconds to wait at most
+        #[arg(long, default_value_t = 600, value_name = "SECONDS")]
+        wait: u64,
     },
     /// Measure how many requests per second the running node can answer
     #[command(
@@ -241,6 +255,9 @@ pub fn main() -> ExitCode {
         } => status::run(flags, alive, output),
         Command::Doctor { flags, output } => doctor::run(flags, output),
         Command::LogLevels { levels, flags } => log_levels(flags, levels),
+        Command::PurgeErased { flags, wait } => load_member(flags).and_then(|config| {
+            process::runtime()?.block_on(purge_erased::run(&config, Duration::from_secs(wait)))
+        }),
         Command::Rehearse { flags, range } => rehearse(flags, &range),
         Command::Backup { flags, destination } => run_backup(flags, &destination),
         Command::Backups {

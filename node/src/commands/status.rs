@@ -76,7 +76,8 @@ fn to_json(status: &v1::GetNodeStatusResponse) -> Value {
         raft_state, term, leader, voting_members, answering_members, needed_members, applied_height,
         certified_height, tree_size, missing_blocks, comparing, uncertified_ms, queued_entries,
         pending_entries, oldest_pending_ms, rules_version, next_rules_version, next_rules_height,
-        newest_known_rules, equivocations, log_fork, stopped, clock_ahead_ms, longest_round_trip_ms
+        newest_known_rules, equivocations, log_fork, stopped, clock_ahead_ms, longest_round_trip_ms,
+        pending_erasures, erasure_starts_in_ms, erasure_running_ms, erasure_step
     };
     json["chain_id"] = hex::encode(&status.chain_id).into();
     json["peers"] = peers.collect();
@@ -135,10 +136,26 @@ fn lines(status: &v1::GetNodeStatusResponse) -> Vec<String> {
                 status.rules_version, status.next_rules_height
             ),
         },
+        format!("erasures   {}", erasures(status)),
         String::new(),
     ];
     lines.extend(table(&status.peers));
     lines
+}
+
+fn erasures(status: &v1::GetNodeStatusResponse) -> String {
+    let time = |ms: u64| humantime::format_duration(Duration::from_secs(ms.div_ceil(1_000)));
+    match (status.pending_erasures, &status.erasure_step[..]) {
+        (0, _) => "none pending".to_owned(),
+        (pending, "") => format!(
+            "{pending} pending; their bodies are removed in {}, or now by cairn-node purge-erased",
+            time(status.erasure_starts_in_ms)
+        ),
+        (pending, step) => format!(
+            "{pending} pending; the removal began {} ago, and is {step}",
+            time(status.erasure_running_ms)
+        ),
+    }
 }
 
 /// One line for each member, below a line with names. Each column is as wide as its longest text.

@@ -5,7 +5,7 @@
 use super::File;
 
 /// Keys of tables, and their tables.
-const IN_TABLES: [(&str, &str); 10] = [
+const IN_TABLES: [(&str, &str); 11] = [
     ("certificate", "tls"),
     ("key", "tls"),
     ("certificates", "auditors"),
@@ -16,6 +16,7 @@ const IN_TABLES: [(&str, &str); 10] = [
     ("election_max_ms", "timing"),
     ("every_blocks", "snapshots"),
     ("every_mib", "snapshots"),
+    ("after_erasure_seconds", "snapshots"),
 ];
 
 /// What the parser's `message` most likely means, and what to do.

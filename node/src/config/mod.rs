@@ -190,7 +190,8 @@ struct File {
     timing: FileTiming,
     /// Table: the node makes a snapshot of its state for members that are behind after `every_blocks` (5000) blocks
     /// or `every_mib` (64) MiB of proposals, and purges its Raft log below the previous snapshot. The log grows to
-    /// about twice that size.
+    /// about twice that size. `after_erasure_seconds` (1800) after an erasure, the node begins to remove the erased
+    /// bodies from its files, together with those of later erasures.
     /// Default: the numbers in brackets.
     snapshots: FileSnapshots,
 }
@@ -229,6 +230,7 @@ struct FileTls {
 struct FileSnapshots {
     every_blocks: Option<u64>,
     every_mib: Option<u64>,
+    after_erasure_seconds: Option<u64>,
 }
 
 #[derive(Debug, Default, PartialEq, Deserialize)]

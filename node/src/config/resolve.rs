@@ -252,6 +252,8 @@ fn snapshots(file: &FileSnapshots) -> Result<SnapshotRules, ConfigError> {
             Some(mib) => mib.saturating_mul(1 << 20),
             None => rules.every_bytes,
         },
+        after_erasure: (file.after_erasure_seconds)
+            .map_or(rules.after_erasure, Duration::from_secs),
     };
     if rules.every_blocks == 0 || rules.every_bytes == 0 {
         return Err(ConfigError::Invalid {

@@ -6,10 +6,8 @@ use std::path::Path;
 
 use anyhow::{Context as _, bail};
 use cairn_platform::own_file;
+use cairn_storage::database_versions::BACKUP_LOCK;
 use rustix::process::geteuid;
-
-/// Held while a backup, a restore or a check of one works in the data folder.
-const LOCK: &str = "backup.lock";
 
 /// Nobody else works with backups in this data folder while this is held.
 pub fn acquire(data: &Path) -> anyhow::Result<File> {
@@ -21,7 +19,7 @@ pub fn acquire(data: &Path) -> anyhow::Result<File> {
             data.display()
         );
     }
-    let path = data.join(LOCK);
+    let path = data.join(BACKUP_LOCK);
     let cannot = || format!("cannot use {}", path.display());
     #[expect(clippy::disallowed_methods, reason = "opens the lock file")]
     let file = File::options()
@@ -42,7 +40,7 @@ pub fn acquire(data: &Path) -> anyhow::Result<File> {
 
 /// Waits for a backup or a restore that works in this data folder; whether there was one.
 pub fn wait(data: &Path) -> anyhow::Result<bool> {
-    let Ok(file) = own_file::open(data.join(LOCK)) else {
+    let Ok(file) = own_file::open(data.join(BACKUP_LOCK)) else {
         return Ok(false);
     };
     match file.try_lock() {

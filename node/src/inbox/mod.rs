@@ -49,6 +49,8 @@ pub enum InboxFailure {
 
 /// The inbox of a member's node.
 pub struct Inbox {
+    /// The number of this node's member.
+    member: u64,
     core: Core,
     chain: Arc<Chain>,
     peers: Arc<Peers>,
@@ -66,6 +68,7 @@ impl Inbox {
     ) -> io::Result<Arc<Inbox>> {
         let store = Store::open(&data.join("inbox"), &chain.id, Limits::DEFAULT)?;
         Ok(Arc::new(Inbox {
+            member: core.status().raft_id,
             core,
             chain,
             peers,
@@ -78,7 +81,7 @@ impl Inbox {
     pub async fn run(self: Arc<Self>) {
         let sweep = async {
             loop {
-                let pause = match self.blocking(Inbox::sweep).await {
+                let pause = match self.sweep().await {
                     Ok(()) => SWEEP_INTERVAL,
                     // Just after its start, a node has no certified state.
                     Err(_) => Duration::from_secs(1),
@@ -122,7 +125,8 @@ impl Inbox {
 
     fn caller(&self, query: &v1::InboxQuery) -> Result<Caller, InboxFailure> {
         let (view, now_ms) = (self.view()?, self.core.now_ms());
-        Ok(inbox_access::caller(&self.chain.id, &*view, query, now_ms)?)
+        let caller = inbox_access::caller_at(&self.chain.id, &*view, query, now_ms, self.member);
+        Ok(caller?)
     }
 
     fn accept(
@@ -159,11 +163,14 @@ impl Inbox {
         self.store.put(summary, stored, is_obsolete)
     }
 
-    fn sweep(&self) -> Result<(), InboxFailure> {
-        let view = self.view()?;
-        self.store
-            .remove_if(|summary| self.is_obsolete(&view, summary));
-        Ok(())
+    /// Deletes the messages that nobody needs any more.
+    pub async fn sweep(self: &Arc<Self>) -> Result<(), InboxFailure> {
+        self.blocking(|inbox| {
+            let view = inbox.view()?;
+            (inbox.store).remove_if(|summary| inbox.is_obsolete(&view, summary));
+            Ok(())
+        })
+        .await
     }
 
     /// Whether a message is too old, its key was replaced or revoked, or the ledger has decided its draft.

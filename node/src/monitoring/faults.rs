@@ -12,6 +12,9 @@ const MAX_UNCERTIFIED_MS: u64 = 10_000;
 /// At two seconds members stop hearing each other.
 const MAX_CLOCK_SKEW_MS: u64 = 1_000;
 
+/// With the default delay, a longer removal of erased bodies ends more than an hour after the erasure.
+const MAX_ERASURE_MS: u64 = 1_800_000;
+
 /// Below so much free space the alert is sent, too (`packaging/monitoring`).
 const MIN_FREE_BYTES: u64 = 2 << 30;
 
@@ -131,6 +134,17 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
             format!(
                 "a member signed two headers for one height ({proofs} proofs): export them with cairn audit \
                  evidence, and talk to each other before anybody restarts anything"
+            ),
+        );
+    }
+    if status.erasure_running_ms > MAX_ERASURE_MS {
+        let (minutes, step) = (status.erasure_running_ms / 60_000, &status.erasure_step);
+        add(
+            format!(
+                "已清除的内容还在这个节点的磁盘上，删除已进行 {minutes} 分钟。请联系运维人员。"
+            ),
+            format!(
+                "erased bodies are still on this node's disk after {minutes} minutes of work: it is {step}"
             ),
         );
     }

@@ -108,6 +108,8 @@ pub struct Metrics {
     disk_free: Gauge,
     certificate_expiry: Gauge,
     last_backup: Gauge,
+    pending_erasures: Gauge,
+    erasure_running: Seconds,
     clock_offset: Seconds,
     oldest_pending: Seconds,
     uncertified_for: Seconds,
@@ -252,8 +254,18 @@ impl Metrics {
             "When the last backup was finished; 0: never",
             &self.last_backup,
         );
+        gauge(
+            "pending_erasures",
+            "Erasures whose bodies may still be in the data folder",
+            &self.pending_erasures,
+        );
         let mut seconds_gauge =
             |name, help, gauge: &Seconds| registry.register(name, help, gauge.clone());
+        seconds_gauge(
+            "erasure_running_seconds",
+            "How long the node has been removing erased bodies from its files; 0 if it is not",
+            &self.erasure_running,
+        );
         seconds_gauge(
             "clock_offset_seconds",
             "How far this node's clock is ahead of the other members'",
@@ -345,6 +357,9 @@ impl Metrics {
         let seconds = |time: Option<Duration>| time.unwrap_or_default().as_secs_f64();
         self.oldest_pending.set(seconds(status.oldest_pending));
         self.uncertified_for.set(seconds(status.uncertified_for));
+        set(&self.pending_erasures, status.erasures.count);
+        let erasing_for = status.erasures.running.map(|(time, _)| time);
+        self.erasure_running.set(seconds(erasing_for));
         let ahead_ms = status.clock_ahead_ms().unwrap_or(0);
         self.clock_offset.set(ahead_ms as f64 / 1e3);
     }

@@ -7,6 +7,7 @@ mod cluster;
 mod details;
 mod edge;
 mod editions;
+mod erasure;
 mod http;
 mod inbox;
 mod old_copies;

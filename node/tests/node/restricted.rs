@@ -231,3 +231,20 @@ async fn is_gone(cluster: &Cluster, id: u8, recorded: &[Recorded], erasure: u64)
         }
     }
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn no_restricted_entry_is_admitted_that_a_lottery_needs() {
+    let mut cluster = Cluster::new();
+    cluster.form().await;
+    let round = v1::BeaconRound {
+        lottery_id: vec![1; 32].into(),
+        ..v1::BeaconRound::default()
+    };
+    let (kind, restricted) = (EntryKind::BeaconRound, Visibility::Restricted);
+    let entry = cluster.compose(kind, restricted, &round.lottery_id, &round, &[authority()]);
+    let (_, refusal) = cluster.stream(1, vec![entry.clone()]).await;
+    for refusal in [refusal, cluster.submit(1, entry).await.unwrap_err()] {
+        let info = refusal.get_details_error_info();
+        assert_eq!(info.unwrap().reason, "MUST_BE_PUBLIC");
+    }
+}

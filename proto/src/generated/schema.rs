@@ -878,7 +878,7 @@ pub(crate) static SIGNED_INBOX_MESSAGE: Schema = Schema { name: "SignedInboxMess
     Field { tag: 2, name: "signature", doc: doc!("The sender's signature."), label: NO_LABEL, kind: Kind::Message(&INBOX_SIGNATURE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::SignedInboxMessage { fn schema() -> &'static Schema { &SIGNED_INBOX_MESSAGE } }
-pub(crate) static INBOX_QUERY: Schema = Schema { name: "InboxQuery", doc: doc!("Shows which author asks."), label: NO_LABEL, fields: &[
+pub(crate) static INBOX_QUERY: Schema = Schema { name: "InboxQuery", doc: doc!("Shows which author asks. It is signed for one member's node, or for all."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "at_ms", doc: doc!("Milliseconds since 1970. At most five minutes from the node's clock."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "signature", doc: doc!("The author's signature."), label: NO_LABEL, kind: Kind::Message(&INBOX_SIGNATURE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };

@@ -8,7 +8,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use bytes::Bytes;
 
-use crate::database_versions::{BACKUP_FOLDER, BackupSource, DatabaseVersions, SnapshotFile};
+use crate::database_versions::{
+    BACKUP_FOLDER, BACKUP_LOCK, BackupSource, DatabaseVersions, SnapshotFile,
+};
 use crate::disk::{Disk, DiskError};
 use crate::rocks::files::{io_error, make_folder, remove_folder, sync_folder, write_durably};
 use crate::rocks::open::OpenDb;
@@ -122,6 +124,10 @@ impl RocksDatabaseVersions {
             };
             open.dropped.push((number, users));
         }
+        self.remove_dropped(open);
+    }
+
+    fn remove_dropped(&self, open: &mut Open) {
         open.dropped.retain(|(number, users)| {
             let folder = self.folder.join(number.to_string());
             if users.strong_count() > 0 {
@@ -177,6 +183,20 @@ impl DatabaseVersions for RocksDatabaseVersions {
 
     fn abort(&self) {
         self.drop_begun(&mut self.opened());
+    }
+
+    fn remove_unused(&self) -> Result<bool, DiskError> {
+        let backup = self.folder.join(BACKUP_FOLDER);
+        if backup.exists() {
+            let lock = File::open(self.folder.with_file_name(BACKUP_LOCK));
+            if lock.as_ref().is_ok_and(|lock| lock.try_lock().is_err()) {
+                return Ok(false);
+            }
+            remove_folder(&backup)?;
+        }
+        let mut open = self.opened();
+        self.remove_dropped(&mut open);
+        Ok(open.dropped.is_empty())
     }
 
     fn free_bytes(&self) -> Result<u64, DiskError> {

@@ -1,4 +1,4 @@
-//! Writes of small files and folders that survive a power loss.
+//! Writes of small files and folders that survive a power loss, and the errors of files.
 //!
 //! A small file is replaced completely or not at all. A name is durable once its folder is synced.
 
@@ -20,6 +20,26 @@ pub(crate) fn io_error(doing: &'static str, path: &Path) -> impl Fn(io::Error) -
             doing,
             detail: format!("{}: {error}", path.display()),
         },
+    }
+}
+
+/// Converts RocksDB's errors, which are only text, into typed ones.
+pub(crate) fn disk_error(doing: &'static str, path: &Path, error: &rocksdb::Error) -> DiskError {
+    let detail = error.as_ref().to_owned();
+    if detail.contains("No space left on device") || detail.contains("Disk quota exceeded") {
+        return DiskError::Full { detail };
+    }
+    match error.kind() {
+        rocksdb::ErrorKind::Corruption => DiskError::Corrupt {
+            place: path.display().to_string(),
+            detail,
+        },
+        // A file that the manifest names is missing.
+        rocksdb::ErrorKind::IOError if detail.contains("No such file") => DiskError::Corrupt {
+            place: path.display().to_string(),
+            detail,
+        },
+        _ => DiskError::Io { doing, detail },
     }
 }
 

@@ -20,13 +20,14 @@
 //!
 //! Modules: `memory` (sizes of caches and memtables), `database_versions` (replacing a whole database), `tail_marker` and `wal_gaps` (lost
 //! writes), `manifest` and `records` (what these read of RocksDB's files), `latch` (no writes after
-//! a failed one), `files` (durable small files), `open` (closing before the process exits).
+//! a failed one), `compaction` (removing old values from files), `files` (durable small files), `open` (closing before the process exits).
 
 #![expect(
     clippy::disallowed_methods,
     reason = "only the node uses these files, under the lock of its data folder"
 )]
 
+mod compaction;
 mod database_versions;
 mod files;
 mod latch;
@@ -48,7 +49,7 @@ use rocksdb::{
 };
 
 pub use self::database_versions::RocksDatabaseVersions;
-use self::files::make_folder;
+use self::files::{disk_error, make_folder};
 use self::latch::Latch;
 pub use self::memory::Memory;
 use self::open::OpenDb;
@@ -328,6 +329,15 @@ impl Disk for RocksDisk {
         Ok(total)
     }
 
+    fn approximate_bytes_between(&self, first: &[u8], last: &[u8]) -> u64 {
+        let range = [rocksdb::Range::new(first, last)];
+        self.db.get_approximate_sizes(&range).iter().sum()
+    }
+
+    fn compact(&self, first: &[u8], last: &[u8]) -> Result<(), DiskError> {
+        compaction::compact(&self.db, &self.path, first, last)
+    }
+
     fn tail_marker(&self) -> Result<Option<Bytes>, DiskError> {
         Ok(self.marker().and_then(|marker| marker.get()))
     }
@@ -512,24 +522,4 @@ fn encoded_len(op: &Op<'_>) -> usize {
 
 fn copied(slice: DBPinnableSlice<'_>) -> Bytes {
     Bytes::copy_from_slice(&slice)
-}
-
-/// Converts RocksDB's errors, which are only text, into typed ones.
-fn disk_error(doing: &'static str, path: &Path, error: &rocksdb::Error) -> DiskError {
-    let detail = error.as_ref().to_owned();
-    if detail.contains("No space left on device") || detail.contains("Disk quota exceeded") {
-        return DiskError::Full { detail };
-    }
-    match error.kind() {
-        rocksdb::ErrorKind::Corruption => DiskError::Corrupt {
-            place: path.display().to_string(),
-            detail,
-        },
-        // A file that the manifest names is missing.
-        rocksdb::ErrorKind::IOError if detail.contains("No such file") => DiskError::Corrupt {
-            place: path.display().to_string(),
-            detail,
-        },
-        _ => DiskError::Io { doing, detail },
-    }
 }

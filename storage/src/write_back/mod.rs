@@ -291,6 +291,15 @@ impl<D: Disk> Disk for WriteBack<D> {
         self.below().approximate_bytes()
     }
 
+    fn approximate_bytes_between(&self, first: &[u8], last: &[u8]) -> u64 {
+        self.below().approximate_bytes_between(first, last)
+    }
+
+    fn compact(&self, first: &[u8], last: &[u8]) -> Result<(), DiskError> {
+        self.shared.write_back(None)?;
+        self.below().compact(first, last)
+    }
+
     fn tail_marker(&self) -> Result<Option<Bytes>, DiskError> {
         self.below().tail_marker()
     }

@@ -4,6 +4,7 @@
 
 mod database_versions;
 mod disk;
+mod erased;
 mod lost_flush;
 mod raft_log;
 mod state_store;

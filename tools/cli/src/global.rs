@@ -30,6 +30,16 @@ pub struct Global {
         default_value = DEFAULT_NODE
     )]
     pub nodes: Vec<String>,
+    /// Address of a read replica. It is asked before the nodes, and gets no bodies of entries and no requests of the
+    /// inbox. Repeat the flag, or separate with commas
+    #[arg(
+        long = "replica",
+        global = true,
+        value_name = "HOST:PORT",
+        env = "CAIRN_REPLICA",
+        value_delimiter = ','
+    )]
+    pub replicas: Vec<String>,
     /// CA certificate (PEM) to trust for nodes named as https://HOST:PORT (default: the system's
     /// CAs)
     #[arg(long, global = true, value_name = "FILE", env = "CAIRN_CA")]
@@ -111,8 +121,10 @@ impl Global {
     /// Separates nodes that were typed with full-width commas or with blanks after the commas.
     pub fn split_nodes(&mut self) {
         let node = |named: &str| Ok(named.to_owned());
-        let lists = self.nodes.iter().map(|named| text::list(named, node));
-        self.nodes = lists.flatten().flatten().collect();
+        for addresses in [&mut self.nodes, &mut self.replicas] {
+            let lists = addresses.iter().map(|named| text::list(named, node));
+            *addresses = lists.flatten().flatten().collect();
+        }
     }
 
     /// The settings of a session.
@@ -130,12 +142,13 @@ impl Global {
             authority: authority.transpose()?,
             identity,
         };
-        Ok(Settings {
+        let settings = Settings {
             nodes: self.nodes.clone(),
             tls,
             pin,
             timeout: self.timeout,
-        })
+        };
+        Ok(settings.with_replicas(&self.replicas))
     }
 }
 

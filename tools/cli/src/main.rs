@@ -17,7 +17,7 @@
 //!   `period` has the flags for a period, and `held` reads a checkpoint from an earlier visit.
 //! - Output: only `output` writes to the terminal, and it shows text from others safely. `progress` draws
 //!   bars, `certificate` formats certificates, `fields` bodies and values, `review` changes of
-//!   members, and `age` warns of old answers.
+//!   members, `disclosure` what becomes public, and `age` warns of old answers.
 //! - Failures: `exit` has the exit codes, and the advice for each cause.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
@@ -26,6 +26,7 @@ mod age;
 mod certificate;
 mod cli;
 mod commands;
+mod disclosure;
 mod drafts;
 mod exit;
 mod fields;

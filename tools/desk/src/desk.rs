@@ -69,6 +69,10 @@ impl Desk {
             settings.nodes.clone_from(&options.nodes);
             folder.save_settings(&settings)?;
         }
+        if !options.replicas.is_empty() {
+            settings.replicas.clone_from(&options.replicas);
+            folder.save_settings(&settings)?;
+        }
         Ok(Desk {
             folder,
             jobs: JobRunner::default(),
@@ -140,8 +144,11 @@ impl Desk {
     /// How jobs connect. Each has a connection of its own, because it has its own runtime.
     pub fn connection(&self) -> Result<cairn_client::settings::Settings, Failure> {
         let chain = read_genesis(&self.folder.genesis())?;
-        let nodes = self.settings().nodes;
-        let mut settings = cairn_client::settings::Settings::new(chain.id, nodes);
+        let Settings {
+            nodes, replicas, ..
+        } = self.settings();
+        let mut settings =
+            cairn_client::settings::Settings::new(chain.id, nodes).with_replicas(replicas);
         let authority = self.folder.path().join("authority.pem");
         let authority = authority.exists().then(|| read_pem(&authority));
         settings.tls = Tls {

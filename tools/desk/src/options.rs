@@ -16,6 +16,8 @@ pub struct Options {
     pub genesis: Option<PathBuf>,
     /// Addresses of nodes, for the first start, or if they have changed.
     pub nodes: Vec<String>,
+    /// Addresses of read replicas, if they have changed.
+    pub replicas: Vec<String>,
     /// How long it may be unused before it ends.
     pub idle_timeout: Duration,
 }
@@ -27,6 +29,7 @@ impl Options {
             folder,
             genesis: None,
             nodes: Vec::new(),
+            replicas: Vec::new(),
             idle_timeout: IDLE_TIMEOUT,
         }
     }

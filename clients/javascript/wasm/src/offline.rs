@@ -3,7 +3,6 @@
 use cairn_json::{proof, write};
 use cairn_ledger::lottery::check::Opening;
 use cairn_ledger::{canonical, entry, hash};
-use cairn_proto::schema::Described as _;
 use cairn_proto::v1::{self, SignaturePurpose};
 use wasm_bindgen::prelude::*;
 
@@ -68,8 +67,7 @@ pub fn entry_id(draft: &str) -> Result<String, JsError> {
 #[wasm_bindgen(js_name = showEntry)]
 pub fn show_entry(draft: &str) -> Result<String, JsError> {
     let entry = canonical::encode(&read(draft)?);
-    let shown = write::message(v1::SignedEntry::schema(), &entry);
-    Ok(shown.unwrap_or_default().to_string())
+    Ok(write::draft(&entry).unwrap_or_default().to_string())
 }
 
 /// The draft file with one more approval.

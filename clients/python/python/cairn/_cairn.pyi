@@ -27,6 +27,7 @@ class Session:
         timeout: float,
         authority: bytes | None,
         identity: tuple[bytes, bytes] | None,
+        replicas: Sequence[str],
     ) -> Session: ...
     @property
     def name(self) -> str: ...

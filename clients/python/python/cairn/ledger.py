@@ -86,7 +86,10 @@ class Entry:
 
     @property
     def fields(self) -> dict[str, Any]:
-        """What the entry says: its envelope, its body and its signatures."""
+        """What the entry says: its envelope, its body and its signatures.
+
+        `public_fields` names the fields of the body that everybody can read once the entry is recorded.
+        """
         fields: dict[str, Any] = json.loads(_cairn.show_entry(self.content))
         return fields
 
@@ -109,10 +112,11 @@ class Ledger:
         authority: bytes | None,
         identity: tuple[bytes, bytes] | None,
         max_age: float | None,
+        replicas: Sequence[str] = (),
     ) -> None:
         self._max_age = max_age
         self.chain_id = chain_id.strip()
-        self._settings = (list(nodes), self.chain_id, timeout, authority, identity)
+        self._settings = (list(nodes), self.chain_id, timeout, authority, identity, list(replicas))
         self._opened = (os.getpid(), Session.connect(*self._settings))
 
     @property
@@ -279,12 +283,14 @@ def connect(
     max_age: float | None = 30,
     ca: File | None = None,
     certificate: tuple[File, File] | None = None,
+    replicas: str | Sequence[str] | None = None,
 ) -> Ledger:
     """Connects to a ledger.
 
     `nodes` are addresses such as "notary.example:7401", "https://notary.example" or "unix:/var/lib/cairn/admin.sock", as
     a list or with commas between them. `chain_id` is the ledger's id, from a source that you trust. Without them, the
-    environment variables CAIRN_NODE and CAIRN_CHAIN_ID count, as for the command `cairn`.
+    environment variables CAIRN_NODE and CAIRN_CHAIN_ID count, as for the command `cairn`. `replicas`, or else
+    CAIRN_REPLICA, are addresses of read replicas. They are asked first, and get no bodies of entries.
 
     `timeout` is how many seconds a call may take, with all its retries. A code's status, any other value of the ledger's
     map and the end of the log may change, so `Unknown` is raised if the newest certificate is older than `max_age`
@@ -298,4 +304,8 @@ def connect(
     identity = None
     if certificate is not None:
         identity = (Path(certificate[0]).read_bytes(), Path(certificate[1]).read_bytes())
-    return Ledger([node.strip() for node in nodes], pinned, timeout, authority, identity, max_age)
+    if replicas is None:
+        replicas = os.environ.get("CAIRN_REPLICA", "")
+    named = replicas.split(",") if isinstance(replicas, str) else replicas
+    replicas = [replica.strip() for replica in named if replica.strip()]
+    return Ledger([node.strip() for node in nodes], pinned, timeout, authority, identity, max_age, replicas)

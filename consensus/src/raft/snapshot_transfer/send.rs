@@ -17,7 +17,8 @@ use prost::Message as _;
 
 use super::{Answer, Request};
 use crate::network::{Lane, Network};
-use crate::snapshot::{RaftSnapshot, SnapshotData, Snapshots, StoredSnapshot};
+use crate::raft::erasure_guard::ErasureGuard;
+use crate::snapshot::{RaftSnapshot, SnapshotData, StoredSnapshot};
 use crate::threads::{Io, run_blocking};
 use crate::types::{Payload, Types, Vote, from_bytes, to_bytes};
 
@@ -37,7 +38,7 @@ const VERIFY_GRACE_PERIOD: Duration = Duration::from_secs(60);
 pub(crate) struct Destination {
     pub(crate) target: u64,
     pub(crate) network: Arc<dyn Network>,
-    pub(crate) snapshots: Arc<Snapshots>,
+    pub(crate) guard: Arc<ErasureGuard>,
     pub(crate) io: Io,
 }
 
@@ -65,11 +66,14 @@ pub(crate) async fn send(
     if !peer.network.connected(peer.target) {
         return Err(unreachable("not connected"));
     }
+    peer.guard.check_snapshot(&snapshot)?;
     // This may be a newer snapshot than the one that Raft knows, after which Raft will continue
     // with the log. Raft's is held until the end, so that the log after it is kept.
     let sent = async {
-        let fresh = peer.snapshots.fresh(&snapshot, peer.io).await;
+        let fresh = peer.guard.snapshots.fresh(&snapshot, peer.io).await;
         let snapshot = &fresh.map_err(unreachable)?;
+        // An erasure may have come during the wait.
+        peer.guard.check_snapshot(snapshot)?;
         Sending { peer, snapshot }.run().await?;
         Ok(SnapshotResponse::new(vote))
     };
@@ -102,7 +106,7 @@ impl Sending<'_> {
     }
 
     async fn run(&self) -> Result<(), Failure> {
-        let versions = self.peer.snapshots.versions();
+        let versions = self.peer.guard.snapshots.versions();
         let files = versions.files(self.snapshot.height).map_err(unreachable)?;
         let files: Vec<(String, u64)> = files.into_iter().map(|f| (f.name, f.bytes)).collect();
         let offer = Request::Offer {
@@ -189,7 +193,7 @@ impl Sending<'_> {
     }
 
     async fn read(&self, name: String, offset: u64) -> Result<Bytes, Failure> {
-        let versions = self.peer.snapshots.versions().clone();
+        let versions = self.peer.guard.snapshots.versions().clone();
         let height = self.snapshot.height;
         run_blocking(self.peer.io, move || {
             versions

@@ -8,13 +8,13 @@ pub use prove::{prove_entries, prove_entry};
 use std::ops::Range;
 
 use bytes::Bytes;
-use cairn_proto::v1::{self, Visibility};
+use cairn_proto::v1;
 use prost::{DecodeError, Message};
 
 use crate::crypto::hash::{self, Hash};
 use crate::data::chain::Chain;
 use crate::data::state::{Overlay, StateError, StateRead};
-use crate::data::{checkpoint, entry, keyspace};
+use crate::data::{checkpoint, disclosure, entry, keyspace};
 use crate::encoding::canonical;
 
 /// The newest block, and the newest checkpoint before or at it.
@@ -131,7 +131,7 @@ pub fn header_at(state: &dyn StateRead, height: u64) -> Result<Option<Bytes>, St
 pub enum Bodies {
     /// All bodies.
     All,
-    /// Bodies that their authors did not restrict.
+    /// Bodies that their authors did not restrict, and those of a lottery that the map repeats.
     Public,
     /// No bodies, only envelopes and signatures.
     None,
@@ -153,11 +153,13 @@ pub(crate) fn put_entry(state: &mut Overlay<'_>, place: &[u8], bytes: &Bytes, bo
     }
 }
 
-/// Decodes the entries of some records and adds the requested `bodies`.
+/// Decodes the entries of some records and adds the requested `bodies`. `is_accepted` gets a record's
+/// position.
 fn with_bodies(
     state: &dyn StateRead,
     records: Vec<(Bytes, Bytes)>,
     bodies: Bodies,
+    is_accepted: impl Fn(usize) -> bool,
 ) -> Result<Vec<v1::SignedEntry>, StateError> {
     let mut entries = Vec::with_capacity(records.len());
     let (mut wanted, mut keys) = (Vec::new(), Vec::new());
@@ -167,7 +169,7 @@ fn with_bodies(
         let envelope = v1::Envelope::decode(entry.envelope.clone()).map_err(unreadable)?;
         let shown = match bodies {
             Bodies::All => true,
-            Bodies::Public => envelope.visibility() == Visibility::Public,
+            Bodies::Public => disclosure::is_served(&envelope, is_accepted(at)),
             Bodies::None => false,
         };
         if shown && envelope.body_len > 0 {
@@ -209,7 +211,8 @@ pub fn read_block(
     }
     let recorded = recorded.into_iter();
     let recorded = recorded.map(|(key, record)| (key.slice(1..), record));
-    proposal.entries = with_bodies(state, recorded.collect(), bodies)?;
+    let is_accepted = |at: usize| block.outcomes[at].rejected == 0;
+    proposal.entries = with_bodies(state, recorded.collect(), bodies, is_accepted)?;
     Ok(Some(block))
 }
 
@@ -310,7 +313,8 @@ fn entry_with_record(
     };
     let entry = state.get(&keyspace::key(keyspace::ENTRY, &[&record.place]))?;
     let entry = entry.ok_or_else(|| corrupt(&format!("leaf {leaf_index}"), "no entry"))?;
-    let mut entries = with_bodies(state, vec![(record.place.clone(), entry)], bodies)?;
+    let records = vec![(record.place.clone(), entry)];
+    let mut entries = with_bodies(state, records, bodies, |_| true)?;
     Ok(entries.pop().map(|entry| (entry, record)))
 }
 

@@ -1,25 +1,30 @@
-//! `AdminService`: commands of the operator, on a separate listener.
+//! `AdminService` and `MaintenanceService`: commands of the operator, on a separate listener.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use cairn_consensus::{Core, InitError, Lag, Quorum};
+use cairn_consensus::backup::StageError;
+use cairn_consensus::{Core, ErasureStep, InitError, Lag, Quorum};
 use cairn_ledger::chain::{Chain, NEWEST_RULES};
 use cairn_ledger::epochs::Standing;
 use cairn_proto::v1;
 use cairn_proto::v1::admin_service_server::AdminService;
+use cairn_proto::v1::maintenance_service_server::MaintenanceService;
 use tonic::{Code, Request, Response, Status};
 
 use super::reader::Reader;
 use crate::api::errors::{Failure, invalid, no_view, reason, unreadable};
 use crate::config::Config;
+use crate::inbox::Inbox;
 use crate::log;
 use crate::monitoring::{machine, standing};
 use crate::peers::Peers;
 
-/// Implements `AdminService`.
+/// Implements `AdminService` and `MaintenanceService`.
+#[derive(Clone)]
 pub struct AdminApi {
     pub core: Core,
+    pub inbox: Arc<Inbox>,
     pub chain: Arc<Chain>,
     /// The links to the other members.
     pub peers: Arc<Peers>,
@@ -79,6 +84,7 @@ impl AdminService for AdminApi {
             Standing::Removed { height } => (standing::REMOVED, height),
             Standing::KeysReplaced { height } => (standing::KEYS_REPLACED, height),
         };
+        let (erasing_for, erasure_step) = status.erasures.running.unzip();
         let mut answer = v1::GetNodeStatusResponse {
             raft_id: status.raft_id,
             institution: self.institution(status.raft_id),
@@ -117,6 +123,10 @@ impl AdminService for AdminApi {
             standing: standing.to_owned(),
             standing_height,
             still_votes: standing == standing::REMOVED && self.core.still_votes(),
+            pending_erasures: status.erasures.count,
+            erasure_starts_in_ms: ms(Some(status.erasures.starts_in)),
+            erasure_running_ms: ms(erasing_for),
+            erasure_step: erasure_step.map_or("", describe).to_owned(),
         };
         let (config, reported) = (self.config.clone(), answer.clone());
         // It reads files. It fails where the node stops.
@@ -156,13 +166,45 @@ impl AdminService for AdminApi {
         &self,
         _: Request<v1::SetSnapshotAsideRequest>,
     ) -> Result<Response<v1::SetSnapshotAsideResponse>, Status> {
-        let staged = self.core.stage_backup().await;
-        let checkpoint = staged.map_err(|error| unreadable(&error))?;
-        if checkpoint.is_none() {
-            return Err(no_view());
-        }
+        let checkpoint = self.core.stage_backup().await.map_err(|error| {
+            let code = match &error {
+                StageError::NothingCertified => return no_view(),
+                StageError::Io(error) => return unreadable(error),
+                StageError::Erasing => Code::Unavailable,
+                StageError::SnapshotHasErased => Code::FailedPrecondition,
+            };
+            Failure::new(code, reason::ERASURE_PENDING, error.to_string()).into()
+        })?;
         tracing::info!("snapshot staged for a backup");
+        let checkpoint = Some(checkpoint);
         Ok(Response::new(v1::SetSnapshotAsideResponse { checkpoint }))
+    }
+}
+
+#[tonic::async_trait]
+impl MaintenanceService for AdminApi {
+    async fn purge_erased(
+        &self,
+        _: Request<v1::PurgeErasedRequest>,
+    ) -> Result<Response<v1::PurgeErasedResponse>, Status> {
+        // The draft of an entry has its body, too. Without a certified state, the inbox does this a moment later.
+        let _ = self.inbox.sweep().await;
+        self.core.purge_erased();
+        Ok(Response::new(v1::PurgeErasedResponse {}))
+    }
+}
+
+/// What the removal of erased bodies is doing, for operators.
+fn describe(step: ErasureStep) -> &'static str {
+    match step {
+        ErasureStep::Readers => {
+            "waiting for the erasure's certificate, and for older reads such as a replica's first copy"
+        }
+        ErasureStep::Compaction => "compacting the state",
+        ErasureStep::Snapshot => "waiting for the certificate of a new snapshot",
+        ErasureStep::Transfer => "waiting until another node has received an older snapshot",
+        ErasureStep::Log => "purging the Raft log",
+        ErasureStep::Backup => "waiting for a backup, or for reads of a replaced state",
     }
 }
 

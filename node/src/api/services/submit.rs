@@ -13,6 +13,7 @@ use cairn_ledger::admission::{self, AdmissionError, Admitted};
 use cairn_ledger::allowance::HOUR_MS;
 use cairn_ledger::apply::{self, DryRun};
 use cairn_ledger::chain::Chain;
+use cairn_ledger::disclosure::is_in_lottery_record;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds;
 use cairn_ledger::state::{StateError, StateRead};
@@ -24,7 +25,7 @@ use tokio::time::{Instant, timeout_at};
 use tonic::metadata::MetadataMap;
 use tonic::{Code, Status, Streaming};
 
-use crate::api::errors::{self, Failure, invalid, overloaded};
+use crate::api::errors::{self, Failure, invalid, overloaded, reason};
 use crate::api::limits::deadline::grpc_timeout;
 use crate::api::limits::request_budget::IDLE_TIMEOUT;
 
@@ -249,7 +250,16 @@ impl Submission {
                 );
             }
         }
-        entry.verify(&self.chain).map_err(rejected)
+        let entry = entry.verify(&self.chain).map_err(rejected)?;
+        let is_restricted = entry.envelope.visibility() != v1::Visibility::Public;
+        if is_restricted && is_in_lottery_record(entry.envelope.kind()) {
+            let message = "the body of this entry is restricted, but everybody needs it to check the lottery; \
+                           make the entry again, with a public body";
+            return Err(
+                Failure::new(Code::InvalidArgument, reason::MUST_BE_PUBLIC, message).into(),
+            );
+        }
+        Ok(entry)
     }
 
     /// Many entries, in order; answers go to `out` in the same order. Ends with the first entry

@@ -39,6 +39,7 @@ pub async fn run(global: &Global, args: Args) -> Result<(), Failure> {
         } else {
             Vec::new()
         },
+        replicas: global.replicas.clone(),
         idle_timeout: Duration::from_secs(args.unused * 60),
         ..Options::new(folder)
     };

@@ -53,6 +53,9 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
                         (field(&msg.nodes(), &msg.nodes_hint(), &html! {
                             input name="nodes" value=(settings.nodes.join(", ")) required;
                         }))
+                        (field(&msg.replicas(), &msg.replicas_hint(), &html! {
+                            input name="replicas" value=(settings.replicas.join(", "));
+                        }))
                         (widgets::file(msg, "genesis", &msg.genesis(), &msg.genesis_hint(), genesis))
                         (field(&msg.page_address(), &msg.page_address_hint(), &html! {
                             input name="page" type="url" value=(settings.page) placeholder="https://notary.example:7401";
@@ -218,6 +221,7 @@ pub async fn save(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
                 settings.telephones = numbers.map(|(a, b)| (a.clone(), b.clone())).collect();
             } else {
                 settings.nodes = addresses(form.text("nodes")).collect();
+                settings.replicas = addresses(form.text("replicas")).collect();
                 form.text("page").clone_into(&mut settings.page);
             }
         })

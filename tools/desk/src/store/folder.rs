@@ -160,6 +160,8 @@ impl Upload {
 pub struct Settings {
     /// Addresses of nodes.
     pub nodes: Vec<String>,
+    /// Addresses of read replicas.
+    pub replicas: Vec<String>,
     /// `zh` or `en`.
     pub language: String,
     /// The node that serves the page for browsers, which is printed on receipts.

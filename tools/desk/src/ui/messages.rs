@@ -246,7 +246,11 @@ messages! {
     any_entry_hint() "每种记录都有表格。填好后先成为草稿，读过以后再签名和提交。" "There is a form for each kind. It becomes a draft first, which you read again before it is submitted.";
     one_more() "再加一项" "One more";
     restricted() "内容只给审计人员看" "Show the content only to auditors";
-    stays_restricted() "内容不公开，只有成员机构和审计人员能看到。" "The content is not public: only members and auditors can read it.";
+    all_fields_public() "记入账本后，任何人都能看到这条记录的全部内容。" "Once it is recorded, anybody can read all fields of this entry.";
+    fields_public(fields) "记入账本后，任何人都能看到：{fields}。" "Once it is recorded, anybody can read: {fields}.";
+    fields_restricted(fields) "只有成员机构和审计人员能看到：{fields}。内容的长度是公开的。" "Only members and auditors can read: {fields}. The length of the content is public.";
+    codes_restricted() "涉及哪些健康码，只有成员机构和审计人员能看到。" "Only members and auditors can read which health codes it concerns.";
+    code_public_before_edition_5() "在第 5 版规则之前的账本上，其中一个健康码也是公开的。" "On a ledger before edition 5, one of the health codes is public, too.";
     publish_instead() "改为公开" "Publish it instead";
     publish_content() "我知道后果，仍要公开内容" "I know what follows, and publish the content";
     becomes_public() "注意：任何人都能看到内容，而且无法收回。这种记录可能含有健康码或个人信息；知道健康码的人可以跟踪持码人的状态，并生成通行码。" "Warning: anybody can read the content, and that cannot be undone. Such entries can contain health codes or personal data. Whoever knows a code can follow its holder's status, and make a pass.";
@@ -531,6 +535,8 @@ messages! {
     connection() "连接" "Connection";
     nodes() "节点地址" "Addresses of nodes";
     nodes_hint() "例如 https://notary.example:7401，可以填几个。" "For example https://notary.example:7401. You can enter several.";
+    replicas() "只读副本地址" "Addresses of read replicas";
+    replicas_hint() "可以不填。副本只用于查询，不会收到记录的内容和收件箱的请求。" "Optional. Replicas only answer questions, and get no content of entries and no requests of the inbox.";
     use_other_nodes() "使用其他成员机构的节点" "Use the nodes of other members";
     other_nodes_hint() "本单位的节点不能使用时，办事台改问这些节点，并同样核对它们的回答。预先填好的地址是推测的：请向运维人员确认，不用的请清空。" "When your node cannot be used, the desk asks these, and verifies their answers in the same way. Addresses that are filled in are guesses: ask your operator, and empty those that you do not want.";
     another_node() "其他节点的地址" "Address of another node";

@@ -7,6 +7,8 @@
 //! Passes and gates are in [`crate::pass`].
 
 pub mod acts;
+#[doc(hidden)]
+pub mod erasures;
 pub mod history;
 pub mod rewrite;
 pub mod rules;

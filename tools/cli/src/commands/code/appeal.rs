@@ -13,6 +13,7 @@ use clap::{ArgGroup, Args};
 
 use super::values::{BodyVisibility, visibility};
 use crate::commands::lottery::facts::Facts;
+use crate::disclosure;
 use crate::exit::Failure;
 use crate::global::Global;
 
@@ -75,6 +76,7 @@ pub async fn appeal(global: &Global, args: Appeal) -> Result<(), Failure> {
         statement_commitment: statement.to_bytes(),
     };
     let visibility = visibility(v1::EntryKind::Appeal, args.visibility);
+    disclosure::note(global, v1::EntryKind::Appeal, visibility);
     let status = appeal::appeal(&session, &key, &appeal, visibility).await?;
     Facts::default()
         .with_entry(&session, &status)

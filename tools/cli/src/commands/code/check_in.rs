@@ -16,6 +16,7 @@ use clap::Args;
 
 use super::values::{BodyVisibility, parse_text, visibility};
 use crate::commands::lottery::facts::Facts;
+use crate::disclosure;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::Workbook;
@@ -64,6 +65,7 @@ pub async fn run(global: &Global, args: CheckIn) -> Result<(), Failure> {
         visibility: visibility(EntryKind::CheckIn, args.visibility),
     };
     let session = session::connect(&global.settings()?).await?;
+    disclosure::note(global, EntryKind::CheckIn, what.visibility);
     let bar = progress::bar(global, 0, "check-ins");
     let recorded = check_in::check_in(&session, &station, &what, &bar).await?;
     bar.finish();

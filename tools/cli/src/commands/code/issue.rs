@@ -15,6 +15,7 @@ use clap::{ArgGroup, Args};
 use serde::Serialize;
 
 use super::values::{BodyVisibility, visibility};
+use crate::disclosure;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::Workbook;
@@ -105,6 +106,7 @@ pub async fn run(global: &Global, mut args: Issue) -> Result<(), Failure> {
         visibility: visibility(EntryKind::CodeIssue, args.visibility),
     };
     let session = session::connect(&global.settings()?).await?;
+    disclosure::note(global, EntryKind::CodeIssue, what.visibility);
     let bar = progress::bar(global, 0, "codes");
     let issued = issue::issue_to(&session, &authority, what, &lines, &bar).await?;
     bar.finish();

@@ -18,6 +18,7 @@ use clap::Args;
 use serde::Serialize;
 
 use super::context::Context;
+use crate::disclosure::public_part;
 use crate::drafts::{Approve, Proposal};
 use crate::exit::Failure;
 use crate::global::{Format, Global, pinned_chain_id};
@@ -91,6 +92,10 @@ struct DraftView {
     #[serde(skip)]
     rows: Option<String>,
     visibility: &'static str,
+    /// The fields of the body that everybody can read once the entry is recorded.
+    public_fields: Vec<&'static str>,
+    #[serde(skip)]
+    public_part: String,
     not_after: String,
     signed_by: Vec<String>,
     /// The missing approvals, according to a node. Absent if no node was asked, null if nodes do not
@@ -141,7 +146,10 @@ impl DraftView {
             let signed = format!("{name} {} ({how})", hex::encode(&signature.public_key));
             signed.trim_start().to_owned()
         };
+        let disclosure = kind.disclosure(envelope.visibility());
         Ok(DraftView {
+            public_fields: disclosure.public.iter().map(|field| field.name).collect(),
+            public_part: public_part(&disclosure),
             entry_id: entry_id(entry).to_string(),
             digits: drafts::digits(entry),
             kind: form::kind_word(kind.kind),
@@ -166,6 +174,7 @@ impl DraftView {
             line("entry", &self.entry_id),
             line("says", self.form.trim_end()),
             line("body", self.visibility),
+            line("becomes public", &self.public_part),
             line("submit until", &self.not_after),
             line("signed by", self.signed_by.join("\n")),
             line("by telephone", &self.digits),

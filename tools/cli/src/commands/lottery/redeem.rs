@@ -16,6 +16,7 @@ use clap::{ArgGroup, Args};
 use serde::Serialize;
 
 use super::rows::RowView;
+use crate::disclosure;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count};
@@ -48,6 +49,7 @@ pub async fn run(global: &Global, args: Redeem) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
     let till = open_till(session, &args.id, shop).await?;
     let visibility = chosen_visibility(EntryKind::Redemption, args.public.then_some(true));
+    disclosure::note(global, EntryKind::Redemption, visibility);
     let till = till.with_visibility(visibility);
     match (&args.code, &args.scan) {
         (Some(code), _) => {

@@ -33,6 +33,8 @@ pub struct Ledger {
     pub checkpoints: Vec<v1::Checkpoint>,
     /// What nodes keep against members.
     pub equivocations: Vec<v1::Equivocation>,
+    /// The kind whose drafts are restricted.
+    pub restricted: Option<EntryKind>,
     nonce: u64,
     last: Applied,
 }
@@ -67,6 +69,7 @@ impl Ledger {
             state,
             checkpoints: Vec::new(),
             equivocations: Vec::new(),
+            restricted: None,
             nonce: 0,
             last,
         };
@@ -81,7 +84,10 @@ impl Ledger {
         nonce[8..].copy_from_slice(&self.nonce.to_be_bytes());
         Draft {
             kind,
-            visibility: v1::Visibility::Public,
+            visibility: match self.restricted == Some(kind) {
+                true => v1::Visibility::Restricted,
+                false => v1::Visibility::Public,
+            },
             subject: Bytes::copy_from_slice(subject),
             nonce,
             not_after_ms: self.now + LIFETIME_MS,

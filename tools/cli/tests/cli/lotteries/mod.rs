@@ -15,8 +15,8 @@ use cairn_ledger::{canonical, hash, verify};
 use cairn_proto::v1;
 
 use crate::command::{cairn, fails, json, stdout_of};
-use crate::fake::Ledger;
 use crate::fake::genesis::MEMBERS;
+use crate::fake::{Ledger, Node};
 use crate::scene::lottery::Lottery;
 
 /// Writes a record, and gives the arguments that name it and its ledger.
@@ -89,6 +89,44 @@ fn a_record_is_computed_again_offline_with_its_voided_attempt() {
         .success();
     let text = stdout_of(&text);
     assert!(text.contains("1 voided; 2 drawn"), "{text}");
+}
+
+/// Nodes of earlier releases admitted such entries.
+#[test]
+fn a_restricted_entry_is_served_if_the_map_repeats_it_and_otherwise_called_withheld() {
+    use v1::EntryKind::*;
+    for (kind, is_served) in [
+        (LotteryOpen, true),
+        (SeedContribution, true),
+        (BeaconRound, true),
+        (Promotion, true),
+        (LotteryVoid, true),
+        (RosterChunk, false),
+        (Objection, false),
+    ] {
+        let mut ledger = Ledger::new();
+        ledger.restricted = Some(kind);
+        let Lottery { ledger, id, .. } = Lottery::whole(ledger);
+        let envelopes = ledger.envelopes().into_iter();
+        let mut envelopes = envelopes.map(|it| canonical::decode::<v1::Envelope>(&it).unwrap());
+        assert!(
+            envelopes.any(|it| it.visibility() == v1::Visibility::Restricted),
+            "{kind:?}"
+        );
+        let id = id.to_string();
+        let recompute = ["lottery", "recompute", &id];
+        let (public, auditors) = (Node::start(&ledger), Node::for_auditors(&ledger));
+        if is_served {
+            assert_eq!(json(&public.args(&recompute))["ok"], true, "{kind:?}");
+        } else {
+            let stderr = fails(&public.args(&recompute), 1);
+            assert!(
+                stderr.contains("withheld") && stderr.contains("auditor listener"),
+                "{stderr}"
+            );
+            assert_eq!(json(&auditors.args(&recompute))["ok"], true, "{kind:?}");
+        }
+    }
 }
 
 #[test]

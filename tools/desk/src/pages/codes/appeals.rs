@@ -26,6 +26,7 @@ use maud::{Markup, html};
 use super::appellants;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
+use crate::pages::entry::visibility;
 use crate::store::documents;
 use crate::store::keys::{self, Author};
 use crate::ui::form::Form;
@@ -68,6 +69,7 @@ pub async fn section(
                 (widgets::form("/codes/appeal", &html! {
                     (pass_field(msg))
                     (file(msg, "document", &msg.holder_statement(), &msg.only_hash(), Need::Required))
+                    (visibility::hint(msg, EntryKind::Appeal))
                     (passphrase(msg, &[&author.key]))
                     button { (msg.record_appeal()) }
                 }))

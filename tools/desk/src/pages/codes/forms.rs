@@ -6,11 +6,12 @@ use cairn_client::session::Session;
 use cairn_ledger::code::{DAY_MS, MANDATE_NAMESPACE, mandate_key};
 use cairn_office::audit::acts::Acts;
 use cairn_office::terms;
-use cairn_proto::v1::{self, ActKind, CodeStatus, Role};
+use cairn_proto::v1::{self, ActKind, CodeStatus, EntryKind, Role};
 use maud::{Markup, html};
 
 use crate::desk::Desk;
 use crate::error::DeskError;
+use crate::pages::entry::visibility;
 use crate::store::keys::{self, Author};
 use crate::ui::form::{Form, ListField};
 use crate::ui::messages::Messages;
@@ -66,6 +67,7 @@ pub fn all(msg: Messages, authority: &Author, mandates: &[v1::Mandate]) -> Marku
                 (field(&msg.id_column(), &msg.id_column_is_found(), &html! { input name="column"; }))
                 (field(&msg.how_many(), &msg.how_many_hint(), &html! { input name="count" type="number" min="1"; }))
                 (field(&msg.valid_days(), "", &html! { input name="days" type="number" min="1" max=(MAX_DAYS) required; }))
+                (visibility::hint(msg, EntryKind::CodeIssue))
                 (passphrase(msg, &[&authority.key]))
                 button { (msg.issue_codes()) }
             }))
@@ -123,6 +125,7 @@ pub fn order_fields(
         (text("contact", msg.appeal_contact(), msg.appeal_contact_hint(), &preset.appeal_contact))
         (text("operator", msg.operator(), msg.operator_hint(), ""))
         (text("version", msg.rule_version(), String::new(), &preset.rule_version))
+        (visibility::hint(msg, EntryKind::StatusOrder))
         (passphrase(msg, &[&authority.key]))
         button { (msg.draft_order()) }
     }

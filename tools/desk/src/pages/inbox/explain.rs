@@ -70,9 +70,10 @@ pub async fn explain(
     entry: &v1::SignedEntry,
     leaf: Option<u64>,
 ) -> Result<Explanation, DeskError> {
-    let kind = drafts::envelope(entry)?.kind();
+    let envelope = drafts::envelope(entry)?;
+    let kind = envelope.kind();
     let explainer = Explainer { desk, session, msg };
-    match kind {
+    let mut explanation = match kind {
         EntryKind::LotteryOpen => {
             explainer
                 .opening(&drafts::body_of(entry, kind)?, entry)
@@ -94,7 +95,10 @@ pub async fn explain(
             Ok(explanation)
         }
         _ => explainer.other(entry, kind).await,
-    }
+    }?;
+    let public = visibility::consequence(msg, kind, envelope.visibility());
+    explanation.consequences.push(public);
+    Ok(explanation)
 }
 
 /// What explanations are made of.
@@ -458,13 +462,10 @@ impl Explainer<'_> {
             return Err(unreadable());
         };
         let view = BodyView::of(msg, &self.desk.folder, self.session, schema, &fields).await?;
-        let mut consequences = vec![help(msg, schema)];
-        let chosen = drafts::envelope(entry)?.visibility();
-        consequences.extend(visibility::consequence(msg, kind, chosen));
         Ok(Explanation {
             title: kind_label(msg, kind),
             facts: view.rows(schema, &fields),
-            consequences,
+            consequences: vec![help(msg, schema)],
             ..Explanation::default()
         })
     }

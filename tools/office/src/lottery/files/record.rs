@@ -17,6 +17,7 @@ use cairn_client::session::{rejected, uncertified};
 use cairn_ledger::admission;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
+use cairn_ledger::disclosure::is_in_lottery_record;
 use cairn_ledger::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::facts::LotteryFacts;
@@ -238,19 +239,11 @@ fn voided_of(
 /// The kind of an entry, if it belongs to the lottery. This is a fast check before verification. An
 /// entry that is wrongly skipped is reported as missing later.
 pub fn kind_of(signed: &v1::SignedEntry, lottery_id: &Hash) -> Option<EntryKind> {
-    use EntryKind::{
-        BatchResult, BeaconRound, DiceRoll, LotteryCertify, LotteryOpen, LotteryVoid, Objection,
-        Promotion, RosterChunk, RosterCorrection, RosterFreeze, Ruling, SeedContribution,
-        UnitChoices,
-    };
     let envelope: v1::Envelope = canonical::decode(&signed.envelope).ok()?;
     let kind = envelope.kind();
     let ours = match kind {
-        LotteryOpen => cairn_ledger::hash::plain(&signed.envelope) == *lottery_id,
-        RosterChunk | RosterFreeze | RosterCorrection | DiceRoll | SeedContribution
-        | BeaconRound | BatchResult | LotteryCertify | LotteryVoid | Objection | Ruling
-        | Promotion | UnitChoices => envelope.subject == lottery_id.as_bytes().as_slice(),
-        _ => false,
+        EntryKind::LotteryOpen => cairn_ledger::hash::plain(&signed.envelope) == *lottery_id,
+        _ => is_in_lottery_record(kind) && envelope.subject == lottery_id.as_bytes().as_slice(),
     };
     ours.then_some(kind)
 }

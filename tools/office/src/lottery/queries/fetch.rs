@@ -4,12 +4,12 @@
 //! record ends at the block of its state. Which entries must be there is checked in `history`.
 
 use bytes::Bytes;
-use cairn_client::authors;
-use cairn_client::entries;
+use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, ledger_client};
 use cairn_client::streams::Blocks;
+use cairn_client::{authors, drafts, entries, form};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key, others};
 use cairn_proto::v1;
@@ -17,6 +17,7 @@ use cairn_proto::v1;
 use super::list;
 use crate::lottery::files::record::kind_of;
 use crate::lottery::state::Proven;
+use crate::terms;
 
 /// Maximum number of proofs that a node returns at once.
 const PROOFS: usize = 1_000;
@@ -82,6 +83,7 @@ async fn entries_of(
         for (signed, outcome) in entries.into_iter().zip(block.outcomes) {
             let accepted = outcome.rejected() == v1::RejectReason::Unspecified;
             if accepted && kind_of(&signed, &lottery.id).is_some() {
+                check_not_withheld(outcome.leaf_index, &signed)?;
                 found.push((outcome.leaf_index, signed));
             }
         }
@@ -89,6 +91,24 @@ async fn entries_of(
         progress.at(done, blocks_in_all);
     }
     Ok(found)
+}
+
+/// Nodes of earlier releases admitted restricted entries of a lottery. A node that withholds one is honest.
+fn check_not_withheld(leaf: u64, signed: &v1::SignedEntry) -> Result<(), Failure> {
+    let envelope = drafts::envelope(signed)?;
+    if envelope.visibility() == v1::Visibility::Public || !signed.body.is_empty() {
+        return Ok(());
+    }
+    let kind = envelope.kind();
+    let failure = Failure::Failed(format!(
+        "the lottery cannot be checked from this listener: it needs the {} at leaf {leaf}, whose body is \
+         withheld, because its author restricted it",
+        form::kind_word(kind)
+    ));
+    Err(failure.because(Cause::Withheld).in_chinese(format!(
+        "无法核对这次摇号：第 {leaf} 条记录（{}）的内容被提交单位设为不公开，节点不提供。请审计人员通过节点的审计端口导出。",
+        terms::kind(kind).zh
+    )))
 }
 
 /// Fetches the inclusion proofs of the entries.

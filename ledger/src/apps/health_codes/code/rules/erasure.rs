@@ -1,8 +1,8 @@
 //! Rules of erasure: an order on the ledger erases the restricted bodies of other entries.
 //!
 //! Envelope, signatures, leaf and outcome of an erased entry stay, and all proofs remain valid.
-//! Every node removes the body from its state in the block of the order. Copies elsewhere are not
-//! affected, nor is the Raft log until it is purged.
+//! Every node removes the body from its state in the block of the order, and later from its files
+//! (`code::erasures`). Copies elsewhere are not affected.
 
 use bytes::Bytes;
 use cairn_proto::v1::{self, EntryKind, RejectReason, Visibility};

@@ -78,6 +78,27 @@ fn an_erased_body_is_gone_and_every_proof_stays_valid() {
 }
 
 #[test]
+fn accepted_erasures_are_found_again_with_the_keys_of_their_bodies() {
+    let (mut ledger, order, chunk, changes) = half_done();
+    assert_eq!(
+        erase(&mut ledger, &[chunk]),
+        Err(RejectReason::ErasureTooEarly)
+    );
+    super::chunk(&mut ledger, &order, 2, &changes[2..]).unwrap();
+    assert_eq!(erasures::since(&ledger.state, 0), Ok(Vec::new()));
+    erase(&mut ledger, &[chunk]).unwrap();
+    let pairs = ledger.state.pairs().iter();
+    let erased = pairs.filter(|(key, value)| crate::data::keyspace::erases(key, value));
+    let header = apply::tip(&ledger.state).unwrap().unwrap().header;
+    let (height, body_keys) = (header.height, erased.map(|(key, _)| key.clone()).collect());
+    let expected = vec![erasures::Erasure { header, body_keys }];
+    for from in [0, height] {
+        assert_eq!(erasures::since(&ledger.state, from), Ok(expected.clone()));
+    }
+    assert_eq!(erasures::since(&ledger.state, height + 1), Ok(Vec::new()));
+}
+
+#[test]
 fn a_copied_state_is_taken_without_the_erased_bodies_and_only_without_those() {
     let (mut ledger, order, chunk, changes) = half_done();
     super::chunk(&mut ledger, &order, 2, &changes[2..]).unwrap();

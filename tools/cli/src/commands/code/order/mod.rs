@@ -18,6 +18,7 @@ use cairn_proto::v1::{self, CodeStatus, OrderMode};
 use clap::Args;
 
 use super::values::{BodyVisibility, Colour, parse_text, visibility};
+use crate::disclosure;
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::list::Workbook;
@@ -116,6 +117,7 @@ pub async fn run(global: &Global, args: Order) -> Result<(), Failure> {
     }
     let what = args.to_order(List::read(&args.workbook.of(&args.from))?)?;
     let session = session::connect(&global.settings()?).await?;
+    disclosure::note(global, v1::EntryKind::StatusOrder, what.visibility);
     let bar = progress::bar(global, 0, "changes");
     let ordered = order::order(&session, &signers, &what, &bar).await;
     bar.finish();

@@ -129,8 +129,9 @@ pub struct NodeAnswer {
     pub took: Duration,
 }
 
-/// Asks all nodes in the settings at the same time. Fails only if the settings are wrong.
+/// Asks all nodes in the settings at the same time, except replicas. Fails only if the settings are wrong.
 pub async fn status(settings: &Settings) -> Result<Status, Failure> {
+    let settings = &settings.without_replicas();
     // A misspelt address is an error of the caller, not a node that does not answer.
     Nodes::new(settings)?;
     let asked = settings.nodes.iter().map(|node| ask(settings, node));

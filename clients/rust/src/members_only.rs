@@ -1,0 +1,98 @@
+//! Keeps bodies of entries and requests of the inbox from read replicas.
+//!
+//! A replica refuses such a call only after it has received it. So these calls get their channel here, and
+//! `clippy.toml` forbids them elsewhere. An address that the settings name as a replica gets none. Any other
+//! node is first asked something harmless that only members answer, also those of earlier releases.
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use cairn_ledger::hash::Hash;
+use cairn_ledger::inbox::MEMBER_HEADER;
+use cairn_proto::v1;
+use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
+use tonic::transport::Channel;
+use tonic::{Code, Request, Status};
+use tonic_types::{ErrorDetails, StatusExt as _};
+
+/// The reason with which a replica refuses a method.
+const MEMBERS_ONLY: &str = "MEMBERS_ONLY";
+
+/// A connection to a node that is no replica.
+#[derive(Debug, Clone)]
+pub(crate) struct MemberChannel {
+    pub channel: Channel,
+    /// The number of its member. Nodes of earlier releases do not say it.
+    pub member: Option<u64>,
+}
+
+/// What is known about the node at the other end of one connection.
+#[derive(Debug)]
+pub(crate) struct Role {
+    is_named_as_replica: bool,
+    confirmed: Mutex<Option<MemberChannel>>,
+}
+
+impl Role {
+    pub fn new(is_named_as_replica: bool) -> Role {
+        Role {
+            is_named_as_replica,
+            confirmed: Mutex::default(),
+        }
+    }
+
+    fn confirmed(&self) -> MutexGuard<'_, Option<MemberChannel>> {
+        self.confirmed
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Has the node asked again, because the address may lead to another one by now.
+    pub fn forget(&self) {
+        *self.confirmed() = None;
+    }
+
+    /// `channel`, if its node is no replica. The error of a replica lets the caller go on to the next node.
+    pub async fn confirm(
+        &self,
+        channel: Channel,
+        timeout: Duration,
+    ) -> Result<MemberChannel, Status> {
+        if self.is_named_as_replica {
+            let message = "this node is named as a replica, and gets no entries and no requests of the inbox; \
+                           name a member's node, too";
+            let details = ErrorDetails::with_error_info(MEMBERS_ONLY, "cairn", []);
+            return Err(Status::with_error_details(
+                Code::Unavailable,
+                message,
+                details,
+            ));
+        }
+        if let Some(known) = self.confirmed().clone() {
+            return Ok(known);
+        }
+        let entry_id = Hash::ZERO.to_bytes();
+        let mut client = LedgerServiceClient::new(channel.clone());
+        let answer = client.get_entry_status(Request::new(v1::GetEntryStatusRequest { entry_id }));
+        let answer = tokio::time::timeout(timeout, answer).await;
+        let headers = match answer.map_err(|_| Status::deadline_exceeded("no answer in time"))? {
+            Ok(answer) => answer.into_parts().0,
+            // A member that sheds reads still takes entries.
+            Err(status) if is_from_member(&status) => status.metadata().clone(),
+            Err(status) => return Err(status),
+        };
+        let member = headers
+            .get(MEMBER_HEADER)
+            .and_then(|it| it.to_str().ok()?.parse().ok());
+        Ok(self
+            .confirmed()
+            .insert(MemberChannel { channel, member })
+            .clone())
+    }
+}
+
+/// A replica looks at the method before its load, so any other refusal for load is a member's.
+fn is_from_member(status: &Status) -> bool {
+    let info = status.get_details_error_info();
+    info.is_some_and(|info| info.reason == "OVERLOADED")
+}

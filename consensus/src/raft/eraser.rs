@@ -1,0 +1,164 @@
+//! Removes erased bodies from the files of a running node.
+//!
+//! An erasure waits for others, unless somebody needs it finished. All that are pending then share these
+//! steps, while entries are recorded as usual:
+//!
+//! 1. The tables of the state with their bodies are compacted, once no read can see the bodies.
+//! 2. A new snapshot replaces all others, which are hard links to the old tables.
+//! 3. The Raft log is purged up to the last erasure, and compacted.
+//! 4. Earlier database versions are deleted.
+//!
+//! Each round does what can be done now, so a step that waits does not keep a later erasure from step 1.
+//! After a restart, all steps are repeated.
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use cairn_storage::{LogStore, StateStore, erased};
+
+use crate::network::Clock;
+use crate::raft::handle::RaftHandle;
+use crate::raft::purge;
+use crate::snapshot::Snapshots;
+use crate::snapshot::erasures::ErasureStep;
+use crate::stop::{StopCause, StopSignal};
+use crate::threads::{Io, run_blocking};
+
+/// The pause after a step that has to wait.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// The longest pause before the delay of an erasure is compared with the clock again, which may be corrected.
+const CLOCK_INTERVAL: Duration = Duration::from_secs(10);
+/// How long one round waits for Raft to purge its log.
+const PURGE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The task that finishes erasures.
+#[derive(Clone)]
+pub(crate) struct Eraser {
+    pub(crate) snapshots: Arc<Snapshots>,
+    pub(crate) store: Arc<StateStore>,
+    pub(crate) log: Arc<LogStore>,
+    pub(crate) raft: RaftHandle,
+    pub(crate) clock: Arc<dyn Clock>,
+    pub(crate) io: Io,
+}
+
+impl Eraser {
+    /// Runs until the node stops.
+    pub(crate) async fn run(self, failed: StopSignal) {
+        let erasures = &self.snapshots.erasures;
+        loop {
+            if erasures.newest_up_to(u64::MAX).is_none() {
+                erasures.changed.notified().await;
+                continue;
+            }
+            let starts_in = (self.snapshots.pending_erasures(self.clock.now_ms())).starts_in;
+            if !starts_in.is_zero() {
+                let pause = starts_in.min(CLOCK_INTERVAL);
+                let _ = tokio::time::timeout(pause, erasures.changed.notified()).await;
+                continue;
+            }
+            if erasures.requested() == 0 {
+                erasures.request();
+            }
+            match self.round().await {
+                Ok(None) => {}
+                Ok(Some(step)) => {
+                    erasures.set_step(step);
+                    tokio::time::sleep(POLL_INTERVAL).await;
+                }
+                Err(error) => {
+                    tracing::error!(%error, "erased bodies cannot be removed; this node stops");
+                    return failed.stop(StopCause::Storage, error);
+                }
+            }
+        }
+    }
+
+    /// Takes all steps that are possible now. Returns the one that has to wait, if there is one.
+    async fn round(&self) -> io::Result<Option<ErasureStep>> {
+        let (erasures, installs) = (&self.snapshots.erasures, self.snapshots.installs());
+        if erasures.compacted() < erasures.requested() {
+            // Listed first: an erasure that is applied after the check still has readers.
+            let (mut keys, height) = erasures.uncompacted();
+            if self.store.erased_bodies_are_readable() {
+                return Ok(Some(ErasureStep::Readers));
+            }
+            erasures.set_step(ErasureStep::Compaction);
+            // One range at a time, so that the node can stop in between.
+            while !keys.is_empty() {
+                let disk = self.store.disk();
+                let next = move || erased::compact_next(&*disk, keys).map_err(io::Error::other);
+                keys = run_blocking(self.io, next).await?;
+            }
+            let compacted = move |this: &Self| {
+                this.snapshots.erasures.set_compacted(height);
+                Ok(())
+            };
+            self.unless_replaced(installs, compacted).await?;
+        }
+        let Some(last) = erasures.newest_up_to(erasures.compacted()) else {
+            return Ok(None);
+        };
+        let (height, index) = (last.height, last.raft_index);
+        let renew = move |this: &Self| this.snapshots.renew_after_erasure(height);
+        if !self.blocking(renew).await? {
+            return Ok(Some(ErasureStep::Snapshot));
+        }
+        let remove = move |this: &Self| this.snapshots.remove_with_erased(height);
+        if !self.blocking(remove).await? {
+            return Ok(Some(ErasureStep::Transfer));
+        }
+        let is_purged = || self.log.first_index().is_none_or(|first| first > index);
+        if !is_purged() {
+            erasures.set_step(ErasureStep::Log);
+            // If Raft has ended, this is reported elsewhere.
+            let purged = purge::purge(&self.snapshots, &self.raft, index);
+            let _ = tokio::time::timeout(PURGE_TIMEOUT, purged).await;
+            return Ok(Some(ErasureStep::Log));
+        }
+        let unused =
+            |this: &Self| (this.snapshots.versions().remove_unused()).map_err(io::Error::other);
+        if !self.blocking(unused).await? {
+            return Ok(Some(ErasureStep::Backup));
+        }
+        self.blocking(|this| this.log.compact().map_err(io::Error::other))
+            .await?;
+        let finish = move |this: &Self| {
+            let (erasures, took) = this.snapshots.erasures.finish(&this.store, height)?;
+            tracing::info!(
+                erasures,
+                height,
+                ?took,
+                "erased bodies are gone from the data folder"
+            );
+            Ok(())
+        };
+        self.unless_replaced(installs, finish).await?;
+        Ok(None)
+    }
+
+    async fn blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Self) -> io::Result<T> + Send + 'static,
+    ) -> io::Result<T> {
+        let this = self.clone();
+        run_blocking(self.io, move || work(&this)).await
+    }
+
+    /// Notes a result, unless another state was installed since: that one has files of its own.
+    async fn unless_replaced(
+        &self,
+        installs: u64,
+        note: impl FnOnce(&Self) -> io::Result<()> + Send + 'static,
+    ) -> io::Result<()> {
+        self.blocking(move |this| {
+            let _state_lock = this.snapshots.lock_state();
+            match this.snapshots.installs() == installs {
+                true => note(this),
+                false => Ok(()),
+            }
+        })
+        .await
+    }
+}

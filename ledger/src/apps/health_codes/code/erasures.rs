@@ -1,0 +1,70 @@
+//! Finds the erasures that a state has applied, so that a node can remove their bodies from its files.
+
+use cairn_proto::v1::{self, EntryKind};
+use prost::Message as _;
+
+use crate::crypto::hash::{self, Hash};
+use crate::data::keyspace;
+use crate::data::records::{self, Bodies};
+use crate::data::state::{StateError, StateRead};
+
+/// How many entries are read at a time.
+const PAGE: usize = 1_024;
+
+/// An accepted erasure.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Erasure {
+    /// The header of its block.
+    pub header: v1::Header,
+    /// The keys of the records whose bodies it erased.
+    pub body_keys: Vec<Vec<u8>>,
+}
+
+/// The erasures in the blocks from `height` on, in order. This reads every envelope of these blocks.
+pub fn since(state: &dyn StateRead, height: u64) -> Result<Vec<Erasure>, StateError> {
+    let mut found = Vec::new();
+    let mut from = keyspace::key(keyspace::ENTRY, &[&height.to_be_bytes()]);
+    loop {
+        let page = state.scan(&[keyspace::ENTRY], &from, PAGE)?;
+        let Some((last, _)) = page.last() else {
+            return Ok(found);
+        };
+        from = [last, &[0][..]].concat();
+        for (_, record) in page {
+            let envelope = v1::SignedEntry::decode(record).map_err(corrupt)?.envelope;
+            let kind = v1::Envelope::decode(envelope.clone())
+                .map_err(corrupt)?
+                .kind();
+            if kind == EntryKind::BodyErasure {
+                found.extend(accepted(state, &hash::plain(&envelope))?);
+            }
+        }
+    }
+}
+
+fn accepted(state: &dyn StateRead, id: &Hash) -> Result<Option<Erasure>, StateError> {
+    let outcome = records::entry_outcome(state, id)?;
+    let Some(outcome) = outcome.filter(|outcome| outcome.rejected == 0) else {
+        return Ok(None);
+    };
+    let missing = || corrupt(format_args!("a record of {id} is missing"));
+    let entry = records::signed_entry(state, outcome.leaf_index, Bodies::All)?;
+    let erasure = v1::BodyErasure::decode(entry.ok_or_else(missing)?.body).map_err(corrupt)?;
+    let header = records::header_at(state, outcome.height)?.ok_or_else(missing)?;
+    let mut body_keys = Vec::new();
+    for erased in erasure.entry_ids.as_chunks::<32>().0 {
+        let recorded = records::recorded(state, &Hash(*erased), outcome.height)?;
+        body_keys.push(recorded.ok_or_else(missing)?.body_key);
+    }
+    Ok(Some(Erasure {
+        header: v1::Header::decode(header).map_err(corrupt)?,
+        body_keys,
+    }))
+}
+
+fn corrupt(detail: impl ToString) -> StateError {
+    StateError::Corrupt {
+        place: "the entries, while erasures were listed".to_owned(),
+        detail: detail.to_string(),
+    }
+}

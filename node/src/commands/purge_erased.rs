@@ -1,0 +1,60 @@
+//! `cairn-node purge-erased`: has the running node finish its erasures now, and waits for that.
+
+use std::time::{Duration, Instant};
+
+use anyhow::bail;
+
+use super::admin_client::AdminClient;
+use crate::config::Config;
+use crate::log;
+
+/// The pause between two questions for the progress.
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// A step is printed if it takes so long. Most take a moment.
+const PRINT_AFTER: Duration = Duration::from_secs(1);
+
+/// Returns when no erasure is pending on this node.
+pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
+    let mut node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
+    let began = Instant::now();
+    let (mut most, mut printed) = (0, (String::new(), began));
+    loop {
+        most = most.max(node.status().await?.pending_erasures);
+        // Again each time, for erasures that came meanwhile, and after a restart of the node.
+        node.purge_erased().await?;
+        let status = node.status().await?;
+        // A node that is behind may not have applied an erasure yet.
+        let is_behind = status.comparing || status.missing_blocks > 0;
+        if status.pending_erasures == 0 && !is_behind {
+            let (height, took) = (status.applied_height, began.elapsed());
+            log::print(format_args!(
+                "finished   {most} pending erasures, in {took:.1?}"
+            ));
+            log::print(format_args!(
+                "the data folder has no body that was erased up to block {height}; other nodes remove their own"
+            ));
+            return Ok(());
+        }
+        if !status.stopped.is_empty() {
+            bail!(
+                "erased bodies may still be in the data folder, because this node has stopped taking part: {}",
+                status.stopped
+            );
+        }
+        let step = match status.pending_erasures {
+            0 => "waiting for the other members, because this node may lack blocks".to_owned(),
+            _ => status.erasure_step,
+        };
+        if began.elapsed() >= timeout {
+            bail!(
+                "erased bodies may still be in the data folder after {timeout:?}: the node is {step}. It goes on \
+                 by itself; cairn-node status shows what is pending"
+            );
+        }
+        if step != printed.0 && printed.1.elapsed() >= PRINT_AFTER {
+            log::print(format_args!("now        {step}"));
+            printed = (step, Instant::now());
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}

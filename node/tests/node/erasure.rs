@@ -1,0 +1,343 @@
+//! An erased body leaves the disks of nodes, and reaches no new backup and no node that is behind.
+//!
+//! The bodies have random letters, which compression leaves as they are. Each test first finds them where they
+//! must be. `clients/tests/test_parties.py` also decodes the tables.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use cairn_ledger::hash;
+use cairn_ledger::inbox::{Content, Credential};
+use cairn_proto::v1::inbox_service_client::InboxServiceClient;
+use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
+use cairn_proto::v1::{self, EntryKind, Visibility};
+use futures::StreamExt as _;
+
+use crate::cluster::{Cluster, INSTALLED, author, eventually, now_ms, office};
+
+/// A restricted document, and the text by which its body is recognised.
+struct Secret {
+    entry: v1::SignedEntry,
+    marker: String,
+}
+
+impl Secret {
+    fn new(cluster: &Cluster, number: u8) -> Secret {
+        let letters = hash::plain(&[number, 1])
+            .0
+            .map(|byte| char::from(b'a' + byte % 26));
+        let (hash, marker) = (
+            hash::plain(&[number]).to_bytes(),
+            String::from_iter(letters),
+        );
+        let body = v1::Evidence {
+            hash: hash.clone(),
+            media_type: "application/pdf".to_owned(),
+            title: marker.clone(),
+            custodian: "archive".to_owned(),
+        };
+        let entry = cluster.compose(
+            EntryKind::Evidence,
+            Visibility::Restricted,
+            &hash,
+            &body,
+            &[author()],
+        );
+        Secret { entry, marker }
+    }
+
+    fn erasure(&self, cluster: &Cluster) -> v1::SignedEntry {
+        let erasure = v1::BodyErasure {
+            entry_ids: hash::plain(&self.entry.envelope).to_bytes(),
+            legal_basis: "article 47".to_owned(),
+        };
+        let granters = [office(1), office(3)];
+        cluster.compose(
+            EntryKind::BodyErasure,
+            Visibility::Public,
+            &[],
+            &erasure,
+            &granters,
+        )
+    }
+
+    /// The files below `folder` that have the body.
+    fn files_in(&self, folder: &Path) -> Vec<PathBuf> {
+        let grep = std::process::Command::new("grep")
+            .args(["-rlFs", &self.marker])
+            .arg(folder)
+            .output();
+        String::from_utf8(grep.unwrap().stdout)
+            .unwrap()
+            .lines()
+            .map(PathBuf::from)
+            .collect()
+    }
+
+    #[track_caller]
+    fn assert_gone_from(&self, folder: &Path) {
+        assert_eq!(self.files_in(folder), Vec::<PathBuf>::new());
+    }
+
+    #[track_caller]
+    fn assert_in(&self, folder: &Path) {
+        assert!(!self.files_in(folder).is_empty(), "{}", folder.display());
+    }
+}
+
+async fn backup(cluster: &Cluster, id: u8) -> tempfile::TempDir {
+    let place = tempfile::tempdir().unwrap();
+    cluster
+        .run_ok("backup", id, &["--to", place.path().to_str().unwrap()])
+        .await;
+    place
+}
+
+async fn wait_until_pending(cluster: &Cluster, id: u8, pending: u64) {
+    eventually(async || match cluster.status(id).await {
+        status if status.pending_erasures == pending => Ok(()),
+        status => Err(format!("{status:?}")),
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn erasures_on_an_idle_ledger_outlast_a_crash_and_end_on_command() {
+    let mut cluster = Cluster::with("[snapshots]\nevery_blocks = 2");
+    cluster.form().await;
+    let [first, second, kept] = [1, 2, 3].map(|number| Secret::new(&cluster, number));
+    cluster.caught_up(1, 0).await;
+    let draft = Content::Draft(v1::DraftMessage {
+        entry: Some(second.entry.clone()),
+        action: v1::DraftAction::Share.into(),
+        reason: String::new(),
+    });
+    let message = Credential::own(Box::new(author())).message(&cluster.chain().id, now_ms(), draft);
+    let mut inbox = InboxServiceClient::new(cluster.channel(1).await);
+    let message = message.ok();
+    inbox
+        .send_message(v1::SendMessageRequest { message })
+        .await
+        .unwrap();
+    first.assert_gone_from(&cluster.data(1));
+    second.assert_in(&cluster.data(1).join("inbox"));
+    for secret in [&first, &second, &kept] {
+        cluster.certified(1, secret.entry.clone()).await;
+    }
+    first.assert_in(backup(&cluster, 1).await.path());
+    for secret in [&first, &second] {
+        cluster.certified(1, secret.erasure(&cluster)).await;
+    }
+    // What an interrupted backup leaves.
+    let aside = cluster.data(1).join("ledger/aside");
+    fs::create_dir(&aside).unwrap();
+    fs::write(aside.join("000009.sst"), &first.marker).unwrap();
+
+    // After the election, the Raft log no longer ends with a block.
+    (1..=4).for_each(|id| cluster.kill(id));
+    cluster.start_all().await;
+    for id in 1..=4 {
+        wait_until_pending(&cluster, id, 2).await;
+        first.assert_in(&cluster.data(id).join("ledger"));
+        let (_, status) = cluster.run("status", id, &[]).await;
+        assert!(status.contains("erasures   2 pending"), "{status}");
+        assert!(cluster.metrics(id).contains("cairn_pending_erasures 2"));
+
+        cluster.run_ok("purge-erased", id, &[]).await;
+        first.assert_gone_from(&cluster.data(id));
+        second.assert_gone_from(&cluster.data(id));
+        kept.assert_in(&cluster.data(id));
+        assert_eq!(cluster.log(id).matches("erased bodies are gone").count(), 1);
+        assert!(cluster.metrics(id).contains("cairn_pending_erasures 0"));
+    }
+    cluster.stop(1).await;
+    cluster.run_ok("fsck", 1, &[]).await;
+    cluster.start(1).await;
+    assert_eq!(cluster.status(1).await.pending_erasures, 0);
+    cluster.certified(1, cluster.evidence(1)).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn nodes_finish_an_erasure_by_themselves_and_a_stopped_one_after_its_start() {
+    let mut cluster = Cluster::with("[snapshots]\nafter_erasure_seconds = 1");
+    cluster.form().await;
+    let secret = Secret::new(&cluster, 1);
+    cluster.certified(4, secret.entry.clone()).await;
+    cluster.stop(4).await;
+    secret.assert_in(&cluster.data(4));
+    cluster.certified(1, secret.erasure(&cluster)).await;
+    for id in 1..=4 {
+        if id == 4 {
+            cluster.start(4).await;
+        }
+        cluster.wait_for_log(id, "erased bodies are gone").await;
+        secret.assert_gone_from(&cluster.data(id));
+    }
+    assert!(cluster.log(4).contains(INSTALLED));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn no_new_backup_and_no_joining_node_gets_the_body_of_a_pending_erasure() {
+    let mut cluster = Cluster::new();
+    cluster.form().await;
+    let [secret, kept] = [1, 2].map(|number| Secret::new(&cluster, number));
+    for entry in [&secret.entry, &kept.entry] {
+        cluster.certified(1, entry.clone()).await;
+    }
+    let leader = cluster.leader().await;
+    let [running, stopped] = [leader % 4 + 1, (leader + 1) % 4 + 1];
+    for id in [running, stopped] {
+        cluster.certified(id, kept.entry.clone()).await;
+        secret.assert_in(backup(&cluster, id).await.path());
+    }
+    let erasure = secret.erasure(&cluster);
+    for id in 1..=4 {
+        cluster.certified(id, erasure.clone()).await;
+    }
+    cluster.stop(stopped).await;
+    for id in [running, stopped] {
+        let place = backup(&cluster, id).await;
+        secret.assert_gone_from(place.path());
+        kept.assert_in(place.path());
+    }
+    cluster.start(stopped).await;
+
+    let mut next = cluster.next_members();
+    next.members.push(cluster.newcomer());
+    next.policy.as_mut().unwrap().threshold = 4;
+    let preparation = v1::MembershipPreparation {
+        next_members: Some(next),
+        withdraw: false,
+    };
+    let (kind, offices) = (EntryKind::MembershipPreparation, [1, 2, 3, 4].map(office));
+    let preparation = cluster.compose(kind, Visibility::Public, &[], &preparation, &offices);
+    let prepared = cluster.certified(leader, preparation).await;
+    secret.assert_in(&cluster.data(leader).join("raft"));
+    cluster.start(5).await;
+    cluster.caught_up(5, prepared.height).await;
+    secret.assert_gone_from(&cluster.data(5));
+    kept.assert_in(&cluster.data(5));
+
+    // A prepared node is no member, and still finishes its erasures.
+    cluster.certified(leader, kept.erasure(&cluster)).await;
+    wait_until_pending(&cluster, 5, 2).await;
+    cluster.run_ok("purge-erased", 5, &[]).await;
+    kept.assert_gone_from(&cluster.data(5));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_member_that_the_ledger_needs_is_not_kept_waiting_for_an_erasure() {
+    let mut cluster = Cluster::with_threshold(4);
+    cluster.form().await;
+    let leader = cluster.leader().await;
+    let away = leader % 4 + 1;
+    cluster.stop(away).await;
+    let secret = Secret::new(&cluster, 1);
+    let erasure = secret.erasure(&cluster);
+    for entry in [&secret.entry, &erasure] {
+        let request = v1::SubmitEntryRequest {
+            entry: cairn_ledger::canonical::encode(entry),
+            wait_for: v1::WaitFor::Committed.into(),
+        };
+        cluster
+            .ledger(leader)
+            .await
+            .submit_entry(request)
+            .await
+            .unwrap();
+    }
+    wait_until_pending(&cluster, leader, 1).await;
+    cluster.start(away).await;
+    cluster.certified(away, erasure).await;
+    cluster.run_ok("purge-erased", away, &[]).await;
+    secret.assert_gone_from(&cluster.data(away));
+}
+
+/// The sizes of the tables in use.
+fn tables(data: &Path) -> BTreeMap<PathBuf, u64> {
+    let files = ["raft", "ledger/0"].map(|name| fs::read_dir(data.join(name)).unwrap());
+    let files = files.into_iter().flatten().map(|file| file.unwrap().path());
+    let tables = files.filter(|path| path.extension().is_some_and(|ending| ending == "sst"));
+    tables
+        .filter_map(|path| Some((path.clone(), path.metadata().ok()?.len())))
+        .collect()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "a measurement that takes minutes: see docs/testing.md"]
+async fn erasure_under_load() {
+    const ENTRIES: u32 = 300_000;
+    const BATCH: u32 = 10_000;
+    let mut cluster = Cluster::with("[snapshots]\nafter_erasure_seconds = 0");
+    cluster.form().await;
+    let secret = Secret::new(&cluster, 1);
+    cluster.certified(1, secret.entry.clone()).await;
+    for first in (1..=ENTRIES).step_by(BATCH as usize) {
+        let entries = (first..first + BATCH).map(|number| cluster.evidence(number));
+        let (statuses, _) = cluster
+            .stream(cluster.leader().await, entries.collect())
+            .await;
+        assert_eq!(statuses.len(), BATCH as usize);
+    }
+    let leader = cluster.leader().await;
+    let away = leader % 4 + 1;
+    cluster
+        .certified(away, Secret::new(&cluster, 2).entry)
+        .await;
+    cluster.stop(away).await;
+    let running = (1..=4).filter(|id| *id != away);
+
+    // The public listener takes only four calls on a connection.
+    let ledger = LedgerServiceClient::new(cluster.operators_channel(leader).await);
+    let (stop, stopped) = tokio::sync::oneshot::channel::<()>();
+    let ticks = tokio::time::interval(Duration::from_millis(10));
+    let ticks = futures::stream::unfold(ticks, async |mut ticks| Some((ticks.tick().await, ticks)));
+    let writes = ticks
+        .take_until(stopped)
+        .zip(futures::stream::iter(ENTRIES + 1..));
+    let writes = writes.map(|(_, number)| {
+        let (entry, mut ledger) = (
+            cairn_ledger::canonical::encode(&cluster.evidence(number)),
+            ledger.clone(),
+        );
+        async move {
+            let (began, wait_for) = (Instant::now(), v1::WaitFor::Certified.into());
+            ledger
+                .submit_entry(v1::SubmitEntryRequest { entry, wait_for })
+                .await
+                .unwrap();
+            began.elapsed()
+        }
+    });
+    let erase = async {
+        let (before, began) = (tables(&cluster.data(leader)), Instant::now());
+        cluster.certified(leader, secret.erasure(&cluster)).await;
+        for id in running.clone() {
+            cluster.wait_for_log(id, "erased bodies are gone").await;
+        }
+        let (after, took) = (tables(&cluster.data(leader)), began.elapsed());
+        let new = after.iter().filter(|(path, _)| !before.contains_key(*path));
+        let [new, all] =
+            [new.map(|it| it.1).sum::<u64>(), after.values().sum()].map(|bytes| bytes >> 20);
+        println!(
+            "three nodes finished in {took:.1?}; on the leader, {new} of {all} MiB of tables are new"
+        );
+        drop(stop);
+    };
+    let (waits, ()) = tokio::join!(writes.buffer_unordered(1_000).collect::<Vec<_>>(), erase);
+    println!(
+        "the longest of {} writes took {:.0?}",
+        waits.len(),
+        waits.iter().max().unwrap()
+    );
+    let began = Instant::now();
+    cluster.start(away).await;
+    cluster.wait_for_log(away, "erased bodies are gone").await;
+    println!(
+        "the stopped node caught up and finished in {:.1?}",
+        began.elapsed()
+    );
+    (1..=4).for_each(|id| secret.assert_gone_from(&cluster.data(id)));
+}
