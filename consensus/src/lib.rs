@@ -67,6 +67,7 @@ pub use crate::map_changes::MapChanges;
 pub use crate::network::{
     Clock, Inbound, Lane, MAX_FRAME_BYTES, Network, NetworkError, SystemClock,
 };
+pub use crate::peers::key_proof::WrongSetting;
 pub use crate::peers::quorum::Quorum;
 pub use crate::pending::rejected::SubmitRejected;
 pub use crate::raft::snapshot_transfer::receive::STALLED_AFTER;

@@ -182,3 +182,19 @@ tests:
         exp_samples:
           - labels: '{alertname="CairnBackupMissing", severity="warning", instance="one"}'
             value: 1
+
+  - name: a prepared change is forgotten
+    interval: 5m
+    input_series:
+      - series: up{job="cairn", ledger="housing", instance="one"}
+        values: 1x180
+      - series: cairn_prepared_change{job="cairn", ledger="housing", instance="one"}
+        values: 1x180
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 11h
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 13h
+        exp_samples:
+          - labels: '{alertname="CairnPreparationForgotten", severity="warning"}'
+            value: 1

@@ -500,3 +500,19 @@ tests:
         exp_samples:
           - labels: '{alertname="CairnErasureSlow", severity="warning"}'
             value: 1
+
+  - name: a replica gets nothing newer
+    interval: 1m
+    input_series:
+      - series: up{job="cairn", ledger="housing", instance="one"}
+        values: 1x10
+      - series: cairn_replica_age_seconds{job="cairn-replica", instance="edge"}
+        values: 2+60x10
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - labels: '{alertname="CairnReplicaOld", severity="critical"}'
+            value: 1

@@ -394,6 +394,19 @@ groups:
             then certify nothing together. The dashboard shows who runs which; have the others upgrade.
           runbook: docs/operations.md#upgrades
 
+      # The node of a prepared change receives all restricted bodies, although it is no member.
+      - alert: CairnPreparationForgotten
+        expr: max by (ledger) (cairn_prepared_change) == 1
+        for: 12h
+        labels:
+          severity: warning
+        annotations:
+          summary: A change of the members of {{ $labels.ledger }} has been prepared for 12 hours.
+          description: >-
+            See its nodes with cairn-node status. Then make it with cairn member activate, or end it with cairn member
+            withdraw.
+          runbook: docs/operations.md#prepare-a-change
+
   # Read replicas are scraped as job="cairn-replica", and have none of a member's metrics.
   - name: cairn-replica
     rules:
@@ -407,6 +420,19 @@ groups:
           description: >-
             Clients go to other nodes, which get its load. This names the trouble of each of its sources: cairn-node
             status
+          runbook: docs/replicas.md#operate-a-replica
+
+      # Members renew their signatures every 3 s. If all replicas are old, a load balancer has no other to choose.
+      - alert: CairnReplicaOld
+        expr: cairn_replica_age_seconds > 60
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Replica {{ $labels.instance }} answers with data that are {{ $value | humanizeDuration }} old.
+          description: >-
+            No source passes on newer signatures of the members, or the members certify nothing. This names the trouble
+            of each source: cairn-node status
           runbook: docs/replicas.md#operate-a-replica
 
       - alert: CairnReplicaInvalidSteps

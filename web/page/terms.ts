@@ -37,7 +37,7 @@ export const cause = {
   "method-restricted": ["节点不在这个地址回答这种请求。请联系运维人员。", "The node does not answer this request at this address. Ask your operator."],
   "method-unknown": ["节点不认识这个请求，它的版本可能较旧。", "The node does not know this request. It may have an older version."],
   "must-be-public": ["任何人核对摇号都需要这条记录，所以它的内容必须公开。请重新起草。", "Everybody needs this entry to check the lottery, so its content must be public. Draft it again."],
-  "new-member-not-ready": ["已准备的变更中，有新节点还没有同步账本。请先启动它，再试一次。", "A new node of the prepared change has not caught up. Start it, and try again."],
+  "new-member-not-ready": ["已准备的变更中，有新节点还没有同步账本，或者它的密钥、编号与变更不符。请查看它的状态，再试一次。", "A new node of the prepared change has not caught up, or runs with other keys or another number. Look at its status, and try again."],
   "no-answer": ["节点没有回答，所以结果不明。请检查网络，再试一次。", "No node answered, so nothing is known. Check the connection, and try again."],
   "no-ca-certificate": ["读不出根证书。请向运维人员索取。", "The certificate of the authority to trust cannot be read. Ask your operator for it."],
   "no-certified-view": ["节点刚刚启动，或有成员机构不在线。请稍后再试。", "The node has just started, or members are missing. Try again in a moment."],

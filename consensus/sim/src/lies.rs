@@ -463,7 +463,13 @@ impl Liar {
                     Kind::Cosignature => {
                         let mine = Some(self.notice(&heard.notice));
                         let clock_ms = u64::MAX;
-                        v1::CosignatureAnswer { mine, clock_ms }.encode_to_vec()
+                        let keys = None;
+                        v1::CosignatureAnswer {
+                            mine,
+                            clock_ms,
+                            keys,
+                        }
+                        .encode_to_vec()
                     }
                     Kind::Epochs => self.epochs(&heard).encode_to_vec(),
                     Kind::RollbackCheck => self.rollback_checks(from, &heard).encode_to_vec(),

@@ -271,7 +271,10 @@ fn cosignature(shared: &Shared, from: u64, body: Bytes) -> Result<Bytes, String>
     match shared.cosigner.receive(from, &notice) {
         // Members that answer count as taking part.
         Ok(_) if shared.stopped.cause().is_some() => Err(stopped_for(shared.stopped.reason())),
-        Ok(answer) => Ok(answer.encode_to_vec().into()),
+        Ok(mut answer) => {
+            answer.keys = Some(shared.submitter.presence.own_keys.clone());
+            Ok(answer.encode_to_vec().into())
+        }
         Err(error) => {
             gossip::stop(&shared.stopped, &error);
             Err(stopped_for(None))

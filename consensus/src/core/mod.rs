@@ -29,9 +29,9 @@ use cairn_ledger::apply::{self, EntryOutcome};
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::epochs::{Epochs, Standing};
 use cairn_ledger::hash::Hash;
-use cairn_ledger::signers;
 use cairn_ledger::state::StateError;
 use cairn_ledger::upgrade::RulesSchedule;
+use cairn_ledger::{members, signers};
 use cairn_proto::v1;
 use cairn_storage::{EquivocationKey, StateSnapshot, View};
 use openraft::async_runtime::watch::WatchReceiver as _;
@@ -49,6 +49,7 @@ use crate::cosign::{CosignError, others, tree_heads};
 use crate::locked;
 use crate::map_changes::MapChanges;
 use crate::network::{Clock as _, Inbound, Lane};
+use crate::peers::key_proof;
 use crate::peers::quorum::Quorum;
 use crate::pending::rejected::SubmitRejected;
 use crate::recovery::backup;
@@ -56,6 +57,8 @@ use crate::stop::StopSignal;
 
 /// How long forming a cluster waits for the other members, which may still be starting.
 const INITIALIZE_TIMEOUT: Duration = Duration::from_secs(15);
+/// Why a member takes no part whose proof of its keys is not valid.
+const OTHER_KEYS: &str = "its node runs with another cosigning key or number than the members list; restart it with the right ones";
 
 /// A running member. Clones refer to the same one.
 #[derive(Clone)]
@@ -345,9 +348,22 @@ impl Core {
     pub fn status(&self) -> CoreStatus {
         let shared = &self.shared;
         let progress = shared.cosigner.progress();
+        let epochs = shared.cosigner.epochs().borrow().clone();
+        let presence = &shared.submitter.presence;
+        let prepared = members::last_prepared(&*shared.store).ok().flatten();
+        let prepared = prepared.filter(|set| set.epoch == epochs.newest().epoch + 1);
+        let sets: Vec<_> = prepared.iter().chain([epochs.newest()]).collect();
+        let wrong_setting = key_proof::wrong_setting(&shared.node_keys, &sets);
+        let prepared = prepared.map(|set| {
+            let new = set.members.iter().filter(|it| !epochs.had(it.raft_id));
+            new.map(|member| self.prepared_node(member)).collect()
+        });
+        let has_other_keys = |raft_id| {
+            let has_keys = presence.has_keys_of(epochs.member(raft_id)?)?;
+            (!has_keys).then(|| OTHER_KEYS.to_owned())
+        };
         let metrics = shared.raft.metrics();
         let metrics = metrics.borrow_watched();
-        let epochs = shared.cosigner.epochs().borrow().clone();
         let clock_ahead_ms = shared.cosigner.clock_ahead_ms();
         let peers = others(&epochs, shared.me).map(|raft_id| PeerView {
             raft_id,
@@ -355,7 +371,7 @@ impl Core {
             cosigned_height: shared.cosigner.seen(raft_id),
             clock_ahead_ms: clock_ahead_ms.get(&raft_id).map(|ms| ms.saturating_neg()),
             round_trip: shared.links.round_trip(raft_id),
-            takes_no_part: shared.links.takes_no_part(raft_id),
+            takes_no_part: has_other_keys(raft_id).or_else(|| shared.links.takes_no_part(raft_id)),
         });
         let quorum = *shared.quorum.borrow();
         let lost = quorum.is_some_and(|quorum| quorum.is_lost());
@@ -385,12 +401,25 @@ impl Core {
             pending_entries: shared.tracker.pending() as u64,
             oldest_pending: shared.tracker.oldest(),
             peers: peers.collect(),
+            prepared,
+            wrong_setting,
             longest_round_trip: shared.links.longest(),
             equivocations: shared.cosigner.conflicts(),
             log_fork: shared.hashes.fork(),
             rules: RulesSchedule::of(&*shared.store).unwrap_or_default(),
             erasures: shared.snapshots.pending_erasures(shared.clock.now_ms()),
             stopped: shared.stopped.reason(),
+        }
+    }
+
+    fn prepared_node(&self, member: &v1::Member) -> v1::PreparedNode {
+        let (id, presence) = (member.raft_id, &self.shared.submitter.presence);
+        v1::PreparedNode {
+            raft_id: id,
+            institution: member.institution.clone(),
+            connected: id == self.shared.me || self.shared.network.connected(id),
+            keys_proven: presence.has_keys_of(member) == Some(true),
+            missing_log_entries: presence.progress(id).map(|(missing, _)| missing),
         }
     }
 

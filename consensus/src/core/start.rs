@@ -32,6 +32,7 @@ use crate::network::MAX_FRAME_BYTES;
 use crate::ordering::recent_reads::RecentReads;
 use crate::ordering::sequencer::Sequencer;
 use crate::ordering::submit::Submitter;
+use crate::peers::key_proof;
 use crate::peers::links::Links;
 use crate::peers::members_clock::MembersClock;
 use crate::peers::message_checks::{FastClockLeaders, MessageChecks};
@@ -254,6 +255,8 @@ fn assemble(
     let links = Arc::new(Links::new(config.timing.longest_round_trip()));
     let presence = Presence {
         me,
+        chain_id: config.chain.id,
+        own_keys: key_proof::sign(&config.chain.id, &config.node_keys(), &config.cosign_key),
         raft: raft.handle.clone(),
         network: config.network.clone(),
         links: links.clone(),

@@ -3,8 +3,10 @@
 use std::time::Duration;
 
 use cairn_ledger::upgrade::RulesSchedule;
+use cairn_proto::v1;
 
 use crate::core::lag::Lag;
+use crate::peers::key_proof::WrongSetting;
 use crate::peers::quorum::Quorum;
 use crate::snapshot::erasures::PendingErasures;
 
@@ -59,6 +61,10 @@ pub struct CoreStatus {
     pub oldest_pending: Option<Duration>,
     /// The other members.
     pub peers: Vec<PeerView>,
+    /// The new nodes of the prepared change of members, if there is one.
+    pub prepared: Option<Vec<v1::PreparedNode>>,
+    /// What differs between this node and what the members list for it, and the number that they list.
+    pub wrong_setting: Option<(WrongSetting, u64)>,
     /// The longest round trip to another member that the timing settings allow.
     pub longest_round_trip: Duration,
     /// How many cosignatures contradicted this node's headers. More than 0 is an alarm.

@@ -42,6 +42,7 @@ impl Cosigner {
         Ok(v1::CosignatureAnswer {
             mine: self.own_notice(notice.height),
             clock_ms: self.clock.own_ms(),
+            keys: None,
         })
     }
 

@@ -57,6 +57,7 @@ pub(crate) async fn send_to(
                 delivered = Some(newest);
                 pause = BACKOFF.0;
                 let answer = v1::CosignatureAnswer::decode(&answer[..]).unwrap_or_default();
+                links.set_keys(peer, answer.keys);
                 // Members with older versions do not send their time.
                 if answer.clock_ms != 0 {
                     cosigner.compare_clocks(peer, answer.clock_ms, sent_at + sent_at.elapsed() / 2);

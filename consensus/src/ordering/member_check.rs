@@ -4,7 +4,7 @@
 //! Only the leader checks this, before it queues the entry. Apply never does: which nodes run is no
 //! part of the state, and a committed change must have the same result everywhere.
 
-use cairn_ledger::members;
+use cairn_ledger::{members, signers};
 use cairn_proto::v1;
 use cairn_storage::StateStore;
 use prost::Message as _;
@@ -18,10 +18,12 @@ use crate::raft::presence::Presence;
 pub(super) fn successor(
     entry: &v1::SignedEntry,
     current: &v1::MemberSet,
+    store: &StateStore,
     presence: &Presence,
 ) -> Option<u64> {
     // Other authors must not be able to move leadership with changes that the rules reject.
-    let author = v1::Envelope::decode(entry.envelope.clone()).ok()?.author;
+    let key = v1::Envelope::decode(entry.envelope.clone()).ok()?.author;
+    let author = signers::signer(store, &key).ok()??;
     let is_by_office = current
         .members
         .iter()
@@ -58,15 +60,19 @@ pub(super) fn check(
         return Ok(());
     }
     // Only a prepared change gives numbers to nodes that are no members yet.
-    let is_member = |id| current.members.iter().any(|member| member.raft_id == id);
-    let mut incoming = next.members.iter().map(|member| member.raft_id);
-    if incoming.any(|id| id != 0 && !is_member(id) && !presence.has_caught_up(id)) {
+    let member = |id| current.members.iter().find(|member| member.raft_id == id);
+    let is_ready = |new: &v1::Member| {
+        presence.has_caught_up(new.raft_id) && presence.has_keys_of(new) == Some(true)
+    };
+    let mut incoming = next.members.iter().filter(|new| new.raft_id != 0);
+    if incoming.any(|new| member(new.raft_id).is_none() && !is_ready(new)) {
         return match members::last_prepared(store) {
             Ok(prepared) if prepared.as_ref() != Some(&next) => Ok(()),
             _ => Err(SubmitRejected::NewMemberNotReady),
         };
     }
-    match members::shortfall(current, &next, |id| !is_member(id) || presence.runs(id)) {
+    let runs = |id| member(id).is_none_or(|member| presence.runs(member));
+    match members::shortfall(current, &next, runs) {
         Some(_) => Err(SubmitRejected::TooFewMembersRun),
         None => Ok(()),
     }

@@ -189,10 +189,10 @@ impl Submitter {
     fn push(&self, entry: &Arc<PendingEntry>, term: u64, progress: &Progress) -> Answer {
         if entry.kind == v1::EntryKind::MembershipChange {
             let epochs = self.cosigner.epochs().borrow().clone();
-            member_check::check(&entry.signed, epochs.newest(), &self.store, &self.presence)?;
-            if let Some(to) =
-                member_check::successor(&entry.signed, epochs.newest(), &self.presence)
-            {
+            let (change, members) = (&entry.signed, epochs.newest());
+            member_check::check(change, members, &self.store, &self.presence)?;
+            let successor = member_check::successor(change, members, &self.store, &self.presence);
+            if let Some(to) = successor {
                 let transfer = self.transfer.clone();
                 tokio::spawn(async move { transfer.step_down(term, Some(to)).await });
                 // The entry is then sent to the next leader.
@@ -223,7 +223,8 @@ impl Submitter {
             Some(RejectReason::AllowanceSpent) => Err(SubmitRejected::AllowanceSpent),
             Some(RejectReason::SignerUnknown) => Err(SubmitRejected::SignerUnknown),
             Some(RejectReason::EditionTooEarly) => Err(SubmitRejected::EditionTooEarly),
-            Some(_) => Err(SubmitRejected::ApprovalUnexpected),
+            Some(RejectReason::ApprovalUnexpected) => Err(SubmitRejected::ApprovalUnexpected),
+            Some(reason) => Err(SubmitRejected::Rule(reason)),
         }
     }
 

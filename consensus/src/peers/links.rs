@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Mutex;
 use std::time::Duration;
 
+use cairn_proto::v1;
 use tokio::time::Instant;
 
 use crate::locked;
@@ -35,6 +36,8 @@ struct Link {
     silent_since: Option<Instant>,
     /// Why it rejected the newest message.
     refusal: Option<String>,
+    /// The proof in its newest answer. After a silence, it may run with other keys.
+    keys: Option<v1::KeyProof>,
     newest: VecDeque<Duration>,
     slow: bool,
 }
@@ -72,9 +75,20 @@ impl Links {
         link.answers = false;
         link.silent_since.get_or_insert_with(Instant::now);
         link.refusal = refusal;
+        link.keys = None;
         if let Some(waited) = waited {
             self.measured(member, link, waited);
         }
+    }
+
+    /// Notes the proof in an answer of `member`.
+    pub(crate) fn set_keys(&self, member: u64, keys: Option<v1::KeyProof>) {
+        locked(&self.links).entry(member).or_default().keys = keys;
+    }
+
+    /// The proof in the newest answer of `member`.
+    pub(crate) fn keys(&self, member: u64) -> Option<v1::KeyProof> {
+        locked(&self.links).get(&member)?.keys.clone()
     }
 
     fn measured(&self, member: u64, link: &mut Link, took: Duration) {

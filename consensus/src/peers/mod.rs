@@ -5,10 +5,12 @@
 //! - `message_checks`: rejects terms, indexes, times and configurations that no honest member sends.
 //! - `log_throttle`: limits the log lines that one member can cause.
 //! - `links`, `quorum`: who answers and how fast, and whether they are a majority.
+//! - `key_proof`: whether a node runs with the keys and the number of its member.
 //! - `heights`: the heights that the others say they signed.
 //! - `members_clock`: this node's clock, bounded by those of a majority.
 
 pub(crate) mod heights;
+pub(crate) mod key_proof;
 pub(crate) mod links;
 pub(crate) mod log_throttle;
 pub(crate) mod members_clock;

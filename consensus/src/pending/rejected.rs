@@ -1,6 +1,10 @@
 //! The reasons for which a submitted entry is not queued.
 
+use cairn_proto::v1::RejectReason;
+
 use crate::peers::quorum::Quorum;
+
+const RULE_PREFIX: &str = "REJECT_REASON_";
 
 /// Why an entry was not queued. It may be submitted again later, to any node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -52,11 +56,14 @@ pub enum SubmitRejected {
         "after this change of members, too few of them would run, and the ledger would stop; start the members that are away (cairn member status), or let new nodes catch up first (cairn member propose --prepare)"
     )]
     TooFewMembersRun,
-    /// A new node of the prepared change does not run, or lacks blocks.
+    /// A new node of the prepared change does not run, lacks blocks, or has not proved its keys and number.
     #[error(
-        "a new node of the prepared change has not caught up; start it, check it with cairn-node status, and submit again"
+        "a new node of the prepared change has not caught up, or has not proved the keys and the number that the change gives it; start it, check it with cairn-node status, and submit again"
     )]
     NewMemberNotReady,
+    /// The entry breaks a rule that the ledger's edition lacks, so a block would accept it.
+    #[error("nodes refuse this entry, which is in no block")]
+    Rule(RejectReason),
     /// This node has stopped taking part. Use another one.
     #[error("this node has stopped; use another")]
     Stopped,
@@ -96,6 +103,7 @@ impl SubmitRejected {
             SubmitRejected::EditionTooEarly => "EDITION_TOO_EARLY",
             SubmitRejected::TooFewMembersRun => "TOO_FEW_MEMBERS_RUN",
             SubmitRejected::NewMemberNotReady => "NEW_MEMBER_NOT_READY",
+            SubmitRejected::Rule(reason) => reason.as_str_name().trim_start_matches(RULE_PREFIX),
             SubmitRejected::Stopped => "NODE_STOPPED",
         }
     }
@@ -112,6 +120,7 @@ impl SubmitRejected {
                 | SubmitRejected::EditionTooEarly
                 | SubmitRejected::TooFewMembersRun
                 | SubmitRejected::NewMemberNotReady
+                | SubmitRejected::Rule(_)
         )
     }
 
@@ -120,6 +129,8 @@ impl SubmitRejected {
             return Ok(());
         }
         let known = Self::ALL.into_iter().find(|r| r.reason() == reason);
+        let rule = || RejectReason::from_str_name(&format!("{RULE_PREFIX}{reason}"));
+        let known = known.or_else(|| rule().map(SubmitRejected::Rule));
         // The reason is unknown, because the leader has a later version. In any case, the entry is
         // not queued.
         Err(known.unwrap_or(SubmitRejected::Unreachable))
@@ -132,7 +143,8 @@ mod tests {
 
     #[test]
     fn a_reason_travels_and_an_unknown_one_is_still_a_rejection() {
-        for rejected in SubmitRejected::ALL {
+        let rule = SubmitRejected::Rule(RejectReason::MembershipKeyTaken);
+        for rejected in SubmitRejected::ALL.into_iter().chain([rule]) {
             assert_eq!(
                 SubmitRejected::from_reason(rejected.reason()),
                 Err(rejected)

@@ -115,8 +115,11 @@ enum Purpose {
     /// [`crate::allowance`].
     Block { work: u64 },
     /// A dry run before the entry is submitted. It avoids expensive work and collects missing
-    /// approvals.
-    DryRun { awaited: Vec<Awaited> },
+    /// approvals. `is_early` says that a rule has rejected it which blocks do not apply.
+    DryRun {
+        awaited: Vec<Awaited>,
+        is_early: bool,
+    },
 }
 
 impl<'a, 's> Ctx<'a, 's> {
@@ -158,9 +161,9 @@ impl<'a, 's> Ctx<'a, 's> {
 
     /// Turns this into a dry run, which avoids the expensive work of a block.
     pub(crate) fn into_dry_run(self) -> Self {
-        let awaited = Vec::new();
+        let (awaited, is_early) = (Vec::new(), false);
         Self {
-            purpose: Purpose::DryRun { awaited },
+            purpose: Purpose::DryRun { awaited, is_early },
             ..self
         }
     }
@@ -170,6 +173,26 @@ impl<'a, 's> Ctx<'a, 's> {
         matches!(self.purpose, Purpose::DryRun { .. })
     }
 
+    /// Applies `rule` only in a dry run, so that commands and nodes refuse what blocks must still accept.
+    pub(crate) fn rule_of_admission(
+        &mut self,
+        rule: impl FnOnce(&Self) -> Result<(), RuleError>,
+    ) -> Result<(), RuleError> {
+        if !self.is_dry_run() {
+            return Ok(());
+        }
+        let decided = rule(self);
+        if let Purpose::DryRun { is_early, .. } = &mut self.purpose {
+            *is_early |= decided.is_err();
+        }
+        decided
+    }
+
+    /// Whether this dry run ended at a rule that blocks do not apply.
+    pub(crate) fn is_rejected_early(&self) -> bool {
+        matches!(self.purpose, Purpose::DryRun { is_early: true, .. })
+    }
+
     /// Reports that an approval is missing. A block leaves the entry out.
     pub(crate) fn report_missing_approval(&mut self, approval: Awaited) -> Decided {
         match &mut self.purpose {
@@ -177,7 +200,7 @@ impl<'a, 's> Ctx<'a, 's> {
                 RejectReason::ApprovalMissing,
                 approval.whose,
             )),
-            Purpose::DryRun { awaited } => {
+            Purpose::DryRun { awaited, .. } => {
                 awaited.push(approval);
                 Ok(())
             }
@@ -187,7 +210,7 @@ impl<'a, 's> Ctx<'a, 's> {
     /// The approvals that a dry run found missing.
     pub(crate) fn awaited(self) -> Vec<Awaited> {
         match self.purpose {
-            Purpose::DryRun { awaited } => awaited,
+            Purpose::DryRun { awaited, .. } => awaited,
             Purpose::Block { .. } => Vec::new(),
         }
     }

@@ -97,14 +97,12 @@ fn run_checks(flags: Flags, note: Note<'_>) -> anyhow::Result<()> {
     report("data folder", data_folder(&config.data));
     report("disk", disk_of(&config.data));
     report("open files", open_files());
-    let certificate = machine::certificate(&config);
-    let warning = certificate
-        .as_ref()
-        .ok()
-        .and_then(|(_, warning)| warning.clone());
-    report("certificate", certificate.map(|(found, _)| found));
-    if let Some(warning) = warning {
-        note("check", "certificate", &warning);
+    for certificate in machine::certificates(&config) {
+        let warning = certificate.as_ref().ok().and_then(|found| found.1.clone());
+        report("certificate", certificate.map(|(found, _)| found));
+        if let Some(warning) = warning {
+            note("check", "certificate", &warning);
+        }
     }
     match &config.role {
         Role::Member(member) => check_member(&config, member, note),

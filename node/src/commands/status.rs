@@ -77,8 +77,22 @@ fn to_json(status: &v1::GetNodeStatusResponse) -> Value {
         certified_height, tree_size, missing_blocks, comparing, uncertified_ms, queued_entries,
         pending_entries, oldest_pending_ms, rules_version, next_rules_version, next_rules_height,
         newest_known_rules, equivocations, log_fork, stopped, clock_ahead_ms, longest_round_trip_ms,
-        pending_erasures, erasure_starts_in_ms, erasure_running_ms, erasure_step
+        pending_erasures, erasure_starts_in_ms, erasure_running_ms, erasure_step, wrong_setting,
+        listed_raft_id, prepared
     };
+    let prepared = status.prepared_nodes.iter();
+    json["prepared_nodes"] = prepared
+        .map(|node| {
+            fields!(
+                node,
+                raft_id,
+                institution,
+                connected,
+                keys_proven,
+                missing_log_entries
+            )
+        })
+        .collect();
     json["chain_id"] = hex::encode(&status.chain_id).into();
     json["peers"] = peers.collect();
     json["faults"] = status
@@ -137,10 +151,27 @@ fn lines(status: &v1::GetNodeStatusResponse) -> Vec<String> {
             ),
         },
         format!("erasures   {}", erasures(status)),
-        String::new(),
     ];
+    if status.prepared {
+        let ends = "until cairn member activate makes it, or cairn member withdraw ends it";
+        lines.push(format!("prepared   a change of members, {ends}"));
+        lines.extend(status.prepared_nodes.iter().map(prepared_node));
+    }
+    lines.push(String::new());
     lines.extend(table(&status.peers));
     lines
+}
+
+fn prepared_node(node: &v1::PreparedNode) -> String {
+    let state = match (node.connected, node.keys_proven, node.missing_log_entries) {
+        (false, ..) => "is not connected".to_owned(),
+        (true, false, _) => "is connected, but has not proved its keys and its number".to_owned(),
+        (true, true, None) => "copies the ledger; the leader knows how far it is".to_owned(),
+        (true, true, Some(missing)) => {
+            format!("copies the ledger, and lacks {missing} log entries")
+        }
+    };
+    format!("new node   {}, {}, {state}", node.raft_id, node.institution)
 }
 
 fn erasures(status: &v1::GetNodeStatusResponse) -> String {

@@ -1,4 +1,4 @@
-//! All that is wrong with a node that runs, also with its machine: disk, backup and certificate.
+//! All that is wrong with a node that runs, also with its machine: disk, backup and certificates.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -6,7 +6,7 @@ use anyhow::{Context as _, bail};
 use cairn_proto::v1::{Fault, GetNodeStatusResponse};
 
 use super::faults;
-use crate::config::Config;
+use crate::config::{Config, TlsFiles};
 use crate::disk::{self, last_runs};
 use crate::tls::{ClientCertificates, Tls};
 
@@ -37,28 +37,38 @@ pub fn faults(config: &Config, answer: &GetNodeStatusResponse) -> Vec<Fault> {
         }),
         Some(_) => {}
     }
-    faults.extend(certificate_fault(config));
+    faults.extend(certificate_faults(config));
     faults
 }
 
 /// What is wrong with the certificates in the settings.
-pub(super) fn certificate_fault(config: &Config) -> Option<Fault> {
-    certificate(config).err().map(|error| Fault {
+pub(super) fn certificate_faults(config: &Config) -> impl Iterator<Item = Fault> {
+    let errors = certificates(config).into_iter().filter_map(Result::err);
+    errors.map(|error| Fault {
         text: format!("the certificate: {error:#}"),
         text_zh: format!("TLS 证书有问题，或快到期。请更换：{error:#}"),
     })
 }
 
-/// Until when the certificate is valid, and what may keep clients from trusting it: that depends on
-/// the roots that they know.
-pub fn certificate(config: &Config) -> anyhow::Result<(String, Option<String>)> {
+/// What was found about a certificate, and what may keep clients from trusting it: that depends on the
+/// roots that they know.
+type Found = anyhow::Result<(String, Option<String>)>;
+
+/// Checks the certificate of each listener, and that those of its clients can be read.
+pub fn certificates(config: &Config) -> Vec<Found> {
+    let none = "none: connections of clients are not encrypted";
+    let shared = config.tls.clone();
+    let mut found = vec![shared.map_or(Ok((none.to_owned(), None)), certificate)];
     for (key, listener) in config.restricted_listeners() {
-        ClientCertificates::load(key, &listener.certificates)?;
+        let clients = ClientCertificates::load(key, &listener.certificates);
+        found.extend(clients.err().map(Err));
+        let own = listener.tls.clone().map(certificate);
+        found.extend(own.map(|own| own.with_context(|| format!("{key}.tls"))));
     }
-    let Some(files) = config.tls.clone() else {
-        let found = "none: connections of clients are not encrypted";
-        return Ok((found.to_owned(), None));
-    };
+    found
+}
+
+fn certificate(files: TlsFiles) -> Found {
     let at = files.certificate.display().to_string();
     let tls = Tls::load(files)?;
     let expires_at = tls.expires_at_s().context("it does not say when it ends")?;

@@ -107,6 +107,8 @@ pub struct Metrics {
     members: Gauge,
     disk_free: Gauge,
     certificate_expiry: Gauge,
+    listener_certificate_expiry: Family<Listener, Gauge>,
+    prepared_change: Gauge,
     last_backup: Gauge,
     pending_erasures: Gauge,
     erasure_running: Seconds,
@@ -173,8 +175,13 @@ impl Metrics {
         );
         gauge(
             "certificate_expiry_timestamp_seconds",
-            "When the TLS certificate ends; 0 without TLS",
+            "When the first of the TLS certificates ends; 0 without TLS",
             &self.certificate_expiry,
+        );
+        registry.register(
+            "listener_certificate_expiry_timestamp_seconds",
+            "When the TLS certificate of a listener ends",
+            self.listener_certificate_expiry.clone(),
         );
         let help = "This program";
         registry.register("build_info", help, self.build.clone());
@@ -250,6 +257,11 @@ impl Metrics {
         );
         gauge("members", "Other members", &self.members);
         gauge(
+            "prepared_change",
+            "1 while a change of members is prepared",
+            &self.prepared_change,
+        );
+        gauge(
             "last_backup_timestamp_seconds",
             "When the last backup was finished; 0: never",
             &self.last_backup,
@@ -300,14 +312,19 @@ impl Metrics {
         );
     }
 
-    fn observe(&self, backend: &Backend, data: &Path, tls: Option<&Tls>) {
+    fn observe(&self, backend: &Backend, data: &Path, certificates: &[(&'static str, Tls)]) {
         set(
             &self.rehearsed,
             last_runs::rehearsed_rate(data).unwrap_or(0),
         );
         set(&self.disk_free, disk::free(data).unwrap_or(0));
-        let expires_at = tls.and_then(Tls::expires_at_s).unwrap_or(0);
-        self.certificate_expiry.set(expires_at);
+        let ends = certificates.iter().map(|(listener, tls)| {
+            let expires_at = tls.expires_at_s().unwrap_or(0);
+            let gauges = &self.listener_certificate_expiry;
+            gauges.get_or_create(&Listener { listener }).set(expires_at);
+            expires_at
+        });
+        self.certificate_expiry.set(ends.min().unwrap_or(0));
         let version = env!("CARGO_PKG_VERSION");
         self.build.get_or_create(&Version { version }).set(1);
         match backend {
@@ -354,6 +371,7 @@ impl Metrics {
             last_runs::backup_ms(data).unwrap_or(0) / 1000,
         );
         set(&self.members, status.peers.len() as u64);
+        set(&self.prepared_change, u64::from(status.prepared.is_some()));
         let seconds = |time: Option<Duration>| time.unwrap_or_default().as_secs_f64();
         self.oldest_pending.set(seconds(status.oldest_pending));
         self.uncertified_for.set(seconds(status.uncertified_for));
@@ -370,13 +388,13 @@ fn set(gauge: &Gauge, value: u64) {
 }
 
 /// Answers scrapes on `listener` for ever. Any request gets the metrics of the node whose data folder
-/// this is.
+/// this is. `certificates` has the listeners with a certificate of their own.
 pub async fn serve(
     listener: TcpListener,
     metrics: Arc<Metrics>,
     backend: Backend,
     data: PathBuf,
-    tls: Option<Tls>,
+    certificates: Vec<(&'static str, Tls)>,
 ) {
     let registry = Arc::new(metrics.registry(&backend));
     let permits = Arc::new(Semaphore::new(MAX_SCRAPES));
@@ -393,7 +411,7 @@ pub async fn serve(
                 continue;
             }
         };
-        metrics.observe(&backend, &data, tls.as_ref());
+        metrics.observe(&backend, &data, &certificates);
         let registry = registry.clone();
         tokio::spawn(async move {
             let scrape = tokio::time::timeout(SCRAPE_DEADLINE, answer(stream, &registry));

@@ -10,7 +10,7 @@ use crate::disk;
 pub fn all(config: &Config, status: &GetReplicaStatusResponse) -> Vec<Fault> {
     let mut faults = of_replica(status);
     faults.extend(disk::free(&config.data).ok().and_then(faults::low_space));
-    faults.extend(machine::certificate_fault(config));
+    faults.extend(machine::certificate_faults(config));
     faults
 }
 

@@ -1,5 +1,6 @@
 //! The values of `standing` in a node's status, and what an operator has to do about each.
 
+use cairn_consensus::WrongSetting;
 use cairn_proto::v1::{self, Fault};
 
 pub const MEMBER: &str = "member";
@@ -7,6 +8,17 @@ pub const REPLICA: &str = "replica";
 pub const JOINING: &str = "joining";
 pub const REMOVED: &str = "removed";
 pub const KEYS_REPLACED: &str = "keys replaced";
+
+const RAFT_ID: &str = "raft_id";
+
+/// The name of a setting in `node.toml`.
+pub fn setting(wrong: WrongSetting) -> &'static str {
+    match wrong {
+        WrongSetting::RaftId => RAFT_ID,
+        WrongSetting::CosignKey => "cosign_key",
+        WrongSetting::NetworkKey => "network_key",
+    }
+}
 
 /// Whether the node cannot take part again as it is.
 pub fn has_ended(status: &v1::GetNodeStatusResponse) -> bool {
@@ -16,6 +28,7 @@ pub fn has_ended(status: &v1::GetNodeStatusResponse) -> bool {
 /// What to do if the node is no member.
 pub fn fault(status: &v1::GetNodeStatusResponse) -> Option<Fault> {
     let height = status.standing_height;
+    let (wrong, listed) = (&status.wrong_setting, status.listed_raft_id);
     let (text_zh, text) = match &status.standing[..] {
         REMOVED if status.still_votes => (
             format!("成员机构已在第 {height} 个区块移除这个节点。其他节点暂时还需要它投票，请先不要停止它。"),
@@ -34,17 +47,32 @@ pub fn fault(status: &v1::GetNodeStatusResponse) -> Option<Fault> {
         ),
         // Its reason for stopping says more.
         JOINING if !status.stopped.is_empty() => return None,
-        JOINING if status.leader != 0 && status.applied_height > 0 => (
-            "这个节点正在复制账本，但还不是成员。如果变更已经准备好，请运行 cairn member activate。".to_owned(),
-            "this node copies the ledger, but is no member yet: if the change is prepared, an office makes it with \
+        JOINING if wrong == RAFT_ID => (
+            format!("成员机构给这个节点的编号是 {listed}。请设置 raft_id = {listed}，并用空的数据文件夹重启它。"),
+            format!(
+                "the members list this node's network key under another number: set raft_id = {listed}, and start it \
+                 with an empty data folder"
+            ),
+        ),
+        JOINING if !wrong.is_empty() => (
+            format!("这个节点的 {wrong} 不是成员机构为成员 {listed} 登记的密钥。请换上名片所对应的密钥文件，并重启它。"),
+            format!(
+                "this node's {wrong} is not the key that the members list for member {listed}: install the key file \
+                 that belongs to the card of the change, and restart it. If the change is not submitted yet, wait for it"
+            ),
+        ),
+        JOINING if status.prepared_nodes.iter().any(|node| node.raft_id == status.raft_id) => (
+            "这个节点正在复制账本，但还不是成员。变更已经准备好，请运行 cairn member activate。".to_owned(),
+            "this node copies the ledger, but is no member yet: an office makes the prepared change with \
              cairn member activate"
                 .to_owned(),
         ),
         JOINING => (
-            "这个节点还不是成员，正在等待其他成员接纳。如果变更已经提交，请用 cairn member show 核对它的编号和密钥：已准备的变更也可能被撤回了。"
+            "这个节点还不是成员，正在等待其他成员接纳。如果变更已经提交，请用 cairn member show 核对它的编号和密钥：已准备的变更也可能被撤回了。如果所有成员都已更换创世文件中的网络密钥，请先运行 cairn-node restore。"
                 .to_owned(),
             "this node is no member yet, and waits for the change that lets it in. If that was submitted, compare \
-             this node's raft_id and keys with cairn member show: a prepared change may have been withdrawn"
+             this node's raft_id and keys with cairn member show: a prepared change may have been withdrawn. If no member has \
+             its network key of the genesis any more, begin with cairn-node restore"
                 .to_owned(),
         ),
         _ => return None,

@@ -6,7 +6,6 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Instant;
 
 use cairn_ledger::checkpoint::{CertifiedCheckpoint, CertifyError};
 use cairn_ledger::epochs::Epochs;
@@ -144,7 +143,6 @@ impl Mirror {
             true => self.finish_copy(incoming)?,
             false => self.finish_changes(incoming)?,
         }
-        self.replica.progress().confirmed_at = Some(Instant::now());
         Ok(Received::Newer)
     }
 
@@ -175,8 +173,6 @@ impl Mirror {
             .commit_block(&epoch_writes(&epochs), &kept.encode_to_vec())?;
         self.store.sync()?;
         self.replica.set_epochs(epochs);
-        // It may have been on an abandoned branch.
-        self.replica.progress().highest_seen = 0;
         match is_abandoned && !self.is_copy {
             true => Err(StepError::NeedsCopy(
                 "the ledger was restarted from an earlier block".to_owned(),
@@ -202,8 +198,6 @@ impl Mirror {
                 "block {height} is certified by members whose epoch had ended"
             )));
         }
-        let mut progress = self.replica.progress();
-        progress.highest_seen = progress.highest_seen.max(height);
         Ok(certified)
     }
 
@@ -233,7 +227,6 @@ impl Mirror {
         if !is_same || self.is_copy {
             return Ok(None);
         }
-        self.replica.progress().confirmed_at = Some(Instant::now());
         if target.latest_as_of_ms() <= own.latest_as_of_ms() {
             return Ok(Some(Received::NothingNewer));
         }

@@ -1,7 +1,7 @@
 //! What a replica's follower shares with the API: the verified view, and how current it is.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use cairn_consensus::{Clock as _, MapChanges, SystemClock};
 use cairn_ledger::chain::Chain;
@@ -11,8 +11,8 @@ use cairn_proto::v1;
 use cairn_storage::View;
 use tokio::sync::watch;
 
-/// A replica whose view is older is not ready, unless its source has nothing newer. Members renew a
-/// certificate every 3 s.
+/// A replica whose view is older is not ready. Members renew a certificate every 3 s. Only their
+/// signatures count: a source that says that it has nothing newer may be cut off itself.
 const MAX_AGE: Duration = Duration::from_secs(30);
 
 /// A running replica.
@@ -35,10 +35,6 @@ pub(super) struct Progress {
     /// The pairs and the percentage of a whole copy that is under way.
     pub copying: Option<(u64, u32)>,
     pub copies: u64,
-    /// The highest certified checkpoint that a source has shown.
-    pub highest_seen: u64,
-    /// When a source last showed the view's checkpoint as its newest one.
-    pub confirmed_at: Option<Instant>,
 }
 
 impl Replica {
@@ -91,13 +87,8 @@ impl Replica {
         let Some(view) = self.view() else {
             return Some("this replica has no verified copy of the map yet".to_owned());
         };
-        let (age, progress) = (age(view.checkpoint()), self.progress());
-        // Without a quorum, the members have nothing newer either.
-        let is_newest = progress.highest_seen <= view.height()
-            && progress
-                .confirmed_at
-                .is_some_and(|at| at.elapsed() < MAX_AGE);
-        (age > MAX_AGE && !is_newest).then(|| {
+        let age = age(view.checkpoint());
+        (age > MAX_AGE).then(|| {
             let seconds = age.as_secs();
             format!(
                 "this replica's checkpoint is {seconds} s old, and members may have a newer one"

@@ -115,8 +115,9 @@ impl Listeners {
             .filter_map(|(callers, _, admitted)| Some((callers.name(), admitted.as_ref()?)));
         let own_tls = admitted
             .clone()
-            .filter_map(|(_, admitted)| admitted.tls.clone());
-        let certificates: Vec<Tls> = own_tls.chain(self.tls.clone()).collect();
+            .filter_map(|(name, admitted)| Some((name, admitted.tls.clone()?)));
+        let shared_tls = self.tls.clone().map(|tls| (Callers::Public.name(), tls));
+        let certificates: Vec<_> = own_tls.chain(shared_tls).collect();
         let reloader = Reloader {
             proxies: Arc::new(RwLock::new(config.proxies.clone())),
             witnesses,
@@ -169,7 +170,7 @@ impl Listeners {
                     services.metrics.clone(),
                     services.backend.clone(),
                     config.data.clone(),
-                    services.tls.clone(),
+                    certificates.clone(),
                 ));
             }
             if let Some(member) = &services.member {
@@ -179,7 +180,7 @@ impl Listeners {
                 tokio::spawn(publisher.run());
             }
             tokio::spawn(reloader.follow(config));
-            for tls in certificates {
+            for (_, tls) in certificates {
                 tokio::spawn(tls.follow());
             }
             let socket = self.admin.listener.try_clone()?;

@@ -258,3 +258,33 @@ async fn a_replica_refuses_what_it_cannot_prove_and_is_run_like_a_member() {
     })
     .await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn the_certificate_of_the_replicas_listener_is_checked_and_has_a_metric() {
+    let mut cluster = Cluster::in_edition(5);
+    cluster.serve_replicas();
+    let mut params = rcgen::CertificateParams::new(["127.0.0.1".to_owned()]).unwrap();
+    params.not_after = rcgen::date_time_ymd(2020, 1, 1);
+    let key = rcgen::KeyPair::generate().unwrap();
+    let settings = fs::read_to_string(cluster.folder(1).join("node.toml")).unwrap();
+    let settings: toml::Table = settings.parse().unwrap();
+    let file = |name: &str| settings["replicas"]["tls"][name].as_str().unwrap();
+    let expired = params.self_signed(&key).unwrap().pem();
+    fs::write(cluster.folder(1).join(file("certificate")), expired).unwrap();
+    fs::write(cluster.folder(1).join(file("key")), key.serialize_pem()).unwrap();
+    cluster.form().await;
+
+    let (exit, text) = cluster.run("doctor", 1, &[]).await;
+    let is_named = |line: &str| line.starts_with("WRONG") && line.contains("replicas.tls");
+    assert!(exit == Some(1) && text.lines().any(is_named), "{text}");
+    let metrics = cluster.metrics(1);
+    for name in [
+        "cairn_certificate_expiry_timestamp_seconds",
+        "cairn_listener_certificate_expiry_timestamp_seconds{listener=\"replicas\"}",
+    ] {
+        assert!(
+            metrics.contains(&format!("\n{name} 1577836800\n")),
+            "{metrics}"
+        );
+    }
+}

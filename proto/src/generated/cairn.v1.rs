@@ -2066,6 +2066,39 @@ pub struct GetNodeStatusResponse {
     /// What it does or waits for, in words. Empty: it has not begun.
     #[prost(string, tag = "38")]
     pub erasure_step: ::prost::alloc::string::String,
+    /// The setting of this node that differs from what the members, or a prepared change, list for it: "raft_id",
+    /// "cosign_key" or "network_key". Empty: none, or they do not list it at all.
+    #[prost(string, tag = "39")]
+    pub wrong_setting: ::prost::alloc::string::String,
+    /// The number under which they list it, if a setting differs.
+    #[prost(uint64, tag = "40")]
+    pub listed_raft_id: u64,
+    /// Whether a change of members is prepared.
+    #[prost(bool, tag = "41")]
+    pub prepared: bool,
+    /// The new nodes of that change. They receive all restricted bodies.
+    #[prost(message, repeated, tag = "42")]
+    pub prepared_nodes: ::prost::alloc::vec::Vec<PreparedNode>,
+}
+/// A new node of a prepared change, as this node sees it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PreparedNode {
+    /// The number that the change gives it.
+    #[prost(uint64, tag = "1")]
+    pub raft_id: u64,
+    /// Its institution's name.
+    #[prost(string, tag = "2")]
+    pub institution: ::prost::alloc::string::String,
+    /// Whether there is a connection to it.
+    #[prost(bool, tag = "3")]
+    pub connected: bool,
+    /// Whether it has proved that it runs with this number and the keys of the change.
+    #[prost(bool, tag = "4")]
+    pub keys_proven: bool,
+    /// Number of entries of the Raft log that it lacks. Absent: unknown, because this node does not lead, or has had no
+    /// acknowledgement.
+    #[prost(uint64, optional, tag = "5")]
+    pub missing_log_entries: ::core::option::Option<u64>,
 }
 /// The request of PurgeErased.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3363,6 +3396,19 @@ pub struct CosignatureAnswer {
     /// Milliseconds since 1970, by the answering member's clock.
     #[prost(uint64, tag = "2")]
     pub clock_ms: u64,
+    /// The number and the cosigning key with which the answering node runs. Absent: an older version.
+    #[prost(message, optional, tag = "3")]
+    pub keys: ::core::option::Option<KeyProof>,
+}
+/// Proves that the node at the other end of a connection has a cosigning key, and runs under a number.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct KeyProof {
+    /// The node's number.
+    #[prost(uint64, tag = "1")]
+    pub raft_id: u64,
+    /// 64 bytes: by the cosigning key, of "cairn v1 node keys", the chain id, raft_id and the node's peer id.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub signature: ::prost::bytes::Bytes,
 }
 /// What a member whose certificate does not come asks each other member for: all cosignatures of this header
 /// that it has.

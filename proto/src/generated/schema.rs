@@ -643,8 +643,14 @@ impl Described for crate::v1::CosignatureNotice { fn schema() -> &'static Schema
 pub(crate) static COSIGNATURE_ANSWER: Schema = Schema { name: "CosignatureAnswer", doc: doc!("The answer to a CosignatureNotice."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "mine", doc: doc!("The answering member's notice for the same height. Absent if it has none."), label: NO_LABEL, kind: Kind::Message(&COSIGNATURE_NOTICE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "clock_ms", doc: doc!("Milliseconds since 1970, by the answering member's clock."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "keys", doc: doc!("The number and the cosigning key with which the answering node runs. Absent: an older version."), label: NO_LABEL, kind: Kind::Message(&KEY_PROOF), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::CosignatureAnswer { fn schema() -> &'static Schema { &COSIGNATURE_ANSWER } }
+pub(crate) static KEY_PROOF: Schema = Schema { name: "KeyProof", doc: doc!("Proves that the node at the other end of a connection has a cosigning key, and runs under a number."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "raft_id", doc: doc!("The node's number."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "signature", doc: doc!("64 bytes: by the cosigning key, of \"cairn v1 node keys\", the chain id, raft_id and the node's peer id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::KeyProof { fn schema() -> &'static Schema { &KEY_PROOF } }
 pub(crate) static COSIGNATURES_REQUEST: Schema = Schema { name: "CosignaturesRequest", doc: doc!("What a member whose certificate does not come asks each other member for: all cosignatures of this header that it has."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "height", doc: doc!("The checkpoint."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "header_hash", doc: doc!("32 bytes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },

@@ -6,10 +6,11 @@
 //! Namespaces and mounts are removed at the end, or by the next run.
 //!
 //! - Kinds of runs: `kills` with `failover`, `rolling`, `cuts`, `unfit_leader`, `clocks`, `damage`,
-//!   `full_disk`, `torn` and `grow`.
+//!   `full_disk`, `torn`, `grow` and `admin`.
 //! - What injects faults: `net`, `proxy`, `disk` and `slow_sync`.
 //! - What judges and reports: `examine` and `times`.
 
+mod admin;
 mod clocks;
 mod cuts;
 mod damage;
@@ -59,6 +60,7 @@ const AFTER_HELP: &str = "\
 Examples:
   testnet/chaos                       200 kills under load, then 30 times the leader
   testnet/chaos --kills 20 --seed 7
+  testnet/chaos --admin 500           500 steps of the manual's procedures, with operators' mistakes
   testnet/chaos --damage              flip bits in a stopped node's files, 1000 times
   testnet/chaos --damage --flips 0    every byte of every file, hours
   testnet/chaos --cuts 60             cut, one-way, lossy and slow lines; root, iproute2, nftables
@@ -71,7 +73,8 @@ Examples:
   testnet/chaos --grow 1000000        restarts and an empty node's catch-up, with figures";
 
 /// What a run does instead of killing: one of them.
-const MODES: [&str; 8] = [
+const MODES: [&str; 9] = [
+    "admin",
     "damage",
     "cuts",
     "unfit_leader",
@@ -98,6 +101,12 @@ pub struct Options {
     /// How many institutions run a node: 3, 4, 5 or 7
     #[arg(long, default_value = "4", value_name = "N", value_parser = institutions::parse_count)]
     nodes: usize,
+    /// Take so many steps of operators' procedures instead, on a ledger that begins with four members
+    #[arg(long, value_name = "STEPS", num_args = 0..=1, default_missing_value = "100", conflicts_with = "nodes")]
+    admin: Option<u32>,
+    /// With --admin: the seconds within which the ledger has to certify after a step
+    #[arg(long, default_value_t = 10, value_name = "SECONDS")]
+    within: u64,
     /// Damage a stopped node's files instead of killing
     #[arg(long)]
     damage: bool,
@@ -167,6 +176,14 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
     let seed = options.seed.unwrap_or(u32::from_be_bytes(random).into());
     println!("seed {seed}");
 
+    if let Some(steps) = options.admin {
+        let ran = admin::run(&layout, &programs, &options, steps, seed).await;
+        let root = layout.root().display();
+        ran.with_context(|| {
+            format!("chaos failed with seed {seed}; databases and logs are in {root}")
+        })?;
+        return layout.delete();
+    }
     let ports = match &net {
         Some(net) => PortBlock::private(net.ports()),
         None => PortBlock::reserve(options.nodes)?,

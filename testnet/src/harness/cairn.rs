@@ -9,7 +9,7 @@ use std::fs::File;
 use std::io::Write as _;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
@@ -110,10 +110,27 @@ impl Cairn {
         Ok(self.call(args, code).await?.value)
     }
 
-    async fn call(&self, args: Vec<OsString>, expected: i32) -> anyhow::Result<Answer> {
+    /// Runs a command that may fail. Returns its last answer, or the object `error` that it printed.
+    pub async fn attempt(&self, args: Vec<OsString>) -> anyhow::Result<Result<Value, Value>> {
+        let (output, _) = self.execute(&args).await?;
+        let last = |printed: &[u8]| {
+            let text = String::from_utf8_lossy(printed);
+            let last = text
+                .lines()
+                .filter_map(|line| json_values(line).ok()?.pop());
+            let whole = json_values(&text).ok().and_then(|mut values| values.pop());
+            whole.or(last.last()).unwrap_or_default()
+        };
+        Ok(match output.status.success() {
+            true => Ok(last(&output.stdout)),
+            false => Err(last(&output.stderr)["error"].take()),
+        })
+    }
+
+    async fn execute(&self, args: &[OsString]) -> anyhow::Result<(Output, Duration)> {
         let mut command = Command::new(&self.program);
         command
-            .args(&args)
+            .args(args)
             .args(&self.shared)
             .args(["-o", "json", "-q"])
             .current_dir(&self.folder)
@@ -121,7 +138,7 @@ impl Cairn {
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped());
-        let line = self.line(&args);
+        let line = self.line(args);
         let began = Instant::now();
         let output = output(command).await;
         let output = output.with_context(|| format!("cannot run {}", self.program.display()))?;
@@ -135,6 +152,13 @@ impl Cairn {
             truncated(&stdout),
             truncated(&stderr),
         ))?;
+        Ok((output, took))
+    }
+
+    async fn call(&self, args: Vec<OsString>, expected: i32) -> anyhow::Result<Answer> {
+        let (output, took) = self.execute(&args).await?;
+        let (line, stdout) = (self.line(&args), String::from_utf8_lossy(&output.stdout));
+        let stderr = String::from_utf8_lossy(&output.stderr);
         if output.status.code() != Some(expected) {
             let stderr = stderr.trim();
             bail!(

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail, ensure};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::{self, CertifiedCheckpoint};
+use cairn_ledger::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::log::TreeId;
 use cairn_ledger::{canonical, entry, log};
@@ -124,7 +125,8 @@ pub async fn check(
 ) -> anyhow::Result<Vec<Hash>> {
     let request = v1::GetCheckpointRequest::default();
     let answer = ledger.get_checkpoint(request).await?.into_inner();
-    let newest = certified(chain, answer.checkpoint.as_ref())?;
+    let epochs = epochs(ledger, chain).await?;
+    let newest = certified(&epochs, answer.checkpoint.as_ref())?;
     let listed = list(ledger).await?;
     let (size, leaves) = (newest.header().tree_size, leaves(&listed));
     ensure!(
@@ -147,17 +149,31 @@ pub async fn check(
         );
     }
     for some in acks.chunks(PAGE as usize) {
-        prove(ledger, chain, some, &leaves).await?;
+        prove(ledger, &epochs, some, &leaves).await?;
     }
     headers(ledger, chain).await
 }
 
-fn certified(
+/// The members of all epochs that a node knows.
+async fn epochs(
+    ledger: &mut LedgerServiceClient<Channel>,
     chain: &Chain,
+) -> anyhow::Result<Epochs> {
+    let mut epochs = Epochs::of_genesis(chain);
+    loop {
+        let known_epoch = epochs.newest().epoch;
+        let answer = ledger.get_epoch_changes(v1::GetEpochChangesRequest { known_epoch });
+        if !epochs.extend_all(&answer.await?.into_inner().epoch_changes)? {
+            return Ok(epochs);
+        }
+    }
+}
+
+fn certified(
+    epochs: &Epochs,
     checkpoint: Option<&v1::Checkpoint>,
 ) -> anyhow::Result<CertifiedCheckpoint> {
-    let checkpoint = checkpoint.context("no checkpoint")?;
-    Ok(checkpoint::certify(&chain.id, &chain.members, checkpoint)?)
+    Ok(epochs.certify(checkpoint.context("no checkpoint")?)?)
 }
 
 /// All entries that a node lists, without their bodies.
@@ -197,7 +213,7 @@ fn leaves(listed: &[v1::Entry]) -> Vec<Hash> {
 /// Asks for proofs of promises and verifies them.
 async fn prove(
     ledger: &mut LedgerServiceClient<Channel>,
-    chain: &Chain,
+    epochs: &Epochs,
     acks: &[Ack],
     leaves: &[Hash],
 ) -> anyhow::Result<()> {
@@ -205,7 +221,7 @@ async fn prove(
     let request = v1::BatchGetInclusionProofsRequest { leaf_indexes };
     let answer = ledger.batch_get_inclusion_proofs(request).await?;
     let answer = answer.into_inner();
-    let newest = certified(chain, answer.checkpoint.as_ref())?;
+    let newest = certified(epochs, answer.checkpoint.as_ref())?;
     ensure!(answer.proofs.len() == acks.len(), "proofs are missing");
     for (ack, proof) in acks.iter().zip(&answer.proofs) {
         let (at, size) = (ack.leaf_index, newest.header().tree_size);
@@ -224,6 +240,7 @@ pub async fn headers(
     ledger: &mut LedgerServiceClient<Channel>,
     chain: &Chain,
 ) -> anyhow::Result<Vec<Hash>> {
+    let epochs = epochs(ledger, chain).await?;
     let request = v1::StreamBlocksRequest::default();
     let mut blocks = ledger.stream_blocks(request).await?.into_inner();
     let mut hashes = Vec::new();
@@ -241,7 +258,7 @@ pub async fn headers(
         );
         parent = checkpoint::header_hash(&block.header);
         if answer.checkpoint.is_some() {
-            let certificate = certified(chain, answer.checkpoint.as_ref())?;
+            let certificate = certified(&epochs, answer.checkpoint.as_ref())?;
             ensure!(
                 certificate.header_hash() == parent,
                 "block {} has the certificate of another",

@@ -44,6 +44,11 @@ fn a_restart_of_each_node_in_turn_costs_no_write_more_than_one_retry() {
 }
 
 #[test]
+fn procedures_of_operators_with_mistakes_end_as_their_commands_report() {
+    chaos(&["--admin", "30", "--within", "60", "--seed", "1"]);
+}
+
+#[test]
 fn a_missing_program_is_reported_before_the_ledger_is_filled() {
     let data = tempfile::tempdir().unwrap();
     let options = ["chaos", "--grow", "100", "--late-program", "missing"];

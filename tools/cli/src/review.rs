@@ -2,10 +2,29 @@
 
 use std::fmt::Display;
 
+use cairn_office::language::Both;
 use cairn_office::members::review::Review;
 use serde::Serialize;
 
 use crate::output::line;
+
+/// What the keys can still do that an entry replaces or drops, as it is printed.
+#[derive(Debug, Clone, Default, Serialize)]
+pub struct OldKeys {
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    old_keys: Vec<String>,
+}
+
+impl OldKeys {
+    pub fn of(notes: Vec<Both>) -> OldKeys {
+        let old_keys = notes.into_iter().map(|note| note.en).collect();
+        OldKeys { old_keys }
+    }
+
+    pub fn table(&self) -> impl Iterator<Item = (String, String)> {
+        self.old_keys.iter().map(|note| line("old key", note))
+    }
+}
 
 /// A review, as it is printed.
 #[derive(Debug, Clone, Serialize)]
@@ -33,6 +52,10 @@ impl ReviewView {
                 "it is unknown what this changes about the members: {cause}"
             )),
         }
+    }
+
+    pub fn is_known(&self) -> bool {
+        self.changes.is_some()
     }
 
     pub fn table(&self) -> Vec<(String, String)> {

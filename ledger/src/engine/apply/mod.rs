@@ -438,26 +438,29 @@ impl From<DryRun> for v1::CheckEntryResponse {
 /// Why a block stamped `now_ms` after `state` would leave the entry out without a trace, if it
 /// would. Nodes tell the client, who would otherwise wait for an outcome that never comes, and do
 /// not forward the entry. An entry that needs a later edition of the rules is held back as well,
-/// because it can be submitted again when the ledger has changed to it. The check changes nothing,
-/// and avoids work that an attacker could make expensive.
+/// because it can be submitted again when the ledger has changed to it. So is one that breaks a rule
+/// which the ledger's edition lacks. The check changes nothing, and avoids work that an attacker could
+/// make expensive.
 pub fn drop_reason(
     chain: &Chain,
     state: &dyn StateRead,
     entry: &Admitted,
     now_ms: u64,
 ) -> Result<Option<RejectReason>, StateError> {
+    let mut is_early = false;
     let dry_run = in_next_block(chain, state, entry, now_ms, |ctx, authenticated| {
-        if depends_on_approvals(entry) {
-            decide(ctx, authenticated)
-        } else {
-            Ok(Ok(()))
+        if !depends_on_approvals(entry) {
+            return Ok(Ok(()));
         }
+        let decided = decide(ctx, authenticated);
+        is_early = ctx.is_rejected_early();
+        decided
     })?;
     if !dry_run.awaited.is_empty() {
         return Ok(Some(RejectReason::ApprovalMissing));
     }
     let reason = dry_run.rejection.map(|rejection| rejection.reason);
-    Ok(reason.filter(leaves_no_trace))
+    Ok(reason.filter(|reason| is_early || leaves_no_trace(reason)))
 }
 
 /// The result that the entry would probably have in a block stamped `now_ms` after `state`, without

@@ -9,9 +9,11 @@
 //! the ledger continues with a restart. Raft's own configuration follows when the change is
 //! certified.
 //!
+//! - `former_keys`: keys that no change brings back.
 //! - `prepare`: changes that are prepared first, so that new nodes catch up.
 //! - `shortfall`: whether the members that run can continue after a change.
 
+mod former_keys;
 mod prepare;
 mod shortfall;
 
@@ -292,7 +294,7 @@ fn check(ctx: &mut Ctx<'_, '_>, next: &v1::MemberSet) -> Result<(), RuleError> {
         let one_name = named.all(|author| author.name == member.institution);
         require(one_name, RejectReason::MembershipUnsound)?;
     }
-    Ok(())
+    ctx.rule_of_admission(|ctx| former_keys::check(ctx, next))
 }
 
 /// Begins an epoch with this member set, and registers new governance keys as authors.

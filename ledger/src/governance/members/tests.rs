@@ -465,6 +465,58 @@ fn a_lost_node_is_replaced_under_a_fresh_number_and_its_keys_never_name_another(
     );
 }
 
+/// Why nodes would not queue this change.
+fn held_back(ledger: &Ledger, set: &v1::MemberSet) -> Option<RejectReason> {
+    let entry = crate::admission::admit(&ledger.chain, signed(ledger, set)).unwrap();
+    crate::apply::drop_reason(&ledger.chain, &ledger.state, &entry, ledger.now).unwrap()
+}
+
+#[test]
+fn nodes_refuse_a_former_key_but_not_the_last_keys_of_an_institution_that_returns() {
+    let mut ledger = ledger();
+    let first = next(&ledger).members[2].clone();
+    let mut set = next(&ledger);
+    let second = v1::Member {
+        cosign_key: public(140),
+        peer_id: vec![141; 38].into(),
+        office_key: public(142),
+        ..first.clone()
+    };
+    set.members[2] = second.clone();
+    assert_eq!(held_back(&ledger, &set), None);
+    change_and_carry(&mut ledger, &set);
+
+    let edits: [fn(&mut v1::Member, v1::Member); 3] = [
+        |member, first| member.cosign_key = first.cosign_key,
+        |member, first| member.peer_id = first.peer_id,
+        |member, first| member.office_key = first.office_key,
+    ];
+    for edit in edits {
+        let mut back = next(&ledger);
+        edit(&mut back.members[2], first.clone());
+        let reason = held_back(&ledger, &back);
+        assert_eq!(reason, Some(RejectReason::MembershipKeyTaken));
+    }
+
+    let mut without = next(&ledger);
+    without.members.remove(2);
+    let block = change(&mut ledger, &without);
+    carry(&mut ledger, &block, &[MEMBERS[0], MEMBERS[1], MEMBERS[3]]);
+    for (office_key, expected) in [
+        (second.office_key.clone(), None),
+        (first.office_key, Some(RejectReason::MembershipKeyTaken)),
+    ] {
+        let mut returned = next(&ledger);
+        returned.members.push(v1::Member {
+            raft_id: 0,
+            cosign_key: public(143),
+            office_key,
+            ..second.clone()
+        });
+        assert_eq!(held_back(&ledger, &returned), expected);
+    }
+}
+
 #[test]
 fn a_removed_members_office_has_no_vote_and_its_old_entries_stay_valid() {
     let mut ledger = ledger();

@@ -85,6 +85,7 @@ impl AdminService for AdminApi {
             Standing::KeysReplaced { height } => (standing::KEYS_REPLACED, height),
         };
         let (erasing_for, erasure_step) = status.erasures.running.unzip();
+        let (wrong_setting, listed_raft_id) = status.wrong_setting.unzip();
         let mut answer = v1::GetNodeStatusResponse {
             raft_id: status.raft_id,
             institution: self.institution(status.raft_id),
@@ -127,6 +128,10 @@ impl AdminService for AdminApi {
             erasure_starts_in_ms: ms(Some(status.erasures.starts_in)),
             erasure_running_ms: ms(erasing_for),
             erasure_step: erasure_step.map_or("", describe).to_owned(),
+            wrong_setting: wrong_setting.map_or("", standing::setting).to_owned(),
+            listed_raft_id: listed_raft_id.unwrap_or(0),
+            prepared: status.prepared.is_some(),
+            prepared_nodes: status.prepared.unwrap_or_default(),
         };
         let (config, reported) = (self.config.clone(), answer.clone());
         // It reads files. It fails where the node stops.

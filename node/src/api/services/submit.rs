@@ -122,13 +122,13 @@ impl Submission {
         let answer = answers.into_iter().next().unwrap_or(Ok(()));
         let Err(rejected) = answer else { return Ok(()) };
         let dry_run = match rejected {
-            SubmitRejected::ApprovalMissing | SubmitRejected::EditionTooEarly => {
-                self.dry_run(entry).await.map_err(errors::state)?
-            }
+            SubmitRejected::ApprovalMissing
+            | SubmitRejected::EditionTooEarly
+            | SubmitRejected::Rule(_) => self.dry_run(entry).await.map_err(errors::state)?,
             _ => return Err(self.rejection(&entry.id, rejected)),
         };
         let detail = match dry_run.rejection {
-            Some(rejection) if rejected == SubmitRejected::EditionTooEarly => rejection.detail,
+            Some(rejection) if rejected != SubmitRejected::ApprovalMissing => rejection.detail,
             _ => {
                 let whose: Vec<String> = dry_run.awaited.into_iter().map(|a| a.whose).collect();
                 whose.join("; ")
@@ -444,6 +444,7 @@ fn rejection(id: &Hash, rejected: SubmitRejected, next_hour: Duration) -> Status
         | SubmitRejected::ApprovalUnexpected
         | SubmitRejected::TooFewMembersRun
         | SubmitRejected::NewMemberNotReady
+        | SubmitRejected::Rule(_)
         | SubmitRejected::EditionTooEarly => Code::FailedPrecondition,
         _ => Code::Unavailable,
     };

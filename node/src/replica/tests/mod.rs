@@ -341,7 +341,7 @@ async fn certified_checkpoints_that_exclude_each_other_end_all_answers() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_old_view_is_ready_only_while_a_source_has_nothing_newer() {
+async fn an_old_view_is_not_ready_although_its_source_has_nothing_newer() {
     let (mut member, machine) = (Member::new(8), Machine::new());
     member.age_ms = 60_000;
     member.certify();
@@ -350,7 +350,7 @@ async fn an_old_view_is_ready_only_while_a_source_has_nothing_newer() {
         assert!(replica.view().is_some(), "it answers in any case");
         replica.not_ready_reason().is_none()
     };
-    assert!(is_ready(honest(&member), &member).await);
+    assert!(!is_ready(honest(&member), &member).await);
     let nobody = || TestSource(Box::new(|_| Err(Status::unavailable("away"))));
     assert!(!is_ready(nobody(), &member).await);
 

@@ -2,5 +2,6 @@
 
 mod addresses;
 mod conventions;
+mod keys;
 mod members;
 mod site;

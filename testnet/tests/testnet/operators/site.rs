@@ -57,15 +57,22 @@ impl Site {
         }
     }
 
-    /// A ledger of `count` members, which runs.
+    /// A ledger of `count` members, which runs. Their offices are its granters, by the plan that the
+    /// command prints for a ledger without any.
     pub fn with_members(count: usize) -> Site {
         let mut site = Site::new();
         (1..=count).for_each(|n| site.init(n, ""));
-        let cards = (1..=count).map(|n| format!(" --card {n}/member.card"));
-        site.ok(&format!(
-            "genesis new --name Trial --out genesis.bin{}",
-            cards.collect::<String>()
+        let cards: String = (1..=count)
+            .map(|n| format!(" --card {n}/member.card"))
+            .collect();
+        let first = site.ok(&format!("genesis new --name Trial --out first.bin{cards}"));
+        let (warning, plan) = first.split_once("in the file:").unwrap();
+        assert!(warning.contains("nobody can ever"), "{warning}");
+        fs::write(site.path("plan.toml"), plan).unwrap();
+        let second = site.ok(&format!(
+            "genesis new --plan plan.toml --out genesis.bin{cards}"
         ));
+        assert!(!second.contains("no granters"), "{second}");
         for n in 1..=count {
             fs::copy(
                 site.path("genesis.bin"),

@@ -7,11 +7,10 @@ use axum::response::Response;
 use cairn_client::failure::Failure;
 use cairn_client::session::connect;
 use cairn_keys::Purpose;
-use cairn_ledger::canonical;
 use cairn_office::entries;
 use cairn_office::members::review::{self, Review};
-use cairn_office::members::{self, Change};
-use cairn_proto::v1::{self, EntryKind};
+use cairn_office::members::{self, Change, Edits};
+use cairn_proto::v1;
 use maud::{Markup, html};
 use serde::Serialize;
 
@@ -132,10 +131,7 @@ pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
                 "This changes nothing. Choose who joins or leaves.",
             ));
         }
-        let body = canonical::encode(&v1::MembershipChange {
-            next_members: Some(next),
-        });
-        let kind = EntryKind::MembershipChange;
+        let (kind, body) = members::proposal(&session, &change, &Edits::default(), false).await?;
         let entry = entries::propose(&session, kind, body, &signer).await?;
         entries::approvals(&session, &entry).await?;
         let draft = draft_store::save(

@@ -12,13 +12,13 @@ use cairn_client::session::{self, Session, read_genesis};
 use cairn_client::submit::entry_id;
 use cairn_office::entries;
 use cairn_office::lottery::open;
-use cairn_office::members::review;
+use cairn_office::members::{old_keys, review};
 use cairn_proto::v1::{self, EntryKind};
 
 use crate::exit::Failure;
 use crate::global::{DEFAULT_NODE, Global};
 use crate::output;
-use crate::review::ReviewView;
+use crate::review::{OldKeys, ReviewView};
 
 /// How long a command that needs no node waits for one.
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -34,6 +34,8 @@ pub struct Context {
     pub warnings: Vec<String>,
     /// What it changes, if it is about members.
     pub review: Option<ReviewView>,
+    /// What the keys can still do that it replaces or drops.
+    pub old_keys: OldKeys,
 }
 
 impl Context {
@@ -58,6 +60,7 @@ impl Context {
         };
         Ok(Context {
             review,
+            old_keys: OldKeys::of(old_keys::of_draft(session, entry).await?),
             names: entries::names(session, entry).await?,
             unnamed: "no registered author",
             warnings,
@@ -72,6 +75,7 @@ impl Context {
             names: names.unwrap_or_default(),
             unnamed: "name unknown here; before you sign, look it up with: cairn entry check",
             warnings: Vec::new(),
+            old_keys: OldKeys::default(),
             review: review::is_about_members(entry).then(|| {
                 ReviewView::unknown("no node was asked; before you sign, run cairn member diff")
             }),
@@ -82,6 +86,7 @@ impl Context {
         let is_lottery = opens_lottery(entry)?;
         let needs_node = is_lottery
             || offline.review.is_some()
+            || drafts::envelope(entry)?.kind() == EntryKind::AuthorRekey
             || all.any(|id| offline.names.get(id).is_empty());
         let is_pinned = global.genesis.is_some() || global.chain_id.is_some();
         if needs_node && is_pinned && global.nodes != [DEFAULT_NODE] {

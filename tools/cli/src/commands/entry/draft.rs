@@ -23,7 +23,7 @@ use crate::drafts::{Approve, Proposal};
 use crate::exit::Failure;
 use crate::global::{Format, Global, pinned_chain_id};
 use crate::output::{self, line, timestamp};
-use crate::review::ReviewView;
+use crate::review::{OldKeys, ReviewView};
 
 /// `cairn entry new`
 #[derive(Debug, Args)]
@@ -105,6 +105,8 @@ struct DraftView {
     /// What it changes about the members, if it is about them.
     #[serde(flatten)]
     review: Option<ReviewView>,
+    #[serde(flatten)]
+    old_keys: OldKeys,
 }
 
 /// An author that a form names.
@@ -166,13 +168,19 @@ impl DraftView {
             signed_by: entry.signatures.iter().map(signer).collect(),
             awaits: None,
             review: context.review.clone(),
+            old_keys: context.old_keys.clone(),
         })
     }
 
     fn table(&self) -> Vec<(String, String)> {
+        // The form of a change has all keys of all members, which would hide what it changes.
+        let says = match self.review.as_ref().is_some_and(ReviewView::is_known) {
+            true => format!("{}; for the keys: cairn member diff DRAFT", self.kind),
+            false => self.form.trim_end().to_owned(),
+        };
         let mut lines = vec![
             line("entry", &self.entry_id),
-            line("says", self.form.trim_end()),
+            line("says", says),
             line("body", self.visibility),
             line("becomes public", &self.public_part),
             line("submit until", &self.not_after),
@@ -189,6 +197,7 @@ impl DraftView {
         }
         // Last, next to the question whether to sign.
         lines.extend(self.review.iter().flat_map(ReviewView::table));
+        lines.extend(self.old_keys.table());
         lines.extend(
             self.awaits
                 .as_ref()

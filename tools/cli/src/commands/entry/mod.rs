@@ -15,6 +15,7 @@ use cairn_client::submit::{reject_reason, state_label};
 use cairn_ledger::epochs;
 use cairn_ledger::hash::Hash;
 use cairn_office::entries;
+use cairn_office::members::old_keys;
 use cairn_proto::v1;
 use clap::{Subcommand, ValueEnum};
 use serde::Serialize;
@@ -23,6 +24,7 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, line};
 use crate::progress;
+use crate::review::OldKeys;
 
 pub use draft::{confirm_draft, propose, show_draft};
 pub use show::{EntryView, receipt};
@@ -157,6 +159,8 @@ struct EntryStatusView {
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<&'static str>,
     node: String,
+    #[serde(flatten)]
+    old_keys: OldKeys,
 }
 
 impl EntryStatusView {
@@ -170,6 +174,7 @@ impl EntryStatusView {
             leaf_index: matches!(state, Committed | Certified).then_some(status.leaf_index),
             reason: (state == Rejected).then(|| reject_reason(status.reason())),
             node: session.node().to_owned(),
+            old_keys: OldKeys::default(),
         }
     }
 
@@ -186,6 +191,7 @@ impl EntryStatusView {
         };
         let source = format!("as reported by {node}; for a proof: {proof}");
         lines.push(line("source", source));
+        lines.extend(self.old_keys.table());
         lines
     }
 
@@ -237,12 +243,15 @@ async fn submit(
         ));
     }
     if let [entry] = &entries[..] {
+        // Before, while the members are still those that it changes. What the node says about the entry
+        // explains more than a failure here.
+        let old_keys = old_keys::of_draft(session, entry).await.unwrap_or_default();
         let status = session.submit(entry, wait).await?;
-        output::print(
-            global,
-            &EntryStatusView::of(session, &status),
-            EntryStatusView::table,
-        );
+        let view = EntryStatusView {
+            old_keys: OldKeys::of(old_keys),
+            ..EntryStatusView::of(session, &status)
+        };
+        output::print(global, &view, EntryStatusView::table);
         return Ok(());
     }
     let bar = progress::bar(global, entries.len() as u64, "entries");

@@ -27,6 +27,8 @@ const EXAMPLE: &str = r#"Examples:
 
 A plan with all possible keys:
   name = "Suzhou testnet"
+  rules_version = 5               # the edition of the rules (default: the newest)
+  created_at_ms = 1790000000000   # (default: now)
   beacons = ["quicknet"]          # public beacons for lotteries (default: all known ones)
 
   [[member]]                      # one for each institution without a card
@@ -53,8 +55,8 @@ A plan with all possible keys:
   max_duration_days = 14
   approver_role = "health"        # role that must approve each order (default: none)
 
-  [mandate_policy]                # optional: who can grant and revoke mandates later
-  granters = ["…"]                # authors with another role than authority
+  [mandate_policy]                # optional: without it, nobody can ever grant a mandate or erase a body
+  granters = ["…"]                # authors that are no authority, such as the office_key of each card
   required = 2                    # how many of them must sign
 
   [[private_beacon]]              # optional: whoever holds its key knows all rounds in advance
@@ -141,6 +143,32 @@ struct Summary {
     policy: Policy,
     /// Beacons whose rounds somebody knows in advance.
     private_beacons: Vec<Beacon>,
+    /// What a ledger without granters cannot do, and how to name them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    warning: Option<String>,
+}
+
+/// The warning for a genesis without granters, with a plan that makes the members' offices granters.
+fn without_granters(chain: &Chain) -> Option<String> {
+    if chain.genesis.mandate_policy.is_some() {
+        return None;
+    }
+    let offices = chain
+        .members
+        .members
+        .iter()
+        .map(|member| &member.office_key);
+    let offices = offices.filter(|key| !key.is_empty());
+    let granters: String = offices
+        .map(|key| format!("  \"{}\",\n", hex::encode(key)))
+        .collect();
+    let name = serde_json::Value::from(chain.genesis.name.as_str());
+    let required = chain.members.policy.unwrap_or_default().threshold;
+    Some(format!(
+        "this ledger has no granters, so nobody can ever grant a mandate for health codes or erase a body. To \
+         name them, make the genesis again before it is used, with --plan FILE in place of --name, and this in \
+         the file:\nname = {name}\n[mandate_policy]\nrequired = {required}\ngranters = [\n{granters}]"
+    ))
 }
 
 impl Summary {
@@ -153,6 +181,7 @@ impl Summary {
             members: chain.members.members.len(),
             policy: Policy::of(chain),
             private_beacons: private.map(|beacon| Beacon::of(beacon, 0)).collect(),
+            warning: without_granters(chain),
         }
     }
 
@@ -170,6 +199,7 @@ impl Summary {
         }
         let private = self.private_beacons.iter();
         lines.extend(private.map(|beacon| line("lotteries may use", beacon.whose())));
+        lines.extend(self.warning.iter().map(|warning| line("warning", warning)));
         lines
     }
 }

@@ -147,7 +147,7 @@ impl GenesisView {
             format!("{required} of {all}: {}", policy.granters.join(", "))
         };
         let granted_by = self.mandate_policy.as_ref().map(granters);
-        let nobody = "nobody after the genesis".to_owned();
+        let nobody = "nobody after the genesis, and no body can ever be erased".to_owned();
         lines.push(line("mandates granted by", granted_by.unwrap_or(nobody)));
         let beacons = match self.beacons.is_empty() {
             true => "none: every lottery is a closed one".to_owned(),

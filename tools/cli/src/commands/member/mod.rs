@@ -13,10 +13,10 @@ use std::path::PathBuf;
 
 use cairn_client::drafts;
 use cairn_client::session::{self, Session};
-use cairn_ledger::{canonical, epochs};
+use cairn_ledger::epochs;
 use cairn_office::key_file;
-use cairn_office::members::{self, Change, Edits, prepared};
-use cairn_proto::v1;
+use cairn_office::members::{self, Change, Edits, old_keys, prepared};
+use cairn_proto::v1::EntryKind;
 use clap::{ArgGroup, Args, Subcommand};
 
 use crate::commands::entry;
@@ -53,8 +53,8 @@ A plan (all parts are optional):
 
   [[rotate]]                      # new keys or address of a member
   raft_id = 2
-  cosign_key = "…"                # any of cosign_key, peer_id, office_key, seed_key with
-                                  # seed_key_proof, address
+  cosign_key = "…"                # any of cosign_key, peer_id, seed_key with seed_key_proof, address
+  office_key = "…"                # gives the member's vote to another author; the old key stays valid
   [policy]                        # threshold, min_roles, detect_only; the others stay
   threshold = 4"#;
 
@@ -119,7 +119,8 @@ pub struct Propose {
     /// Number of a member to remove; repeat the flag
     #[arg(long, value_name = "N", group = "change")]
     remove: Vec<u64>,
-    /// Card with a member's new keys, written by cairn member rekey; repeat the flag
+    /// Card with a member's new keys, written by cairn member rekey; repeat the flag. A new office key is
+    /// drafted as an author-rekey
     #[arg(long, value_name = "FILE", group = "change")]
     rotate: Vec<PathBuf>,
     /// Number and new address of a member whose node has moved; repeat the flag
@@ -169,6 +170,9 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
             let in_force = members::in_force(&session).await?;
             match epochs::restart_of(&draft) {
                 Ok(restart) => print_restart(global, &session, &in_force, (&draft, restart)).await,
+                Err(_) if drafts::envelope(&draft)?.kind() == EntryKind::AuthorRekey => {
+                    entry::show_draft(global, &session, &draft).await
+                }
                 Err(_) => print_change(global, &session, &in_force, &draft).await,
             }
         }
@@ -178,7 +182,8 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
 async fn show(global: &Global, session: &Session) -> Result<(), Failure> {
     let in_force = members::in_force(session).await?;
     let prepared = prepared::current(session, &in_force).await?;
-    print_members(global, &in_force, prepared.as_ref());
+    let old_keys = old_keys::of_former_offices(session, &in_force).await?;
+    print_members(global, &in_force, prepared.as_ref(), old_keys);
     output::note_age("this is", session.ledger_time_ms().await);
     Ok(())
 }
@@ -193,20 +198,6 @@ async fn propose(global: &Global, session: &Session, args: Propose) -> Result<()
     edits.rotate = args.rotate;
     edits.addresses = args.moves;
     edits.threshold = args.threshold;
-    let in_force = members::in_force(session).await?;
-    let next_members = Some(members::next_with(in_force, &change, &edits)?);
-    let (kind, body) = match args.prepare {
-        true => (
-            v1::EntryKind::MembershipPreparation,
-            canonical::encode(&v1::MembershipPreparation {
-                next_members,
-                withdraw: false,
-            }),
-        ),
-        false => (
-            v1::EntryKind::MembershipChange,
-            canonical::encode(&v1::MembershipChange { next_members }),
-        ),
-    };
+    let (kind, body) = members::proposal(session, &change, &edits, args.prepare).await?;
     entry::propose(global, session, kind, body, &args.draft).await
 }

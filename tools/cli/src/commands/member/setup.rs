@@ -29,7 +29,9 @@ Example:
   cairn member rekey notary/member.card --out notary-new
   cairn member propose --rotate notary-new/member.card --key notary/office.key --out change.draft
 
-Once the change is certified, move the files in node/keys to the node, and restart it.";
+Once the change is certified, move the files in node/keys to the node, and restart it. The node keeps its
+node.toml and genesis.bin. Replace an office key by itself, with --replace office, and sign with the new
+office.key from then on.";
 
 /// `cairn member init`
 #[derive(Debug, Args)]
@@ -60,7 +62,7 @@ pub struct Init {
 /// `cairn member rekey`
 #[derive(Debug, Args)]
 pub struct Rekey {
-    /// The member's newest card
+    /// The member's card
     #[arg(value_name = "CARD")]
     card: PathBuf,
     /// The keys to replace
@@ -164,7 +166,8 @@ pub fn rekey(global: &Global, rekey: &Rekey) -> Result<(), Failure> {
     });
     let card = setup::rekey(&rekey.card, &purposes.collect::<Vec<_>>(), &rekey.out)?;
     let next = "a member proposes the change: cairn member propose --rotate CARD\n\
-                or, if the node's data are lost: cairn member propose --remove N --card CARD";
+                or, if the node's data are lost: cairn member propose --remove N --card CARD\n\
+                the node keeps its node.toml and genesis.bin";
     print(global, card, &rekey.out, None, next);
     Ok(())
 }

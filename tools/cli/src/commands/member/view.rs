@@ -7,8 +7,9 @@ use cairn_client::peer_id;
 use cairn_client::session::Session;
 use cairn_client::submit::entry_id;
 use cairn_client::text::many;
+use cairn_office::language::Both;
 use cairn_office::members::prepared::Ended;
-use cairn_office::members::{self, review};
+use cairn_office::members::{self, old_keys, review};
 use cairn_proto::v1;
 use serde::Serialize;
 
@@ -16,7 +17,7 @@ use crate::certificate::{node_label, role_label};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, ledger_time, line};
-use crate::review::ReviewView;
+use crate::review::{OldKeys, ReviewView};
 
 /// A membership change, as it is printed.
 #[derive(Debug, Serialize)]
@@ -24,6 +25,8 @@ struct ChangeView {
     entry_id: String,
     #[serde(flatten)]
     review: ReviewView,
+    #[serde(flatten)]
+    old_keys: OldKeys,
     next: MembersView,
 }
 
@@ -37,9 +40,11 @@ pub(super) async fn print_change(
         entry_id: entry_id(entry).to_string(),
         next: MembersView::of(&members::proposed(entry, in_force)?),
         review: ReviewView::of(&review::review(session, entry).await?),
+        old_keys: OldKeys::of(old_keys::of_draft(session, entry).await?),
     };
     output::print(global, &view, |view| {
         let mut lines = view.review.table();
+        lines.extend(view.old_keys.table());
         lines.extend(view.next.table());
         lines.push(line("entry", &view.entry_id));
         lines
@@ -54,19 +59,24 @@ struct ShowView {
     in_force: MembersView,
     #[serde(skip_serializing_if = "Option::is_none")]
     prepared: Option<MembersView>,
+    #[serde(flatten)]
+    old_keys: OldKeys,
 }
 
 pub(super) fn print_members(
     global: &Global,
     in_force: &v1::MemberSet,
     prepared: Option<&v1::MemberSet>,
+    old_keys: Vec<Both>,
 ) {
     let view = ShowView {
         in_force: MembersView::of(in_force),
         prepared: prepared.map(MembersView::of),
+        old_keys: OldKeys::of(old_keys),
     };
     output::print(global, &view, |view| {
         let mut lines = view.in_force.table();
+        lines.extend(view.old_keys.table());
         if let Some(next) = prepared {
             let changes = members::differences(in_force, next).into_iter();
             let mut changes: Vec<String> = changes.map(|change| change.en).collect();
@@ -95,6 +105,8 @@ struct EndedView {
     height: u64,
     result: &'static str,
     changes: Vec<String>,
+    #[serde(flatten)]
+    old_keys: OldKeys,
 }
 
 pub(super) fn print_ended(global: &Global, ended: &Ended, result: &'static str) {
@@ -107,13 +119,16 @@ pub(super) fn print_ended(global: &Global, ended: &Ended, result: &'static str) 
             .iter()
             .map(|change| change.en.clone())
             .collect(),
+        old_keys: OldKeys::of(ended.old_keys.clone()),
     };
     output::print(global, &view, |view| {
-        vec![
+        let mut lines = vec![
             line(view.result, view.changes.join("\n")),
             line("block", count(view.height)),
             line("entry", &view.entry_id),
-        ]
+        ];
+        lines.extend(view.old_keys.table());
+        lines
     });
 }
 

@@ -13,6 +13,7 @@ use cairn_ledger::lottery::rounds::next_tier;
 use cairn_ledger::lottery::rows::number_of;
 use cairn_ledger::{canonical, kinds};
 use cairn_office::lottery::state::Proven;
+use cairn_office::members::old_keys;
 use cairn_office::{beacon, evidence, terms};
 use cairn_proto::v1::{self, ChoiceResult, EntryKind, RulingDecision};
 use maud::{Markup, html};
@@ -96,6 +97,11 @@ pub async fn explain(
         }
         _ => explainer.other(entry, kind).await,
     }?;
+    if leaf.is_none() {
+        let notes = old_keys::of_draft(session, entry).await?;
+        let notes = notes.iter().map(|note| note.told(msg.0).to_owned());
+        explanation.consequences.extend(notes);
+    }
     let public = visibility::consequence(msg, kind, envelope.visibility());
     explanation.consequences.push(public);
     Ok(explanation)

@@ -4,12 +4,17 @@
 //! Changes become drafts that several institutions sign. The rules decide whether one is allowed.
 //!
 //! - `setup`: keys, card and settings of a member; `plan`: a change as people write it.
-//! - `review`: what a draft changes, and whether the ledger would go on.
+//! - `proposal`: the entry for such a change.
+//! - `review`: what a draft changes, and whether the ledger would go on; `old_keys`: what the keys that it
+//!   drops can still do.
 //! - `prepared`: makes or withdraws a prepared change.
 //! - `recovery`: restarts; `status`: who takes part.
 
+#[doc(hidden)]
+pub mod old_keys;
 mod plan;
 pub mod prepared;
+mod proposal;
 pub mod recovery;
 pub mod review;
 pub mod setup;
@@ -28,6 +33,8 @@ use crate::files::toml_file;
 use crate::keys::card;
 use crate::text::language::Both;
 use plan::Plan;
+#[doc(hidden)]
+pub use proposal::proposal;
 
 /// A change that an institution wants to propose.
 #[derive(Debug, Clone, Default)]
@@ -169,10 +176,22 @@ pub fn differences(old: &v1::MemberSet, next: &v1::MemberSet) -> Vec<Both> {
     }
     let is_old = |id| id != 0 && old.members.iter().any(|member| member.raft_id == id);
     let new = next.members.iter().filter(|member| !is_old(member.raft_id));
-    changes.extend(new.map(|member| {
-        let name = &member.institution;
-        Both::of(format!("{name}加入"), format!("new  {name} comes in"))
-    }));
+    for member in new {
+        let (name, to) = (&member.institution, &member.address);
+        changes.push(Both::of(
+            format!("{name}加入"),
+            format!("new  {name} comes in"),
+        ));
+        // The address on a card may be older than that on the ledger.
+        let mut replaced = old.members.iter().filter(|it| stays(it.raft_id).is_none());
+        let replaced = replaced.find(|it| it.institution == *name && it.address != *to);
+        changes.extend(replaced.map(|v1::Member { address: from, .. }| {
+            Both::of(
+                format!("{name}的节点地址从“{from}”改为“{to}”"),
+                format!("new  {name} gets another address: \"{to}\" instead of \"{from}\""),
+            )
+        }));
+    }
     if old.policy != next.policy {
         let policy = next.policy.unwrap_or_default();
         let (threshold, members, roles) = (policy.threshold, next.members.len(), policy.min_roles);

@@ -8,7 +8,7 @@ use cairn_ledger::entry::Signer;
 use cairn_ledger::{canonical, kinds, members};
 use cairn_proto::v1::{self, EntryKind};
 
-use super::{differences, in_force};
+use super::{differences, in_force, old_keys};
 use crate::text::language::Both;
 
 /// A prepared change that was made or withdrawn.
@@ -19,6 +19,9 @@ pub struct Ended {
     pub status: v1::EntryStatus,
     /// What the change was.
     pub changes: Vec<Both>,
+    /// What the keys can still do that it has dropped.
+    #[doc(hidden)]
+    pub old_keys: Vec<Both>,
 }
 
 /// The prepared successors of the members `in_force`, if there are any.
@@ -33,7 +36,7 @@ pub async fn current(
     Ok(next.filter(|next| next.epoch == in_force.epoch + 1))
 }
 
-/// Makes the prepared change. The leader refuses it until its new nodes have caught up.
+/// Makes the prepared change. The leader refuses it until its new nodes have caught up, with the right keys.
 pub async fn activate(session: &Session, office: &dyn Signer) -> Result<Ended, Failure> {
     let body = |next_members| canonical::encode(&v1::MembershipChange { next_members });
     end(session, office, EntryKind::MembershipChange, body).await
@@ -65,11 +68,19 @@ async fn end(
         ));
     };
     let changes = differences(&members, &next);
+    let old_keys = match kind {
+        EntryKind::MembershipChange => old_keys::of_change(session, &members, &next).await?,
+        _ => Vec::new(),
+    };
     let visibility = kinds::default_visibility(kind);
     let entry = drafts::compose(session, kind, visibility, body(Some(next)), office)?;
     clock::check(session, drafts::envelope(&entry)?.not_after_ms).await?;
     // An entry that the rules would reject is not worth a place in a block.
     session.check(&entry).await?;
     let status = session.submit(&entry, v1::WaitFor::Certified).await?;
-    Ok(Ended { status, changes })
+    Ok(Ended {
+        status,
+        changes,
+        old_keys,
+    })
 }

@@ -15,6 +15,7 @@ use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::{members, policy};
 use cairn_proto::v1;
 
+use super::proposal::name_offices_by_id;
 use super::{check_addresses, in_force};
 use crate::keys::card;
 
@@ -77,6 +78,7 @@ pub async fn prepare(
         let member = card::read(card)?.format();
         next.members.push(v1::Member { raft_id, ..member });
     }
+    name_offices_by_id(&session, &mut next).await?;
     check_addresses(&before, &next)?;
     let count = next.members.len();
     let agreed = before.policy.unwrap_or_default().threshold;

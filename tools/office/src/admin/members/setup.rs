@@ -177,6 +177,8 @@ fn settings(member: &NewMember, joining: Option<&Joining>) -> String {
          listen = \"{listen}\"\n\
          # For clients.\n\
          grpc = \"{}\"\n\
+         # For Prometheus, whose alerts tell you when the node needs you.\n\
+         # metrics = \"127.0.0.1:7701\"\n\
          {joining}",
         member.grpc
     )

@@ -1,0 +1,103 @@
+//! Whether a node runs with the keys and the number that a member set gives it.
+//!
+//! The transport authenticates only the network key. A node with another cosigning key or number would
+//! acknowledge entries, but cosign nothing. So each node signs its number and its peer id with its
+//! cosigning key, and sends this proof with its answers to cosignatures.
+
+use cairn_ledger::ed25519;
+use cairn_ledger::epochs::NodeKeys;
+use cairn_ledger::hash::Hash;
+use cairn_proto::v1;
+use ed25519_dalek::{Signer as _, SigningKey};
+
+const TAG: &[u8] = b"cairn v1 node keys";
+
+/// The setting of a node that differs from what a member set lists for it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum WrongSetting {
+    /// The set has its network key under another number.
+    RaftId,
+    /// The set has its number with another cosigning key.
+    CosignKey,
+    /// The set has its number with another network key.
+    NetworkKey,
+}
+
+fn message(chain_id: &Hash, raft_id: u64, peer_id: &[u8]) -> Vec<u8> {
+    [TAG, chain_id.as_bytes(), &raft_id.to_be_bytes(), peer_id].concat()
+}
+
+/// The proof of a node whose cosigning key is `key`.
+pub(crate) fn sign(chain_id: &Hash, node: &NodeKeys, key: &SigningKey) -> v1::KeyProof {
+    let signature = key.sign(&message(chain_id, node.raft_id, &node.peer_id));
+    v1::KeyProof {
+        raft_id: node.raft_id,
+        signature: signature.to_vec().into(),
+    }
+}
+
+/// Whether `proof`, which came from the network key of `member`, is for its number and cosigning key.
+pub(crate) fn proves(chain_id: &Hash, proof: &v1::KeyProof, member: &v1::Member) -> bool {
+    let message = message(chain_id, member.raft_id, &member.peer_id);
+    proof.raft_id == member.raft_id
+        && ed25519::verify(&member.cosign_key, &message, &proof.signature)
+}
+
+/// What is wrong with `node` by the first of `sets` that has its network key or its number, and the number
+/// that it has there. `None`: a set lists it as it runs, or none lists it.
+pub(crate) fn wrong_setting(
+    node: &NodeKeys,
+    sets: &[&v1::MemberSet],
+) -> Option<(WrongSetting, u64)> {
+    if sets.iter().any(|set| node.is_in(set)) {
+        return None;
+    }
+    let mut members = sets.iter().flat_map(|set| &set.members);
+    match members.clone().find(|it| it.peer_id == node.peer_id) {
+        Some(it) if it.raft_id != node.raft_id => Some((WrongSetting::RaftId, it.raft_id)),
+        Some(it) => Some((WrongSetting::CosignKey, it.raft_id)),
+        None => (members.find(|it| it.raft_id == node.raft_id))
+            .map(|it| (WrongSetting::NetworkKey, it.raft_id)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn node(raft_id: u64, cosign: u8, network: u8) -> (NodeKeys, SigningKey) {
+        let key = SigningKey::from_bytes(&[cosign; 32]);
+        let node = NodeKeys {
+            raft_id,
+            cosign_key: key.verifying_key().to_bytes(),
+            peer_id: vec![network; 38].into(),
+        };
+        (node, key)
+    }
+
+    #[test]
+    fn only_the_listed_number_and_keys_prove_a_member_and_a_node_knows_which_differs() {
+        let (listed, _) = node(5, 1, 2);
+        let member = v1::Member {
+            raft_id: listed.raft_id,
+            cosign_key: listed.cosign_key.to_vec().into(),
+            peer_id: listed.peer_id,
+            ..v1::Member::default()
+        };
+        let set = v1::MemberSet {
+            members: vec![member.clone()],
+            ..v1::MemberSet::default()
+        };
+        for ((node, key), wrong) in [
+            (node(5, 1, 2), None),
+            (node(4, 1, 2), Some(WrongSetting::RaftId)),
+            (node(5, 9, 2), Some(WrongSetting::CosignKey)),
+            (node(5, 1, 9), Some(WrongSetting::NetworkKey)),
+        ] {
+            let proof = sign(&Hash::ZERO, &node, &key);
+            assert_eq!(proves(&Hash::ZERO, &proof, &member), wrong.is_none());
+            assert_eq!(wrong_setting(&node, &[&set]), wrong.map(|it| (it, 5)));
+        }
+        assert_eq!(wrong_setting(&node(6, 8, 9).0, &[&set]), None);
+    }
+}

@@ -1,0 +1,259 @@
+//! Adds, replaces and removes members, at once or by a prepared change.
+
+use std::ffi::OsString;
+use std::fs;
+
+use anyhow::{Context as _, bail, ensure};
+use cairn_ledger::policy::default_threshold;
+
+use super::outcome::eventually;
+use super::site::{Member, NodeKeys, Site};
+use crate::harness::cairn::{Field, args};
+
+const MIN_MEMBERS: usize = 3;
+const MAX_MEMBERS: usize = 5;
+/// The first edition with prepared changes.
+const PREPARES_FROM: u32 = 5;
+
+pub(super) async fn add(site: &mut Site) -> anyhow::Result<()> {
+    if site.members.len() == MAX_MEMBERS {
+        return remove(site).await;
+    }
+    let machine = site.spare_machine()?;
+    let new = site.new_institution(machine).await?;
+    let threshold = default_threshold(site.members.len() + 1).to_string();
+    admit(site, new, None, args!["--threshold", threshold]).await
+}
+
+/// Replaces a member's node, whose disk is lost or which is left running.
+pub(super) async fn replace(site: &mut Site) -> anyhow::Result<()> {
+    let (at, machine) = (site.any_member(), site.spare_machine()?);
+    let old = site.members[at].clone();
+    let card = old.cards.last().context("no card")?;
+    // The card may have been made from an older one, with a former seed key.
+    let folder = site.rekey(card, "network,cosign,seed").await?;
+    let card = folder.join("member.card");
+    let mut text: toml::Table = fs::read_to_string(&card)?.parse()?;
+    text["member"]["address"] = site.ports(machine).peers.to_string().into();
+    fs::write(&card, text.to_string())?;
+    let mut new = Member {
+        machine,
+        ..old.clone()
+    };
+    new.keys.take_from(&folder);
+    new.cards.push(card);
+    if !site.is_fragile() && site.one_in(2) {
+        site.wipe(old.machine)?;
+        site.check(&format!("{} loses its disk", old.name)).await?;
+    }
+    let leaves = args!["--remove", old.keys.raft_id.to_string()];
+    admit(site, new, Some(at), leaves).await
+}
+
+/// Removes a member, and revokes its office. Its node is left running.
+pub(super) async fn remove(site: &mut Site) -> anyhow::Result<()> {
+    if site.members.len() == MIN_MEMBERS {
+        return Ok(());
+    }
+    let at = site.any_member();
+    let (old, threshold) = (
+        site.members[at].clone(),
+        default_threshold(site.members.len() - 1),
+    );
+    let mut flags = args!["--remove", old.keys.raft_id.to_string()];
+    flags.extend(args!["--threshold", threshold.to_string()]);
+    let Some(draft) = site.change(flags).await? else {
+        return Ok(());
+    };
+    site.members.remove(at);
+    site.check(&format!("{} is removed", old.name)).await?;
+    if site.one_in(3) {
+        let _ = site.attempt(args!["entry", "submit", draft]).await?;
+        site.check("the change is submitted again").await?;
+    }
+    let shown = site.cairn().run(args!["member", "show"]).await?;
+    let is_named = shown["old_keys"].to_string().contains(&old.office_id);
+    ensure!(
+        is_named,
+        "nothing says that the office of {} still signs",
+        old.name
+    );
+    let form = site.new_path("form");
+    fs::write(
+        &form,
+        format!("kind = \"author-revoke\"\nauthor = \"{}\"\n", old.office_id),
+    )?;
+    if let Err(refusal) = site.decide(args!["entry", "draft", form, "--yes"]).await? {
+        bail!("the office of {} is not revoked: {refusal:?}", old.name);
+    }
+    site.ended_offices.push(old.office);
+    site.check("its office is revoked").await
+}
+
+/// Lets `new` in, in place of the member at `replaced`, by a change with these further `flags`.
+async fn admit(
+    site: &mut Site,
+    mut new: Member,
+    replaced: Option<usize>,
+    mut flags: Vec<OsString>,
+) -> anyhow::Result<()> {
+    flags.extend(args!["--card", new.cards.last().context("no card")?]);
+    let prepares = site.edition >= PREPARES_FROM && !site.one_in(3);
+    if prepares {
+        flags.extend(args!["--prepare"]);
+        prepare(site, &mut new, flags).await?;
+        if !activate(site).await? {
+            return withdraw(site).await;
+        }
+    } else {
+        if site.change(flags).await?.is_none() {
+            return Ok(());
+        }
+        new.keys.raft_id = newest_number(site, None).await?;
+    }
+    if let Some(at) = replaced {
+        site.members.remove(at);
+    }
+    site.members.push(new.clone());
+    site.check(&format!("{} comes in as {}", new.name, new.keys.raft_id))
+        .await?;
+    if prepares && site.one_in(3) {
+        let again = site
+            .attempt(args!["member", "activate", "--key", new.office])
+            .await?;
+        ensure!(again.is_err(), "a change was activated twice");
+    } else if !prepares {
+        if let Some((mistake, keys)) = mistake(site, &new).await? {
+            start(site, new.machine, &keys).await?;
+            site.check(&format!("its node starts with {mistake}"))
+                .await?;
+        }
+        start(site, new.machine, &new.keys).await?;
+    }
+    site.check("its node runs").await
+}
+
+/// Prepares a change, and starts its node, after mistakes that the activation has to find.
+async fn prepare(site: &mut Site, new: &mut Member, flags: Vec<OsString>) -> anyhow::Result<()> {
+    site.change(flags.clone())
+        .await?
+        .context("a preparation is never refused")?;
+    new.keys.raft_id = newest_number(site, Some("prepared")).await?;
+    site.check(&format!("a change for {} is prepared", new.name))
+        .await?;
+    if site.one_in(4) {
+        is_not_activated(site, "a node that was not started").await?;
+    }
+    if let Some((mistake, keys)) = mistake(site, new).await? {
+        start(site, new.machine, &keys).await?;
+        if keys.cosign != new.keys.cosign {
+            site.status_says(new.machine, mistake, |it| it.wrong_setting == "cosign_key")
+                .await?;
+        }
+        is_not_activated(site, &format!("a node with {mistake}")).await?;
+    }
+    start(site, new.machine, &new.keys).await?;
+    if site.one_in(4) {
+        site.status_says(new.machine, "that it is prepared", |it| it.prepared)
+            .await?;
+        withdraw(site).await?;
+        site.change(flags)
+            .await?
+            .context("a preparation is never refused")?;
+        new.keys.raft_id = newest_number(site, Some("prepared")).await?;
+        let names_number = |it: &cairn_proto::v1::GetNodeStatusResponse| {
+            it.listed_raft_id == new.keys.raft_id || !it.stopped.is_empty()
+        };
+        site.status_says(new.machine, "its new number", names_number)
+            .await?;
+        is_not_activated(site, "the node of a withdrawn change").await?;
+        start(site, new.machine, &new.keys).await?;
+    }
+    Ok(())
+}
+
+/// Starts a node with an empty data folder, and a backup. It may know none of the members' network keys without.
+async fn start(site: &mut Site, machine: u64, keys: &NodeKeys) -> anyhow::Result<()> {
+    let is_member = |it: &Member| it.machine == machine && it.keys == *keys && site.runs(it);
+    if site.members.iter().any(is_member) {
+        return Ok(());
+    }
+    site.wipe(machine)?;
+    if site.needs_backup() || site.one_in(3) {
+        let backup = site.backup().await?;
+        site.install(machine, keys).await?;
+        let restored = site
+            .cluster
+            .run(machine, "restore", &args!["--from", backup]);
+        // With a mistake in the settings, it may refuse.
+        if !restored.await?.status.success() {
+            site.wipe(machine)?;
+        }
+    }
+    site.start_as(machine, keys).await
+}
+
+/// Now and then, a mistake in the settings of a new node.
+async fn mistake(
+    site: &mut Site,
+    new: &Member,
+) -> anyhow::Result<Option<(&'static str, NodeKeys)>> {
+    let (mut keys, card) = (new.keys.clone(), new.cards.last().context("no card")?);
+    let (mistake, key) = match site.rng.below(6) {
+        0 => ("another cosigning key", "cosign"),
+        1 => ("another network key", "network"),
+        2 => {
+            keys.raft_id += 1;
+            return Ok(Some(("another number", keys)));
+        }
+        _ => return Ok(None),
+    };
+    keys.take_from(&site.rekey(card, key).await?);
+    Ok(Some((mistake, keys)))
+}
+
+async fn is_not_activated(site: &mut Site, what: &str) -> anyhow::Result<()> {
+    let office = site.members[0].office.clone();
+    match site
+        .attempt(args!["member", "activate", "--key", office])
+        .await?
+    {
+        Err(refusal) if refusal.cause == "NEW_MEMBER_NOT_READY" => {}
+        other => bail!("the activation of {what} was not refused for that: {other:?}"),
+    }
+    site.check(&format!("{what} is not activated")).await
+}
+
+/// Returns false if too few members would run.
+async fn activate(site: &mut Site) -> anyhow::Result<bool> {
+    let (office, mut is_made) = (site.members[0].office.clone(), false);
+    eventually(site.within * 3, async || {
+        match site
+            .attempt(args!["member", "activate", "--key", office])
+            .await?
+        {
+            Ok(_) => is_made = true,
+            Err(refusal) if refusal.cause == "TOO_FEW_MEMBERS_RUN" && site.is_fragile() => {}
+            Err(refusal) => bail!("{}", refusal.message),
+        }
+        Ok(())
+    })
+    .await?;
+    Ok(is_made)
+}
+
+async fn withdraw(site: &mut Site) -> anyhow::Result<()> {
+    let office = &site.members[site.any_member()].office;
+    site.cairn()
+        .run(args!["member", "withdraw", "--key", office])
+        .await?;
+    site.check("the prepared change is withdrawn").await
+}
+
+/// The highest number of the members in force, or of those in this part of `cairn member show`.
+async fn newest_number(site: &Site, part: Option<&str>) -> anyhow::Result<u64> {
+    let shown = site.cairn().run(args!["member", "show"]).await?;
+    let members = part.map_or(&shown, |part| &shown[part])["members"].as_array();
+    let newest = members.and_then(|members| members.last());
+    Field(newest.context("no members are shown")?, "raft_id").number()
+}
