@@ -73,8 +73,9 @@ tests:
     input_series:
       - series: up{job="cairn-monitor"}
         values: 1x120
-      - series: cairn_monitor_events{type="fork", severity="critical"}
-        values: 0x9 1x110
+      # The first sample has it already.
+      - series: cairn_monitor_critical_event_timestamp_seconds
+        values: _x10 590x110
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 9m

@@ -32,12 +32,11 @@ groups:
 
       # A second way to people, if the outputs fail. It fires for an hour.
       - alert: CairnMonitorFinding
-        expr: >-
-          cairn_monitor_events{severity="critical"} > min_over_time(cairn_monitor_events{severity="critical"}[1h])
+        expr: time() - (cairn_monitor_critical_event_timestamp_seconds > 0) < 3600
         labels:
           severity: critical
         annotations:
-          summary: The monitor {{ $labels.instance }} has reported {{ $labels.type }}.
+          summary: The monitor {{ $labels.instance }} has reported a critical event.
           description: >-
             Members or a node misbehaved. Keep the copy: its table events has the evidence.
           runbook: docs/monitor.md#what-to-do

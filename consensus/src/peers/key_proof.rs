@@ -32,7 +32,7 @@ pub(crate) fn sign(chain_id: &Hash, node: &NodeKeys, key: &SigningKey) -> v1::Ke
     let signature = key.sign(&message(chain_id, node.raft_id, &node.peer_id));
     v1::KeyProof {
         raft_id: node.raft_id,
-        signature: signature.to_vec().into(),
+        signature: signature.to_bytes().to_vec().into(),
     }
 }
 

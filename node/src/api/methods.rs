@@ -87,6 +87,8 @@ static METHODS: &[Method] = &[
     row("/cairn.v1.InboxService/ListMessages",             WRITERS,  Write,  Members, Messages::One,  Responses::One),
     row("/cairn.v1.InboxService/GetMessage",               WRITERS,  Write,  Members, Messages::One,  Responses::One),
 
+    row("/cairn.v1.AuditService/StreamState",              INSIDERS, Export, Members, Messages::One,  Responses::Many),
+
     row("/cairn.v1.ReplicaService/StreamMap",              COPIERS,  Read,   Any,     Messages::One,  Responses::Many),
 
     row("/cairn.v1.AdminService/GetNodeStatus",            OPERATOR, Read,   Any,     Messages::One,  Responses::One),
@@ -204,8 +206,10 @@ mod tests {
             assert!(!of_the_node || !may(Public) && !may(Auditors), "{method}");
             assert!(!changes(method) || !may(Auditors), "{method}");
         }
-        let history = Method::at("/cairn.v1.CodeStatusService/GetHistory").unwrap();
-        assert!(history.admit(Public).is_err());
+        for restricted in ["CodeStatusService/GetHistory", "AuditService/StreamState"] {
+            let method = Method::at(&format!("/cairn.v1.{restricted}")).unwrap();
+            assert!(method.admit(Public).is_err());
+        }
     }
 
     #[test]

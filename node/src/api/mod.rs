@@ -33,6 +33,7 @@ use std::sync::Arc;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::inbox::MAX_MESSAGE_BYTES;
 use cairn_proto::v1::admin_service_server::AdminServiceServer;
+use cairn_proto::v1::audit_service_server::AuditServiceServer;
 use cairn_proto::v1::code_status_service_server::CodeStatusServiceServer;
 use cairn_proto::v1::inbox_service_server::InboxServiceServer;
 use cairn_proto::v1::ledger_service_server::LedgerServiceServer;
@@ -59,7 +60,7 @@ use self::limits::{KNOWN_CALLS, MAX_REQUEST, PUBLIC_CALLS};
 use self::listener::{Acceptor, Listener};
 pub use self::read_threads::{BACKLOG, ReadSockets};
 use self::readiness::{follow_health, health_service};
-use self::services::{admin, code, inbox, ledger, lottery, replica, replica_admin};
+use self::services::{admin, audit, code, inbox, ledger, lottery, replica, replica_admin};
 use crate::backend::Backend;
 use crate::config::Config;
 use crate::inbox::Inbox;
@@ -201,6 +202,15 @@ impl ApiServer {
             let largest = MAX_MESSAGE_BYTES + MAX_REQUEST;
             routes = routes.add_service(inbox.max_decoding_message_size(largest));
             services.push("cairn.v1.InboxService");
+        }
+        if callers.see_restricted() && self.member.is_some() {
+            let audit = AuditServiceServer::new(audit::AuditApi {
+                backend: backend.clone(),
+                audit: RestrictedAccess::Shown(self.audit_log.clone()),
+                stop: self.stop.clone(),
+            });
+            routes = routes.add_service(audit.max_decoding_message_size(MAX_REQUEST));
+            services.push("cairn.v1.AuditService");
         }
         if matches!(callers, Callers::Replicas | Callers::Operator) {
             let source = ReplicaServiceServer::new(replica::ReplicaApi {

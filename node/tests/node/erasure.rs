@@ -180,7 +180,7 @@ async fn nodes_finish_an_erasure_by_themselves_and_a_stopped_one_after_its_start
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn no_new_backup_and_no_joining_node_gets_the_body_of_a_pending_erasure() {
-    let mut cluster = Cluster::new();
+    let mut cluster = Cluster::in_edition(5);
     cluster.form().await;
     let [secret, kept] = [1, 2].map(|number| Secret::new(&cluster, number));
     for entry in [&secret.entry, &kept.entry] {
@@ -219,6 +219,24 @@ async fn no_new_backup_and_no_joining_node_gets_the_body_of_a_pending_erasure() 
     cluster.caught_up(5, prepared.height).await;
     secret.assert_gone_from(&cluster.data(5));
     kept.assert_in(&cluster.data(5));
+
+    // An auditor's state has what is not erased, and nothing else.
+    let operator = tonic::transport::Endpoint::from_shared(format!(
+        "unix:{}",
+        cluster.data(leader).join("admin.sock").display()
+    ));
+    let mut audit =
+        v1::audit_service_client::AuditServiceClient::new(operator.unwrap().connect_lazy());
+    let mut parts = audit
+        .stream_state(v1::StreamStateRequest {})
+        .await
+        .unwrap()
+        .into_inner();
+    let mut values = Vec::new();
+    while let Some(part) = parts.message().await.unwrap() {
+        values.extend(part.records.into_iter().map(|record| record.value));
+    }
+    assert!(values.contains(&kept.entry.body) && !values.contains(&secret.entry.body));
 
     // A prepared node is no member, and still finishes its erasures.
     cluster.certified(leader, kept.erasure(&cluster)).await;

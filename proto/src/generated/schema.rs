@@ -633,6 +633,19 @@ pub(crate) static BLOCK: Schema = Schema { name: "Block", doc: doc!("A block as 
     Field { tag: 3, name: "outcomes", doc: doc!("One for each recorded entry, in order."), label: NO_LABEL, kind: Kind::Message(&OUTCOME), repeated: true, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Block { fn schema() -> &'static Schema { &BLOCK } }
+pub(crate) static STREAM_STATE_REQUEST: Schema = Schema { name: "StreamStateRequest", doc: doc!("The request of StreamState."), label: NO_LABEL, fields: &[
+] };
+impl Described for crate::v1::StreamStateRequest { fn schema() -> &'static Schema { &STREAM_STATE_REQUEST } }
+pub(crate) static STATE_RECORD: Schema = Schema { name: "StateRecord", doc: doc!("One record of the state."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "key", doc: doc!("Its key."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "value", doc: doc!("Its value."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::StateRecord { fn schema() -> &'static Schema { &STATE_RECORD } }
+pub(crate) static STREAM_STATE_RESPONSE: Schema = Schema { name: "StreamStateResponse", doc: doc!("One part of the state."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "checkpoint", doc: doc!("The checkpoint whose roots the state has. Only in the first part."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "records", doc: doc!("The next records, in the order of their keys."), label: NO_LABEL, kind: Kind::Message(&STATE_RECORD), repeated: true, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::StreamStateResponse { fn schema() -> &'static Schema { &STREAM_STATE_RESPONSE } }
 pub(crate) static COSIGNATURE_NOTICE: Schema = Schema { name: "CosignatureNotice", doc: doc!("A member's cosignature of a checkpoint, sent to all other members."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "height", doc: doc!("Height of the header."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 2, name: "header_hash", doc: doc!("32 bytes."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
@@ -648,7 +661,7 @@ pub(crate) static COSIGNATURE_ANSWER: Schema = Schema { name: "CosignatureAnswer
 impl Described for crate::v1::CosignatureAnswer { fn schema() -> &'static Schema { &COSIGNATURE_ANSWER } }
 pub(crate) static KEY_PROOF: Schema = Schema { name: "KeyProof", doc: doc!("Proves that the node at the other end of a connection has a cosigning key, and runs under a number."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "raft_id", doc: doc!("The node's number."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
-    Field { tag: 2, name: "signature", doc: doc!("64 bytes: by the cosigning key, of \"cairn v1 node keys\", the chain id, raft_id and the node's peer id."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "signature", doc: doc!("64 bytes: by the cosigning key, of the chain id, raft_id and the node's peer id. docs/formats.md has the tag."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::KeyProof { fn schema() -> &'static Schema { &KEY_PROOF } }
 pub(crate) static COSIGNATURES_REQUEST: Schema = Schema { name: "CosignaturesRequest", doc: doc!("What a member whose certificate does not come asks each other member for: all cosignatures of this header that it has."), label: NO_LABEL, fields: &[

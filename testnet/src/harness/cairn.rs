@@ -113,13 +113,11 @@ impl Cairn {
     /// Runs a command that may fail. Returns its last answer, or the object `error` that it printed.
     pub async fn attempt(&self, args: Vec<OsString>) -> anyhow::Result<Result<Value, Value>> {
         let (output, _) = self.execute(&args).await?;
+        // Notes may precede an error.
         let last = |printed: &[u8]| {
             let text = String::from_utf8_lossy(printed);
-            let last = text
-                .lines()
-                .filter_map(|line| json_values(line).ok()?.pop());
-            let whole = json_values(&text).ok().and_then(|mut values| values.pop());
-            whole.or(last.last()).unwrap_or_default()
+            let line = text.lines().next_back().unwrap_or_default();
+            serde_json::from_str::<Value>(line).unwrap_or_default()
         };
         Ok(match output.status.success() {
             true => Ok(last(&output.stdout)),

@@ -228,9 +228,17 @@ async fn erased(scene: &mut Scene, order: &str, victim: &str) -> anyhow::Result<
     if history.len() != 3 {
         bail!("{} states of a code after an erasure", history.len());
     }
-    auditors
+    let ended = auditors
         .rejected(args!["audit", "replay"], REJECTED)
         .await?;
+    Field(&ended["not_replayed"], "first_leaf").number()?;
+    let copy = scene.layout.codes("copy.sqlite");
+    let events = auditors
+        .rows(args!["audit", "follow", "--copy", copy, "--once"])
+        .await?;
+    if !events.iter().any(|event| event["type"] == "replay-resumed") {
+        bail!("a new monitor does not resume its replay after the erasure");
+    }
     let replayed = auditors
         .run(args!["audit", "replay", "--bodies", bodies])
         .await?;

@@ -97,7 +97,12 @@ pub fn rows<T: Serialize>(
 
 /// Prints one of several results: as one line of JSON, or as `text`.
 pub fn event<T: Serialize>(global: &Global, value: &T, text: impl FnOnce(&T) -> String) {
-    match global.output {
+    event_in(global.output, value, text);
+}
+
+/// Like [`event`], for a thread that has only the format.
+pub fn event_in<T: Serialize>(format: Format, value: &T, text: impl FnOnce(&T) -> String) {
+    match format {
         Format::Json => json(value),
         Format::Table => emit(&visible::escape_lines(&text(value))),
     }

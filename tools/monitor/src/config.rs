@@ -12,7 +12,8 @@ use cairn_office::audit::spikes::Unusual;
 use cairn_proto::v1::CodeStatus;
 use serde::Deserialize;
 
-use crate::event::{EventType, status_word};
+use crate::event::{Event, EventType, status_word};
+use crate::webhook::{Format, Webhook};
 
 /// Members renew the newest certificate every 3 s. A change of leader and a restart of a node fit in.
 const SILENCE: Duration = Duration::from_secs(60);
@@ -40,6 +41,14 @@ pub(crate) struct Output {
     pub name: String,
     pub target: Target,
     pub types: Vec<EventType>,
+    /// The ids of events that it will never take.
+    pub skipped: Vec<String>,
+}
+
+impl Output {
+    pub fn gets(&self, event: &Event) -> bool {
+        self.types.contains(&event.event_type) && !self.skipped.contains(&event.id)
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -47,10 +56,7 @@ pub(crate) enum Target {
     Console,
     File(PathBuf),
     Hook(Vec<String>),
-    Webhook {
-        url: String,
-        token_file: Option<PathBuf>,
-    },
+    Webhook(Webhook),
 }
 
 #[derive(Default, Deserialize)]
@@ -111,6 +117,8 @@ struct FileOutput {
 struct HookOutput {
     command: Vec<String>,
     events: Option<Vec<String>>,
+    #[serde(default)]
+    skip: Vec<String>,
 }
 
 #[derive(Deserialize)]
@@ -118,13 +126,19 @@ struct HookOutput {
 struct WebhookOutput {
     url: String,
     token_file: Option<PathBuf>,
+    #[serde(default)]
+    format: Format,
     events: Option<Vec<String>>,
+    #[serde(default)]
+    skip: Vec<String>,
 }
 
 impl Config {
     /// Reads a TOML file. Without one, all events go to the console.
     pub fn read(path: Option<&Path>) -> Result<Config, Failure> {
-        let text = path.map(file::read_toml).transpose()?.unwrap_or_default();
+        let text = path.map(file::read_toml).transpose();
+        let text = text.map_err(|failure| Failure::Usage(failure.to_string()))?;
+        let text = text.unwrap_or_default();
         let path = path.unwrap_or(Path::new(""));
         let config = Config::parse(&text, path.parent().unwrap_or(path));
         config.map_err(|what| Failure::Usage(format!("{}: {what}", path.display())))
@@ -172,12 +186,14 @@ fn outputs(given: ConfigFile, folder: &Path) -> Result<Vec<Output>, String> {
         name: "stdout".to_owned(),
         target: Target::Console,
         types: types(&None)?,
+        skipped: Vec::new(),
     }];
     for file in given.file {
         all.push(Output {
             name: format!("file {}", file.path.display()),
             target: Target::File(folder.join(&file.path)),
             types: types(&file.events)?,
+            skipped: Vec::new(),
         });
     }
     for mut hook in given.hook {
@@ -191,6 +207,7 @@ fn outputs(given: ConfigFile, folder: &Path) -> Result<Vec<Output>, String> {
         all.push(Output {
             name,
             types: types(&hook.events)?,
+            skipped: hook.skip,
             target: Target::Hook(hook.command),
         });
     }
@@ -202,10 +219,12 @@ fn outputs(given: ConfigFile, folder: &Path) -> Result<Vec<Output>, String> {
         all.push(Output {
             name: name("webhook", host, &webhook.url),
             types: types(&webhook.events)?,
-            target: Target::Webhook {
+            skipped: webhook.skip,
+            target: Target::Webhook(Webhook {
                 url: webhook.url,
                 token_file: webhook.token_file.map(|path| folder.join(path)),
-            },
+                format: webhook.format,
+            }),
         });
     }
     for (at, output) in all.iter().enumerate() {

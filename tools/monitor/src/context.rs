@@ -1,7 +1,7 @@
 //! What the monitor's tasks share. They are futures of one task, so they need no locks.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use tokio::sync::Notify;
 
 use crate::config::Config;
+use crate::copy::gaps::Gap;
 use crate::copy::read::Tip;
 use crate::copy::{LedgerCopy, outbox};
 use crate::event::{Event, EventType};
@@ -22,8 +23,9 @@ use crate::worker::Worker;
 
 /// Shows what the monitor does. The progress counts entries.
 pub trait Console: Progress {
-    /// Shows an event. It counts as delivered when this returns.
-    fn event(&self, event: &Event);
+    /// Returns the function that shows events. They count as delivered when it returns. It runs on a thread of
+    /// its own, so it may wait for a reader.
+    fn printer(&self) -> Box<dyn Fn(&Event) + Send>;
 }
 
 pub(crate) struct Context<'a> {
@@ -35,7 +37,11 @@ pub(crate) struct Context<'a> {
     pub bodies: Bodies,
     /// What the caller's settings tolerate.
     pub tolerated: Tolerated,
+    /// Whether the caller wants a replay.
+    pub replays: bool,
     pub tip: RefCell<Tip>,
+    /// The blocks that the replay has skipped.
+    pub gaps: RefCell<Vec<Gap>>,
     /// When the copy last grew, or else when the monitor started.
     pub grew_at: Cell<Instant>,
     /// Until when the copy is known to have had everything.
@@ -48,6 +54,8 @@ pub(crate) struct Context<'a> {
     pub invalid: RefCell<Option<String>>,
     /// The names of the conditions that were reported and have not ended.
     pub conditions: RefCell<BTreeSet<String>>,
+    /// By name, the outputs that have not taken their next event: since when, and why.
+    pub waiting_outputs: RefCell<BTreeMap<String, (Instant, String)>>,
     /// A node has shown a certificate.
     pub polled: Notify,
     /// The copy may have new events.
@@ -80,6 +88,13 @@ impl Context<'_> {
         self.conditions
             .borrow()
             .contains(&condition(event_type, about))
+    }
+
+    /// What the conditions of this type that have not ended are about.
+    pub fn raised(&self, event_type: EventType) -> Vec<String> {
+        let (all, prefix) = (self.conditions.borrow(), condition(event_type, ""));
+        let about = all.iter().filter_map(|name| name.strip_prefix(&prefix));
+        about.map(str::to_owned).collect()
     }
 
     /// Reports a condition once, until it is resolved. It can then begin again, with another id.

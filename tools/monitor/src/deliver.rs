@@ -7,25 +7,20 @@ use std::fs::OpenOptions;
 use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::sync::LazyLock;
 use std::thread;
 use std::time::{Duration, Instant};
 
 use cairn_client::failure::Failure;
 use cairn_client::file;
-use cairn_ledger::visible;
-use tokio::task::spawn_blocking;
+use tokio::sync::oneshot;
 use tokio::time::{sleep, timeout};
-use ureq::Agent;
-use ureq::tls::{Certificate, RootCerts, TlsConfig};
 
 use crate::config::{Output, Target};
 use crate::context::Context;
 use crate::copy::outbox;
 use crate::event::Event;
+use crate::webhook::ACCEPT_WITHIN;
 
-/// A hook or a webhook that takes longer for an event has failed.
-const ACCEPT_WITHIN: Duration = Duration::from_secs(30);
 const FIRST_PAUSE: Duration = Duration::from_millis(250);
 const MAX_PAUSE: Duration = Duration::from_secs(60);
 
@@ -63,19 +58,30 @@ pub(crate) async fn deliver(
         if events.is_empty() {
             return Ok(None);
         }
-        let is_selected = |(_, event): &(u64, Event)| output.types.contains(&event.event_type);
+        let is_selected = |(_, event): &(u64, Event)| output.gets(event);
         // Lines are written together. Programs get one event at a time, and each is marked at once.
-        let is_single = matches!(output.target, Target::Hook(_) | Target::Webhook { .. });
+        let is_single = matches!(output.target, Target::Hook(_) | Target::Webhook(_));
         for part in events.split_inclusive(|event| is_single && is_selected(event)) {
             let selected = part.iter().filter(|event| is_selected(event));
-            let selected = selected.map(|(_, event)| event.clone()).collect();
-            if let Err(why) = send(context, &output.target, selected).await {
-                let message = format!(
-                    "{} did not take an event, which is kept for it: {why}",
-                    output.name
-                );
-                return Ok(Some(Failure::Failed(message)));
+            let selected: Vec<Event> = selected.map(|(_, event)| event.clone()).collect();
+            let (name, id) = (&output.name, selected.first().map(|it| it.id.clone()));
+            if let Some(id) = id {
+                let waits = |why: String| {
+                    let mut all = context.waiting_outputs.borrow_mut();
+                    let since = all.get(name).map_or_else(Instant::now, |(since, _)| *since);
+                    all.insert(name.clone(), (since, why));
+                };
+                if !context.waiting_outputs.borrow().contains_key(name) {
+                    waits(format!("{name} has not taken the event {id} yet"));
+                }
+                if let Err(why) = send(context, &output.target, selected).await {
+                    let message =
+                        format!("{name} did not take the event {id}, which is kept for it: {why}");
+                    waits(message.clone());
+                    return Ok(Some(Failure::Failed(message)));
+                }
             }
+            context.waiting_outputs.borrow_mut().remove(name);
             let (name, number) = (output.name.clone(), part[part.len() - 1].0);
             context
                 .copy
@@ -85,31 +91,30 @@ pub(crate) async fn deliver(
     }
 }
 
+/// Sends on a thread that nobody joins, so that an output that hangs delays neither others nor the end of
+/// the monitor.
 async fn send(context: &Context<'_>, target: &Target, events: Vec<Event>) -> io::Result<()> {
-    let mut each = events.into_iter();
-    let sending = match target.clone() {
-        _ if each.len() == 0 => return Ok(()),
-        Target::Console => {
-            each.for_each(|event| context.console.event(&event));
-            return Ok(());
-        }
-        Target::File(path) => spawn_blocking(move || append(&path, each)),
-        Target::Hook(command) => spawn_blocking(move || each.try_for_each(|it| run(&command, &it))),
-        Target::Webhook { url, token_file } => {
-            spawn_blocking(move || each.try_for_each(|it| post(&url, token_file.as_deref(), &it)))
-        }
-    };
-    sending.await?
-}
-
-fn line(event: &Event) -> io::Result<String> {
-    Ok(visible::escape_json(serde_json::to_string(event)?) + "\n")
+    let (target, print) = (target.clone(), context.console.printer());
+    let (done, result) = oneshot::channel();
+    thread::Builder::new().spawn(move || {
+        let mut each = events.iter();
+        let _ = done.send(match target {
+            Target::Console => {
+                each.for_each(print);
+                Ok(())
+            }
+            Target::File(path) => append(&path, each.cloned()),
+            Target::Hook(command) => each.try_for_each(|event| run(&command, event)),
+            Target::Webhook(webhook) => each.try_for_each(|event| webhook.post(event)),
+        });
+    })?;
+    result.await.map_err(io::Error::other)?
 }
 
 /// The file is opened each time, so it can be rotated.
 fn append(path: &Path, events: impl Iterator<Item = Event>) -> io::Result<()> {
     let mut lines: String = events
-        .map(|event| line(&event))
+        .map(|event| event.line())
         .collect::<io::Result<_>>()?;
     #[expect(clippy::disallowed_methods, reason = "the system appends whole events")]
     let mut file = OpenOptions::new()
@@ -137,8 +142,11 @@ fn append(path: &Path, events: impl Iterator<Item = Event>) -> io::Result<()> {
 }
 
 fn run(command: &[String], event: &Event) -> io::Result<()> {
-    let line = line(event)?;
-    let mut child = Command::new(&command[0])
+    let line = event.line()?;
+    let mut hook = Command::new(&command[0]);
+    #[cfg(unix)]
+    std::os::unix::process::CommandExt::process_group(&mut hook, 0);
+    let mut child = hook
         .args(&command[1..])
         .env("CAIRN_EVENT_ID", &event.id)
         .env("CAIRN_EVENT_TYPE", event.event_type.name())
@@ -152,54 +160,23 @@ fn run(command: &[String], event: &Event) -> io::Result<()> {
         thread::spawn(move || input.write_all(line.as_bytes()));
     }
     let deadline = Instant::now() + ACCEPT_WITHIN;
-    while Instant::now() < deadline {
+    let why = loop {
         match child.try_wait()? {
             Some(status) if status.success() => return Ok(()),
-            Some(status) => return Err(io::Error::other(format!("it ended with {status}"))),
-            None => thread::sleep(Duration::from_millis(5)),
+            Some(status) => break format!("it ended with {status}"),
+            None if Instant::now() < deadline => thread::sleep(Duration::from_millis(5)),
+            None => break format!("it did not end within {} s", ACCEPT_WITHIN.as_secs()),
         }
+    };
+    // It is run again, so each attempt would leave its children.
+    #[cfg(unix)]
+    {
+        use rustix::process::{Pid, Signal, kill_process_group};
+        let _ = kill_process_group(Pid::from_child(&child), Signal::KILL);
     }
     child.kill()?;
     child.wait()?;
-    let seconds = ACCEPT_WITHIN.as_secs();
-    Err(io::Error::other(format!(
-        "it did not end within {seconds} s"
-    )))
-}
-
-/// Trusts the system's authorities, or those of browsers if it has none. It follows no redirection,
-/// which would turn the request into one without the event.
-static AGENT: LazyLock<Agent> = LazyLock::new(|| {
-    let trusted = rustls_native_certs::load_native_certs().certs;
-    let roots = match trusted.is_empty() {
-        true => RootCerts::WebPki,
-        false => trusted
-            .iter()
-            .map(|der| Certificate::from_der(der).to_owned())
-            .into(),
-    };
-    let config = Agent::config_builder()
-        .timeout_global(Some(ACCEPT_WITHIN))
-        .http_status_as_error(false)
-        .max_redirects(0)
-        .tls_config(TlsConfig::builder().root_certs(roots).build());
-    config.build().into()
-});
-
-fn post(url: &str, token_file: Option<&Path>, event: &Event) -> io::Result<()> {
-    let mut request = AGENT.post(url).header("Content-Type", "application/json");
-    if let Some(path) = token_file {
-        let token = file::read_text(path).map_err(io::Error::other)?;
-        request = request.header("Authorization", format!("Bearer {}", token.trim()));
-    }
-    let status = request
-        .send(line(event)?)
-        .map_err(io::Error::other)?
-        .status();
-    match status.is_success() {
-        true => Ok(()),
-        false => Err(io::Error::other(format!("it answered {status}"))),
-    }
+    Err(io::Error::other(why))
 }
 
 #[cfg(test)]

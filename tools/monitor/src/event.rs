@@ -4,6 +4,7 @@ use cairn_client::system::now_ms;
 use cairn_client::text::timestamp;
 use cairn_json::words;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::visible;
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -72,7 +73,10 @@ event_types! {
     CopyStalled "copy-stalled" Warning "Nodes have recent certificates that the copy does not reach."
     NodeUnreachable "node-unreachable" Warning "A node does not answer."
     NodeBehind "node-behind" Warning "A node's certificate is old, while others are recent."
+    MemberNotCompared "member-not-compared" Warning "None of the nodes that are asked belongs to a member."
+    OutputFailing "output-failing" Warning "An output does not take its events."
     ReplayStopped "replay-stopped" Warning "A body is missing, so later blocks are not replayed."
+    ReplayResumed "replay-resumed" Warning "The replay continues from a certified state, after blocks that were not replayed."
     DrawUnchecked "draw-unchecked" Warning "A lottery cannot be drawn again, because a body or the proof of its state is missing."
     Restart "restart" Warning "New members continued the ledger after it lost its quorum."
     LotteryVoided "lottery-voided" Warning "Members voided an attempt of a lottery."
@@ -113,6 +117,11 @@ pub struct Event {
 }
 
 impl Event {
+    /// The event as one line of JSON.
+    pub(crate) fn line(&self) -> std::io::Result<String> {
+        Ok(visible::escape_json(serde_json::to_string(self)?) + "\n")
+    }
+
     /// An event that the monitor notices now. `about` tells it from all others of its type.
     pub(crate) fn new(
         chain_id: &Hash,

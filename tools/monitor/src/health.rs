@@ -1,4 +1,5 @@
-//! Reports silence: no recent certificate, nodes that are away or behind, a copy that stands still.
+//! Reports silence: no recent certificate, nodes that are away or behind, members that are not compared,
+//! outputs that take nothing, and a copy that stands still.
 //!
 //! Members renew the newest certificate also while nothing is recorded. So only a recent certificate
 //! counts as health, and never the absence of errors.
@@ -11,9 +12,12 @@ use cairn_client::text::timestamp;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use serde_json::json;
 
+use crate::config::Output;
 use crate::context::Context;
 use crate::copy::{outbox, read};
-use crate::event::EventType::{CopyStalled, NoRecentCertificate, NodeBehind, NodeUnreachable};
+use crate::event::EventType::{
+    CopyStalled, MemberNotCompared, NoRecentCertificate, NodeBehind, NodeUnreachable, OutputFailing,
+};
 use crate::metrics::Metrics;
 use crate::peer::{Peer, is_invalid};
 
@@ -96,6 +100,8 @@ impl Health {
         for peer in &context.peers {
             self.node(context, peer, newest_ms).await?;
         }
+        members(context).await?;
+        outputs(context).await?;
         if !is_silent {
             context
                 .resolve(
@@ -153,7 +159,13 @@ impl Health {
                         .await;
                 }
                 let time = timestamp(as_of_ms);
-                let message = format!("{node} is behind the others: its certificate is of {time}");
+                let has_left = |id| !context.tip.borrow().epochs.has(id);
+                let message = match peer.member.get().is_some_and(has_left) {
+                    true => format!(
+                        "{node} is no member's node any more, and its certificate is of {time}: name its successor"
+                    ),
+                    false => format!("{node} is behind the others: its certificate is of {time}"),
+                };
                 let details = json!({ "node": node, "latest_as_of": time });
                 context
                     .raise((NodeBehind, node), None, message, details)
@@ -187,6 +199,67 @@ impl Health {
     }
 }
 
+/// Reports the members whose nodes are not asked. If a node does not say whose it is, that is unknown.
+async fn members(context: &Context<'_>) -> Result<(), Failure> {
+    let asked: Option<Vec<u64>> = context.peers.iter().map(|it| it.member.get()).collect();
+    let Some(asked) = asked.filter(|_| context.has_caught_up.get()) else {
+        return Ok(());
+    };
+    let members = context.tip.borrow().epochs.newest().members.clone();
+    let missing = members.iter().filter(|it| !asked.contains(&it.raft_id));
+    let (numbers, names): (Vec<u64>, Vec<&str>) =
+        missing.map(|it| (it.raft_id, &it.institution[..])).unzip();
+    let about = format!("{numbers:?}");
+    for ended in context
+        .raised(MemberNotCompared)
+        .iter()
+        .filter(|it| **it != about)
+    {
+        let message = match numbers.is_empty() {
+            true => "the nodes of all members are compared",
+            false => "the members whose nodes are not compared have changed",
+        };
+        context.resolve((MemberNotCompared, ended), message).await?;
+    }
+    if numbers.is_empty() {
+        return Ok(());
+    }
+    let message = format!(
+        "no node of these members is compared, so a fork there would not show: {}. Add them to --node",
+        names.join(", ")
+    );
+    let details = json!({ "members": numbers, "institutions": names });
+    context
+        .raise((MemberNotCompared, &about), None, message, details)
+        .await
+}
+
+/// Reports an output that takes nothing, to the other outputs.
+async fn outputs(context: &Context<'_>) -> Result<(), Failure> {
+    for Output { name, .. } in &context.config.outputs {
+        let waiting = context.waiting_outputs.borrow().get(name).cloned();
+        match waiting {
+            Some((since, why)) if since.elapsed() > context.config.silence => {
+                let details = json!({ "output": name, "error": why });
+                context
+                    .raise((OutputFailing, name), None, why, details)
+                    .await?;
+            }
+            Some(_) => {}
+            None => {
+                let name_again = name.clone();
+                let has_all = move |db: &_| Ok(outbox::undelivered(db, &name_again)?.is_empty());
+                if context.is_raised(OutputFailing, name) && context.copy.with(has_all).await? {
+                    context
+                        .resolve((OutputFailing, name), format!("{name} takes events again"))
+                        .await?;
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
 async fn silence(context: &Context<'_>, newest_ms: u64) -> Result<(), Failure> {
     let time = (newest_ms > 0).then(|| timestamp(newest_ms));
     let answering = context.peers.iter().filter_map(Peer::view).count();
@@ -196,6 +269,10 @@ async fn silence(context: &Context<'_>, newest_ms: u64) -> Result<(), Failure> {
         time.as_deref().unwrap_or("the copy began"),
         context.peers.len()
     );
+    let message = match answering {
+        0 => message,
+        _ => message + ". If the ledger runs, this machine's clock is ahead",
+    };
     let details = json!({ "latest_as_of": time, "answering_nodes": answering });
     context
         .raise((NoRecentCertificate, LEDGER), None, message, details)

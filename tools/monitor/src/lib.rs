@@ -14,6 +14,7 @@
 //! |---|---|---|
 //! | service | `monitor` | starts the tasks below, for ever or once |
 //! | tasks | `sync` | extends the copy from the best node |
+//! | | `resume` | resumes a replay after a missing body |
 //! | | `compare` | forks and lost history |
 //! | | `draws` | draws lotteries again if the copy is not replayed |
 //! | | `health` | silence, nodes that are away, a copy that stands still |
@@ -22,12 +23,15 @@
 //! | parts | `peer` | one node and its newest certificate |
 //! | | `copy` | the SQLite file: tables, the replay's state, checks for damage |
 //! | | `feed` | one node's blocks, verified up to a certificate |
+//! | | `certified_state` | a node's whole state, verified |
+//! | | `webhook` | the formats and answers of web servers and chat robots |
 //! | | `metrics` | Prometheus metrics |
 //! | base | `config`, `event` | the TOML file; the types of events |
 //! | | `worker` | the threads that verify blocks and write the copy |
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
+mod certified_state;
 mod compare;
 mod config;
 mod context;
@@ -40,11 +44,15 @@ mod health;
 mod metrics;
 mod monitor;
 mod peer;
+mod resume;
 mod sync;
+mod webhook;
 mod worker;
 
+pub use certified_state::certified_state;
 pub use config::Config;
 pub use context::Console;
 pub use copy::TemporaryState;
+pub use copy::gaps::Gap;
 pub use event::{Event, EventType, Severity};
 pub use monitor::{Monitor, Options, Summary};

@@ -29,6 +29,7 @@ pub(crate) struct Metrics {
     replayed_height: Gauge,
     verified: Gauge,
     newest: Gauge,
+    critical: Gauge,
     node_up: Labelled,
     node_height: Labelled,
     /// A gauge, because it counts the events in the copy: a restart does not reset it.
@@ -64,6 +65,11 @@ impl Metrics {
                 "certificate_timestamp_seconds",
                 "The time of the newest certificate of any node",
                 &self.newest,
+            ),
+            (
+                "critical_event_timestamp_seconds",
+                "When the last critical event was noticed; 0: never",
+                &self.critical,
             ),
         ] {
             registry.register(name, help, gauge.clone());
@@ -124,6 +130,9 @@ impl Metrics {
     }
 
     pub fn count_events(&self, counts: &Counts, config: &Config) {
+        if let Some(noticed_at) = counts.critical_at {
+            self.critical.set(noticed_at);
+        }
         for event_type in EventType::ALL {
             let (name, severity) = (event_type.name(), event_type.severity().name());
             let labels = [label("type", name), label("severity", severity)].concat();
@@ -162,7 +171,7 @@ mod tests {
         encode(&mut text, &metrics.registry()).unwrap();
         let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE "));
         let names: Vec<&str> = types.map(|line| line.split(' ').next().unwrap()).collect();
-        assert_eq!(names.len(), 8);
+        assert_eq!(names.len(), 9);
         let manual = include_str!("../../../docs/monitor.md");
         for name in &names {
             assert!(manual.contains(&format!("| `{name}")), "{name}");

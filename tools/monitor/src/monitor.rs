@@ -18,14 +18,15 @@ use tokio::time::{sleep, timeout};
 
 use crate::config::Config;
 use crate::context::{Console, Context};
-use crate::copy::{LedgerCopy, erased, outbox};
+use crate::copy::gaps::Gap;
+use crate::copy::{LedgerCopy, erased, gaps, outbox};
 use crate::event::EventType;
 use crate::feed::Tolerated;
 use crate::health::Health;
 use crate::metrics::Metrics;
 use crate::peer::{Peer, View};
 use crate::worker::Worker;
-use crate::{compare, deliver, draws, sync};
+use crate::{compare, deliver, draws, resume, sync};
 
 /// How often each node is asked for its certificate, and health is checked.
 const POLL_EVERY: Duration = Duration::from_secs(1);
@@ -33,6 +34,8 @@ const POLL_EVERY: Duration = Duration::from_secs(1);
 const EQUIVOCATIONS_EVERY: Duration = Duration::from_secs(60);
 /// The pause between checks of lotteries. Results come in many batches, and one draw checks them all.
 const DRAWS_EVERY: Duration = Duration::from_secs(10);
+/// The pause after no node has sent its state.
+const RESUME_EVERY: Duration = Duration::from_secs(600);
 /// The shortest time between two rewrites of the copy, so that many erasures share one.
 const VACUUM_EVERY: Duration = Duration::from_secs(1_800);
 const ERASED_IN_USE: &str = "erased bodies stay in the copy's files while a query is open; they are removed after it has ended";
@@ -79,10 +82,14 @@ pub struct Summary {
     pub replayed_height: u64,
     /// Why later blocks are not replayed, if they are not.
     pub replay_stopped: Option<String>,
+    /// The blocks up to that one that were not replayed.
+    pub gaps: Vec<Gap>,
     /// Until when it is known to have had everything. 0: it has seen no certificate.
     pub latest_as_of_ms: u64,
     /// The nodes that were found to have its history.
     pub agreeing_nodes: Vec<String>,
+    /// The number of members.
+    pub members: usize,
 }
 
 /// A monitor with its open copy.
@@ -117,8 +124,8 @@ impl<'a> Monitor<'a> {
         if !options.replays && tip.replay_stopped.is_none() {
             if tip.height() > 0 {
                 return Err(Failure::Usage(format!(
-                    "{} is replayed, and a replay that ends cannot begin again. To follow without \
-                     one, begin a new copy in another file",
+                    "{} is replayed, and would lose its state. To follow without \
+                     a replay, begin a new copy in another file",
                     path.display()
                 )));
             }
@@ -133,6 +140,8 @@ impl<'a> Monitor<'a> {
             erased: options.bodies.is_none(),
         };
         let context = Context {
+            gaps: RefCell::new(copy.with(gaps::all).await?),
+            replays: options.replays,
             copy,
             verifier: Worker::start("verify", ())?,
             config: Arc::new(options.config),
@@ -147,6 +156,7 @@ impl<'a> Monitor<'a> {
             trouble: RefCell::default(),
             invalid: RefCell::default(),
             conditions: RefCell::new(conditions.into_iter().collect()),
+            waiting_outputs: RefCell::default(),
             polled: Notify::new(),
             recorded: Notify::new(),
         };
@@ -165,8 +175,10 @@ impl<'a> Monitor<'a> {
             tree_size: tip.cursor.header().tree_size,
             replayed_height: tip.replayed_height,
             replay_stopped: tip.replay_stopped.clone(),
+            gaps: context.gaps.borrow().clone(),
             latest_as_of_ms: context.verified_ms.get(),
             agreeing_nodes: agreeing.map(|view| view.peer.address.clone()).collect(),
+            members: tip.epochs.newest().members.len(),
         }
     }
 
@@ -213,6 +225,10 @@ impl<'a> Monitor<'a> {
             Ok::<_, Failure>(())
         };
         catch_up().await?;
+        let unresumed = match resume::is_needed(context).await? {
+            true => resume::resume(context).await?,
+            false => None,
+        };
         let reach = async |height| {
             if context.height() < height {
                 catch_up().await?;
@@ -238,10 +254,29 @@ impl<'a> Monitor<'a> {
         let failure = misbehaviour(context).await?.or(unanswered);
         let failure = failure
             .or(context.trouble.take().filter(|_| is_behind))
-            .or(undrawn);
+            .or(undrawn)
+            .or(self.unchecked(unresumed));
         Ok(failure
             .or(undelivered.into_iter().flatten().next())
             .map_or(Ok(()), Err))
+    }
+
+    /// What a single run has not checked, although it was asked to. The public listener allows no replay.
+    fn unchecked(&self, unresumed: Option<Failure>) -> Option<Failure> {
+        let context = &self.context;
+        if !context.raised(EventType::NoRecentCertificate).is_empty() {
+            return Some(Failure::Failed(
+                "no node has a recent certificate, so it is unknown what has happened since; check this \
+                 machine's clock, then ask the members"
+                    .to_owned(),
+            ));
+        }
+        let why = unresumed.filter(|_| !context.tolerated.withheld)?;
+        Some(Failure::Failed(format!(
+            "the rules are not checked after block {}, because a body is missing, and no node has sent its \
+             state: {why}. Try again, or accept that with --no-replay",
+            context.tip.borrow().replayed_height
+        )))
     }
 }
 
@@ -276,7 +311,20 @@ async fn keep_polling(context: &Context<'_>, peer: &Peer) -> Result<(), Failure>
 }
 
 async fn keep_syncing(context: &Context<'_>) -> Result<(), Failure> {
+    let mut resume_at = Instant::now();
     loop {
+        let is_due = context.has_caught_up.get() && resume_at <= Instant::now();
+        if is_due
+            && resume::is_needed(context).await?
+            && let Some(why) = resume::resume(context).await?
+        {
+            resume_at = Instant::now() + RESUME_EVERY;
+            if !context.tolerated.withheld {
+                context
+                    .console
+                    .note(&format!("note: the replay is not resumed yet: {why}"));
+            }
+        }
         let had_caught_up = context.has_caught_up.get();
         let fetched = sync::round(context, true).await?;
         if context.has_caught_up.get() && !had_caught_up {

@@ -10,6 +10,8 @@ use cairn_client::session::{self, Session};
 use cairn_client::settings::Settings;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::inbox::MEMBER_HEADER;
+use cairn_proto::v1;
 
 use crate::feed::Dispute;
 
@@ -22,6 +24,8 @@ pub(crate) struct Peer {
     session: OnceCell<Session>,
     /// Its newest certificate, also if it no longer answers.
     pub checkpoint: RefCell<Option<CertifiedCheckpoint>>,
+    /// The number of its member, by its own word. Nodes of earlier releases do not say it.
+    pub member: Cell<Option<u64>>,
     /// Why the last request for it failed.
     pub failure: RefCell<Option<Failure>>,
     /// When the last request that has ended began.
@@ -48,6 +52,7 @@ impl Peer {
             settings,
             session: OnceCell::new(),
             checkpoint: RefCell::default(),
+            member: Cell::default(),
             failure: RefCell::default(),
             asked_at: Cell::default(),
             answered_at: Cell::new(Instant::now()),
@@ -69,7 +74,14 @@ impl Peer {
                     self.session.get_or_init(|| session)
                 }
             };
-            session.checkpoint().await
+            let checkpoint = session.checkpoint().await?;
+            // After a failure or a change of members, another node may have this address.
+            let epoch = |it: &CertifiedCheckpoint| it.header().epoch;
+            let known = self.view().map(|view| epoch(&view.checkpoint));
+            if known != Some(epoch(&checkpoint)) {
+                self.member.set(member_of(session).await);
+            }
+            Ok(checkpoint)
         };
         match answer.await {
             Ok(checkpoint) => {
@@ -96,6 +108,18 @@ impl Peer {
     pub fn has_diverged(&self) -> bool {
         self.compared.get().is_some_and(|(_, agrees)| !agrees)
     }
+}
+
+async fn member_of(session: &Session) -> Option<u64> {
+    let answer = session.retry("asking whose node it is", |channel| async {
+        let entry_id = Hash::ZERO.to_bytes();
+        let mut ledger = session::ledger_client(channel);
+        let answer = ledger.get_entry_status(v1::GetEntryStatusRequest { entry_id });
+        // A node that does not say it is still compared.
+        Ok(answer.await.ok().map(|answer| answer.into_parts().0))
+    });
+    let headers = answer.await.ok()??;
+    headers.get(MEMBER_HEADER)?.to_str().ok()?.parse().ok()
 }
 
 /// A node with the certificate that it showed at one moment.

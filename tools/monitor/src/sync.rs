@@ -79,7 +79,10 @@ fn source<'a>(context: &Context<'_>, views: &'a [View<'a>], retries: bool) -> Op
 }
 
 /// Adds the node's blocks for one turn. The next batch is verified while one is written.
-async fn fetch(context: &Context<'_>, source: &View<'_>) -> Result<Option<Fault>, Failure> {
+pub(crate) async fn fetch(
+    context: &Context<'_>,
+    source: &View<'_>,
+) -> Result<Option<Fault>, Failure> {
     let tip = context.tip.borrow().clone();
     let mut epochs = tip.epochs;
     if let Err(error) = epochs.extend_all(&source.session.epoch_changes()) {
@@ -231,7 +234,11 @@ async fn settle_disputes(context: &Context<'_>, waits: bool) -> Result<(), Failu
         }
         _ => String::new(),
     };
-    let message = format!("{cause}{doubt}. The copy ends before this block");
+    let resumed = match context.gaps.borrow().is_empty() {
+        true => "",
+        false => ". The replay was resumed from one node's state, whose indexes no root covers",
+    };
+    let message = format!("{cause}{doubt}{resumed}. The copy ends before this block");
     let details = json!({
         "header_hash": about,
         "nodes": nodes,

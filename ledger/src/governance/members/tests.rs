@@ -467,8 +467,8 @@ fn a_lost_node_is_replaced_under_a_fresh_number_and_its_keys_never_name_another(
 
 /// Why nodes would not queue this change.
 fn held_back(ledger: &Ledger, set: &v1::MemberSet) -> Option<RejectReason> {
-    let entry = crate::admission::admit(&ledger.chain, signed(ledger, set)).unwrap();
-    crate::apply::drop_reason(&ledger.chain, &ledger.state, &entry, ledger.now).unwrap()
+    let entry = crate::data::admission::admit(&ledger.chain, signed(ledger, set)).unwrap();
+    crate::engine::apply::drop_reason(&ledger.chain, &ledger.state, &entry, ledger.now).unwrap()
 }
 
 #[test]

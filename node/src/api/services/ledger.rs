@@ -127,7 +127,7 @@ fn awaited_cosigners(core: &Core, height: u64) -> Vec<String> {
 }
 
 /// A permit for one of the long-lived streams of one kind.
-fn stream_permit(kind: &Arc<Semaphore>) -> Result<OwnedSemaphorePermit, Status> {
+pub(super) fn stream_permit(kind: &Arc<Semaphore>) -> Result<OwnedSemaphorePermit, Status> {
     let full = |_| errors::overloaded("too many such streams are open; try again later");
     kind.clone().try_acquire_owned().map_err(full)
 }

@@ -3,7 +3,7 @@
 //! - `ledger`: entries, receipts and proofs, with `submit` for writes, `blocks` for streams, and
 //!   `equivocations`.
 //! - `lottery`, `code`: reads of lotteries and of health codes.
-//! - `replica`: the map and its changes, for replicas.
+//! - `replica`: the map and its changes, for replicas; `audit`: the whole state, for auditors.
 //! - `admin`, `replica_admin`: the operator's calls, on a member and on a replica.
 //! - `inbox`: drafts and other messages between institutions.
 //! - `reader`: the certified view, pages and request fields, for all reads.
@@ -11,6 +11,7 @@
 
 pub mod admin;
 mod answers;
+pub mod audit;
 mod blocks;
 pub mod code;
 mod equivocations;

@@ -42,7 +42,7 @@ impl ReplicaService for ReplicaApi {
         &self,
         request: Request<v1::StreamMapRequest>,
     ) -> Result<Response<Self::StreamMapStream>, Status> {
-        // A replica takes an answer as a sign that there is nothing newer.
+        // The replica then goes on to a source that has more.
         if let Some(reason) = not_ready_reason(&self.backend) {
             return Err(Failure::new(Code::Unavailable, reason::NODE_BEHIND, reason).into());
         }

@@ -81,7 +81,10 @@ pub(super) async fn remove(site: &mut Site) -> anyhow::Result<()> {
     let form = site.new_path("form");
     fs::write(
         &form,
-        format!("kind = \"author-revoke\"\nauthor = \"{}\"\n", old.office_id),
+        format!(
+            "entry = \"author-revoke\"\nauthor = \"{}\"\n",
+            old.office_id
+        ),
     )?;
     if let Err(refusal) = site.decide(args!["entry", "draft", form, "--yes"]).await? {
         bail!("the office of {} is not revoked: {refusal:?}", old.name);
@@ -182,9 +185,8 @@ async fn start(site: &mut Site, machine: u64, keys: &NodeKeys) -> anyhow::Result
     if site.needs_backup() || site.one_in(3) {
         let backup = site.backup().await?;
         site.install(machine, keys).await?;
-        let restored = site
-            .cluster
-            .run(machine, "restore", &args!["--from", backup]);
+        let from = args!["--from", backup];
+        let restored = site.cluster.run(machine, "restore", &from);
         // With a mistake in the settings, it may refuse.
         if !restored.await?.status.success() {
             site.wipe(machine)?;

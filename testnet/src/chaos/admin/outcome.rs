@@ -200,7 +200,7 @@ impl Site {
     /// Commands that use a key as an author, as a member's office, and as a granter.
     pub(super) fn roles_of(&mut self, key: &Path) -> anyhow::Result<Vec<Vec<OsString>>> {
         let (form, draft) = (self.new_path("form"), self.new_path("draft"));
-        let rule = "kind = \"region-rule\"\nregion = \"lakeside\"\n";
+        let rule = "entry = \"region-rule\"\nregion = \"lakeside\"\n";
         std::fs::write(&form, format!("{rule}# {}\n", self.steps))?;
         let moved = format!("{}=127.0.0.1:1", self.members[0].keys.raft_id);
         Ok(vec![

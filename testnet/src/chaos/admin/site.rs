@@ -407,7 +407,7 @@ impl Site {
         fs::create_dir(&folder)?;
         let machine = *self.rng.pick(&self.running()).context("no member runs")?;
         self.cluster
-            .run_ok(machine, "backup", &args!["--to", folder])
+            .run_ok(machine, "backup", &[Path::new("--to"), &folder])
             .await?;
         Ok(folder)
     }

@@ -63,6 +63,11 @@ fn a_member_that_still_runs_with_its_old_cosigning_key_does_not_count_as_running
     for n in 1..=3 {
         until("runs with another cosigning key", || site.node(n, "status"));
     }
+    let followed = site.ok("audit follow --copy copy.sqlite --once");
+    assert!(
+        followed.contains("would not show: Member-2, Member-3, Member-4"),
+        "{followed}"
+    );
     site.propose("--remove 3");
     let refused = site.refused(LAST_SIGNS);
     assert!(refused.contains("too few of them would run"), "{refused}");
@@ -74,7 +79,7 @@ fn a_rotation_ends_a_stolen_office_key_in_all_roles_and_no_card_brings_it_back()
     let mut site = Site::with_members(4);
     fs::write(
         site.path("rule.toml"),
-        "kind = \"region-rule\"\nregion = \"east\"",
+        "entry = \"region-rule\"\nregion = \"east\"",
     )
     .unwrap();
     let roles = |key: &str| {

@@ -487,8 +487,9 @@ fn the_reference_lists_every_setting_metric_and_reason() {
     for words in rows {
         assert!(sources.contains(words), "no source logs: {words}");
     }
-    let is_reason =
-        |t: &&&str| t.len() > 4 && t.chars().all(|c| c.is_ascii_uppercase() || c == '_');
+    let is_reason = |t: &&&str| {
+        t.len() > 4 && !t.ends_with('_') && t.chars().all(|c| c.is_ascii_uppercase() || c == '_')
+    };
     let places = [
         "node/src/api/errors.rs",
         "consensus/src/pending/queue.rs",

@@ -71,6 +71,9 @@ fn write(
     let mut state = DiskState::new(db);
     let last_epoch = "SELECT max(epoch) FROM epochs";
     let mut epoch: u64 = db.query_row(last_epoch, [], |row| row.get(0))?;
+    for (key, id) in &batch.authors.ids {
+        rows::add_key(db, key, id)?;
+    }
     let times = certified_by(&batch.blocks);
     for (at, (block, certified_by_ms)) in batch.blocks.iter().zip(times).enumerate() {
         let header = block.cursor.header();
@@ -102,7 +105,7 @@ fn write(
         for (entry, json) in block.entries.iter().zip(&block.json) {
             let signers = rows::signers(db, entry)?;
             rows::add_entry(db, header.height, (entry, json.as_deref()), &signers)?;
-            acts.entry(header, entry, &signers, &orders)?;
+            acts.entry(header, entry, &signers, &orders, &batch.authors)?;
         }
     }
     state.flush()?;
@@ -162,7 +165,7 @@ pub(super) fn stop_replay(db: &Connection, why: &str) -> Result<()> {
 
 fn replay_stopped(chain: &Chain, height: u64, why: &str) -> Event {
     let message = format!(
-        "{why}. From this block on, the log, certificates and signatures are verified and lotteries \
+        "{why}. Until the replay is resumed, the log, certificates and signatures are verified and lotteries \
          are drawn again; it is not checked that other entries obey the rules"
     );
     let details = json!({ "replayed_height": height - 1 });

@@ -10,6 +10,8 @@
 //! | `read` | the last block, earlier ones, and lotteries |
 //! | `outbox` | events, and which outputs have got them |
 //! | `state` | the state of the replay |
+//! | `gaps` | blocks that the replay has skipped |
+//! | `migrate` | copies of earlier releases |
 //! | `erased` | removes erased bodies from the files |
 //! | `error` | failures |
 
@@ -18,6 +20,8 @@ mod append;
 mod check;
 pub(crate) mod erased;
 mod error;
+pub(crate) mod gaps;
+mod migrate;
 mod open;
 pub(crate) mod outbox;
 pub(crate) mod read;
@@ -114,7 +118,7 @@ impl LedgerCopy {
         })
     }
 
-    /// Ends the replay for good.
+    /// Ends the replay.
     pub async fn stop_replay(&self, why: &'static str) -> std::result::Result<(), Failure> {
         let stopped = self.with(move |db| {
             let transaction = db.unchecked_transaction()?;

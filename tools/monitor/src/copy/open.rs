@@ -11,12 +11,11 @@ use cairn_platform::{own_file, private_file};
 use rusqlite::{Connection, OpenFlags, TransactionBehavior};
 
 use super::error::{CopyError, Result};
-use super::{append, check, erased, read, state};
+use super::migrate::{self, FIRST_VERSION, VERSION};
+use super::{append, check, erased, gaps, read, state};
 
 /// SQLite's `application_id`, which is at byte 68 of the file.
 const APPLICATION_ID: [u8; 4] = *b"CRNM";
-/// SQLite's `user_version`: the version of the tables.
-const VERSION: u32 = 1;
 /// A copy up to this size is checked completely at each start, in a fraction of a second.
 const CHECKED_AT_START_BYTES: u64 = 16 << 20;
 
@@ -39,6 +38,7 @@ fn beside(path: &Path, suffix: &str) -> PathBuf {
 
 fn create_tables(db: &Connection) -> rusqlite::Result<()> {
     db.execute_batch(include_str!("schema.sql"))?;
+    db.execute_batch(gaps::SCHEMA)?;
     db.execute_batch(state::SCHEMA)
 }
 
@@ -97,11 +97,11 @@ pub(super) fn create(path: &Path, chain: &Chain) -> Result<()> {
 
 pub(super) fn open(path: &Path, pin: &Hash, checks_all: bool) -> Result<(Chain, Connection, File)> {
     let size = check_kind(path)?;
-    let lock = lock(path)?;
+    let lock = lock(&only_name(path)?)?;
     // A connection that may write would move the log into the file when it is closed.
     let reader = Connection::open_with_flags(path, OpenFlags::SQLITE_OPEN_READ_ONLY)?;
     reader.execute_batch("BEGIN")?;
-    check_tables(&reader)?;
+    let version = check_tables(&reader)?;
     let genesis: Vec<u8> = reader.query_row("SELECT bytes FROM genesis", [], |row| row.get(0))?;
     let chain = Chain::from_bytes(&genesis).map_err(|it| CopyError::damaged("its genesis", it))?;
     let tip = read::tip(&reader, &chain)?;
@@ -123,8 +123,21 @@ pub(super) fn open(path: &Path, pin: &Hash, checks_all: bool) -> Result<(Chain, 
     db.execute_batch(SETTINGS)?;
     db.execute_batch(state::CACHE_SIZE)?;
     db.execute_batch(erased::SCHEMA)?;
+    migrate::from(&db, version)?;
     db.set_prepared_statement_cache_capacity(64);
     Ok((chain, db, lock))
+}
+
+/// The name behind any symbolic links. With a hard link, there would be two locks and two write-ahead logs.
+fn only_name(path: &Path) -> Result<PathBuf> {
+    #[cfg(unix)]
+    if std::os::unix::fs::MetadataExt::nlink(&path.metadata()?) > 1 {
+        return Err(CopyError::Refused(
+            "has a second name, under which another monitor could use it; remove the hard link"
+                .to_owned(),
+        ));
+    }
+    Ok(path.canonicalize()?)
 }
 
 /// Checks the header of the file before SQLite creates files beside it. Returns the file's size.
@@ -145,10 +158,10 @@ fn check_kind(path: &Path) -> Result<u64> {
     )))
 }
 
-/// People may add tables, views and indexes, but not change ours.
-fn check_tables(db: &Connection) -> Result<()> {
+/// People may add tables, views and indexes, but not change ours. Returns their version.
+fn check_tables(db: &Connection) -> Result<u32> {
     let version: u32 = db.query_row("PRAGMA user_version", [], |row| row.get(0))?;
-    if version != VERSION {
+    if !(FIRST_VERSION..=VERSION).contains(&version) {
         return Err(CopyError::Refused(format!(
             "has tables of version {version}, and this program knows version {VERSION}. It was not \
              changed: use a newer program"
@@ -156,6 +169,7 @@ fn check_tables(db: &Connection) -> Result<()> {
     }
     let expected = Connection::open_in_memory()?;
     create_tables(&expected)?;
+    migrate::back_to(&expected, version)?;
     let columns = |db: &Connection| -> rusqlite::Result<Vec<(String, String)>> {
         let mut list = db.prepare(
             "SELECT t.name, group_concat(c.name) FROM sqlite_schema t, pragma_table_info(t.name) c
@@ -169,6 +183,6 @@ fn check_tables(db: &Connection) -> Result<()> {
         Some((name, _)) => Err(CopyError::Damaged(format!(
             "the table {name} is missing or was altered"
         ))),
-        None => Ok(()),
+        None => Ok(version),
     }
 }

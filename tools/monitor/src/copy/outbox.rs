@@ -99,6 +99,8 @@ pub(crate) struct Counts {
     pub last: u64,
     /// How many of each type came after the number that was asked for.
     pub new: Vec<(String, i64)>,
+    /// When the newest critical one of these was noticed, in seconds since 1970.
+    pub critical_at: Option<i64>,
     /// The last event that each output has got.
     pub delivered: BTreeMap<String, u64>,
 }
@@ -110,7 +112,10 @@ pub(crate) fn counts(db: &Connection, after: u64) -> Result<Counts> {
     let new = new.query_map([after], |row| Ok((row.get(0)?, row.get(1)?)))?;
     let delivered = delivered.query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?;
     let last = "SELECT coalesce(max(number), 0) FROM events";
+    let critical = "SELECT max(CAST(strftime('%s', time) AS INTEGER)) FROM events
+        WHERE number > ? AND severity = 'critical'";
     Ok(Counts {
+        critical_at: db.query_row(critical, [after], |row| row.get(0))?,
         last: db.query_row(last, [], |row| row.get(0))?,
         new: new.collect::<rusqlite::Result<_>>()?,
         delivered: delivered.collect::<rusqlite::Result<_>>()?,

@@ -27,6 +27,24 @@ pub(super) fn author_of(db: &Connection, key: &[u8]) -> Result<String> {
     Ok(id.unwrap_or(key))
 }
 
+/// Notes that `key` belongs to the author `id`. An earlier release may have taken the key for an id.
+pub(super) fn add_key(db: &Connection, key: &[u8], id: &[u8]) -> Result<()> {
+    let pair = [hex::encode(key), hex::encode(id)];
+    let add = "INSERT INTO author_keys VALUES (?, ?) ON CONFLICT DO NOTHING";
+    if db.execute(add, pair.clone())? > 0 {
+        db.execute(
+            "UPDATE records SET author = replace(author, ?1, ?2), approvers = replace(approvers, ?1, ?2)
+            WHERE author = ?1 OR instr(approvers, ?1)",
+            pair.clone(),
+        )?;
+        db.execute(
+            "UPDATE orders SET authority = ?2 WHERE authority = ?1",
+            pair,
+        )?;
+    }
+    Ok(())
+}
+
 pub(super) fn signers(db: &Connection, entry: &BlockEntry) -> Result<Signers> {
     let signatures = entry.signed.signatures.iter();
     let approvals = signatures.filter(|it| it.purpose() == SignaturePurpose::Approval);
@@ -111,7 +129,7 @@ pub(super) fn add_entry(
     Ok(())
 }
 
-/// Adds an author, unless it is known. Its name is unknown if the entry that registers it is withheld.
+/// Adds an author, unless it is known.
 pub(super) fn add_author(
     db: &Connection,
     height: u64,

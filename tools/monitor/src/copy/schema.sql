@@ -115,7 +115,9 @@ CREATE TABLE orders (
     operator TEXT,
     took_effect_at TEXT,
     changed INTEGER,
-    not_changed INTEGER
+    not_changed INTEGER,
+    lapses_at TEXT,
+    on_lapse TEXT
 ) STRICT;
 
 -- Changed codes by quarter of an hour, at which the days of all time zones begin.

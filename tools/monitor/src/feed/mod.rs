@@ -2,6 +2,7 @@
 //!
 //! They are fetched here, and `verify` checks them on another thread than the one that writes the copy.
 
+mod authors;
 mod verify;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -24,6 +25,7 @@ use cairn_proto::v1::{self, EntryKind};
 use futures::{StreamExt as _, stream};
 use prost::Message as _;
 
+pub(crate) use self::authors::Authors;
 pub(crate) use self::verify::{Dispute, Fault, Replay, Verified, body_json, dispute};
 use self::verify::{Received, verify};
 use crate::worker::Worker;
@@ -53,6 +55,7 @@ pub(crate) struct Batch {
     pub epochs: Arc<Epochs>,
     /// The proven states of the orders in blocks that are not replayed. They may be newer.
     pub orders: BTreeMap<Hash, v1::OrderState>,
+    pub authors: Authors,
     pub fault: Option<Fault>,
 }
 
@@ -67,6 +70,8 @@ pub(crate) struct Feed<'a> {
     received: VecDeque<Received>,
     /// None once blocks are not replayed.
     bodies: Option<(&'a Bodies, Tolerated)>,
+    /// The keys whose authors need no proof.
+    known_keys: BTreeSet<Bytes>,
 }
 
 impl<'a> Feed<'a> {
@@ -77,7 +82,9 @@ impl<'a> Feed<'a> {
         (target, epochs): (&'a CertifiedCheckpoint, Epochs),
         bodies: Option<(&'a Bodies, Tolerated)>,
     ) -> Feed<'a> {
+        let first_authors = session.chain.genesis.authors.iter();
         Feed {
+            known_keys: first_authors.map(|it| it.public_key.clone()).collect(),
             session,
             verifier,
             blocks: Blocks::new(session, cursor.header().height + 1, target.header().height),
@@ -110,10 +117,14 @@ impl<'a> Feed<'a> {
         let verifying = move |(): &()| Ok(verify(&chain, &epochs, cursor, received, replayed));
         let (mut blocks, invalid) = self.verifier.run(verifying).await?;
         let mut fault = invalid.or(fault.map(Fault::Node));
-        let orders = self.orders(&mut blocks).await.unwrap_or_else(|failure| {
+        let proven = async {
+            let authors = authors::prove(self.session, &blocks, &mut self.known_keys).await?;
+            Ok((authors, self.orders(&mut blocks).await?))
+        };
+        let (authors, orders) = proven.await.unwrap_or_else(|failure| {
             blocks.clear();
             fault = Some(Fault::Node(failure));
-            BTreeMap::new()
+            Default::default()
         });
         if let Some(last) = blocks.last() {
             self.cursor = last.cursor.clone();
@@ -122,6 +133,7 @@ impl<'a> Feed<'a> {
             blocks,
             epochs: self.epochs.clone(),
             orders,
+            authors,
             fault,
         })
     }

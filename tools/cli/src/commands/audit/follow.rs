@@ -4,6 +4,7 @@
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
+use std::sync::mpsc::{SyncSender, sync_channel};
 
 use cairn_client::progress::Progress;
 use cairn_monitor::{Config, Console, Event, Monitor, Options, Summary};
@@ -13,6 +14,9 @@ use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, entries, line, timestamp};
 use crate::progress::{self, Bar};
+
+/// So many notes wait for a reader of stderr. Further ones are dropped.
+const MAX_WAITING_NOTES: usize = 1_000;
 
 /// `cairn audit follow`
 #[derive(Debug, Args)]
@@ -33,7 +37,8 @@ pub struct Follow {
     /// TOML file that selects events, and sends them to files, hooks and webhooks
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
-    /// Stop when the copy is up to date; exit code 12 if history was changed, 10 if rules were broken or a node lied
+    /// Stop when the copy is up to date; exit code 12 if history was changed, 10 if rules were broken or a node lied,
+    /// 1 if something is not checked
     #[arg(long)]
     once: bool,
     /// Serve Prometheus metrics at this address, such as 127.0.0.1:7790
@@ -53,13 +58,22 @@ pub struct Follow {
 impl Follow {
     /// Runs the command.
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
-        let settings = global.settings()?;
+        // With exit code 2, a service manager knows that another start will not help.
+        let settings = global.settings().map_err(|failure| match failure.kind() {
+            Failure::Failed(_) => Failure::Usage(failure.to_string()),
+            _ => failure,
+        })?;
         let mut options = Options::new(self.copy, Config::read(self.config.as_deref())?);
         options.bodies = self.bodies;
         options.replays = !self.no_replay;
         options.checks_all = self.check;
         let bar = progress::bar(global, 0, "copying entries");
-        let terminal = Terminal { global, bar };
+        let notes = (!self.once).then(|| {
+            let (notes, waiting) = sync_channel::<String>(MAX_WAITING_NOTES);
+            std::thread::spawn(move || waiting.iter().for_each(output::note));
+            notes
+        });
+        let terminal = Terminal { global, bar, notes };
         let monitor = Monitor::open(&settings, options, &terminal).await?;
         if self.once {
             let finding = monitor.once().await?;
@@ -70,7 +84,7 @@ impl Follow {
             return finding;
         }
         let summary = monitor.summary();
-        if summary.replay_stopped.is_some() {
+        if summary.replay_stopped.is_some() || !summary.gaps.is_empty() {
             terminal.note(&format!("note: {}", checked(&summary)));
         }
         // Closing the copy moves its write-ahead log into the file.
@@ -101,6 +115,8 @@ async fn stop_signal() {
 struct Terminal<'a> {
     global: &'a Global,
     bar: Bar,
+    /// Leads to a thread that prints, because stderr may be a pipe that nobody reads.
+    notes: Option<SyncSender<String>>,
 }
 
 impl Progress for Terminal<'_> {
@@ -112,26 +128,34 @@ impl Progress for Terminal<'_> {
     }
 
     fn note(&self, text: &str) {
-        output::note(text);
+        match &self.notes {
+            Some(notes) => drop(notes.try_send(text.to_owned())),
+            None => output::note(text),
+        }
     }
 }
 
 impl Console for Terminal<'_> {
-    fn event(&self, event: &Event) {
-        output::event(self.global, event, |event| {
-            let (severity, name) = (event.severity.name(), event.event_type.name());
-            format!("{}  {severity}  {name}  {}", event.time, event.message)
-        });
+    fn printer(&self) -> Box<dyn Fn(&Event) + Send> {
+        let format = self.global.output;
+        Box::new(move |event| {
+            output::event_in(format, event, |event| {
+                let (severity, name) = (event.severity.name(), event.event_type.name());
+                format!("{}  {severity}  {name}  {}", event.time, event.message)
+            });
+        })
     }
 }
 
 fn checked(summary: &Summary) -> String {
+    let gaps = summary.gaps.iter().map(|gap| format!(", except {gap}"));
+    let gaps: String = gaps.collect();
     match &summary.replay_stopped {
-        None => "every block is replayed by the ledger's rules".to_owned(),
+        None => format!("every block is replayed by the ledger's rules{gaps}"),
         Some(why) => format!(
-            "blocks are replayed up to {} only: {why}.\nFor later ones, log, certificates and \
+            "blocks are replayed up to {} only{gaps}: {why}.\nFor later ones, log, certificates and \
              signatures are verified, and lotteries are drawn again.\nIt is not checked that other \
-             entries obey the rules; a new copy from an auditors' listener checks that",
+             entries obey the rules; that needs an auditors' listener",
             count(summary.replayed_height)
         ),
     }
@@ -148,6 +172,7 @@ fn table(summary: &Summary, global: &Global) -> Vec<(String, String)> {
         line("copy", format!("up to block {height}, {size}")),
         line("checked", checked(summary)),
         line("nodes with this history", format!("{agreeing} of {all}")),
+        line("members", summary.members),
         line("ledger as of", as_of),
     ]
 }

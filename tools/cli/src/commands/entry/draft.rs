@@ -107,6 +107,9 @@ struct DraftView {
     review: Option<ReviewView>,
     #[serde(flatten)]
     old_keys: OldKeys,
+    /// Whether this command has made the draft.
+    #[serde(skip)]
+    is_new: bool,
 }
 
 /// An author that a form names.
@@ -169,12 +172,14 @@ impl DraftView {
             awaits: None,
             review: context.review.clone(),
             old_keys: context.old_keys.clone(),
+            is_new: false,
         })
     }
 
     fn table(&self) -> Vec<(String, String)> {
-        // The form of a change has all keys of all members, which would hide what it changes.
-        let says = match self.review.as_ref().is_some_and(ReviewView::is_known) {
+        // Whoever has just drafted a change of members needs to see what it changes, not all their keys.
+        let is_summarised = self.is_new && self.review.as_ref().is_some_and(ReviewView::is_known);
+        let says = match is_summarised {
             true => format!("{}; for the keys: cairn member diff DRAFT", self.kind),
             false => self.form.trim_end().to_owned(),
         };
@@ -343,6 +348,7 @@ async fn write(
     }
     let view = DraftView {
         awaits: Some(missing(written.approvals)),
+        is_new: true,
         ..DraftView::of(context, entry)?
     };
     output::print(global, &view, DraftView::table);

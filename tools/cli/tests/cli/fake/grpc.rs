@@ -2,6 +2,7 @@
 //! backend's method of the same name.
 
 use cairn_proto::v1;
+use cairn_proto::v1::audit_service_server::{AuditService, AuditServiceServer};
 use cairn_proto::v1::code_status_service_server::{CodeStatusService, CodeStatusServiceServer};
 use cairn_proto::v1::inbox_service_server::{InboxService, InboxServiceServer};
 use cairn_proto::v1::ledger_service_server::{LedgerService, LedgerServiceServer};
@@ -17,6 +18,7 @@ impl Dispatcher {
     pub fn routes(&self) -> Routes {
         let services = Routes::new(LedgerServiceServer::new(self.clone()))
             .add_service(LotteryServiceServer::new(self.clone()))
+            .add_service(AuditServiceServer::new(self.clone()))
             .add_service(InboxServiceServer::new(self.clone()))
             .add_service(CodeStatusServiceServer::new(self.clone()));
         let pages = Pages(self.backend.clone());
@@ -108,4 +110,11 @@ service! {
     send_message: SendMessageRequest => v1::SendMessageResponse,
     list_messages: ListMessagesRequest => v1::ListMessagesResponse,
     get_message: GetMessageRequest => v1::GetMessageResponse,
+}
+
+service! {
+    AuditService {
+        type StreamStateStream = Stream<v1::StreamStateResponse>;
+    }
+    stream_state: StreamStateRequest => Stream<v1::StreamStateResponse>,
 }

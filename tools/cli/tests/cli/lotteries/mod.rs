@@ -106,7 +106,10 @@ fn a_restricted_entry_is_served_if_the_map_repeats_it_and_otherwise_called_withh
     ] {
         let mut ledger = Ledger::new();
         ledger.restricted = Some(kind);
-        let Lottery { ledger, id, .. } = Lottery::whole(ledger);
+        let Lottery { ledger, id, .. } = match kind {
+            BeaconRound => Lottery::drawn_with_beacon(ledger),
+            _ => Lottery::whole(ledger),
+        };
         let envelopes = ledger.envelopes().into_iter();
         let mut envelopes = envelopes.map(|it| canonical::decode::<v1::Envelope>(&it).unwrap());
         assert!(

@@ -222,7 +222,7 @@ fn an_erased_body_leaves_the_files_after_the_query_that_was_open_meanwhile() {
 }
 
 #[test]
-fn a_body_that_was_erased_earlier_comes_from_a_folder_or_ends_the_replay() {
+fn a_body_that_was_erased_earlier_comes_from_a_folder_or_leaves_a_gap_in_the_replay() {
     let mut ledger = city();
     let entry = document(&mut ledger, "A letter", Restricted);
     erase(&mut ledger, &entry);
@@ -240,7 +240,18 @@ fn a_body_that_was_erased_earlier_comes_from_a_folder_or_ends_the_replay() {
         message.contains(&id) && message.contains("erased by leaf 3"),
         "{message}"
     );
-    assert_eq!(without.query(heights), ["5|2"]);
+    assert_eq!(without.query(heights), ["5|5"]);
+    let gap = "blocks 3 to 5, with the leaves 2 to 4";
+    assert!(
+        run.stderr.contains(&format!("except {gap}")),
+        "{}",
+        run.stderr
+    );
+    assert_eq!(run.one("replay-resumed")["details"]["entries"], 3);
+    let replay = crate::command::cairn(&node.args(&["audit", "replay"]))
+        .assert()
+        .code(1);
+    assert!(crate::command::stdout_of(&replay).contains(gap));
 
     let with = Auditor::of(&ledger);
     fs::create_dir(with.path("bodies")).unwrap();
@@ -291,7 +302,7 @@ fn a_damaged_or_foreign_copy_is_refused_with_the_cause_and_stays_as_it_is() {
     }
     for (sql, cause) in [
         ("PRAGMA application_id = 1", "another program's database"),
-        ("PRAGMA user_version = 2", "use a newer program"),
+        ("PRAGMA user_version = 3", "use a newer program"),
         ("DROP TABLE orders", "the table orders is missing"),
         (
             "DELETE FROM records WHERE reason IS NOT NULL",

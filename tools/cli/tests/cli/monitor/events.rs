@@ -12,10 +12,10 @@ use cairn_proto::v1::{self, ChoiceResult, CodeStatus, EntryKind, Role};
 use serde_json::Value;
 
 use super::auditor::{Auditor, Run, changeable, wait_until};
-use super::stories::{city, document, join, order, order_outside_mandate};
+use super::stories::{city, document, join, order, order_outside_mandate, signed_order};
 use crate::fake::Node;
 use crate::fake::genesis::{AUTHORITY, HEALTH, OFFICES, REGION, SHOP, mandate, public};
-use crate::scene::codes::{DAY, GRANTERS};
+use crate::scene::codes::{DAY, GRANTERS, Order, complete_order};
 use crate::scene::lottery::Lottery;
 
 fn messages<'a>(run: &'a Run, name: &str) -> Vec<&'a str> {
@@ -144,6 +144,60 @@ fn orders_are_selected_by_size_status_and_time_and_unusual_days_are_found() {
             .collect();
         assert_eq!(changed, vec![21; reports]);
     }
+}
+
+#[test]
+fn an_order_that_lapses_to_red_is_reported_and_stored_also_in_a_copy_of_an_earlier_release() {
+    let mut ledger = city();
+    let mut body = Order::of(CodeStatus::Green, &[(1, 1)]).body;
+    (body.lapses_at_ms, body.on_lapse) = (ledger.now + DAY, CodeStatus::Red.into());
+    let entry = signed_order(&mut ledger, &body);
+    let id = hash::plain(&entry.envelope);
+    ledger.record(entry);
+    complete_order(&mut ledger, &id, &[(1, 1)]);
+    for node in [Node::start(&ledger), Node::for_auditors(&ledger)] {
+        let auditor = Auditor::of(&ledger);
+        let run = auditor.once(&[&node.url], &[], 0);
+        assert!(messages(&run, "order")[0].contains("to be green, and red from 20"));
+        let red = "SELECT status, lapses_at > time FROM orders WHERE 'red' IN (status, on_lapse)";
+        assert_eq!(auditor.query(red), ["green|1"]);
+        let earlier = "DROP TABLE replay_gaps; ALTER TABLE orders DROP lapses_at; ALTER TABLE orders DROP on_lapse; PRAGMA user_version = 1";
+        auditor.db().execute_batch(earlier).unwrap();
+        auditor.once(&[&node.url], &[], 0);
+        assert_eq!(auditor.query(red), ["green|1"]);
+    }
+}
+
+#[test]
+fn an_office_stays_watched_after_a_restricted_change_of_its_key() {
+    let mut ledger = city();
+    let rekey = v1::AuthorRekey {
+        author: public(SHOP),
+        public_key: public(71),
+    };
+    let mut draft = ledger.draft(EntryKind::AuthorRekey, &public(SHOP), &rekey);
+    draft.visibility = Restricted;
+    let entry = ledger.sign(draft, &OFFICES);
+    ledger.record(entry);
+    let evidence = v1::Evidence {
+        hash: hash::plain(b"by the new key").to_bytes(),
+        ..Default::default()
+    };
+    ledger.submit(EntryKind::Evidence, &[71], &evidence.hash, &evidence);
+    let auditor = Auditor::of(&ledger);
+    auditor.configure(&format!("watch_keys = ['{}']", hex::encode(public(SHOP))));
+    let run = auditor.once(&[&Node::start(&ledger).url], &[], 0);
+    assert_eq!(run.one("watched-key")["details"]["author_name"], "Shop");
+    let key = auditor.query("SELECT public_key FROM authors WHERE name = 'Shop'");
+    assert_eq!(key, [hex::encode(public(71))]);
+}
+
+#[test]
+fn the_first_day_of_an_authority_is_not_unusual() {
+    let mut ledger = city();
+    order(&mut ledger, CodeStatus::Yellow, 1..=150);
+    let run = Auditor::of(&ledger).once(&[&Node::for_auditors(&ledger).url], &[], 0);
+    assert!(run.all("unusual-day").is_empty());
 }
 
 #[test]
@@ -335,4 +389,78 @@ fn no_event_is_lost_however_often_the_monitor_is_killed() {
     ] {
         assert_eq!(ids(&lines), expected);
     }
+}
+
+#[cfg(unix)]
+#[test]
+fn a_failing_hook_is_reported_to_the_others_leaves_no_child_and_can_skip_its_event() {
+    let mut ledger = city();
+    let refused = format!("order:{}", order(&mut ledger, CodeStatus::Red, [1]));
+    let (node, auditor) = (Node::for_auditors(&ledger), Auditor::of(&ledger));
+    let hook =
+        "[ $CAIRN_EVENT_TYPE != order ] || { /bin/sleep 300 & echo $! >> children; exit 1; }";
+    let config = format!("silence = '300 ms'\n[[hook]]\ncommand = ['/bin/sh', '-c', '{hook}']\n");
+    auditor.configure(&config);
+    let running = auditor.start(&[&node.url], &[]);
+    let mut failing = running.event("output-failing");
+    while !failing["message"].as_str().unwrap().contains(&refused) {
+        failing = running.event("output-failing");
+    }
+    wait_until(|| auditor.read("children").contains('\n'));
+    let children = auditor.read("children");
+    let child = format!("/proc/{}/cmdline", children.lines().next().unwrap());
+    wait_until(|| std::fs::read(&child).unwrap_or_default().is_empty());
+    drop(running);
+
+    auditor.configure(&format!("{config}skip = ['{refused}']"));
+    let running = auditor.start(&[&node.url], &[]);
+    while running.event("resolved")["details"]["event"] != failing["id"] {}
+}
+
+#[cfg(unix)]
+#[test]
+fn an_unread_stdout_holds_back_neither_the_copy_nor_a_file_nor_the_end() {
+    let mut ledger = city();
+    // More than a pipe takes.
+    for code in 1..=120 {
+        order(&mut ledger, CodeStatus::Red, [code]);
+    }
+    let node = Node::for_auditors(&ledger);
+    let (show, auditor) = (changeable(&node), Auditor::of(&ledger));
+    auditor.configure("[[file]]\npath = 'lines'");
+    let mut command = auditor.command(&[&node.url], &[]);
+    let mut monitor = command
+        .stdout(std::process::Stdio::piped())
+        .spawn()
+        .unwrap();
+    wait_until(|| auditor.read("lines").len() > 1 << 16);
+    let last = order(&mut ledger, CodeStatus::Red, [121]).to_string();
+    show(Some(&ledger));
+    wait_until(|| auditor.read("lines").contains(&last));
+
+    std::os::unix::fs::symlink("copy", auditor.path("link")).unwrap();
+    let mut second = std::process::Command::new(env!("CARGO_BIN_EXE_cairn"));
+    second.args([
+        "audit",
+        "follow",
+        "--once",
+        "--node",
+        &node.url,
+        "--chain-id",
+        &auditor.chain_id,
+    ]);
+    let second = second
+        .arg("--copy")
+        .arg(auditor.path("link"))
+        .output()
+        .unwrap();
+    assert!(String::from_utf8_lossy(&second.stderr).contains("in use by another monitor"));
+
+    let terminate = format!("kill {}", monitor.id());
+    std::process::Command::new("/bin/sh")
+        .args(["-c", &terminate])
+        .status()
+        .unwrap();
+    wait_until(|| monitor.try_wait().unwrap().is_some());
+    assert!(monitor.wait().unwrap().success());
 }

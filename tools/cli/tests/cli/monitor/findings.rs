@@ -261,9 +261,11 @@ fn silence_is_reported_and_so_is_its_end() {
     let auditor = Auditor::of(&old);
     auditor.configure("silence = '1 hour'");
     assert_eq!(
-        auditor.once(&[&stale.url], &[], 0).types(),
+        auditor.once(&[&stale.url], &[], 1).types(),
         ["no-recent-certificate"]
     );
+    let again = auditor.once(&[&stale.url], &[], 1);
+    assert!(again.events.is_empty() && again.stderr.contains("clock"));
     let run = auditor.once(&[&stale.url, &fresh.url, &dead], &["--timeout", "3"], 0);
     assert_eq!(run.types(), ["node-behind", "node-unreachable", "resolved"]);
     let run = auditor.once(&[&dead], &["--timeout", "1"], 1);
@@ -292,4 +294,41 @@ fn it_outlasts_its_nodes() {
     order(&mut ledger, CodeStatus::Red, [1]);
     show(Some(&ledger));
     running.event("order");
+}
+
+#[test]
+fn a_monitor_that_begins_after_an_erasure_resumes_from_a_true_state_and_finds_broken_rules() {
+    use cairn_ledger::apply::{self, Bodies};
+    use cairn_ledger::keyspace;
+
+    let mut ledger = city();
+    let issue = apply::read_block(&ledger.state, 2, Bodies::All)
+        .unwrap()
+        .unwrap();
+    super::stories::erase(&mut ledger, &issue.proposal.unwrap().entries[0]);
+    let liar = Node::for_auditors(&ledger);
+    liar.hook(|backend, _: v1::StreamStateRequest| {
+        let mut state = backend.state();
+        let mut records = state.records.iter_mut();
+        let value = records.find(|it| it.key[0] == keyspace::MAP_VALUE).unwrap();
+        value.value = vec![1].into();
+        Ok(crate::fake::stream(vec![state]))
+    });
+    let auditor = Auditor::of(&ledger);
+    auditor.once(&[&liar.url], &[], 10).one("invalid-answer");
+    assert_eq!(auditor.query("SELECT replayed_height FROM copy"), ["1"]);
+    auditor.once(&[&Node::for_auditors(&ledger).url], &[], 0);
+    let gaps = "SELECT first_height, last_height, first_leaf, entries FROM replay_gaps";
+    assert_eq!(auditor.query(gaps), ["2|3|1|2"]);
+
+    // The codes of the erased entry are in the state.
+    order(&mut ledger, CodeStatus::Red, [1]);
+    auditor.once(&[&Node::for_auditors(&ledger).url], &["--check"], 0);
+    assert_eq!(auditor.query("SELECT replayed_height FROM copy"), ["5"]);
+    ledger.block(Vec::new());
+    forge(&mut ledger, |header, _| {
+        header.map_root = hash::plain(b"another map").to_bytes()
+    });
+    let run = auditor.once(&[&Node::for_auditors(&ledger).url], &[], 10);
+    assert_eq!(run.one("rules-violated")["height"], 6);
 }

@@ -2,6 +2,7 @@
 //!
 //! - `copies`: tables, erasure, the public listener, and files that are refused.
 //! - `events`: what entries cause, and its delivery, also across kills.
+//! - `model`: random histories, compared with the ledger's state.
 //! - `findings`: forks, lost history, altered blocks, broken rules and silence.
 //! - `auditor`, `stories`: the command with its folder; ledgers for these tests.
 
@@ -9,4 +10,5 @@ mod auditor;
 mod copies;
 mod events;
 mod findings;
+mod model;
 mod stories;

@@ -51,7 +51,7 @@ pub fn order(ledger: &mut Ledger, status: CodeStatus, codes: impl IntoIterator<I
     id
 }
 
-fn signed_order(ledger: &mut Ledger, body: &v1::StatusOrder) -> v1::SignedEntry {
+pub fn signed_order(ledger: &mut Ledger, body: &v1::StatusOrder) -> v1::SignedEntry {
     let mut draft = ledger.draft(EntryKind::StatusOrder, &[], body);
     draft.visibility = v1::Visibility::Restricted;
     ledger.sign(draft, &[AUTHORITY, HEALTH])

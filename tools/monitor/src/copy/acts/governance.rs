@@ -10,6 +10,7 @@ use super::act::{Act, Reporter};
 use crate::copy::error::Result;
 use crate::copy::rows;
 use crate::event::EventType;
+use crate::feed::Authors;
 
 /// Reports the restart with which this block begins its epoch, if it is one.
 pub(super) fn restart(reporter: &Reporter<'_>, header: &v1::Header, epochs: &Epochs) -> Result<()> {
@@ -36,8 +37,9 @@ fn institutions(set: &v1::MemberSet) -> Vec<&str> {
     set.members.iter().map(|it| &it.institution[..]).collect()
 }
 
-pub(super) fn entry(act: &Act<'_>) -> Result<()> {
+pub(super) fn entry(act: &Act<'_>, authors: &Authors) -> Result<()> {
     use EventType::{AuthorChanged, MandateChanged, MembersChanged, RulesChanged};
+    let proven = authors.withheld.get(&act.entry.envelope.subject);
     let subject = || act.name_of(&act.subject());
     let (event_type, message) = match act.entry.envelope.kind() {
         EntryKind::MembershipChange => {
@@ -78,7 +80,7 @@ pub(super) fn entry(act: &Act<'_>) -> Result<()> {
             (RulesChanged, format!("the rule of {region} was set"))
         }
         EntryKind::AuthorRegister => {
-            let author = act.body::<v1::Author>();
+            let author = act.body().or_else(|| proven.cloned());
             let described = author.as_ref().map(|it| (&it.name[..], it.role()));
             let key = &act.entry.envelope.subject;
             rows::add_author(act.db(), act.header.height, key, described)?;
@@ -88,9 +90,9 @@ pub(super) fn entry(act: &Act<'_>) -> Result<()> {
             )
         }
         EntryKind::AuthorRekey => {
-            let key = act
-                .body()
-                .map(|it: v1::AuthorRekey| hex::encode(it.public_key));
+            let key = act.body().map(|it: v1::AuthorRekey| it.public_key);
+            let key = key.or_else(|| proven.map(|author| author.public_key.clone()));
+            let key = key.and_then(|key| rows::hex_or_null(&key));
             set_key(act, key)?;
             (
                 AuthorChanged,

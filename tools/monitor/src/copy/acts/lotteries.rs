@@ -35,7 +35,9 @@ pub(super) fn entry(act: &Act<'_>, is_replayed: bool) -> Result<()> {
     };
     let freeze = (kind == EntryKind::RosterFreeze).then(|| act.body::<v1::RosterFreeze>());
     let mut update = act.db().prepare_cached(
-        "UPDATE lotteries SET last_leaf = ?2, checked_leaf = iif(?3, ?2, checked_leaf),
+        "UPDATE lotteries SET last_leaf = ?2,
+        -- After a gap in the replay, the lottery has to be drawn again first.
+        checked_leaf = iif(?3 AND checked_leaf = last_leaf, ?2, checked_leaf),
         status = coalesce(?4, status), rows = coalesce(?5, rows), voids = voids + (?4 IS 'voided'),
         certified_at = CASE ?4 WHEN 'certified' THEN ?6 WHEN 'voided' THEN NULL ELSE certified_at END
         WHERE id = ?1",

@@ -24,11 +24,12 @@ use rusqlite::Connection;
 use serde_json::json;
 
 use self::act::{Act, Reporter};
-pub(super) use self::orders::OrderStates;
+pub(super) use self::orders::{OrderStates, lapse};
 use super::error::Result;
 use super::rows::{self, Signers};
 use crate::config::Config;
 use crate::event::EventType;
+use crate::feed::Authors;
 
 /// Takes the entries of one transaction.
 pub(super) struct Acts<'a> {
@@ -57,6 +58,7 @@ impl<'a> Acts<'a> {
         entry: &BlockEntry,
         signers: &Signers,
         states: &OrderStates<'_>,
+        authors: &Authors,
     ) -> Result<()> {
         let act = Act {
             reporter: &self.reporter,
@@ -76,7 +78,7 @@ impl<'a> Acts<'a> {
             }
             (EntryKind::BodyErasure, None) => governance::erasure(&act),
             _ => {
-                governance::entry(&act)?;
+                governance::entry(&act, authors)?;
                 lotteries::entry(&act, matches!(states, OrderStates::Replayed(_)))
             }
         }

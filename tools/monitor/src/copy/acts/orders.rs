@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use cairn_client::text::{date, many};
+use cairn_client::text::{date, many, timestamp};
 use cairn_ledger::code::{DAY_MS, ORDER_NAMESPACE};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::map;
@@ -11,7 +11,7 @@ use cairn_office::audit::acts::Acts;
 use cairn_office::audit::spikes::spikes;
 use cairn_office::code::days::Days;
 use cairn_proto::v1;
-use rusqlite::params;
+use rusqlite::{OptionalExtension as _, params};
 use serde_json::json;
 
 use super::act::{Act, Reporter};
@@ -45,13 +45,19 @@ pub(super) fn rejected(act: &Act<'_>, reason: &str) -> Result<()> {
     )
 }
 
+/// When the order's status ends, and the one that its codes have from then on.
+pub(in crate::copy) fn lapse(order: &v1::StatusOrder) -> Option<(String, String)> {
+    (order.lapses_at_ms > 0).then(|| (timestamp(order.lapses_at_ms), status_word(order.on_lapse())))
+}
+
 pub(super) fn order(act: &Act<'_>) -> Result<()> {
     // The map shows an accepted order to everybody, although its entry is restricted.
     let order = act.body::<v1::StatusOrder>();
     let order = order.as_ref();
     let status = order.map(|order| status_word(order.status()));
+    let (lapses_at, on_lapse) = order.and_then(lapse).unzip();
     let mut insert = act.db().prepare_cached(
-        "INSERT INTO orders VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, NULL, NULL, NULL)
+        "INSERT INTO orders VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, NULL, NULL, NULL, ?, ?)
         ON CONFLICT DO NOTHING",
     )?;
     insert.execute(params![
@@ -65,6 +71,8 @@ pub(super) fn order(act: &Act<'_>) -> Result<()> {
         order.map(|order| order.count),
         order.map(|order| &order.legal_basis),
         order.map(|order| &order.operator),
+        lapses_at,
+        on_lapse,
     ])?;
     let name = act.name_of(&act.signers.author)?;
     let Some((order, status)) = order.zip(status) else {
@@ -72,7 +80,10 @@ pub(super) fn order(act: &Act<'_>) -> Result<()> {
         return act.report(EventType::Order, message, json!({}));
     };
     let config = act.reporter.config;
-    if order.count < config.order_codes && !config.order_statuses.contains(&order.status()) {
+    let is_selected = |status| config.order_statuses.contains(&status);
+    let causes_selected =
+        is_selected(order.status()) || lapses_at.is_some() && is_selected(order.on_lapse());
+    if order.count < config.order_codes && !causes_selected {
         return Ok(());
     }
     let v1::StatusOrder {
@@ -83,11 +94,14 @@ pub(super) fn order(act: &Act<'_>) -> Result<()> {
         ..
     } = order;
     let codes = many((*count).into(), "code");
+    let then = lapse(order).map(|(time, status)| format!(", and {status} from {time} on"));
+    let then = then.unwrap_or_default();
     let message = format!(
-        "{name} ordered {codes} in {region} to be {status}; reason: {reason}; legal basis: {legal_basis}"
+        "{name} ordered {codes} in {region} to be {status}{then}; reason: {reason}; legal basis: {legal_basis}"
     );
     let details = json!({
         "status": status, "codes": count, "region": region, "reason": reason, "legal_basis": legal_basis,
+        "lapses_at": lapses_at, "on_lapse": on_lapse,
     });
     act.report(EventType::Order, message, details)
 }
@@ -131,10 +145,22 @@ pub(super) fn chunk(act: &Act<'_>, states: &OrderStates<'_>) -> Result<Option<Da
     )))
 }
 
+/// The time of an authority's first act, with which `cairn audit spikes` begins.
+fn first_act_ms(reporter: &Reporter<'_>, authority: &str) -> Result<u64> {
+    let mut first = reporter.db.prepare_cached(
+        "SELECT CAST(strftime('%s', time) AS INTEGER) * 1000 FROM records JOIN blocks USING (height)
+        WHERE reason IS NULL AND (author = ?1 AND kind IN ('code-issue', 'status-order')
+            OR subject = ?1 AND kind = 'mandate-grant') ORDER BY number LIMIT 1",
+    )?;
+    let first = first.query_row([authority], |row| row.get(0)).optional()?;
+    Ok(first.unwrap_or(0))
+}
+
 /// Reports a day once, as soon as it is unusual by the measure of `cairn audit spikes`.
 pub(super) fn unusual_day(reporter: &Reporter<'_>, day: &Day, header: &v1::Header) -> Result<()> {
     let ((authority, reason, day), days) = (day, Days::Machine);
-    let from_ms = days.begin_ms((day + 1).saturating_sub(COMPARED_DAYS));
+    let first_day = days.day_of(first_act_ms(reporter, authority)?);
+    let from_ms = days.begin_ms(first_day.max((day + 1).saturating_sub(COMPARED_DAYS)));
     let to_ms = days.begin_ms(day + 1);
     let mut list = reporter.db.prepare_cached(
         "SELECT quarter, min(changed, 0xffffffff) FROM changed_codes
@@ -155,16 +181,16 @@ pub(super) fn unusual_day(reporter: &Reporter<'_>, day: &Day, header: &v1::Heade
         height: header.height,
         as_of_ms: header.timestamp_ms,
     };
-    let found = spikes(&acts, from_ms, &days, reporter.config.unusual).found;
-    let Some(spike) = found.iter().find(|spike| spike.day == *day) else {
+    let compared = spikes(&acts, from_ms, &days, reporter.config.unusual);
+    let Some(spike) = compared.found.iter().find(|spike| spike.day == *day) else {
         return Ok(());
     };
     let (name, date) = (read::name_of(reporter.db, authority)?, date(day * DAY_MS));
     let (changed, median) = (spike.counter.changed, spike.median);
     let message = format!(
-        "{name} has changed {} on {date} for the reason {reason}; the median of the last \
-         {COMPARED_DAYS} days is {median}",
-        many(changed, "code")
+        "{name} has changed {} on {date} for the reason {reason}; the median of the last {} is {median}",
+        many(changed, "code"),
+        many(compared.days, "day")
     );
     let details = json!({
         "authority": authority, "day": date, "reason": reason, "changed": changed, "median": median,

@@ -1,6 +1,6 @@
 //! What an entry says, as a few lines with the labels of its form.
 //!
-//! Fields of bytes are left out: they say nothing to a reader, and may be health codes.
+//! Fields of bytes are left out: they say nothing to a reader, and may be health codes. Those are counted.
 
 use cairn_client::json::{duration, words, write};
 use cairn_client::text::count;
@@ -13,6 +13,10 @@ use super::page::{Line, Page};
 const MOMENT_MS: u64 = 100_000_000_000;
 /// Of a longer list, only the length is shown.
 const MAX_VALUES: usize = 8;
+/// Fields that keep entries in order, and say nothing about the case.
+const BOOKKEEPING: [&str; 2] = ["expected_sequences", "first_change"];
+/// The hex digits of one health code.
+const CODE_DIGITS: u64 = 64;
 
 /// One line for each field of the message that has a text, a number or a list.
 pub fn lines(page: &Page, schema: &Schema, bytes: &[u8]) -> Vec<Line> {
@@ -26,7 +30,9 @@ pub fn lines(page: &Page, schema: &Schema, bytes: &[u8]) -> Vec<Line> {
             page.labelled(label(page, &field.label), &value?),
         ))
     };
-    schema.fields.iter().filter_map(line).collect()
+    let fields = schema.fields.iter();
+    let shown = fields.filter(|field| !BOOKKEEPING.contains(&field.name));
+    shown.filter_map(line).collect()
 }
 
 fn label(page: &Page, label: &Label) -> &'static str {
@@ -69,6 +75,7 @@ fn single(page: &Page, field: &Field, value: &Value) -> Option<String> {
             ms if field.name.ends_with("_ms") => Some(span(page, ms)),
             number => Some(count(number)),
         },
+        Kind::Bytes if field.name == "codes" => Some(count(text()?.len() as u64 / CODE_DIGITS)),
         // The id of the order that an order corrects.
         Kind::Bytes if field.name == "corrects" => text(),
         Kind::Bytes | Kind::Message(_) => None,

@@ -74,13 +74,13 @@ impl Findings<'_> {
 
     /// Writes the title, and returns the first rows of the overview.
     fn heading(&self, page: &mut Page) -> Vec<(&'static str, &'static str, Cell)> {
-        let since = match self.filter.since_ms {
+        let since = match self.period.0 {
             0 => page
                 .pick("账本建立", "the beginning of the ledger")
                 .to_owned(),
             since_ms => page.time(since_ms),
         };
-        let period = match self.filter.to_ms.map(|to_ms| page.time(to_ms)) {
+        let period = match self.period.1.map(|to_ms| page.time(to_ms)) {
             Some(to) => page.pick(
                 format!("自 {since} 起，至 {to} 之前"),
                 format!("from {since} to before {to}"),
@@ -139,7 +139,7 @@ impl Findings<'_> {
             "All blocks in question were verified: the node has not left out or changed any accepted entry.",
         );
         let mut all = vec![finding, complete.to_owned()];
-        if (self.filter.to_ms).is_some_and(|to_ms| to_ms > self.checkpoint.latest_as_of_ms()) {
+        if (self.period.1).is_some_and(|to_ms| to_ms > self.checkpoint.latest_as_of_ms()) {
             let open = page.pick(
                 "核对时这一期间还没有结束，此后可能还有记录。",
                 "The period had not ended when it was checked, so further entries may follow.",
@@ -250,8 +250,12 @@ impl Findings<'_> {
             "文件由谁制作，或它在记入账本之前不存在",
             "who made the document, or that it did not exist earlier",
         );
+        let repeated = (
+            "此后没有人再次提交这份文件：被拒绝的重复提交不在查找之列",
+            "that nobody tried to record it again: rejected repetitions were not searched for",
+        );
         match self.about {
-            About::Document(_) => vec![document],
+            About::Document(_) => vec![document, repeated],
             _ => vec![attempts, approvals],
         }
     }

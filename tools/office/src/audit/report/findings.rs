@@ -7,10 +7,10 @@ use cairn_client::author_search::AuthorKey;
 use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::Session;
-use cairn_ledger::canonical;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::code::ORDER_NAMESPACE;
 use cairn_ledger::hash::Hash;
+use cairn_ledger::{canonical, evidence};
 use cairn_proto::v1::{self, EntryKind, Visibility};
 
 use crate::audit::search::{Filter, Found, Outcomes, Search, Signer};
@@ -35,6 +35,8 @@ pub struct Total {
 #[derive(Debug)]
 pub struct Findings<'a> {
     pub about: About<'a>,
+    /// The period that was asked for. That of `filter` may be a part of it.
+    pub period: (u64, Option<u64>),
     pub filter: Filter,
     /// The office's authors that signed something, or the one that was named by its id.
     pub office: BTreeMap<Bytes, String>,
@@ -78,6 +80,9 @@ pub async fn find<'a>(
         About::Office(name) => filter.signers = vec![name.clone()],
         About::Document(hash) => {
             (filter.subject, filter.kinds) = (Some(hash), vec![EntryKind::Evidence]);
+            if since_ms == 0 && to_ms.is_none() {
+                (filter.since_ms, filter.to_ms) = period_of(session, &hash).await?;
+            }
         }
     }
     let mut search = Search::new(session, &filter, progress).await?;
@@ -106,11 +111,26 @@ pub async fn find<'a>(
     Ok(Findings {
         checkpoint: search.checkpoint().clone(),
         about,
+        period: (since_ms, to_ms),
         filter,
         office,
         totals,
         listed,
     })
+}
+
+/// The period that has the record of a document. The map proves that no other one has, so the whole ledger
+/// need not be read.
+async fn period_of(session: &Session, hash: &Hash) -> Result<(u64, Option<u64>), Failure> {
+    let proven = session
+        .map_value(evidence::NAMESPACE, hash.as_bytes())
+        .await?;
+    let Some(value) = proven.value else {
+        return Ok((proven.checkpoint.header().timestamp_ms, None));
+    };
+    let record: v1::EvidenceState = canonical::decode(&value)
+        .map_err(|error| Failure::InvalidProof(format!("the record of the document: {error}")))?;
+    Ok((record.timestamp_ms, Some(record.timestamp_ms + 1)))
 }
 
 impl Listed {

@@ -9,7 +9,8 @@ use cairn_client::failure::Failure;
 use cairn_client::progress::Progress;
 use cairn_client::session::{Session, ledger_client};
 use cairn_client::streams::Blocks;
-use cairn_client::{authors, drafts, entries, form};
+use cairn_client::{authors, entries, form};
+use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::{ATTEMPT_NAMESPACE, UNCERTIFIED_NAMESPACE, attempt_key, others};
 use cairn_proto::v1;
@@ -95,7 +96,7 @@ async fn entries_of(
 
 /// Nodes of earlier releases admitted restricted entries of a lottery. A node that withholds one is honest.
 fn check_not_withheld(leaf: u64, signed: &v1::SignedEntry) -> Result<(), Failure> {
-    let envelope = drafts::envelope(signed)?;
+    let envelope: v1::Envelope = canonical::decode(&signed.envelope).unwrap_or_default();
     if envelope.visibility() == v1::Visibility::Public || !signed.body.is_empty() {
         return Ok(());
     }

@@ -1,0 +1,29 @@
+//! The honest answer of `AuditService`.
+
+use cairn_ledger::apply::Bodies;
+use cairn_ledger::state::StateRead as _;
+use cairn_proto::v1;
+use tonic::Status;
+
+use super::node::{Answer, Backend, Stream, stream};
+
+impl Backend {
+    pub fn state(&self) -> v1::StreamStateResponse {
+        let records = self.ledger.state.scan(&[], &[], usize::MAX).unwrap();
+        let record = |(key, value)| v1::StateRecord { key, value };
+        v1::StreamStateResponse {
+            checkpoint: Some(self.ledger.checkpoint()),
+            records: records.into_iter().map(record).collect(),
+        }
+    }
+
+    pub fn stream_state(
+        &self,
+        _: v1::StreamStateRequest,
+    ) -> Answer<Stream<v1::StreamStateResponse>> {
+        match self.bodies {
+            Bodies::All => Ok(stream(vec![self.state()])),
+            _ => Err(Status::permission_denied("for auditors")),
+        }
+    }
+}

@@ -1,0 +1,128 @@
+//! The blocks that the replay has skipped, and the state with which it continues after them.
+
+use cairn_client::failure::Failure;
+use cairn_client::text::count;
+use cairn_ledger::state::StateRead as _;
+use cairn_office::audit::replay::Store as _;
+use cairn_proto::v1;
+use rusqlite::{Connection, params};
+use serde::Serialize;
+
+use super::error::Result;
+use super::read::{self, Tip};
+use super::state::DiskState;
+use super::{LedgerCopy, TemporaryState, outbox};
+use crate::event::Event;
+
+pub(super) const SCHEMA: &str = "
+    CREATE TABLE replay_gaps (
+        first_height INTEGER PRIMARY KEY,
+        last_height INTEGER NOT NULL,
+        first_leaf INTEGER NOT NULL,
+        entries INTEGER NOT NULL,
+        node TEXT NOT NULL
+    ) STRICT;";
+
+/// Records that are copied at once. Each may be the body of the largest entry.
+const COPIED_RECORDS: usize = 64;
+
+/// Blocks that were not replayed, and their accepted entries.
+#[derive(Debug, Clone, Copy, Serialize)]
+#[non_exhaustive]
+pub struct Gap {
+    /// The first block.
+    pub first_height: u64,
+    /// The last block.
+    pub last_height: u64,
+    /// The leaf of the first entry.
+    pub first_leaf: u64,
+    /// The number of entries.
+    pub entries: u64,
+}
+
+impl Gap {
+    /// The blocks after `replayed` up to `last`.
+    pub fn between(replayed: &v1::Header, last: &v1::Header) -> Gap {
+        Gap {
+            first_height: replayed.height + 1,
+            last_height: last.height,
+            first_leaf: replayed.tree_size,
+            entries: last.tree_size.saturating_sub(replayed.tree_size),
+        }
+    }
+}
+
+impl std::fmt::Display for Gap {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let [first, last] = [self.first_height, self.last_height].map(count);
+        write!(f, "blocks {first} to {last}")?;
+        match self.entries {
+            0 => Ok(()),
+            entries => write!(
+                f,
+                ", with the leaves {} to {}",
+                self.first_leaf,
+                self.first_leaf + entries - 1
+            ),
+        }
+    }
+}
+
+pub(crate) fn all(db: &Connection) -> Result<Vec<Gap>> {
+    let mut list = db.prepare("SELECT * FROM replay_gaps ORDER BY first_height")?;
+    let gaps = list.query_map([], |row| {
+        Ok(Gap {
+            first_height: row.get(0)?,
+            last_height: row.get(1)?,
+            first_leaf: row.get(2)?,
+            entries: row.get(3)?,
+        })
+    })?;
+    Ok(gaps.collect::<rusqlite::Result<_>>()?)
+}
+
+/// The blocks from the end of the replay to the end of the copy.
+pub(crate) async fn up_to_tip(copy: &LedgerCopy, tip: &Tip) -> std::result::Result<Gap, Failure> {
+    let height = tip.replayed_height;
+    let (replayed, _) = copy.with(move |db| read::header(db, height)).await?;
+    Ok(Gap::between(&replayed, tip.cursor.header()))
+}
+
+/// Makes `verified`, which is the state after the copy's last block, the state of the replay.
+pub(crate) fn resume(
+    db: &Connection,
+    verified: &TemporaryState,
+    gap: Gap,
+    node: &str,
+    event: &Event,
+) -> Result<()> {
+    let transaction = db.unchecked_transaction()?;
+    let (mut state, mut from) = (DiskState::new(db), Vec::new());
+    loop {
+        let records = verified.scan(&[], &from, COPIED_RECORDS)?;
+        let Some((last, _)) = records.last() else {
+            break;
+        };
+        from = [&last[..], &[0]].concat();
+        state.store(
+            records
+                .into_iter()
+                .map(|(key, value)| (key.to_vec(), value))
+                .collect(),
+        )?;
+    }
+    state.flush()?;
+    db.execute_batch(
+        "UPDATE copy SET replay_stopped = NULL, replayed_height = height, has_restricted = TRUE",
+    )?;
+    let row = params![
+        gap.first_height,
+        gap.last_height,
+        gap.first_leaf,
+        gap.entries,
+        node
+    ];
+    db.execute("INSERT INTO replay_gaps VALUES (?, ?, ?, ?, ?)", row)?;
+    outbox::add(db, event)?;
+    Ok(transaction.commit()?)
+}
