@@ -178,12 +178,12 @@ class PeriodsTest(unittest.TestCase):
 
 
 class VectorsTest(unittest.TestCase):
-    """The proofs of edition 5 in ledger/vectors/housing-5.json, which the ledger's own code made."""
+    """The proofs in ledger/vectors/housing-5.json and housing-6.json, which the ledger's own code made."""
 
     maxDiff = None
 
     def test_they_show_what_is_stated(self) -> None:
-        cases = vectors("housing-5.json")["applicant"]
+        cases = vectors("housing-5.json")["applicant"] + vectors("housing-6.json")["applicant"]
         self.assertEqual({case["concluded"]["verdict"] for case in cases}, {"won", "renounced", "not-won"})
         for case in cases:
             given, stated = case["given"], case["concluded"]

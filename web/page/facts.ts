@@ -53,10 +53,10 @@ export function others({ count: all, draws }: Pick<Others, "count" | "draws">): 
   const number = all ?? draws.length;
   if (number === 0) return null;
   const title = t(
-    `主办方另有 ${count(number)} 个正式摇号已可算出结果，但没有经公证处确认。`,
+    `主办方另有 ${count(number)} 个正式摇号同时进行，或没有经公证处确认。`,
     number === 1
-      ? "The organiser has another real draw that the notary has not confirmed."
-      : `The organiser has ${count(number)} other real draws that the notary has not confirmed.`,
+      ? "The organiser has another real draw that ran at the same time or is not confirmed by the notary."
+      : `The organiser has ${count(number)} other real draws that ran at the same time or are not confirmed by the notary.`,
   );
   const links = draws.flatMap(({ id, title }) => [h("a", { href: `#/lottery/${id}` }, title), " · "]);
   const advice = t("如果针对的是同一件事，请向公证处询问原因。", "If this is about the same event, ask the notary why.");

@@ -1,4 +1,4 @@
-// Finds the organiser's other real draws that are not certified, for a lottery's page.
+// Finds the organiser's other real lotteries, for a lottery's page.
 
 import { type Lottery, type Others, askLotteries, moreLotteries } from "../generated/cairn.js";
 import { type Answer, Unknown } from "./answer.js";

@@ -3,7 +3,7 @@
 import type { ChoiceHistory, Lottery, Preparation, Source, Standing, Tier } from "../generated/cairn.js";
 import type { Step } from "./steps.js";
 import { term } from "./terms.js";
-import { count, moment, t, titled } from "./words.js";
+import { count, duration, moment, t, titled } from "./words.js";
 
 /** What a test draw is called, in both languages: who sees only a photograph of it cannot change the language. */
 export const TEST = "测试摇号 TEST DRAW";
@@ -95,8 +95,8 @@ function recorded({ absence, firstUnit, unit, choseAs, replacements, renunciatio
   const turn = choseAs !== undefined && t(`第 ${count(choseAs)} 户选定`, `as number ${count(choseAs)}`);
   if (firstUnit) add(t("已选定", "Chosen"), firstUnit, turn);
   else if (unit && !isComplete) add(t("记录的房号", "Recorded flat"), unit);
-  for (const { from, to, afterHearing, source } of replacements) {
-    const heard = afterHearing && t("申辩期之后", "after a hearing");
+  for (const { from, to, hearingMs, source } of replacements) {
+    const heard = hearingMs !== undefined && t(`${duration(hearingMs)}的申辩期之后`, `after a hearing of ${duration(hearingMs)}`);
     add(t("两家单位更换了房号", "Two institutions replaced the flat"), `${from} → ${to}`, heard, ...entry(source));
   }
   if (renunciation) add(t("两家单位记录：放弃名额", "Two institutions recorded a renunciation"), ...entry(renunciation));

@@ -72,8 +72,9 @@ export function duration(ms: number): string {
     [86_400_000, t("天", "d")],
     [3_600_000, t("小时", "h")],
     [60_000, t("分钟", "min")],
+    [1_000, t("秒", "s")],
   ] as const;
-  const [size, unit] = units.find(([size]) => ms % size === 0) ?? [1_000, t("秒", "s")];
+  const [size, unit] = units.find(([size]) => ms % size === 0) ?? [1, t("毫秒", "ms")];
   return `${count(ms / size)} ${unit}`;
 }
 

@@ -110,6 +110,9 @@ pub struct Replacement {
     /// Whether the winner could be heard first.
     #[wasm_bindgen(readonly, js_name = afterHearing)]
     pub after_hearing: bool,
+    /// How long that hearing had to last.
+    #[wasm_bindgen(readonly, js_name = hearingMs)]
+    pub hearing_ms: Option<f64>,
     /// The entry.
     #[wasm_bindgen(readonly)]
     pub source: Source,
@@ -190,6 +193,7 @@ impl Replacement {
             from: escape(&replacement.from),
             to: escape(&replacement.to),
             after_hearing: replacement.after_hearing,
+            hearing_ms: replacement.hearing_ms.map(|ms| ms as f64),
             source: Source::of(&replacement.act),
         }
     }

@@ -1,4 +1,4 @@
-//! The organiser's other real lotteries that were drawn and not certified.
+//! The organiser's other real lotteries.
 //!
 //! For a lottery of edition 5 or later, one value of the map lists them. For an older one, a node's list of
 //! lotteries says where to look, and each is proven; that the list is complete is not.

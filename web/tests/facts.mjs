@@ -19,7 +19,7 @@ function plain(standing) {
     voided_attempts: facts.voided.map(({ attempt, reason, wasDrawn }) => ({ attempt, reason, was_drawn: wasDrawn })),
     test_draw: standing.preparation.isTest,
   };
-  const replacement = (one) => ({ from: one.from, to: one.to, after_hearing: one.afterHearing, ...source(one.source) });
+  const replacement = (one) => ({ from: one.from, to: one.to, after_hearing: one.afterHearing, hearing_ms: one.hearingMs ?? null, ...source(one.source) });
   return {
     kind: "applicant",
     lottery_id: standing.lotteryId,

@@ -191,16 +191,16 @@ test("a family reads of voided attempts, other draws, its absence, its replaced 
       firstUnit: "1-2801",
       choseAs: 96,
       absence: { atMs: NOON - DAY, leaf: 40 },
-      replacements: [{ from: "1-2801", to: "1-0103", afterHearing: true, source: { atMs: NOON, leaf: 58 } }],
+      replacements: [{ from: "1-2801", to: "1-0103", hearingMs: 1, source: { atMs: NOON, leaf: 58 } }],
     },
   };
   for (const [language, sentences] of Object.entries({
     en: [
       /You chose 1-2801\. Two institutions replaced it with 1-0103/,
       /This is attempt 2\.Attempt 1 was voided after its draw: A row was missing/,
-      /another real draw that the notary has not confirmed\.Lakeside Homes, first try/,
+      /another real draw that ran at the same time or is not confirmed by the notary\.Lakeside Homes, first try/,
       /recorded an absence19 May 2026 .* entry 40Chosen1-2801 · as number 96/,
-      /1-2801 → 1-0103 · after a hearing · 20 May 2026 .* entry 58/,
+      /1-2801 → 1-0103 · after a hearing of 1 ms · 20 May 2026 .* entry 58/,
       /Together, Institute and the registrar could choose the result\. They may be one institution/,
     ],
     zh: [

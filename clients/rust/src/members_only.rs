@@ -91,6 +91,12 @@ impl Role {
     }
 }
 
+/// Whether this is the answer of a replica to a call that only members answer.
+pub(crate) fn is_from_replica(status: &Status) -> bool {
+    let info = status.get_details_error_info();
+    info.is_some_and(|info| info.reason == MEMBERS_ONLY)
+}
+
 /// A replica looks at the method before its load, so any other refusal for load is a member's.
 fn is_from_member(status: &Status) -> bool {
     let info = status.get_details_error_info();

@@ -228,6 +228,22 @@ impl Session {
         Ok(self.choice.ask(what, self, call).await?.1)
     }
 
+    /// Whether all nodes are replicas, which answer from the map alone.
+    #[doc(hidden)]
+    pub async fn has_only_replicas(&self) -> bool {
+        let nodes = &self.choice.nodes;
+        for link in [nodes.link()]
+            .into_iter()
+            .chain(nodes.other_links(nodes.link()))
+        {
+            let answer = nodes.member_channel(link).await;
+            if !answer.is_err_and(|status| crate::members_only::is_from_replica(&status)) {
+                return false;
+            }
+        }
+        true
+    }
+
     /// Does `work`, whose answers prove something. If an answer does not, it is done again with the next
     /// node, once with each. Fails like the first time if no node proves it.
     pub async fn with_each_node<T, F>(&self, work: impl Fn() -> F) -> Result<T, Failure>
@@ -479,6 +495,15 @@ impl Session {
             return Err(Failure::InvalidProof(message).into());
         }
         self.record_checkpoint(&value.checkpoint);
+        // So that `members_of` knows every epoch up to that of the value.
+        let known = self.pinned().epochs().newest().epoch;
+        if value.checkpoint.header().epoch > known {
+            let epoch_changes = receipt.epoch_changes.clone();
+            let learned = self
+                .pinned()
+                .learn(&v1::GetEpochChangesResponse { epoch_changes });
+            learned.map_err(|error| invalid_epoch_change(&error))?;
+        }
         Ok(Dated {
             as_of_ms: value.checkpoint.latest_as_of_ms(),
             value: (receipt, value),

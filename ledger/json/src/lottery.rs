@@ -19,7 +19,8 @@ pub fn facts(facts: &LotteryFacts) -> Value {
     let parties = |parties: &[Party]| parties.iter().map(party).collect::<Value>();
     let other = |other: &OtherDraw| {
         let id = other.id.to_string();
-        json!({ "lottery_id": id, "title": other.title, "is_drawn": other.is_drawn })
+        let is_drawn = (other.is_drawn || other.is_uncertified).then_some(other.is_drawn);
+        json!({ "lottery_id": id, "title": other.title, "is_drawn": is_drawn })
     };
     let (influence, others) = (&facts.influence, &facts.others);
     let more = json!({
@@ -73,6 +74,7 @@ pub fn choice(choice: &ChoiceHistory) -> Value {
             "to": replacement.to,
             "after_others": replacement.after_others,
             "after_hearing": replacement.after_hearing,
+            "hearing_ms": replacement.hearing_ms,
         });
         joined(units, source(&replacement.act))
     };

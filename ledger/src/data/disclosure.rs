@@ -53,8 +53,8 @@ fn repeated(kind: EntryKind) -> Repeated {
     }
 }
 
-/// Whether the public record of a lottery needs the bodies of this kind. Nodes admit no restricted
-/// one, because nobody but auditors could then check the lottery.
+/// Whether the public record of a lottery needs the bodies of this kind. A restricted
+/// one is invalid, because nobody but auditors could then check the lottery.
 pub fn is_in_lottery_record(kind: EntryKind) -> bool {
     use EntryKind::*;
     matches!(

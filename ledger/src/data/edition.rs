@@ -14,7 +14,7 @@
 use cairn_proto::v1;
 
 /// The newest edition that this program knows.
-pub(crate) const NEWEST: u32 = 5;
+pub(crate) const NEWEST: u32 = 6;
 
 // Edition 2
 
@@ -77,6 +77,21 @@ pub(crate) const CHOICE_HISTORY: LotteryFeature = LotteryFeature::since(5);
 pub const COUNTED_ENTRIES: LotteryFeature = LotteryFeature::since(5);
 /// Certificates confirm when periods begin.
 pub(crate) const CONFIRMED_PERIODS: LotteryFeature = LotteryFeature::since(5);
+
+// Edition 6. It has no new kind of entry. Before it, nodes refuse at admission what its rules reject.
+
+/// An order takes effect only under the mandate with which it was recorded.
+pub const ORDERS_END_WITH_MANDATE: Feature = Feature::since(6);
+/// An order makes a code's status milder only if its mandate allows that.
+pub const EASING_NEEDS_MANDATE: Feature = Feature::since(6);
+/// The entries of a lottery's record must be public.
+pub const PUBLIC_LOTTERY_RECORDS: Feature = Feature::since(6);
+/// No change of members brings back a key that a member has replaced.
+pub(crate) const NO_FORMER_KEYS: Feature = Feature::since(6);
+/// The map lists each organiser's running lotteries, also those of earlier editions.
+pub(crate) const RUNNING_DRAWS: Feature = Feature::since(6);
+/// The state counts the organiser's other lotteries that ran at the same time.
+pub const CONCURRENT_DRAWS: LotteryFeature = LotteryFeature::since(6);
 
 /// The edition of a block, as rules see it. It cannot be compared, so a rule has to name a feature.
 #[derive(Debug, Clone, Copy)]

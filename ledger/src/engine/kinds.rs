@@ -79,6 +79,16 @@ pub(crate) fn apply(
     }
 }
 
+/// For an entry that is sent in bulk, whose rule no dry run applies: checks only the rules that the
+/// ledger's edition lacks.
+pub(crate) fn check_later_rules(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+) -> Result<Decided, StateError> {
+    let rules = of(entry.envelope.kind()).and_then(|kind| kind.later_rules);
+    split_outcome(rules.map_or(Ok(()), |rules| rules(ctx, entry)))
+}
+
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;

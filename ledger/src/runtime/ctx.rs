@@ -11,7 +11,7 @@ use prost::Message;
 
 use crate::crypto::hash::Hash;
 use crate::data::chain::Chain;
-use crate::data::edition::Edition;
+use crate::data::edition::{Edition, Feature};
 use crate::data::map::{self, MapCache};
 use crate::data::state::{Overlay, StateError, put_all};
 use crate::runtime::rejection::{Decided, Rejection, RuleError};
@@ -112,8 +112,8 @@ pub struct Awaited {
 #[derive(Debug)]
 enum Purpose {
     /// A real block. `work` counts the cost of computing beyond reading the entry, as in
-    /// [`crate::allowance`].
-    Block { work: u64 },
+    /// [`crate::allowance`]. `tolerated` says why a later edition would reject the current entry.
+    Block { work: u64, tolerated: String },
     /// A dry run before the entry is submitted. It avoids expensive work and collects missing
     /// approvals. `is_early` says that a rule has rejected it which blocks do not apply.
     DryRun {
@@ -144,7 +144,10 @@ impl<'a, 's> Ctx<'a, 's> {
             map_root,
             map_changes: BTreeMap::new(),
             map_found: RefCell::default(),
-            purpose: Purpose::Block { work: 0 },
+            purpose: Purpose::Block {
+                work: 0,
+                tolerated: String::new(),
+            },
             erasable: |_, _| false,
         }
     }
@@ -173,19 +176,33 @@ impl<'a, 's> Ctx<'a, 's> {
         matches!(self.purpose, Purpose::DryRun { .. })
     }
 
-    /// Applies `rule` only in a dry run, so that commands and nodes refuse what blocks must still accept.
-    pub(crate) fn rule_of_admission(
+    /// Enforces the result of a rule that `feature` introduced. In an earlier edition, a dry run enforces it
+    /// too, so that commands and nodes refuse the entry. A block has to accept it, and only notes why.
+    pub(crate) fn enforce_since(
         &mut self,
-        rule: impl FnOnce(&Self) -> Result<(), RuleError>,
+        feature: Feature,
+        decided: Result<(), RuleError>,
     ) -> Result<(), RuleError> {
-        if !self.is_dry_run() {
-            return Ok(());
-        }
-        let decided = rule(self);
-        if let Purpose::DryRun { is_early, .. } = &mut self.purpose {
-            *is_early |= decided.is_err();
+        let Err(RuleError::Rejected(rejection)) = &decided else {
+            return decided;
+        };
+        match &mut self.purpose {
+            _ if feature.is_in(self.edition) => {}
+            Purpose::DryRun { is_early, .. } => *is_early = true,
+            Purpose::Block { tolerated, .. } => {
+                tolerated.clone_from(&rejection.detail);
+                return Ok(());
+            }
         }
         decided
+    }
+
+    /// Why a later edition would reject an entry since the last call. Empty if it would not.
+    pub(crate) fn take_tolerated(&mut self) -> String {
+        match &mut self.purpose {
+            Purpose::Block { tolerated, .. } => mem::take(tolerated),
+            Purpose::DryRun { .. } => String::new(),
+        }
     }
 
     /// Whether this dry run ended at a rule that blocks do not apply.
@@ -219,7 +236,7 @@ impl<'a, 's> Ctx<'a, 's> {
     /// the approvals.
     pub(crate) fn charge_work(&mut self, weight: u64) -> Result<(), RuleError> {
         match &mut self.purpose {
-            Purpose::Block { work } => {
+            Purpose::Block { work, .. } => {
                 *work += weight;
                 Ok(())
             }
@@ -230,7 +247,7 @@ impl<'a, 's> Ctx<'a, 's> {
     /// The cost of the work since the last call.
     pub(crate) fn take_work(&mut self) -> u64 {
         match &mut self.purpose {
-            Purpose::Block { work } => mem::take(work),
+            Purpose::Block { work, .. } => mem::take(work),
             Purpose::DryRun { .. } => 0,
         }
     }

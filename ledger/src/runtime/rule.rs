@@ -9,8 +9,8 @@ use cairn_proto::v1::{self, EntryKind, RejectReason, Visibility};
 use prost::Message;
 
 use crate::crypto::hash::Hash;
-use crate::data::disclosure::Disclosure;
-use crate::data::edition::Feature;
+use crate::data::disclosure::{Disclosure, is_in_lottery_record};
+use crate::data::edition::{Feature, PUBLIC_LOTTERY_RECORDS};
 use crate::data::state::{StateError, StateRead};
 use crate::encoding::canonical::{self, CanonicalError};
 use crate::runtime::ctx::Ctx;
@@ -51,6 +51,8 @@ pub struct Kind {
     /// The change of the rules from which on `erasable` holds.
     pub(crate) erasable_since: Feature,
     pub(crate) rule: Rule,
+    /// For a bulk kind: the cheap part of the rules that earlier editions lack, which nodes apply at admission.
+    pub(crate) later_rules: Option<Rule>,
     /// The reasons for which the rule gives no details, and the function that finds them later.
     pub(crate) explainer: Option<(&'static [RejectReason], Explainer)>,
 }
@@ -91,6 +93,13 @@ impl Kind {
         }
     }
 
+    pub(crate) const fn admitted_by(self, later_rules: Rule) -> Kind {
+        Kind {
+            later_rules: Some(later_rules),
+            ..self
+        }
+    }
+
     pub(crate) const fn explained(self, reasons: &'static [RejectReason], by: Explainer) -> Kind {
         Kind {
             explainer: Some((reasons, by)),
@@ -114,11 +123,13 @@ macro_rules! kind {
             erasable: false,
             erasable_since: $crate::data::edition::Feature::ORIGINAL,
             explainer: None,
+            later_rules: None,
             rule: |ctx, entry| {
                 let body: cairn_proto::v1::$body = $crate::runtime::rule::decode_body(ctx, entry)?;
                 let schema = <cairn_proto::v1::$body as cairn_proto::schema::Described>::schema();
                 let about = $crate::runtime::rule::first_name(&[$(stringify!($about))?]);
                 $crate::runtime::rule::check_subject(entry, schema, about)?;
+                $crate::runtime::rule::check_visibility(ctx, entry)?;
                 $rule(ctx, entry, body)
             },
         }
@@ -149,6 +160,21 @@ pub(crate) fn check_subject(
         RejectReason::SubjectMismatch,
         format_args!("the subject must be {wanted}"),
     )
+}
+
+/// Checks that everybody can read an entry that is needed to check a lottery.
+pub(crate) fn check_visibility(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+) -> Result<(), RuleError> {
+    let is_allowed = entry.envelope.visibility() == Visibility::Public
+        || !is_in_lottery_record(entry.envelope.kind());
+    let decided = require_with(
+        is_allowed,
+        RejectReason::FieldOutOfRange,
+        "visibility: public, because everybody needs this body to check the lottery",
+    );
+    ctx.enforce_since(PUBLIC_LOTTERY_RECORDS, decided.map_err(RuleError::from))
 }
 
 /// The entry's body. Programs that know only the block's edition of the rules reject a later field as

@@ -424,7 +424,7 @@ mod tests {
     fn dispatcher() -> Dispatcher {
         let (_, health) = tonic_health::server::health_reporter();
         let pages = axum::Router::new();
-        Dispatcher::new(Callers::Public, Routes::new(health), pages, Arc::default())
+        Dispatcher::new(Callers::Public, Routes::new(health), pages, Arc::default()).of_member(1)
     }
 
     async fn reason_of(dispatcher: Dispatcher, path: &str) -> String {

@@ -105,7 +105,7 @@ fn lottery() -> Value {
         "could_choose": list("object", "Who together could have chosen the result, each with party and name."),
         "one_institution_could_choose": optional("boolean", "Null: the proof does not show it."),
         "influence": of("string", "The same in a sentence."),
-        "other_lotteries": of("object", "The organiser's other real lotteries that are not certified: count (null: unknown) and lotteries."),
+        "other_lotteries": of("object", "The organiser's other real lotteries that ran at the same time or are not certified: count (null: unknown) and lotteries."),
         "listed_units": optional("integer", "Number of units on the committed list."),
         "postponements": of("integer", "How often a period was extended because its first block was backdated."),
     });
@@ -138,7 +138,7 @@ fn result() -> Value {
         "unit": optional("string", "The unit that the row has now."),
         "first_unit": optional("string", "The unit that it chose first."),
         "chose_as": optional("integer", "1: it chose before all others."),
-        "replacements": list("object", "Each with from, to, after_others, after_hearing, at_ms, leaf_index and document_hash."),
+        "replacements": list("object", "Each with from, to, after_others, after_hearing, hearing_ms, at_ms, leaf_index and document_hash."),
         "replacements_known": of("boolean", "False: the lottery's edition does not keep them."),
         "absence": optional("object", "The entry that recorded the winner as absent."),
         "renunciation": optional("object", "The entry that recorded that the winner gave up the prize."),

@@ -820,7 +820,7 @@ pub struct MandatePolicy {
     pub required: u32,
 }
 /// What an issuing authority may order in a region. In the genesis, or granted by an entry that granters sign. A
-/// later mandate of the same authority and region replaces the previous one.
+/// later mandate of the same authority and region replaces the previous one, and ends its incomplete orders.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Mandate {
     /// 32 bytes: the id of an author with the role authority.
@@ -832,7 +832,8 @@ pub struct Mandate {
     /// Ascending: the reasons that an order may give.
     #[prost(string, repeated, tag = "3")]
     pub reasons: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Ascending: the statuses that an order may set.
+    /// Ascending: the statuses that an order may set. With green, it may end or shorten every yellow and red status in
+    /// the region, also those of other authorities. With yellow and red, it may turn red into yellow.
     #[prost(enumeration = "CodeStatus", repeated, tag = "4")]
     pub statuses: ::prost::alloc::vec::Vec<i32>,
     /// How long an order may hold if its status is not green, in milliseconds. 0: no limit.
@@ -8309,6 +8310,11 @@ pub struct LotteryState {
     /// Since edition 5.
     #[prost(bool, tag = "38")]
     pub seen: bool,
+    /// The organiser's other real lotteries that were running when this one was opened. Once this one is finished, also
+    /// those that were frozen since. Absent in a test draw, and if there is nothing to say.
+    /// Since edition 6.
+    #[prost(message, optional, tag = "39")]
+    pub concurrent: ::core::option::Option<ConcurrentDraws>,
 }
 /// The institutions that have a part in a lottery's seed, by their registered names.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8389,6 +8395,35 @@ pub struct UncertifiedDraws {
     /// At most 8 of them, in the order in which they were added. A new one displaces the first.
     #[prost(message, repeated, tag = "3")]
     pub draws: ::prost::alloc::vec::Vec<UncertifiedDraw>,
+    /// Number of the organiser's real lotteries that are running: they were frozen, and are not finished.
+    /// Since edition 6.
+    #[prost(uint64, tag = "4")]
+    pub running: u64,
+    /// At most 8 of them, in the order in which they were frozen. A new one displaces the first.
+    /// Since edition 6.
+    #[prost(message, repeated, tag = "5")]
+    pub running_draws: ::prost::alloc::vec::Vec<UncertifiedDraw>,
+    /// Number of lotteries that have been counted in `running`.
+    /// Since edition 6.
+    #[prost(uint64, tag = "6")]
+    pub frozen: u64,
+    /// The last 9 of them, oldest first.
+    /// Since edition 6.
+    #[prost(message, repeated, tag = "7")]
+    pub frozen_draws: ::prost::alloc::vec::Vec<UncertifiedDraw>,
+}
+/// The organiser's other real lotteries that were frozen and unfinished while one lottery ran.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ConcurrentDraws {
+    /// How many there are.
+    #[prost(uint64, tag = "1")]
+    pub count: u64,
+    /// At most 8 of them.
+    #[prost(message, repeated, tag = "2")]
+    pub draws: ::prost::alloc::vec::Vec<UncertifiedDraw>,
+    /// UncertifiedDraws.frozen when the lottery was opened.
+    #[prost(uint64, tag = "3")]
+    pub frozen_before: u64,
 }
 /// The map's value under ("objection", entry id of the objection).
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

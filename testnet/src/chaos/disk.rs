@@ -12,8 +12,8 @@ use anyhow::{Context as _, bail};
 use super::net::{needs, run};
 
 /// How much room there is on it at first beside what a node brings, and how large it is after it has
-/// grown.
-const ROOM_MIB: u64 = 32;
+/// grown. RocksDB reserves 54 MiB for the two logs and manifests. With less, one of them gets no space at all.
+const ROOM_MIB: u64 = 64;
 const GROWN_MIB: u64 = 1_024;
 
 /// A mounted disk.

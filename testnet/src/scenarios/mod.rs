@@ -10,6 +10,7 @@ mod cities;
 pub mod demo;
 mod district;
 mod draw;
+mod edition_6;
 mod field;
 mod gate;
 mod henan;

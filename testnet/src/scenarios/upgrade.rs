@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 
+use super::edition_6;
 use crate::harness::cairn::{Cairn, Field, args};
 use crate::harness::cluster::Cluster;
 use crate::harness::layout::Layout;
@@ -113,8 +114,15 @@ async fn upgrade(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
     let began = Instant::now();
     let newest = Field(&rules, "known_here").number()?;
     for version in OLD_RULES + 2..=u32::try_from(newest)? {
+        let under_way = match version == edition_6::EDITION {
+            true => Some(edition_6::before(scene).await?),
+            false => None,
+        };
         agree_on_the_next(scene, &ids).await?;
         reach(scene, &mut document, version).await?;
+        if let Some(under_way) = under_way {
+            edition_6::after(scene, under_way).await?;
+        }
     }
     let what = format!("one version after the other, up to {newest}");
     scene.steps.done_since("newest rules", what, began);

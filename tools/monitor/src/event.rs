@@ -83,6 +83,7 @@ event_types! {
     UnitReplaced "unit-replaced" Warning "The flat or other unit that a winner chose was replaced."
     Order "order" Warning "An authority ordered a selected status, or changed many codes."
     OrderRejected "order-rejected" Warning "The rules rejected an order."
+    RuleNotEnforced "rule-not-enforced" Warning "The ledger accepted an entry that a later edition of the rules rejects."
     UnusualDay "unusual-day" Warning "An authority changed unusually many codes on one day."
     WatchedKey "watched-key" Warning "A watched key signed an entry."
     MembersChanged "members-changed" Notice "The members were changed, or a change was prepared."

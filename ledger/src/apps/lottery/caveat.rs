@@ -57,7 +57,8 @@ caveats! {
     OtherDrawsUnknown, "other-draws-unknown",
         "that the organiser has no other draw that is not certified (cairn lottery list shows them)";
     OtherDraws, "other-draws",
-        "that this is the only draw for its event: the organiser has others that are not certified";
+        "that this is the only draw for its event: the organiser has others that ran at the same time \
+         or are not certified";
     RecordIncomplete, "record-incomplete",
         "that no replaced unit, late choice, renunciation or promotion is missing: records of \
          lotteries opened before edition 5 do not show that";
@@ -66,6 +67,12 @@ caveats! {
     LedgerTime, "ledger-time",
         "that every period lasted as long as the rules say: before edition 5, a leader could backdate \
          its beginning";
+    ConcurrentDraws, "concurrent-draws",
+        "that the organiser ran no other lottery at the same time: before edition 6, the ledger proves only \
+         the draws that are not certified";
+    HolderKey, "holder-key",
+        "that the winner redeemed the prize: whoever made the holder key, such as the registrar, could have \
+         signed";
 }
 
 impl Display for Caveat {

@@ -41,6 +41,8 @@ pub struct Replacement {
     pub after_others: bool,
     /// Whether the rules required a hearing for it. Those before edition 5 never do.
     pub after_hearing: bool,
+    /// How long that hearing had to last, in milliseconds. `None` if there was none.
+    pub hearing_ms: Option<u64>,
 }
 
 /// Everything that is known about the choice of one row.
@@ -84,6 +86,7 @@ impl ChoiceHistory {
             is_complete,
             ..ChoiceHistory::default()
         };
+        let period_ms = lottery.rules.as_ref().map(|it| it.objection_window_ms);
         let mut held: Option<&String> = None;
         for choice in &place.choices {
             let act = Source {
@@ -102,6 +105,7 @@ impl ChoiceHistory {
                         act,
                         after_others: choice.after_hearing,
                         after_hearing: choice.after_hearing && is_complete,
+                        hearing_ms: period_ms.filter(|_| choice.after_hearing && is_complete),
                     }),
                 },
                 ChoiceResult::Unspecified => {}

@@ -10,7 +10,7 @@ use super::check::{Checked, Verdict};
 use super::choices::{self, ChoiceHistory};
 use super::influence::{Influence, NameOf, SeedSource};
 use super::journey::{self, Journey};
-use super::others::OtherDraws;
+use super::others::{OtherDraws, omits_concurrent};
 use super::recorded::Recorded;
 use super::{rounds, rows};
 use crate::crypto::hash::Hash;
@@ -41,7 +41,7 @@ pub struct LotteryFacts {
     pub is_test_draw: bool,
     /// Who together could have known or chosen the result.
     pub influence: Influence,
-    /// The organiser's other real draws that are not certified.
+    /// The organiser's other real lotteries, among which somebody could have picked.
     pub others: OtherDraws,
     /// The length of the list of units to which the lottery committed; `None` if it has none.
     pub listed_units: Option<u32>,
@@ -91,6 +91,7 @@ impl LotteryFacts {
                     Caveat::LedgerTime,
                     !edition::CONFIRMED_PERIODS.applies_to(lottery),
                 ),
+                (Caveat::ConcurrentDraws, omits_concurrent(lottery)),
             ],
         );
         LotteryFacts {
@@ -214,6 +215,10 @@ impl ApplicantFacts {
             [
                 (Caveat::OtherRanks, !state.seed.is_empty()),
                 (Caveat::Annulled, checked.may_be_annulled()),
+                (
+                    Caveat::HolderKey,
+                    checked.place.status() == v1::PlaceStatus::Redeemed,
+                ),
                 (Caveat::HandedOver, choice.unit.is_some()),
                 (Caveat::Renunciation, choice.renunciation.is_some()),
                 (

@@ -112,10 +112,10 @@ pub const UNCONFIRMED_NAMESPACE: &str = "periods unconfirmed";
 /// The map's namespace of the units to which lotteries committed; the key is [`listed_unit_key`], and
 /// the value the byte 1.
 pub const LISTED_UNIT_NAMESPACE: &str = "listed unit";
-/// The map's namespace of an organiser's uncertified draws; the key is [`others::key`].
+/// The map's namespace of an organiser's uncertified draws and running lotteries; the key is [`others::key`].
 pub const UNCERTIFIED_NAMESPACE: &str = "draws uncertified";
-/// The map's namespace, with the empty key, of the leaf (8, big-endian) from which on lotteries of earlier
-/// editions are not yet among the uncertified draws. Absent, or all bits set: all are.
+/// The map's namespace of the leaf (8, big-endian) from which on lotteries of earlier editions are not yet
+/// among the uncertified draws (empty key), or the running ones (`running`). Absent, or all bits set: all are.
 pub const LISTING_NAMESPACE: &str = "draws to list";
 
 /// A required part that the lottery's state lacks.
@@ -230,6 +230,7 @@ pub fn in_brief(lottery: &v1::LotteryState) -> v1::LotteryState {
         choosers: lottery.choosers,
         postponements: lottery.postponements.clone(),
         seen: lottery.seen,
+        concurrent: lottery.concurrent.clone(),
         ..notice
     }
 }

@@ -1,22 +1,28 @@
-//! The organiser's other real lotteries that were drawn and not certified.
+//! The organiser's other real lotteries, among which somebody could have picked the best result.
 //!
-//! An organiser could hold several lotteries for one event and have only the best one certified. The
-//! rules cannot know what an event is, so they do not forbid it, but every result names the others. A
-//! lottery counts as soon as somebody can compute its ranking: otherwise the organiser would leave out
-//! the last entry of a draw that it does not like.
+//! An organiser could hold several lotteries for one event. The rules cannot know what an event is, so they
+//! do not forbid it, but every result names the others: those that were frozen and unfinished while this
+//! one ran, whatever became of them. Nobody can compute a ranking before the freeze.
+//!
+//! Proofs of edition 5 name only the *uncertified draws*: those that are not certified, although one
+//! institution can compute their ranking. For such lotteries, a node says which others ran beside them.
 
 use cairn_proto::v1::{self, LotteryStage};
 use prost::Message as _;
 
 use super::close;
 use crate::crypto::hash::Hash;
+use crate::data::edition::CONCURRENT_DRAWS;
 
-/// What is known about the organiser's other uncertified draws.
+/// The most lotteries that a list names.
+pub(super) const MAX_NAMED: usize = 8;
+
+/// What is known about the organiser's other draws.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum OtherDraws {
     /// Nothing: proofs of lotteries that were opened before edition 5 do not say it.
     Unknown,
-    /// These are all.
+    /// These are all; before edition 6, all that are not certified.
     Known {
         /// Those whose ids are known.
         draws: Vec<OtherDraw>,
@@ -25,7 +31,7 @@ pub enum OtherDraws {
     },
 }
 
-/// A real lottery that was drawn and not certified.
+/// Another real lottery of the organiser.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct OtherDraw {
@@ -33,9 +39,37 @@ pub struct OtherDraw {
     pub id: Hash,
     /// Its title.
     pub title: String,
-    /// Whether the ledger has drawn it. Otherwise only the last part of its seed is missing, which
-    /// somebody can know.
+    /// Whether the ledger is known to have drawn it.
     pub is_drawn: bool,
+    /// Whether it is known to be an [uncertified draw](is_uncertified_draw). If it is one and not drawn,
+    /// only the last part of its seed is missing.
+    pub is_uncertified: bool,
+}
+
+impl OtherDraw {
+    fn listed(
+        draw: &v1::UncertifiedDraw,
+        uncertified: &[v1::UncertifiedDraw],
+    ) -> Option<OtherDraw> {
+        let uncertified = uncertified
+            .iter()
+            .find(|it| it.lottery_id == draw.lottery_id);
+        Some(OtherDraw {
+            id: Hash::from_slice(&draw.lottery_id)?,
+            title: draw.title.clone(),
+            is_drawn: draw.drawn || uncertified.is_some_and(|it| it.drawn),
+            is_uncertified: uncertified.is_some(),
+        })
+    }
+
+    fn of((id, lottery): (Hash, &v1::LotteryState)) -> OtherDraw {
+        OtherDraw {
+            id,
+            title: (lottery.rules.as_ref()).map_or_else(String::new, |rules| rules.title.clone()),
+            is_drawn: is_drawn(lottery),
+            is_uncertified: is_uncertified_draw(lottery),
+        }
+    }
 }
 
 /// The key of the organiser's list under [`UNCERTIFIED_NAMESPACE`](super::UNCERTIFIED_NAMESPACE). `None`
@@ -47,8 +81,95 @@ pub fn key(lottery: &v1::LotteryState) -> Option<&[u8]> {
 /// Whether this is a real lottery that is not certified, although somebody can have computed a ranking
 /// of it. For lotteries opened before edition 5, it needs the whole state.
 pub fn is_uncertified_draw(lottery: &v1::LotteryState) -> bool {
-    let is_real = lottery.rules.as_ref().is_some_and(|rules| !rules.test_draw);
-    is_real && lottery.stage() != LotteryStage::Certified && is_seen(lottery)
+    is_real(lottery) && lottery.stage() != LotteryStage::Certified && is_seen(lottery)
+}
+
+fn is_real(lottery: &v1::LotteryState) -> bool {
+    lottery.rules.as_ref().is_some_and(|rules| !rules.test_draw)
+}
+
+/// Whether this is a real lottery whose roster has been frozen, also if a correction opened it again.
+fn was_frozen(lottery: &v1::LotteryState) -> bool {
+    let mut corrections = lottery.corrections.iter();
+    is_real(lottery)
+        && (lottery.stage() != LotteryStage::Open || corrections.any(|it| it.frozen_at_ms > 0))
+}
+
+/// A lottery that was voided for good after its ranking could be computed never counts as finished, so
+/// the one that replaces it names it.
+pub(super) fn is_finished(lottery: &v1::LotteryState) -> bool {
+    match lottery.stage() {
+        LotteryStage::Certified => true,
+        LotteryStage::Voided => !is_seen(lottery),
+        _ => false,
+    }
+}
+
+/// Whether this is a real lottery that was frozen and is not finished.
+#[doc(hidden)]
+pub fn is_running(lottery: &v1::LotteryState) -> bool {
+    was_frozen(lottery) && !is_finished(lottery)
+}
+
+/// Whether the lottery's proofs count all that ran beside it.
+pub(super) fn counts_concurrent(lottery: &v1::LotteryState) -> bool {
+    is_real(lottery) && CONCURRENT_DRAWS.applies_to(lottery)
+}
+
+/// Whether this is a real lottery whose proofs do not count all that ran beside it.
+#[doc(hidden)]
+pub fn omits_concurrent(lottery: &v1::LotteryState) -> bool {
+    is_real(lottery) && !CONCURRENT_DRAWS.applies_to(lottery)
+}
+
+/// Whether `other` can have been running between the opening of `own` and its end. Each is a whole state,
+/// with the time of its opening, or an earlier one if that is unknown.
+#[doc(hidden)]
+pub fn ran_beside(own: (&v1::LotteryState, u64), other: (&v1::LotteryState, u64)) -> bool {
+    let ended_before = |lottery: &v1::LotteryState, (later, time_ms): (&v1::LotteryState, u64)| {
+        is_finished(lottery)
+            && match lottery
+                .voids
+                .last()
+                .filter(|_| lottery.certified_at_ms == 0)
+            {
+                Some(void) => void.leaf_index < later.open_leaf_index,
+                None => lottery.certified_at_ms < time_ms,
+            }
+    };
+    let (state, opened_ms) = other;
+    // A void or a correction replaces the time of the first freeze.
+    let is_first_freeze = state.voids.is_empty() && state.corrections.is_empty();
+    let frozen_ms = opened_ms.max(if is_first_freeze {
+        state.frozen_at_ms
+    } else {
+        0
+    });
+    was_frozen(state) && !ended_before(state, own) && !ended_before(own.0, (state, frozen_ms))
+}
+
+/// Those that were running when the lottery was opened, and those that were frozen since.
+pub(super) fn concurrent_so_far(
+    id: &Hash,
+    lottery: &v1::LotteryState,
+    lists: &v1::UncertifiedDraws,
+) -> v1::ConcurrentDraws {
+    let mut all = lottery.concurrent.clone().unwrap_or_default();
+    let since = lists.frozen.saturating_sub(all.frozen_before);
+    let older = (lists.frozen_draws.len() as u64).saturating_sub(since);
+    let newer = lists.frozen_draws.iter().skip(older as usize);
+    let is_own = |draw: &v1::UncertifiedDraw| draw.lottery_id == id.0[..];
+    // In a record, the lists can be newer than the state.
+    let is_counted = was_frozen(lottery) || newer.clone().any(is_own);
+    all.count = (all.count).saturating_add(since.saturating_sub(is_counted.into()));
+    all.draws
+        .extend(newer.filter(|draw| !is_own(draw)).cloned());
+    all.draws.truncate(MAX_NAMED);
+    let listed = || lists.frozen_draws.iter().chain(&lists.draws);
+    for draw in &mut all.draws {
+        draw.drawn |= listed().any(|it| it.drawn && it.lottery_id == draw.lottery_id);
+    }
+    all
 }
 
 /// Whether the ledger has drawn one of the attempts.
@@ -71,16 +192,22 @@ impl OtherDraws {
         let Some(list) = key(lottery).and(list.ok()) else {
             return OtherDraws::Unknown;
         };
-        let others = list.draws.iter().filter(|draw| draw.lottery_id != id.0[..]);
-        let draws: Vec<OtherDraw> = others
-            .filter_map(|draw| {
-                Some(OtherDraw {
-                    id: Hash::from_slice(&draw.lottery_id)?,
-                    title: draw.title.clone(),
-                    is_drawn: draw.drawn,
-                })
-            })
-            .collect();
+        let named = |draws: &[v1::UncertifiedDraw]| -> Vec<OtherDraw> {
+            let others = draws.iter().filter(|draw| draw.lottery_id != id.0[..]);
+            others
+                .filter_map(|draw| OtherDraw::listed(draw, &list.draws))
+                .collect()
+        };
+        if counts_concurrent(lottery) {
+            let all = match is_finished(lottery) {
+                true => lottery.concurrent.clone().unwrap_or_default(),
+                false => concurrent_so_far(id, lottery, &list),
+            };
+            let draws = named(&all.draws);
+            let more = all.count.saturating_sub(draws.len() as u64);
+            return OtherDraws::Known { draws, more };
+        }
+        let draws = named(&list.draws);
         // The lottery itself is counted, even if a newer one has displaced it.
         let is_named = list.draws.iter().any(|draw| draw.lottery_id == id.0[..]);
         let is_displaced =
@@ -92,7 +219,7 @@ impl OtherDraws {
         }
     }
 
-    /// From the whole states of all lotteries of the organiser, in any edition. The one with the id
+    /// The uncertified draws among the whole states of the organiser's lotteries. The one with the id
     /// `own` is left out.
     pub fn among<'a>(
         own: Option<&Hash>,
@@ -100,14 +227,28 @@ impl OtherDraws {
     ) -> OtherDraws {
         let others = lotteries.into_iter();
         let others = others.filter(|(id, lottery)| Some(id) != own && is_uncertified_draw(lottery));
-        let draws = others.map(|(id, lottery)| OtherDraw {
-            id,
-            title: (lottery.rules.as_ref()).map_or_else(String::new, |rules| rules.title.clone()),
-            is_drawn: is_drawn(lottery),
-        });
         OtherDraws::Known {
-            draws: draws.collect(),
+            draws: others.map(OtherDraw::of).collect(),
             more: 0,
+        }
+    }
+
+    /// These uncertified draws, and those of the lotteries that ran `beside` this one that are none.
+    #[doc(hidden)]
+    pub fn and<'a>(
+        self,
+        beside: impl IntoIterator<Item = (Hash, &'a v1::LotteryState)>,
+    ) -> OtherDraws {
+        let mut draws = self.draws().to_vec();
+        let more = self.count().unwrap_or(0) - draws.len() as u64;
+        for other in beside.into_iter().map(OtherDraw::of) {
+            if !other.is_uncertified && draws.iter().all(|it| it.id != other.id) {
+                draws.push(other);
+            }
+        }
+        match draws.is_empty() {
+            true => self,
+            false => OtherDraws::Known { draws, more },
         }
     }
 

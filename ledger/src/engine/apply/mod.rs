@@ -97,7 +97,8 @@ pub struct Applied {
     pub header_hash: Hash,
     /// The outcomes of the recorded entries, in order.
     pub outcomes: Vec<v1::Outcome>,
-    /// For each outcome the details of its rejection. They are for the author, and not recorded.
+    /// For each outcome the details of its rejection. They are for the author, and not recorded. An
+    /// accepted entry has details only if a later edition of the rules would reject it.
     pub details: Vec<String>,
     /// Entries that were left out. Their authors may submit them again, later or with other
     /// approvals.
@@ -449,10 +450,10 @@ pub fn drop_reason(
 ) -> Result<Option<RejectReason>, StateError> {
     let mut is_early = false;
     let dry_run = in_next_block(chain, state, entry, now_ms, |ctx, authenticated| {
-        if !depends_on_approvals(entry) {
-            return Ok(Ok(()));
-        }
-        let decided = decide(ctx, authenticated);
+        let decided = match depends_on_approvals(entry) {
+            true => decide(ctx, authenticated),
+            false => kinds::check_later_rules(ctx, authenticated),
+        };
         is_early = ctx.is_rejected_early();
         decided
     })?;
@@ -465,7 +466,7 @@ pub fn drop_reason(
 
 /// The result that the entry would probably have in a block stamped `now_ms` after `state`, without
 /// the work of applying it. The check changes nothing. Of kinds that are sent in bulk, only the
-/// format is checked, because their rules do all of their work before they decide.
+/// format and what nodes refuse is checked, because their rules do all of their work before they decide.
 pub fn dry_run(
     chain: &Chain,
     state: &dyn StateRead,
@@ -474,9 +475,13 @@ pub fn dry_run(
 ) -> Result<DryRun, StateError> {
     let bulk = kinds::of(entry.envelope.kind()).filter(|kind| kind.bulk);
     in_next_block(chain, state, entry, now_ms, |ctx, entry| match bulk {
-        Some(kind) => Ok(rule::check_lifetime(ctx, entry.envelope)
-            .map_err(Rejection::from)
-            .and_then(|()| rule::check_format(ctx, entry, kind))),
+        Some(kind) => {
+            let in_time = rule::check_lifetime(ctx, entry.envelope).map_err(Rejection::from);
+            match in_time.and_then(|()| rule::check_format(ctx, entry, kind)) {
+                Ok(()) => kinds::check_later_rules(ctx, entry),
+                rejected => Ok(rejected),
+            }
+        }
         None => decide(ctx, entry),
     })
 }
@@ -602,9 +607,9 @@ impl Block {
             self.dropped.push(dropped);
             return Ok(());
         };
-        let (decided, detail) = match decide(ctx, &signed)? {
-            Ok(()) => (Ok(()), String::new()),
-            Err(rejection) => (Err(rejection.reason), rejection.detail),
+        let (decided, detail) = match (decide(ctx, &signed)?, ctx.take_tolerated()) {
+            (Ok(()), tolerated) => (Ok(()), tolerated),
+            (Err(rejection), _) => (Err(rejection.reason), rejection.detail),
         };
         let work = ctx.take_work();
         if decided.as_ref().is_err_and(leaves_no_trace) {

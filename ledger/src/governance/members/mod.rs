@@ -294,7 +294,7 @@ fn check(ctx: &mut Ctx<'_, '_>, next: &v1::MemberSet) -> Result<(), RuleError> {
         let one_name = named.all(|author| author.name == member.institution);
         require(one_name, RejectReason::MembershipUnsound)?;
     }
-    ctx.rule_of_admission(|ctx| former_keys::check(ctx, next))
+    ctx.enforce_since(edition::NO_FORMER_KEYS, former_keys::check(ctx, next))
 }
 
 /// Begins an epoch with this member set, and registers new governance keys as authors.

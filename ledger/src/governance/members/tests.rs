@@ -518,6 +518,28 @@ fn nodes_refuse_a_former_key_but_not_the_last_keys_of_an_institution_that_return
 }
 
 #[test]
+fn blocks_reject_a_former_office_key_from_edition_6_on() {
+    for (rules_version, expected) in [
+        (5, RejectReason::Unspecified),
+        (6, RejectReason::MembershipKeyTaken),
+    ] {
+        let genesis = v1::Genesis {
+            rules_version,
+            ..with_offices().genesis
+        };
+        let mut ledger = Ledger::of(Chain::from_bytes(&canonical::encode(&genesis)).unwrap());
+        let mut set = next(&ledger);
+        let first = std::mem::replace(&mut set.members[3].office_key, public(142));
+        change_and_carry(&mut ledger, &set);
+        let mut back = next(&ledger);
+        back.members[3].office_key = first;
+        let applied = ledger.block(vec![signed(&ledger, &back)]);
+        assert_eq!(applied.outcomes[0].rejected(), expected);
+        assert!(applied.details[0].contains("a former key"));
+    }
+}
+
+#[test]
 fn a_removed_members_office_has_no_vote_and_its_old_entries_stay_valid() {
     let mut ledger = ledger();
     let entry = ledger.evidence_draft(1);

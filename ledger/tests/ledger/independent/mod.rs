@@ -322,7 +322,7 @@ impl Ledger {
             && header.number(2) == members.number(1)
             && header.bytes(12) == domain("cairn v1 members", members_bytes);
         reject_unless(ours && header.number(14) == 1, "no checkpoint of this set")?;
-        reject_unless((1..=5).contains(&header.number(7)), "unknown rules")?;
+        reject_unless((1..=6).contains(&header.number(7)), "unknown rules")?;
         let (mut last, mut count, mut roles) = (&[][..], 0, BTreeSet::new());
         for bytes in checkpoint.all(2) {
             let cosignature = walk(COSIGNATURE, bytes)?;

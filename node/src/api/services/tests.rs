@@ -128,6 +128,8 @@ const BOUNDS: &[(&str, Bound)] = &[
         "LotteryInstitutions.contributors",
         Bytes(MAX_CONTRIBUTORS * (HEAD + 200)),
     ),
+    ("ConcurrentDraws.draws", Times(8)),
+    ("UncertifiedDraw.title", Bytes(200)),
     ("LotteryState.postponements", Times(MAX_POSTPONEMENTS)),
     ("Tier.name", Bytes(100)),
     ("Contributor.institution", Bytes(200)),
@@ -186,6 +188,12 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("GetNodeStatusResponse.peers", Times(2 * MAX_MEMBERS)),
     ("GetNodeStatusResponse.log_fork", Bytes(1_000)),
     ("GetNodeStatusResponse.stopped", Bytes(1_000)),
+    ("GetNodeStatusResponse.erasure_step", Bytes(1_000)),
+    ("GetNodeStatusResponse.wrong_setting", Bytes(KEY)),
+    ("GetNodeStatusResponse.prepared_nodes", Times(MAX_MEMBERS)),
+    ("PreparedNode.institution", Bytes(200)),
+    // Keys and values of 512 KiB, as much again for their lengths, and one entry.
+    ("StreamStateResponse.records", Bytes((1 << 20) + ENTRY)),
     ("GetNodeStatusResponse.ledger", Bytes(200)),
     // One for each link, and some about the node itself.
     ("GetNodeStatusResponse.faults", Times(2 * MAX_MEMBERS + 20)),

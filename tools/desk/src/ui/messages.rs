@@ -379,7 +379,7 @@ messages! {
     attempt_label() "第几次摇号" "Attempt";
     short_contribution_period() "提交随机数的期限不到一分钟。有一家单位来不及提交，这一次摇号就可能作废。" "The period for contributions is less than a minute. If an office misses it, the attempt may have to be voided.";
     who_could_choose() "谁能左右结果" "Who could choose the result";
-    other_draws(number) "主办方另有 {number} 场正式摇号已经摇出，但公证处没有确认。如果它们为同一件事而摇，就可能有人在几个结果中作了挑选：" "Other real draws of this organiser that the notary has not certified: {number}. If one is for the same event, somebody may have picked the better result:";
+    other_draws(number) "主办方另有 {number} 场正式摇号同时进行，或未经公证处确认。如果它们为同一件事而摇，就可能有人在几个结果中作了挑选：" "Other real lotteries of this organiser that ran at the same time or are not certified: {number}. If one is for the same event, somebody may have picked the better result:";
     not_proven() "账本不能证明" "What the ledger does not prove";
     units_count(number) "共 {number} 套，只能从中选择" "{number} flats; no other one can be chosen";
     no_unit_list() "没有房源清单：不存在的房号也会被记录。" "There is no list of flats, so one that does not exist would be recorded, too.";

@@ -85,12 +85,18 @@ fn write(
             acts.epoch(header, &batch.epochs)?;
             epoch = header.epoch;
         }
+        let mut details = Vec::new();
         let orders = match &block.replay {
-            Replay::Yes(proposal) => match replayer.block(&mut state, &block.block, proposal) {
-                Ok(_) => OrderStates::Replayed(&state),
-                Err(Failure::InvalidProof(why)) => return Ok(Some((at, why))),
-                Err(failure) => return Err(CopyError::Replay(failure)),
-            },
+            Replay::Yes(proposal) => {
+                match replayer.block_with_details(&mut state, &block.block, proposal) {
+                    Ok(replayed) => {
+                        details = replayed.1;
+                        OrderStates::Replayed(&state)
+                    }
+                    Err(Failure::InvalidProof(why)) => return Ok(Some((at, why))),
+                    Err(failure) => return Err(CopyError::Replay(failure)),
+                }
+            }
             Replay::Stops(why) => {
                 state = DiskState::new(db);
                 stop_replay(db, why)?;
@@ -102,10 +108,16 @@ fn write(
         let certificate = block.certificate.as_ref().map(|it| &it.checkpoint);
         let stored = (&block.cursor, &block.block.header[..]);
         rows::add_block(db, stored, certified_by_ms, certificate)?;
-        for (entry, json) in block.entries.iter().zip(&block.json) {
+        for (at, (entry, json)) in block.entries.iter().zip(&block.json).enumerate() {
             let signers = rows::signers(db, entry)?;
             rows::add_entry(db, header.height, (entry, json.as_deref()), &signers)?;
-            acts.entry(header, entry, &signers, &orders, &batch.authors)?;
+            acts.entry(
+                header,
+                (entry, details.get(at)),
+                &signers,
+                &orders,
+                &batch.authors,
+            )?;
         }
     }
     state.flush()?;

@@ -202,6 +202,17 @@ impl Replayer {
         block: &v1::Block,
         proposal: &Proposal,
     ) -> Result<v1::Header, Failure> {
+        Ok(self.block_with_details(state, block, proposal)?.0)
+    }
+
+    /// Like [`Replayer::block`], with the [details](Applied::details) of its outcomes.
+    #[doc(hidden)]
+    pub fn block_with_details(
+        &self,
+        state: &mut impl Store,
+        block: &v1::Block,
+        proposal: &Proposal,
+    ) -> Result<(v1::Header, Vec<String>), Failure> {
         let unreadable = |error: StateError| Failure::Failed(error.to_string());
         let caches = Caches {
             map: &self.map,
@@ -220,7 +231,7 @@ impl Replayer {
         })?;
         compare(&applied, block)?;
         state.store(applied.writes).map_err(unreadable)?;
-        Ok(applied.header)
+        Ok((applied.header, applied.details))
     }
 }
 

@@ -76,6 +76,17 @@ pub async fn of_region(
     listed: &List,
     problems: &mut Problems,
 ) -> Result<Vec<([u8; 32], v1::CodeState)>, Failure> {
+    usable(session, region, listed, problems, |_| None).await
+}
+
+/// Like [`of_region`], without the codes of which `problem` says something.
+pub(super) async fn usable(
+    session: &Session,
+    region: &str,
+    listed: &List,
+    problems: &mut Problems,
+    problem: impl Fn(&v1::CodeState) -> Option<Both>,
+) -> Result<Vec<([u8; 32], v1::CodeState)>, Failure> {
     let codes: Vec<[u8; 32]> = listed.codes.iter().map(|listed| listed.code).collect();
     let states = proven(session, &codes, 0).await?;
     let mut found = Vec::with_capacity(codes.len());
@@ -91,7 +102,10 @@ pub async fn of_region(
                     Both::of(zh, format!("this code is of region {region}"))
                 });
             }
-            Some(state) => found.push((listed.code, state)),
+            Some(state) => match problem(&state) {
+                Some(problem) => problems.tell(listed.line, || problem),
+                None => found.push((listed.code, state)),
+            },
         }
     }
     Ok(found)

@@ -70,6 +70,13 @@ impl Proven {
         let state: v1::LotteryState = canonical::decode(&bytes).map_err(|error| {
             Failure::InvalidProof(format!("the state of lottery {id} is malformed: {error}"))
         })?;
+        let newest = value.checkpoint.header().rules_version;
+        if state.rules_version > newest {
+            return Err(Failure::InvalidProof(format!(
+                "the state of lottery {id} names edition {} of the rules, but its block has edition {newest}",
+                state.rules_version
+            )));
+        }
         let rules = state.rules.as_ref();
         let beacon = rules
             .map(|rules| beacon::completing(chain, rules))
@@ -309,14 +316,15 @@ pub(super) fn name_in(names: &Names, key: &[u8]) -> Option<String> {
     (!name.is_empty()).then(|| name.to_owned())
 }
 
-/// The organiser's other draws, from those that were found. Nothing proves that there are no others, so
-/// without any the answer is unknown.
-pub(super) fn found_draws(id: &Hash, found: &[Proven]) -> OtherDraws {
-    let others = OtherDraws::among(Some(id), found.iter().map(|other| (other.id, &other.state)));
-    match others.draws() {
-        [] => OtherDraws::Unknown,
-        _ => others,
-    }
+/// The organiser's other draws: those that the map has `listed`, and those that were found. Nothing proves
+/// that all were found, so without a list and without any the answer is unknown.
+pub(super) fn found_draws(id: &Hash, listed: Option<OtherDraws>, found: &[Proven]) -> OtherDraws {
+    let found = || found.iter().map(|other| (other.id, &other.state));
+    let uncertified = listed.unwrap_or_else(|| match OtherDraws::among(Some(id), found()) {
+        none if none.draws().is_empty() => OtherDraws::Unknown,
+        some => some,
+    });
+    uncertified.and(found())
 }
 
 /// Whether this attempt is in `stage` or further, or came that far before it was voided.

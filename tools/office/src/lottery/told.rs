@@ -92,8 +92,31 @@ fn party(party: &Party) -> String {
     name.unwrap_or_else(|| terms::PARTY.name(party.key()).zh)
 }
 
-/// The organiser's other draws that are not certified. None if there is none, or that is unknown.
+/// The organiser's other draws. None if there is none, or that is unknown.
 pub fn others(others: &OtherDraws) -> Option<Both> {
+    let (all, Both { zh, en }) = listed_others(others)?;
+    let lotteries = match all {
+        1 => "1 other real lottery that ran at the same time or is".to_owned(),
+        _ => format!(
+            "{} other real lotteries that ran at the same time or are",
+            count(all)
+        ),
+    };
+    Some(Both::of(
+        format!(
+            "主办方另有 {} 场正式摇号同时进行，或未经公证处确认：{zh}。如果它们为同一件事而摇，\
+             就可能有人在几个结果中作了挑选。",
+            count(all)
+        ),
+        format!(
+            "the organiser has {lotteries} not certified; if one is for the same event, somebody may have \
+             picked the better result:\n{en}"
+        ),
+    ))
+}
+
+/// The number of the other draws, and their list.
+pub(super) fn listed_others(others: &OtherDraws) -> Option<(u64, Both)> {
     let all = others.count().filter(|all| *all > 0)?;
     let unnamed = all.saturating_sub(others.draws().len() as u64);
     let unnamed = (unnamed > 0).then(|| {
@@ -101,26 +124,14 @@ pub fn others(others: &OtherDraws) -> Option<Both> {
         Both::of(format!("另有 {more} 场"), format!("and {more} more"))
     });
     let named = others.draws().iter().map(other_draw);
-    let Both { zh, en } = joined(named.chain(unnamed), "；", "\n");
-    Some(Both::of(
-        format!(
-            "主办方另有 {} 场正式摇号已经摇出，但公证处没有确认：{zh}。如果它们为同一件事而摇，\
-             就可能有人在几个结果中作了挑选。",
-            count(all)
-        ),
-        format!(
-            "the organiser has {} that the notary has not certified; if one is for the same event, \
-             somebody may have picked the better result:\n{en}",
-            many(all, "other real draw")
-        ),
-    ))
+    Some((all, joined(named.chain(unnamed), "；", "\n")))
 }
 
 fn other_draw(draw: &OtherDraw) -> Both {
     let (id, title) = (draw.id, &draw.title);
-    let (zh, en) = match draw.is_drawn {
-        true => ("", ""),
-        false => (
+    let (zh, en) = match draw.is_uncertified && !draw.is_drawn {
+        false => ("", ""),
+        true => (
             "，只差种子的最后一部分",
             ", which lacks only the last part of its seed",
         ),
@@ -129,6 +140,21 @@ fn other_draw(draw: &OtherDraw) -> Both {
         format!("“{title}”（摇号 ID {id}{zh}）"),
         format!("{id} \"{title}\"{en}"),
     )
+}
+
+/// The exact length of a period, in its largest whole unit.
+pub(super) fn period(ms: u64) -> Both {
+    let units = [
+        (86_400_000, "天", "day"),
+        (3_600_000, "小时", "hour"),
+        (60_000, "分钟", "minute"),
+        (1_000, "秒", "second"),
+    ];
+    let whole = units
+        .into_iter()
+        .find(|(unit, ..)| ms.is_multiple_of(*unit));
+    let (unit, zh, en) = whole.unwrap_or((1, "毫秒", "millisecond"));
+    Both::of(format!("{} {zh}", count(ms / unit)), many(ms / unit, en))
 }
 
 /// That periods were moved. None if they were not.
@@ -231,14 +257,23 @@ pub fn why_vacated(lottery: &v1::LotteryState, history: &ChoiceHistory) -> Optio
 
 fn replacement(replacement: &Replacement) -> Both {
     let (from, to) = (&replacement.from, &replacement.to);
-    let (how_zh, how_en) = match (replacement.after_others, replacement.after_hearing) {
-        (_, true) => ("经过申辩期后", "after a hearing"),
-        (true, false) => (
+    let how = match (
+        replacement.hearing_ms.map(period),
+        replacement.after_hearing,
+    ) {
+        (Some(Both { zh, en }), _) => Both::of(
+            format!("经过 {zh}的申辩期后"),
+            format!("after a hearing of {en}"),
+        ),
+        // Only in the forms 2 and 3 of the report.
+        (None, true) => Both::of("经过申辩期后", "after a hearing"),
+        _ if replacement.after_others => Both::of(
             "在别人选房之后，没有经过申辩期",
             "after others had chosen, without a hearing",
         ),
-        (false, false) => ("在下一户选房之前", "before the next winner chose"),
+        _ => Both::of("在下一户选房之前", "before the next winner chose"),
     };
+    let (how_zh, how_en) = (how.zh, how.en);
     let Both { zh, en } = source(&replacement.act);
     Both::of(
         format!("两家单位{how_zh}把房号 {from} 换成了 {to}{zh}。"),

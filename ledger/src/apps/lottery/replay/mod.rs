@@ -9,7 +9,8 @@
 //! - the certificate that showed the close of contributions, if the certified state says that there
 //!   was one, and those that confirmed or postponed the beginnings of periods;
 //! - block times that no state contains: the earliest time at which the rules could accept the
-//!   entry, between the known times before and after it.
+//!   entry, between the known times before and after it;
+//! - the organiser's other lotteries.
 //!
 //! Redemptions are not in a record. So a prize that nobody redeemed in time, according to a
 //! promotion, cannot be checked, and neither can quotas of authors.
@@ -25,6 +26,7 @@ use cairn_proto::v1::{self, LotteryStage, PlaceStatus, RulingDecision, SeedProfi
 use super::choices::{self, Hearing};
 use super::close::ROUND_PATIENCE_MS;
 use super::notice::notice_until;
+use super::others::counts_concurrent;
 use super::places::{redeemable_until, response_deadline};
 use super::recorded::{Act, Recorded};
 use super::roster::Columns;
@@ -36,6 +38,7 @@ use super::{
 use crate::apps::evidence;
 use crate::crypto::hash::{self, Hash};
 use crate::data::chain::Chain;
+use crate::data::edition::CONFIRMED_PERIODS;
 use crate::data::map::MapCache;
 use crate::data::state::{MemoryState, Overlay, StateError};
 use crate::encoding::canonical;
@@ -181,7 +184,10 @@ impl<'a> Record<'a> {
             record: self,
             ctx,
             epoch: None,
-            postponements: &self.state.postponements,
+            postponements: match CONFIRMED_PERIODS.applies_to(self.state) {
+                true => &self.state.postponements,
+                false => &[],
+            },
         })
     }
 
@@ -483,7 +489,11 @@ impl Replay<'_, '_, '_> {
 
 /// Compares a certified state with the replayed one.
 fn compare(stated: &v1::LotteryState, found: &v1::LotteryState) -> Result<(), ReplayError> {
-    let (one, other) = (canonical::encode(stated), canonical::encode(found));
+    let found = v1::LotteryState {
+        concurrent: (stated.concurrent.clone()).filter(|_| counts_concurrent(found)),
+        ..found.clone()
+    };
+    let (one, other) = (canonical::encode(stated), canonical::encode(&found));
     match canonical::first_difference::<v1::LotteryState>(&one, &other) {
         None => Ok(()),
         Some(field) => Err(ReplayError::Differs {

@@ -2,10 +2,9 @@
 
 use cairn_proto::v1;
 
-use super::{rules_of, uncertified};
+use super::{listing, rules_of};
 use crate::apps::lottery::{
-    CONTRIBUTING_NAMESPACE, LISTING_NAMESPACE, NAMESPACE, UNCONFIRMED_NAMESPACE, beacon, close,
-    recompute,
+    CONTRIBUTING_NAMESPACE, NAMESPACE, UNCONFIRMED_NAMESPACE, beacon, close, recompute,
 };
 use crate::data::chain::Chain;
 use crate::data::map;
@@ -20,10 +19,7 @@ pub(crate) fn block_wanted_at(
 ) -> Result<Option<u64>, StateError> {
     let unconfirmed: Option<v1::UnconfirmedPeriods> =
         map::message(state, UNCONFIRMED_NAMESPACE, &[])?;
-    let listing = map::get(state, &map::map_key(LISTING_NAMESPACE, &[]))?;
-    if unconfirmed.is_some_and(|list| !list.periods.is_empty())
-        || uncertified::unlisted_from(listing)?.is_some()
-    {
+    if unconfirmed.is_some_and(|list| !list.periods.is_empty()) || listing::wants_blocks(state)? {
         return Ok(Some(0));
     }
     let contributing: Option<v1::ContributingLotteries> =

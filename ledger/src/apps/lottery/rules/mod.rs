@@ -6,8 +6,10 @@
 
 mod blocks;
 mod choices;
+mod listing;
 mod objections;
 mod open;
+mod other_draws;
 mod periods;
 mod places;
 mod redemption;
@@ -15,7 +17,6 @@ mod results;
 mod roster;
 mod seeding;
 mod standing;
-mod uncertified;
 mod void;
 
 use bytes::Bytes;
@@ -37,19 +38,19 @@ use crate::runtime::rule::{Kind, kind, no_approvals};
 pub use crate::runtime::roster_tags::MAX_LOTTERY_ROWS;
 pub(crate) use blocks::block_wanted_at;
 pub use choices::{MAX_CHOICES, MAX_RECORDED_CHOICES};
+pub(crate) use listing::list_earlier;
 pub use objections::{CONTESTABLE, MAX_OBJECTION_ROWS};
 pub use open::{
     MAX_ATTEMPTS, MAX_BATCH_ROWS, MAX_CHOOSERS, MAX_CONTRIBUTORS, MAX_TICKETS, MAX_TIERS,
     MAX_UNITS, RulesError, check_closed, check_rules,
 };
+pub use other_draws::MAX_NAMED_DRAWS;
 pub(crate) use periods::{confirm_periods, postpone, put_unconfirmed};
 pub use places::MAX_PROMOTED;
 pub use redemption::{Freshness, SIGNATURE_AHEAD_MS, SIGNATURE_LIFETIME_MS, freshness};
 pub use roster::{MAX_CORRECTIONS, MAX_REMOVED};
 pub use seeding::{MAX_CONTRIBUTING, MAX_DICE, note_certificate};
 pub use standing::{MAX_STANDING, MAX_STANDING_ROWS};
-pub use uncertified::MAX_NAMED_DRAWS;
-pub(crate) use uncertified::list_earlier;
 pub use void::UNDER_WAY;
 
 /// The kinds of entries about lotteries.
@@ -112,7 +113,8 @@ fn save(ctx: &mut Ctx<'_, '_>, id: &Hash, mut lottery: v1::LotteryState) -> Resu
     }
     if edition::UNCERTIFIED_DRAWS.is_in(ctx.edition) {
         let before = load(ctx, id)?.unwrap_or_default();
-        uncertified::update(ctx, id, &before, &lottery)?;
+        other_draws::note_concurrent(ctx, id, &before, &mut lottery)?;
+        listing::update(ctx, id, &before, &lottery)?;
     }
     let brief = canonical::encode(&in_brief(&lottery));
     ctx.map_put(NAMESPACE, id.as_bytes(), canonical::encode(&lottery));

@@ -7,8 +7,8 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, LotteryStage, RejectReason, Role, SeedProfile};
 
 use super::{
-    MAX_DICE, Rejection, RuleError, author, has_role, load, require, require_approval,
-    require_field, require_with, save, uncertified,
+    MAX_DICE, Rejection, RuleError, author, has_role, listing, load, require, require_approval,
+    require_field, require_with, save,
 };
 use crate::apps::lottery::identity::IdentityRule;
 use crate::apps::lottery::unit::plain_name;
@@ -96,7 +96,7 @@ pub(super) fn open(
     }
     require(load(ctx, &entry.id)?.is_none(), RejectReason::LotteryExists)?;
     require_with(
-        uncertified::unlisted(ctx)?.is_none(),
+        listing::is_complete(ctx)?,
         RejectReason::LotteriesTooMany,
         "the ledger is still listing those of earlier editions: open it again in a moment",
     )?;

@@ -200,6 +200,7 @@ fn next_attempt(
         listed_units: ended.listed_units,
         postponements: ended.postponements,
         seen: ended.seen,
+        concurrent: ended.concurrent,
         ..Default::default()
     };
     standing::carry_over(ctx, id, standing, &mut next)?;

@@ -64,12 +64,7 @@ impl Spikes {
     pub async fn run(self, global: &Global) -> Result<(), Failure> {
         let session = session::connect(&global.settings()?).await?;
         let listed = self.period.list(&session).await?;
-        let acts = &listed.acts;
-        // Days before the genesis were not quiet ones.
-        let from_ms = match listed.asked.from_ms {
-            0 => 0,
-            asked => asked.max(session.chain.genesis.created_at_ms),
-        };
+        let (acts, from_ms) = (&listed.acts, listed.asked.from_ms);
         let unusual = Unusual {
             times: self.times,
             least: self.least,

@@ -10,6 +10,7 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::{list, told};
+use cairn_proto::v1::LotteryStage;
 
 use crate::exit::Failure;
 use crate::output::{self, line, many};
@@ -53,6 +54,16 @@ pub(super) fn warn(facts: &LotteryFacts) {
     for warning in told::warnings(facts) {
         output::note(format_args!("warning: {}", warning.en));
     }
+}
+
+/// Warns a contributor of the organiser's other lotteries, among which it would let the others pick.
+pub(super) async fn warn_of_others(session: &Session, id: &Hash) -> Result<(), Failure> {
+    let lottery = Proven::read_from(session, id, LotteryStage::Open).await?;
+    let facts = list::facts(session, &lottery).await?;
+    if let Some(others) = told::others(&facts.others).filter(|_| !facts.is_test_draw) {
+        output::note(format_args!("warning: {}", others.en));
+    }
+    Ok(())
 }
 
 /// Like [`warn`], for a lottery that the command has not read.

@@ -57,7 +57,7 @@ pub struct OpeningView {
     units: Vec<String>,
     /// Who could choose the result.
     pub influence: String,
-    /// Ids of the organiser's lotteries that were drawn and are not certified.
+    /// Ids of the organiser's lotteries that were frozen and are not finished.
     other_draws: Vec<String>,
     pub warnings: Vec<String>,
 }

@@ -161,6 +161,14 @@ pub async fn run(global: &Global, args: Register) -> Result<(), Failure> {
         registered => registered?,
     };
     bar.finish();
+    if args.with_holder_keys {
+        let (id, receipts) = (args.id, args.receipts.display());
+        output::note(format_args!(
+            "note: whoever has {receipts} or an applicant's receipt can redeem the prize. Once the applicants \
+             have their receipts, keep only a list without the keys:\n  cairn lottery receipt {id} --receipts \
+             {receipts} --for-audit open-receipts.csv\nand delete {receipts}, the receipts, and their copies"
+        ));
+    }
     let state = &registered.lottery.state;
     Facts::default()
         .with("lottery_id", args.id.to_string())

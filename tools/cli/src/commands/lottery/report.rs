@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use cairn_client::file;
 use cairn_ledger::hash;
 use cairn_ledger::lottery::journey::is_test_draw;
+use cairn_ledger::lottery::others::omits_concurrent;
 use cairn_office::lottery::history::History;
 use cairn_office::lottery::report::{self, Form, html_in};
 use cairn_office::lottery::state::stage_label;
@@ -30,11 +31,11 @@ pub struct Report {
     /// there
     #[arg(long, value_name = "URL")]
     page: Option<String>,
-    /// The form: 2 is one file in Chinese and English, and 3 is in Chinese only, with the appendix apart. A
-    /// report states its form, and one that does not has form 1 (default: 2)
+    /// The form: 4 is one file in Chinese and English, and 5 is in Chinese only, with the appendix apart. 1
+    /// to 3 reproduce sealed reports; one that states no form has form 1 (default: 4)
     #[arg(long, value_name = "N", value_parser = parse_form)]
     form: Option<Form>,
-    /// Which file of form 3 to write (default: main)
+    /// Which file of form 5 or 3 to write (default: main)
     #[arg(long, value_name = "PART")]
     part: Option<Part>,
 }
@@ -61,22 +62,22 @@ impl From<Part> for report::Part {
 
 fn parse_form(text: &str) -> Result<Form, String> {
     let form = text.parse().ok().and_then(Form::numbered);
-    form.ok_or_else(|| format!("must be a number from 1 to {}", Form::Third.number()))
+    form.ok_or_else(|| format!("must be a number from 1 to {}", Form::Fifth.number()))
 }
 
 /// Writes the report. If the record is not consistent, no report is written.
 pub async fn run(global: &Global, args: Report) -> Result<(), Failure> {
     let form = args.form.unwrap_or_default();
-    if args.part.is_some() && form != Form::Third {
+    if args.part.is_some() && !form.has_parts() {
         return Err(Failure::Usage(
-            "only form 3 has parts; add --form 3".to_owned(),
+            "only the forms 5 and 3 have parts; add --form 5".to_owned(),
         ));
     }
     let (chain, record, _) = args.source.read(global).await?;
     let history = History::of(&chain, &record)?;
     let page = args.page.as_deref();
     let text = match args.part {
-        Some(part) => report::part(part.into(), &chain, &record, &history, page)?,
+        Some(part) => report::part_in(form, part.into(), &chain, &record, &history, page)?,
         None => html_in(form, &chain, &record, &history, page)?,
     };
     #[expect(
@@ -89,6 +90,14 @@ pub async fn run(global: &Global, args: Report) -> Result<(), Failure> {
         output::note(format_args!(
             "warning: form 1 leaves out replaced units, earlier absences, other draws, and who could \
              have chosen the result; use it only to compare with a sealed report"
+        ));
+    } else if matches!(form, Form::Second | Form::Third) && omits_concurrent(&record.lottery.state)
+    {
+        output::note(format_args!(
+            "warning: for this lottery, form {} leaves out the length of hearings, and lotteries that ran at \
+             the same time; use form {} for a new report",
+            form.number(),
+            form.number() + 2
         ));
     }
     let header = record.lottery.checkpoint.header();

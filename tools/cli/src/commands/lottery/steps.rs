@@ -187,6 +187,7 @@ pub async fn contribute(global: &Global, args: Contribute) -> Result<(), Failure
     let contributor = key_file::seed(&args.seed_key)?;
     let author = key_file::author(&args.author_key)?;
     let session = session::connect(&global.settings()?).await?;
+    assurance::warn_of_others(&session, &args.id).await?;
     let given = contribute::contribute(&session, &args.id, &contributor, &author).await?;
     let lottery = &given.recorded.lottery;
     let expected = close::expected(lottery.rules()?, &lottery.state).count();

@@ -49,7 +49,7 @@ fn checked(office: &Office, serial: u64) -> String {
 
 #[test]
 fn absences_and_replaced_flats_stay_in_the_list_the_record_and_the_report() {
-    for (edition, how) in [(4, "without a hearing"), (NEWEST_RULES, "after a hearing")] {
+    for (edition, how) in [(4, "without a hearing"), (5, "after a hearing of 1 second")] {
         let (lottery, order) = moved(edition);
         let office = Office::of(&lottery);
         let [list, _] = office.text("choices", &[]);
@@ -76,7 +76,7 @@ fn absences_and_replaced_flats_stay_in_the_list_the_record_and_the_report() {
                 "or was given it instead",
                 "that no chosen unit was replaced",
             ],
-            _ => ["chose 1-2801, and now has 1-0103", "after a hearing"],
+            _ => ["chose 1-2801, and now has 1-0103", how],
         };
         assert_says(&checked(&office, order[0]), &first);
         assert_says(

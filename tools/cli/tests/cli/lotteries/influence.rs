@@ -4,6 +4,7 @@ use std::fs;
 
 use cairn_client::system::now_ms;
 use cairn_ledger::chain::NEWEST_RULES;
+use cairn_ledger::lottery::UNCERTIFIED_NAMESPACE;
 use cairn_proto::v1::{self, EntryKind};
 
 use super::{assert_says, recomputed, report_on, with, written};
@@ -139,9 +140,68 @@ fn every_result_says_who_could_have_chosen_it_and_names_the_draw_that_was_abando
         }
         for text in texts {
             let together = "Institution 4 and Registrar together could have chosen the result";
-            assert_says(&text, &[together, "1 other real draw", &other]);
+            assert_says(&text, &[together, "1 other real lottery", &other]);
         }
     }
+}
+
+#[test]
+fn a_lottery_that_ran_at_the_same_time_is_named_whatever_became_of_it() {
+    for (edition, is_certified) in [(4, true), (5, false), (5, true), (6, false), (6, true)] {
+        let mut earlier = published(Ledger::in_edition(edition));
+        earlier.ledger.now += 2_000;
+        earlier.certify();
+        let mut other = Lottery::open(earlier.ledger);
+        other.fill();
+        other.freeze();
+        let mut lottery = published(other.ledger);
+        lottery.ledger.now += 2_000;
+        lottery.certify();
+        other.ledger = lottery.ledger;
+        if is_certified {
+            other.contribute(&MEMBERS);
+            other.publish_all();
+            other.ledger.now += 2_000;
+            other.certify();
+        }
+        lottery.ledger = other.ledger;
+        let mut texts = everything_about(&lottery);
+        if edition < 6 {
+            assert_says(
+                &texts.remove(0),
+                &["that the organiser ran no other lottery"],
+            );
+        }
+        for text in texts {
+            assert_says(&text, &["1 other real lottery", &other.id.to_string()]);
+        }
+        // A sealed report of an earlier release stays as it was.
+        let office = Office::of(&lottery);
+        let report = office.path("sealed.html");
+        office.run("report", &["--form", "2", "--out", &report]);
+        let is_named = fs::read_to_string(&report)
+            .unwrap()
+            .contains(&other.id.to_string());
+        assert_eq!(is_named, edition == 6);
+    }
+}
+
+#[test]
+fn a_record_of_edition_4_with_a_list_of_other_draws_is_rejected() {
+    let (folder, lottery) = (
+        tempfile::tempdir().unwrap(),
+        published(Ledger::in_edition(4)),
+    );
+    let list = (lottery.ledger).map_receipt(UNCERTIFIED_NAMESPACE, b"Organiser");
+    let record = v1::LotteryFile {
+        uncertified: Some(list),
+        ..lottery.record()
+    };
+    let args = written(folder.path(), &lottery, &record);
+    assert_says(
+        &fails(&with(&["lottery", "recompute"], &args), 10),
+        &["it was edited"],
+    );
 }
 
 #[test]
@@ -162,7 +222,7 @@ fn an_opening_warns_of_a_real_draw_that_is_not_certified_and_of_no_other() {
         let (draft, key) = (live.path("open.draft"), live.key("notary"));
         let sign = live.args(&["lottery", "open", "--draft", &draft, "--notary-key", &key]);
         let read = stderr_of(&cairn(&sign).assert().success());
-        assert_says(&read, &["warning", "1 other real draw", &other]);
+        assert_says(&read, &["warning", "1 other real lottery", &other]);
     }
 }
 

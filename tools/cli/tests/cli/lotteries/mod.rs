@@ -40,8 +40,12 @@ fn with<'a>(command: &[&'a str], more: &'a [String]) -> Vec<&'a str> {
 }
 
 #[test]
-fn the_stored_record_of_edition_5_is_computed_again() {
-    let vectors = include_str!("../../../../../ledger/vectors/housing-5.json");
+fn the_stored_records_of_the_editions_5_and_6_are_computed_again() {
+    recomputes(include_str!("../../../../../ledger/vectors/housing-5.json"));
+    recomputes(include_str!("../../../../../ledger/vectors/housing-6.json"));
+}
+
+fn recomputes(vectors: &str) {
     let vectors: serde_json::Value = serde_json::from_str(vectors).unwrap();
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(
@@ -91,7 +95,7 @@ fn a_record_is_computed_again_offline_with_its_voided_attempt() {
     assert!(text.contains("1 voided; 2 drawn"), "{text}");
 }
 
-/// Nodes of earlier releases admitted such entries.
+/// Earlier editions accept such entries.
 #[test]
 fn a_restricted_entry_is_served_if_the_map_repeats_it_and_otherwise_called_withheld() {
     use v1::EntryKind::*;
@@ -104,7 +108,7 @@ fn a_restricted_entry_is_served_if_the_map_repeats_it_and_otherwise_called_withh
         (RosterChunk, false),
         (Objection, false),
     ] {
-        let mut ledger = Ledger::new();
+        let mut ledger = Ledger::in_edition(5);
         ledger.restricted = Some(kind);
         let Lottery { ledger, id, .. } = match kind {
             BeaconRound => Lottery::drawn_with_beacon(ledger),

@@ -13,8 +13,8 @@ use serde_json::Value;
 
 use super::auditor::{Auditor, Run, changeable, wait_until};
 use super::stories::{city, document, join, order, order_outside_mandate, signed_order};
-use crate::fake::Node;
 use crate::fake::genesis::{AUTHORITY, HEALTH, OFFICES, REGION, SHOP, mandate, public};
+use crate::fake::{Ledger, Node};
 use crate::scene::codes::{DAY, GRANTERS, Order, complete_order};
 use crate::scene::lottery::Lottery;
 
@@ -23,6 +23,51 @@ fn messages<'a>(run: &'a Run, name: &str) -> Vec<&'a str> {
         .iter()
         .map(|it| it["message"].as_str().unwrap())
         .collect()
+}
+
+#[test]
+fn orders_that_only_an_earlier_edition_accepts_are_reported() {
+    let mut ledger = city();
+    let grant = |ledger: &mut _, statuses: &[CodeStatus]| {
+        let statuses = statuses.iter().map(|it| i32::from(*it)).collect();
+        let granted = v1::Mandate {
+            statuses,
+            ..mandate(REGION, Role::Health)
+        };
+        Ledger::submit(
+            ledger,
+            EntryKind::MandateGrant,
+            &GRANTERS,
+            &public(AUTHORITY),
+            &granted,
+        );
+    };
+    let outliving = signed_order(&mut ledger, &Order::of(CodeStatus::Red, &[(1, 1)]).body);
+    let id = hash::plain(&outliving.envelope);
+    ledger.record(outliving);
+    grant(&mut ledger, &[CodeStatus::Red]);
+    complete_order(&mut ledger, &id, &[(1, 1)]);
+    grant(&mut ledger, &[CodeStatus::Yellow]);
+    order(&mut ledger, CodeStatus::Yellow, [2]);
+    let mut easing = Order::of(CodeStatus::Yellow, &[(1, 2)]);
+    easing.body.lapses_at_ms = ledger.now + 60_000;
+    easing.body.set_on_lapse(CodeStatus::Green);
+    easing.give(&mut ledger);
+
+    let whys = |run: &Run| {
+        let messages = messages(run, "rule-not-enforced");
+        ["has ended", "status early"]
+            .map(|why| messages.iter().filter(|it| it.contains(why)).count())
+    };
+    let replayed = Auditor::of(&ledger).once(&[&Node::for_auditors(&ledger).url], &[], 0);
+    assert_eq!(whys(&replayed), [1, 1]);
+    let public = Auditor::of(&ledger).once(&[&Node::start(&ledger).url], &[], 0);
+    assert_eq!(whys(&public), [1, 0]);
+    let orders = messages(&public, "order");
+    assert!(
+        orders.len() == 2 && orders[1].contains("yellow, and green"),
+        "{orders:?}"
+    );
 }
 
 #[test]

@@ -301,7 +301,10 @@ fn a_monitor_that_begins_after_an_erasure_resumes_from_a_true_state_and_finds_br
     use cairn_ledger::apply::{self, Bodies};
     use cairn_ledger::keyspace;
 
-    let mut ledger = city();
+    let mut ledger = crate::fake::Ledger::new();
+    super::stories::document(&mut ledger, "Minutes", v1::Visibility::Public);
+    ledger.restricted = Some(v1::EntryKind::CodeIssue);
+    crate::scene::codes::issue(&mut ledger, crate::fake::genesis::REGION, 1..=3, u64::MAX);
     let issue = apply::read_block(&ledger.state, 2, Bodies::All)
         .unwrap()
         .unwrap();

@@ -31,7 +31,7 @@ pub fn warnings(msg: Messages, facts: &LotteryFacts) -> Markup {
     }
 }
 
-/// The organiser's other lotteries that were drawn and not certified, with links.
+/// The organiser's other lotteries, with links.
 pub fn other_draws(msg: Messages, others: &OtherDraws) -> Markup {
     let Some(draws) = others.count().filter(|draws| *draws > 0) else {
         return html! {};

@@ -6,10 +6,12 @@
 //! - `governance`: members, rules, authors, mandates and erasure.
 //! - `lotteries`: their status, voids and replaced units.
 //! - `orders`: orders, their effects, and unusual days.
+//! - `later_rules`: entries that only an earlier edition of the rules accepts.
 //! - `act`: one entry, and how its events are written.
 
 mod act;
 mod governance;
+mod later_rules;
 mod lotteries;
 mod orders;
 
@@ -51,11 +53,11 @@ impl<'a> Acts<'a> {
         governance::restart(&self.reporter, header, epochs)
     }
 
-    /// Takes an entry whose row was written.
+    /// Takes an entry whose row was written, with the details of its outcome if it was replayed.
     pub fn entry(
         &mut self,
         header: &v1::Header,
-        entry: &BlockEntry,
+        (entry, details): (&BlockEntry, Option<&String>),
         signers: &Signers,
         states: &OrderStates<'_>,
         authors: &Authors,
@@ -67,6 +69,7 @@ impl<'a> Acts<'a> {
             signers,
         };
         watched_keys(&act)?;
+        later_rules::entry(&act, details)?;
         match (entry.envelope.kind(), rows::reason(entry)) {
             (EntryKind::StatusOrder, Some(reason)) => orders::rejected(&act, reason),
             (_, Some(_)) => Ok(()),

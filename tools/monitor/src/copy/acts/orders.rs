@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use cairn_client::text::{date, many, timestamp};
 use cairn_ledger::code::{DAY_MS, ORDER_NAMESPACE};
+use cairn_ledger::edition::EASING_NEEDS_MANDATE;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::map;
 use cairn_ledger::state::StateRead;
@@ -23,6 +24,7 @@ use crate::feed::order_of;
 /// A day is compared with so many days, itself included.
 const COMPARED_DAYS: u64 = 30;
 const QUARTER_MS: u64 = 900_000;
+const HOUR_MS: u64 = 3_600_000;
 
 /// Where the states of orders are.
 pub(in crate::copy) enum OrderStates<'a> {
@@ -83,7 +85,10 @@ pub(super) fn order(act: &Act<'_>) -> Result<()> {
     let is_selected = |status| config.order_statuses.contains(&status);
     let causes_selected =
         is_selected(order.status()) || lapses_at.is_some() && is_selected(order.on_lapse());
-    if order.count < config.order_codes && !causes_selected {
+    // Such an order is the way to end a status that the mandate could not order away.
+    let lapses_at_once = !EASING_NEEDS_MANDATE.is_in(act.header.rules_version)
+        && (1..=act.header.timestamp_ms + HOUR_MS).contains(&order.lapses_at_ms);
+    if order.count < config.order_codes && !causes_selected && !lapses_at_once {
         return Ok(());
     }
     let v1::StatusOrder {

@@ -32,7 +32,7 @@ pub async fn dry_run(
     problems: &mut Problems,
 ) -> Result<Expected, Failure> {
     let checkpoint = session.checkpoint().await?;
-    let changes = current_changes(&what.states(session, problems).await?);
+    let changes = current_changes(&what.states(session, signers, problems).await?);
     let order = what.compose(&changes, system::now_ms());
     let entry = what.signed(session, signers, &order)?;
     Ok(Expected {

@@ -2,7 +2,7 @@
 //!
 //! The present state of each code is proven first. The order contains the expected sequence
 //! numbers, so it fails if somebody else changes a code in between. Codes that were never issued,
-//! or belong to another region, are reported with their lines before anything is submitted. An
+//! belong to another region, or have a status that the mandate may not end, are reported with their lines before anything is submitted. An
 //! order with a resume file continues after an interruption and is never submitted twice. Without
 //! one, this holds for a few minutes ([`single`]).
 
@@ -15,6 +15,7 @@ mod resume_file;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use cairn_client::authors;
 use cairn_client::cause;
 use cairn_client::clock;
 use cairn_client::drafts;
@@ -27,7 +28,8 @@ use cairn_client::single;
 use cairn_client::submit::{accepted, draft, sign_entry};
 use cairn_client::system;
 use cairn_ledger::canonical;
-use cairn_ledger::code::{DAY_MS, changes_root};
+use cairn_ledger::code::rules::ends_early;
+use cairn_ledger::code::{DAY_MS, MANDATE_NAMESPACE, changes_root, mandate_key};
 use cairn_ledger::entry::{self, Signer};
 use cairn_ledger::hash::Hash;
 use cairn_proto::v1::{self, EntryKind, EntryState, Visibility, WaitFor};
@@ -35,6 +37,7 @@ use cairn_proto::v1::{self, EntryKind, EntryState, Visibility, WaitFor};
 use super::codes_file::List;
 use super::{STEP_MS, recent_times, states};
 use crate::files::problems::Problems;
+use crate::text::language::Both;
 use changes::{Change, Code, before_newest_order, current_changes};
 use chunks::Chunks;
 use resume_file::{OrderRequest, SignedOrder};
@@ -243,7 +246,10 @@ impl Job<'_> {
     /// The codes with their present states.
     async fn codes(self) -> Result<Vec<Code>, Failure> {
         let mut problems = Problems::default();
-        let codes = self.what.states(self.session, &mut problems).await?;
+        let codes = self
+            .what
+            .states(self.session, self.signers, &mut problems)
+            .await?;
         match problems.is_empty() {
             true => Ok(codes),
             false => Err(problems.into_failure(&self.what.codes.file)),
@@ -337,15 +343,47 @@ impl Job<'_> {
     }
 }
 
+/// The mandate under which the authority orders now, if it has one.
+async fn mandate_of(
+    session: &Session,
+    signers: &Signers,
+    region: &str,
+) -> Result<Option<v1::Mandate>, Failure> {
+    let Some(authority) = authors::signer(session, &signers.authority).await? else {
+        return Ok(None);
+    };
+    let key = mandate_key(&authority.id, region);
+    let state: Option<v1::MandateState> = session.map_message(MANDATE_NAMESPACE, &key).await?;
+    Ok(state.filter(|it| !it.revoked).and_then(|it| it.mandate))
+}
+
 impl Order {
     /// The codes that can be changed, in ascending order. The others are added to the problems.
     async fn states(
         &self,
         session: &Session,
+        signers: &Signers,
         problems: &mut Problems,
     ) -> Result<Vec<Code>, Failure> {
-        let region = &self.order.region;
-        let mut found = states::of_region(session, region, &self.codes, problems).await?;
+        let (region, now_ms) = (&self.order.region, system::now_ms());
+        let order = self.compose(&[], now_ms);
+        let mandate = mandate_of(session, signers, region).await?;
+        // Any other order is rejected as a whole, which says more.
+        let mandate = mandate.filter(|mandate| mandate.statuses.contains(&order.status));
+        let problem = |state: &v1::CodeState| {
+            let status = ends_early(&order, mandate.as_ref()?, state, now_ms)?;
+            let (zh, en) = match status {
+                v1::CodeStatus::Red => ("红码", "red"),
+                _ => ("黄码", "yellow"),
+            };
+            Some(Both::of(
+                format!("这个决定会提前结束它的{zh}，而本单位的权限不允许；请删掉这一行"),
+                format!(
+                    "the order would end this code's {en} status early, which the mandate does not allow"
+                ),
+            ))
+        };
+        let mut found = states::usable(session, region, &self.codes, problems, problem).await?;
         found.sort_unstable_by_key(|(code, _)| *code);
         Ok(found)
     }

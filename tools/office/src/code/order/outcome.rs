@@ -107,9 +107,18 @@ fn rejected_changes(
     let shows = |state: &v1::CodeState| state.order_id == order_id.0[..];
     let pairs = changes.iter().zip(states);
     let others = pairs.filter(|(_, state)| !state.as_ref().is_some_and(shows));
-    let rejected = others
-        .map(|((code, expected), state)| changeable(region, code, *expected, state.clone()).err());
-    rejected.flatten().collect()
+    let rejected = others.map(|(&(code, expected), state)| {
+        // Only the mandate can have kept the order from a code that is as expected.
+        changeable(region, &code, expected, state.clone())
+            .err()
+            .unwrap_or(Rejected {
+                code,
+                expected,
+                found: Some(expected),
+                reason: v1::RejectReason::OutsideMandate,
+            })
+    });
+    rejected.collect()
 }
 
 #[cfg(test)]

@@ -18,6 +18,7 @@ use cairn_ledger::admission;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
 use cairn_ledger::disclosure::is_in_lottery_record;
+use cairn_ledger::edition::CONCURRENT_DRAWS;
 use cairn_ledger::epochs::Epochs;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::facts::LotteryFacts;
@@ -54,10 +55,9 @@ impl Record {
         let mut lottery = lottery_of(chain, file.lottery.unwrap_or_default())?;
         let voided = voided_of(chain, &lottery, &file.attempts)?;
         let names = Names::of(chain, &file.authors)?;
-        lottery.others = match others::key(&lottery.state) {
-            Some(key) => listed_beside(chain, &lottery, key, file.uncertified.as_ref())?,
-            None => found_beside(chain, &lottery, &names, &file.authors)?,
-        };
+        let listed = listed_beside(chain, &lottery, file.uncertified.as_ref())?;
+        let found = found_beside(chain, &lottery, &names, &file.authors)?;
+        lottery.others = found_draws(&lottery.id, listed, &found);
         let followed = Epochs::follow(chain, &lottery.receipt.epoch_changes);
         let mut entries = Vec::new();
         let mut sources = Vec::new();
@@ -103,9 +103,12 @@ impl Record {
 
     /// What people have to know about the lottery besides its result, and what the record does not show.
     pub fn facts(&self, chain: &Chain) -> LotteryFacts {
+        self.facts_with(chain, self.lottery.others.clone())
+    }
+
+    pub(crate) fn facts_with(&self, chain: &Chain, others: OtherDraws) -> LotteryFacts {
         let name_of = |key: &[u8]| name_in(&self.names, key);
-        let (state, others) = (&self.lottery.state, self.lottery.others.clone());
-        LotteryFacts::of_record(chain, state, &self.entries, &name_of, others)
+        LotteryFacts::of_record(chain, &self.lottery.state, &self.entries, &name_of, others)
     }
 
     /// All chunks of the roster, in order.
@@ -164,13 +167,18 @@ fn lottery_of(chain: &Chain, receipt: v1::MapReceipt) -> Result<Proven, Failure>
     }
 }
 
-/// The organiser's other draws, from the ledger's list of them, which the record must prove.
+/// The organiser's other draws, from the ledger's list of them, which the record must prove. None for a
+/// lottery that is older than such lists.
 fn listed_beside(
     chain: &Chain,
     lottery: &Proven,
-    key: &[u8],
     receipt: Option<&v1::MapReceipt>,
-) -> Result<OtherDraws, Failure> {
+) -> Result<Option<OtherDraws>, Failure> {
+    let Some(key) = others::key(&lottery.state) else {
+        let message = "the record has a list of other draws, which a lottery of its edition does not have, so \
+                       it was edited; export it again";
+        return receipt.map_or(Ok(None), |_| Err(Failure::InvalidProof(message.to_owned())));
+    };
     let value = receipt.map(|receipt| verify::map_receipt(chain, receipt));
     let value = value.transpose().map_err(rejected)?.filter(|value| {
         let is_recent = value.checkpoint.header().height >= lottery.checkpoint.header().height;
@@ -183,28 +191,39 @@ fn listed_beside(
                 .to_owned(),
         )
     })?;
-    Ok(OtherDraws::from_map(
+    let value = value.value.as_deref();
+    Ok(Some(OtherDraws::from_map(
         &lottery.id,
         &lottery.state,
-        value.value.as_deref(),
-    ))
+        value,
+    )))
 }
 
-/// The organiser's other draws that follow the authors in the record of a lottery from before edition 5.
+/// The organiser's other lotteries that follow the authors in the record of a lottery from before edition 6.
 fn found_beside(
     chain: &Chain,
     lottery: &Proven,
     names: &Names,
     receipts: &[v1::MapReceipt],
-) -> Result<OtherDraws, Failure> {
+) -> Result<Vec<Proven>, Failure> {
     let states = receipts
         .iter()
         .filter(|receipt| receipt.namespace == NAMESPACE);
     let states = states.map(|receipt| lottery_of(chain, receipt.clone()));
     let mut found = states.collect::<Result<Vec<Proven>, Failure>>()?;
     let organiser = names.get(&lottery.state.organiser);
-    found.retain(|other| names.get(&other.state.organiser) == organiser);
-    Ok(found_draws(&lottery.id, &found))
+    let is_counted = CONCURRENT_DRAWS.applies_to(&lottery.state);
+    found.retain(|other| {
+        let state = &other.state;
+        // A record does not have the times of the openings.
+        let is_other = others::is_uncertified_draw(state)
+            || others::ran_beside((&lottery.state, 0), (state, 0));
+        !is_counted
+            && is_other
+            && other.id != lottery.id
+            && names.get(&state.organiser) == organiser
+    });
+    Ok(found)
 }
 
 /// The states of the attempts that the lottery's state lists as voided.

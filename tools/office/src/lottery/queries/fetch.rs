@@ -40,14 +40,12 @@ pub async fn fetch(
     let signatures = entries.iter().flat_map(|(_, entry)| &entry.signatures);
     let signers = signatures.map(|signature| signature.public_key.clone());
     let mut keys: Vec<Bytes> = signers.chain(list::offices(&lottery)?).collect();
-    let (mut uncertified, mut drawn) = (None, Vec::new());
-    if let Some(key) = others::key(&lottery.state) {
-        uncertified = Some(session.map_receipt(UNCERTIFIED_NAMESPACE, key).await?.0);
-    } else {
-        let organiser = authors::name(session, &lottery.state.organiser).await?;
-        drawn = list::uncertified(session, &organiser, id).await?;
-        keys.extend(drawn.iter().map(|other| other.state.organiser.clone()));
-    }
+    let uncertified = match others::key(&lottery.state) {
+        Some(key) => Some(session.map_receipt(UNCERTIFIED_NAMESPACE, key).await?.0),
+        None => None,
+    };
+    let drawn = list::unproven_others(session, &lottery).await?;
+    keys.extend(drawn.iter().map(|other| other.state.organiser.clone()));
     let mut authors = authors::receipts(session, keys).await?;
     // Older programs verify these proofs and ignore them. They would reject a new field.
     authors.extend(drawn.into_iter().map(|other| other.receipt));

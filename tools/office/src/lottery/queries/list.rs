@@ -2,12 +2,15 @@
 
 use bytes::Bytes;
 use cairn_client::authors::{self, Names};
+use cairn_client::entries;
 use cairn_client::failure::Failure;
 use cairn_client::session::{Session, lottery_client};
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::UNCERTIFIED_NAMESPACE;
 use cairn_ledger::lottery::facts::LotteryFacts;
-use cairn_ledger::lottery::others::{self, OtherDraws, is_uncertified_draw};
+use cairn_ledger::lottery::others::{
+    self, OtherDraws, is_running, is_uncertified_draw, ran_beside,
+};
 use cairn_proto::v1;
 
 use crate::lottery::state::{Proven, found_draws, name_in};
@@ -25,19 +28,19 @@ pub async fn list(session: &Session) -> Result<Vec<Proven>, Failure> {
 /// the result, and the organiser's other draws.
 pub async fn facts(session: &Session, lottery: &Proven) -> Result<LotteryFacts, Failure> {
     let names = names(session, offices(lottery)?).await?;
-    let others = match others::key(&lottery.state) {
+    let listed = match others::key(&lottery.state) {
         Some(key) => {
             let (_, value) = session.map_receipt(UNCERTIFIED_NAMESPACE, key).await?;
-            OtherDraws::from_map(&lottery.id, &lottery.state, value.value.as_deref())
-        }
-        None => {
-            let organiser = names.get(&lottery.state.organiser);
-            found_draws(
+            Some(OtherDraws::from_map(
                 &lottery.id,
-                &uncertified(session, organiser, &lottery.id).await?,
-            )
+                &lottery.state,
+                value.value.as_deref(),
+            ))
         }
+        None => None,
     };
+    let found = unproven_others(session, lottery).await?;
+    let others = found_draws(&lottery.id, listed, &found);
     let name_of = |key: &[u8]| name_in(&names, key);
     Ok(LotteryFacts::of(
         &session.chain,
@@ -61,15 +64,54 @@ pub(crate) async fn names(
     Names::of(&session.chain, &authors::receipts(session, keys).await?)
 }
 
-/// The real lotteries of the institution with this name that were drawn and are not certified, except
-/// `own`. They are compared by name, because an institution can have several keys.
-pub(crate) async fn uncertified(
+/// The organiser's other lotteries that the proofs of an earlier edition leave out, as far as a node lists
+/// them: those that ran beside this one and, if the map has no list for it, the uncertified draws.
+pub(crate) async fn unproven_others(
+    session: &Session,
+    lottery: &Proven,
+) -> Result<Vec<Proven>, Failure> {
+    let (state, has_list) = (&lottery.state, others::key(&lottery.state).is_some());
+    // The caveats say what the map's list omits.
+    if has_list && (!others::omits_concurrent(state) || session.has_only_replicas().await) {
+        return Ok(Vec::new());
+    }
+    let opened_ms = async |lottery: &v1::LotteryState| {
+        let opening = entries::fetch(session, lottery.open_leaf_index).await;
+        opening.map(|entry| entry.timestamp_ms)
+    };
+    let own = (state, opened_ms(state).await?);
+    let is_wanted = |other: &v1::LotteryState, opened_ms| {
+        !has_list && is_uncertified_draw(other) || ran_beside(own, (other, opened_ms))
+    };
+    let organiser = authors::name(session, &state.organiser).await?;
+    let mut found = Vec::new();
+    for other in of_organiser(session, &organiser, &lottery.id, |it| is_wanted(it, 0)).await? {
+        if is_wanted(&other.state, opened_ms(&other.state).await?) {
+            found.push(other);
+        }
+    }
+    Ok(found)
+}
+
+/// The lotteries that a new one of this organiser would name.
+pub(crate) async fn running(
     session: &Session,
     organiser: &str,
     own: &Hash,
 ) -> Result<Vec<Proven>, Failure> {
-    let mut found = select(session, is_uncertified_draw).await?;
-    found.retain(|other| other.id != *own && is_uncertified_draw(&other.state));
+    of_organiser(session, organiser, own, is_running).await
+}
+
+/// The `wanted` lotteries of the institution with this name, except `own`. They are compared by name, because
+/// an institution can have several keys.
+async fn of_organiser(
+    session: &Session,
+    organiser: &str,
+    own: &Hash,
+    wanted: impl Fn(&v1::LotteryState) -> bool,
+) -> Result<Vec<Proven>, Failure> {
+    let mut found = select(session, &wanted).await?;
+    found.retain(|other| other.id != *own && wanted(&other.state));
     let keys: Vec<Bytes> = found.iter().map(|l| l.state.organiser.clone()).collect();
     let names = names(session, keys).await?;
     found.retain(|other| names.get(&other.state.organiser) == organiser);
@@ -79,7 +121,7 @@ pub(crate) async fn uncertified(
 /// The proven states of the lotteries that are `wanted` by what the node says about them.
 async fn select(
     session: &Session,
-    wanted: fn(&v1::LotteryState) -> bool,
+    wanted: impl Fn(&v1::LotteryState) -> bool,
 ) -> Result<Vec<Proven>, Failure> {
     let mut lotteries = Vec::new();
     let mut page_token = String::new();
@@ -95,7 +137,7 @@ async fn select(
         let page = page.await?.into_inner();
         for listed in &page.lotteries {
             let id = Hash::from_slice(&listed.lottery_id);
-            if let Some(id) = id.filter(|_| listed.lottery.as_ref().is_none_or(wanted)) {
+            if let Some(id) = id.filter(|_| listed.lottery.as_ref().is_none_or(&wanted)) {
                 lotteries.push(Proven::read(session, &id).await?);
             }
         }

@@ -2,6 +2,7 @@
 
 use super::form::Form;
 use super::html::Html;
+use super::sealed_forms;
 use super::subject::Subject;
 use super::words::Both;
 use crate::lottery::told;
@@ -43,7 +44,11 @@ pub fn unproven(page: &mut Html, subject: &Subject<'_>) {
 
 /// What the ledger's rules say that this record does not prove.
 fn of_record(subject: &Subject<'_>) -> Vec<Both> {
-    let caveats = subject.facts.caveats.iter().copied().map(told::caveat);
+    let words = match subject.may_be_sealed {
+        true => sealed_forms::caveat,
+        false => told::caveat,
+    };
+    let caveats = subject.facts.caveats.iter().copied().map(words);
     let documents = Both::of(
         "所引文件的内容属实：账本只有其指纹",
         "that the content of the documents is true: the ledger contains only their hashes",

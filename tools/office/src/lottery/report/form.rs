@@ -1,4 +1,4 @@
-//! The forms of a report, and the parts of the third one.
+//! The forms of a report, and the parts of those in Chinese.
 
 use cairn_proto::v1::{LotteryStage, Role, RulingDecision};
 
@@ -13,14 +13,19 @@ pub enum Form {
     /// Only to compare with a sealed report that names no form. It leaves out replaced units, earlier
     /// absences, other draws, and who could have chosen the result.
     First,
+    /// Like the fourth. For a lottery from before edition 6, it leaves out the length of hearings, and the
+    /// organiser's other lotteries except its uncertified draws.
+    Second,
+    /// Like the fifth, and it leaves out the same as the second.
+    Third,
     /// With everything that the record shows, in the terms of the desk.
     #[default]
-    Second,
-    /// In Chinese only, and in [parts](Part).
-    Third,
+    Fourth,
+    /// Like the fourth, but in Chinese only, and in [parts](Part).
+    Fifth,
 }
 
-/// A file of a report in the third form.
+/// A file of a report in a form with parts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Part {
@@ -35,7 +40,14 @@ pub enum Part {
 impl Form {
     /// The form with this number, which a report states in its appendix.
     pub fn numbered(number: u32) -> Option<Form> {
-        let mut all = [Form::First, Form::Second, Form::Third].into_iter();
+        let mut all = [
+            Form::First,
+            Form::Second,
+            Form::Third,
+            Form::Fourth,
+            Form::Fifth,
+        ]
+        .into_iter();
         all.find(|form| form.number() == number)
     }
 
@@ -45,6 +57,22 @@ impl Form {
             Form::First => 1,
             Form::Second => 2,
             Form::Third => 3,
+            Form::Fourth => 4,
+            Form::Fifth => 5,
+        }
+    }
+
+    /// Whether it is in Chinese only, and in several files.
+    pub fn has_parts(self) -> bool {
+        self.layout() == Form::Third
+    }
+
+    /// The first form that has the same pages.
+    pub(super) fn layout(self) -> Form {
+        match self {
+            Form::Fourth => Form::Second,
+            Form::Fifth => Form::Third,
+            form => form,
         }
     }
 
@@ -60,7 +88,7 @@ impl Form {
     pub(super) fn winners_on_cover(self) -> usize {
         match self {
             Form::First => 54,
-            Form::Second | Form::Third => 27,
+            _ => 27,
         }
     }
 

@@ -147,8 +147,8 @@ impl Html {
         page.markup(HEAD);
         page.markup(match form {
             Form::First => "",
-            Form::Second => DENSE,
-            Form::Third => THIRD,
+            Form::Second | Form::Fourth => DENSE,
+            Form::Third | Form::Fifth => THIRD,
         });
         if mark.is_some() {
             page.markup(MARK);

@@ -15,6 +15,7 @@ mod html;
 mod notes;
 mod page;
 mod roster;
+mod sealed_forms;
 mod statement;
 mod subject;
 mod summary;
@@ -39,7 +40,7 @@ pub fn html(
     html_in(Form::default(), chain, record, history, node)
 }
 
-/// Like [`html`], in any form; of the third, this is the main part. Fails for a lottery that is newer than the form.
+/// Like [`html`], in any form; of one with parts, this is the main part. Fails for a lottery that is newer than the form.
 pub fn html_in(
     form: Form,
     chain: &Chain,
@@ -55,9 +56,9 @@ pub fn html_in(
              in form 1, which would leave out facts; use the present form"
         )));
     }
-    match form {
-        Form::Third => part(Part::Main, chain, record, history, node),
-        form => page::of(form, chain, record, history, node),
+    match form.has_parts() {
+        true => part_in(form, Part::Main, chain, record, history, node),
+        false => page::of(form, chain, record, history, node),
     }
 }
 
@@ -69,5 +70,21 @@ pub fn part(
     history: &History<'_>,
     node: Option<&str>,
 ) -> Result<String, Failure> {
-    page::part(part, chain, record, history, node)
+    part_in(Form::Third, part, chain, record, history, node)
+}
+
+/// Like [`part`], in any form that [has parts](Form::has_parts).
+pub fn part_in(
+    form: Form,
+    part: Part,
+    chain: &Chain,
+    record: &Record,
+    history: &History<'_>,
+    node: Option<&str>,
+) -> Result<String, Failure> {
+    if !form.has_parts() {
+        let message = format!("form {} has no parts; use form 5", form.number());
+        return Err(Failure::Usage(message));
+    }
+    page::part(form, part, chain, record, history, node)
 }

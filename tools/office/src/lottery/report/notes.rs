@@ -11,6 +11,7 @@ use cairn_ledger::lottery::rows::RowName;
 
 use super::form::Form;
 use super::html::{Cell, Html};
+use super::sealed_forms;
 use super::subject::{Subject, fact};
 use super::words::Both;
 use crate::lottery::told;
@@ -28,6 +29,13 @@ pub fn on_cover(subject: &Subject<'_>) -> Option<(Both, Cell)> {
             .filter(|history| has(history))
             .count() as u64
     };
+    let others = match subject.may_be_sealed {
+        true => (
+            "主办方未经确认的其他摇号",
+            "other draws that are not certified",
+        ),
+        false => ("主办方的其他摇号", "other lotteries of the organiser"),
+    };
     let counted = [
         (facts.voided.len() as u64, "作废的摇号", "voided attempts"),
         (
@@ -36,8 +44,8 @@ pub fn on_cover(subject: &Subject<'_>) -> Option<(Both, Cell)> {
                 .count()
                 .filter(|_| !facts.is_test_draw)
                 .unwrap_or(0),
-            "主办方未经确认的其他摇号",
-            "other draws that are not certified",
+            others.0,
+            others.1,
         ),
         (
             rows(|history| !history.replacements.is_empty()),
@@ -89,7 +97,10 @@ pub fn section(page: &mut Html, subject: &Subject<'_>) {
     let facts = &subject.facts;
     page.section(Both::of("须知", "What to know about this result"));
     let mut notes = vec![told::attempt(facts), told::influence(&facts.influence)];
-    notes.extend(told::others(&facts.others));
+    notes.extend(match subject.may_be_sealed {
+        true => sealed_forms::others(&facts.others),
+        false => told::others(&facts.others),
+    });
     notes.extend(told::postponements(facts));
     notes.extend(alike(subject));
     notes.extend(may_lack_choices(subject).then(|| {

@@ -36,15 +36,16 @@ pub fn of(
     Ok(page.finish())
 }
 
-/// Writes a part of the third form.
+/// Writes a part of a form that has parts.
 pub fn part(
+    form: Form,
     part: Part,
     chain: &Chain,
     record: &Record,
     history: &History<'_>,
     node: Option<&str>,
 ) -> Result<String, Failure> {
-    let subject = &Subject::of(Form::Third, chain, record, history)?;
+    let subject = &Subject::of(form, chain, record, history)?;
     match part {
         Part::Appendix => Ok(appendix(chain, subject)),
         Part::Statement => {
@@ -66,7 +67,7 @@ pub fn part(
             let appendix = cairn_ledger::hash::plain(appendix(chain, subject).as_bytes());
             page.section(chinese("附录（另册）")).facts(&[
                 (chinese("附录文件的指纹"), Cell::Hash(appendix.to_string())),
-                (chinese("报告格式"), number(Form::Third.number())),
+                (chinese("报告格式"), number(subject.form_number)),
             ]);
             Ok(page.finish())
         }
@@ -150,7 +151,7 @@ fn head(page: &mut Html, chain: &Chain, subject: &Subject<'_>) {
         ),
     ]);
     if subject.form != Form::First {
-        let form = number(subject.form.number());
+        let form = number(subject.form_number);
         page.facts(&[fact("报告格式", "Form of this report", form)]);
     }
     page.markup("<div class=\"box\">");

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use cairn_client::failure::Failure;
 use cairn_client::text::count;
 use cairn_ledger::chain::Chain;
+use cairn_ledger::edition::CONCURRENT_DRAWS;
 use cairn_ledger::lottery::choices::{ChoiceHistory, of_record};
 use cairn_ledger::lottery::facts::LotteryFacts;
 use cairn_ledger::lottery::recorded::Recorded;
@@ -15,6 +16,7 @@ use cairn_proto::v1::{self, SeedProfile};
 
 use super::form::Form;
 use super::html::Cell;
+use super::sealed_forms;
 use super::words::Both;
 use crate::lottery::files::record::Record;
 use crate::lottery::queries::history::{Attempt, History};
@@ -22,7 +24,11 @@ use crate::text::beacon::completing;
 
 /// Data that the sections share.
 pub struct Subject<'a> {
+    /// The [layout](Form::layout) of the report's form.
     pub form: Form,
+    pub form_number: u32,
+    /// Whether an earlier release can have written this report, whose words it then keeps.
+    pub may_be_sealed: bool,
     pub record: &'a Record,
     pub history: &'a History<'a>,
     pub rules: &'a v1::LotteryOpen,
@@ -41,14 +47,23 @@ impl<'a> Subject<'a> {
         history: &'a History<'a>,
     ) -> Result<Subject<'a>, Failure> {
         let rules = record.lottery.rules()?;
+        let state = &record.lottery.state;
+        let may_be_sealed = form == form.layout() && !CONCURRENT_DRAWS.applies_to(state);
+        let (mut facts, mut choices) = (record.facts(chain), of_record(state, &record.entries));
+        if may_be_sealed {
+            facts = sealed_forms::facts(chain, record);
+            sealed_forms::forget_hearings(&mut choices);
+        }
         Ok(Subject {
-            form,
+            form: form.layout(),
+            form_number: form.number(),
+            may_be_sealed,
             record,
             history,
             rules,
             beacon: completing(chain, rules)?,
-            facts: record.facts(chain),
-            choices: of_record(&record.lottery.state, &record.entries),
+            facts,
+            choices,
         })
     }
 

@@ -11,6 +11,7 @@ use cairn_client::session::Session;
 use cairn_client::submit::{entry_id, new_draft};
 use cairn_client::{drafts, file, single};
 use cairn_ledger::canonical;
+use cairn_ledger::code::DAY_MS;
 use cairn_ledger::edition::UNIT_LISTS;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::lottery::influence::{Influence, SeedSource, check_closed};
@@ -36,7 +37,7 @@ pub struct Review {
     pub offices: Vec<(Role, String)>,
     /// Who together could choose the result.
     pub influence: Influence,
-    /// The organiser's real lotteries that were drawn and are not certified.
+    /// The organiser's real lotteries that were frozen and are not finished.
     pub others: OtherDraws,
     /// What everybody has to read before signing.
     pub warnings: Vec<Both>,
@@ -91,8 +92,8 @@ pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review
     }
     let influence = Influence::of_rules(&session.chain, &rules, &|key| name_in(&names, key));
     let id = entry_id(entry);
-    let drawn = list::uncertified(session, &organiser_name, &id).await?;
-    let others = found_draws(&id, &drawn);
+    let running = list::running(session, &organiser_name, &id).await?;
+    let others = found_draws(&id, None, &running);
     let edition = session.checkpoint().await?.header().rules_version;
     let mut warnings = Vec::new();
     if !rules.test_draw {
@@ -101,6 +102,7 @@ pub async fn review(session: &Session, entry: &v1::SignedEntry) -> Result<Review
         }
         warnings.extend(told::others(&others));
         warnings.extend(without_units(&rules, edition));
+        warnings.extend(short_periods(&rules));
     }
     warnings.extend(alike_units(&rules.units));
     warnings.extend(too_few_units(&rules));
@@ -132,6 +134,43 @@ fn too_few_contributors(
         ),
     )
     .into_failure(Failure::Failed)
+}
+
+/// Warns of periods in which applicants can hardly learn that they have to act.
+fn short_periods(rules: &v1::LotteryOpen) -> Option<Both> {
+    let periods = [
+        (rules.notice_ms, "公示期", "the notice period"),
+        (
+            rules.objection_window_ms,
+            "异议期和申辩期",
+            "the period for objections and hearings",
+        ),
+        (
+            rules.redemption_window_ms,
+            "领取期限",
+            "the period for redemption",
+        ),
+    ];
+    let short = periods
+        .into_iter()
+        .filter(|(ms, ..)| (1..DAY_MS).contains(ms));
+    let short = short.map(|(ms, zh, en)| {
+        let length = told::period(ms);
+        Both::of(
+            format!("{zh}只有 {}", length.zh),
+            format!("{en} is only {}", length.en),
+        )
+    });
+    let Both { zh, en } = told::joined(short, "；", "; ");
+    (!en.is_empty()).then(|| {
+        Both::of(
+            format!("{zh}。不足一天，申请人很难及时得知并作出反应。请延长期限，或改为测试摇号。"),
+            format!(
+                "{en}. Applicants can hardly learn of a period of less than a day in time; make it longer, or \
+                 hold a test draw"
+            ),
+        )
+    })
 }
 
 /// Warns if winners choose, and the rules could say from what but do not.
@@ -228,6 +267,28 @@ pub async fn submit(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_period_of_less_than_a_day_is_a_warning_and_none_at_all_is_not() {
+        let with = |notice_ms, objection_window_ms, redemption_window_ms| {
+            let rules = v1::LotteryOpen {
+                notice_ms,
+                objection_window_ms,
+                redemption_window_ms,
+                ..Default::default()
+            };
+            short_periods(&rules).map(|warning| warning.en)
+        };
+        assert_eq!(with(0, DAY_MS, 0), None);
+        let warning = with(DAY_MS - 1_000, 1, 3_600_000).unwrap_or_default();
+        for part in [
+            "period is only 86,399 seconds",
+            "hearings is only 1 millisecond;",
+            "is only 1 hour.",
+        ] {
+            assert!(warning.contains(part), "{warning}");
+        }
+    }
 
     #[test]
     fn a_list_with_fewer_units_than_prizes_is_a_warning() {

@@ -9,16 +9,18 @@ use cairn_proto::v1::{self, OrderMode, RejectReason, Visibility};
 use prost::Message;
 
 use super::check_ins::decode;
-use super::{RuleError, order_of, require};
+use super::{RuleError, easing, order_of, require};
 use crate::apps::health_codes::code::{
     NAMESPACE, ORDER_NAMESPACE, Rejected, change_leaf, history, rejected_root,
 };
 use crate::crypto::hash::Hash;
+use crate::data::edition::EASING_NEEDS_MANDATE;
 use crate::data::log::TreeHash;
 use crate::data::map;
 use crate::data::records::{self, Bodies};
 use crate::data::state::{StateError, StateRead, Writes};
 use crate::encoding::canonical;
+use crate::runtime::ctx::Ctx;
 
 /// The reasons for which [`changeable`] rejects a code.
 pub(super) const CODE_REASONS: [RejectReason; 3] = [
@@ -34,6 +36,9 @@ pub(super) struct Effects {
     /// Records of the replaced states.
     pub replaced: Writes,
     pub outcome: v1::OrderEffect,
+    /// Whether one of the changes ends a status early that the mandate may not end. Only earlier editions
+    /// make such a change.
+    pub ends_early: bool,
 }
 
 /// One change of an order.
@@ -128,14 +133,13 @@ fn blind(chunk: &v1::StatusChunk, code: &[u8; 32]) -> Bytes {
 
 /// The effect of the order with `state` if `last` is its last chunk.
 pub(super) fn compute(
-    entries: &dyn StateRead,
-    read: impl Fn(&[Hash]) -> Result<Vec<Option<Bytes>>, StateError>,
+    ctx: &Ctx<'_, '_>,
     state: &v1::OrderState,
+    mandate: &v1::Mandate,
     last: &v1::StatusChunk,
-    now_ms: u64,
 ) -> Result<Effects, RuleError> {
-    let order = order_of(state)?;
-    let chunks = chunks(entries, state, last)?;
+    let (order, now_ms) = (order_of(state)?, ctx.timestamp_ms);
+    let chunks = chunks(ctx.state, state, last)?;
     let changes = changes(&chunks);
     let leaf = |change: &Change<'_>| change_leaf(change.code, change.expected);
     let leaves: Vec<Hash> = changes.iter().map(leaf).collect();
@@ -145,8 +149,8 @@ pub(super) fn compute(
     )?;
     let mut changed = Vec::with_capacity(changes.len());
     let mut replaced = Vec::with_capacity(changes.len());
-    let mut rejected = Vec::new();
-    for (at, value) in codes(&changes, read)? {
+    let (mut rejected, mut ends_early) = (Vec::new(), false);
+    for (at, value) in codes(&changes, |keys| ctx.map_get_many(keys))? {
         let change = &changes[at];
         let before = match check_change(&order.region, change, value.as_ref())? {
             Ok(before) => before,
@@ -155,6 +159,19 @@ pub(super) fn compute(
                 continue;
             }
         };
+        if easing::ends_early(order, mandate, &before, now_ms).is_some() {
+            if EASING_NEEDS_MANDATE.is_in(ctx.edition) {
+                let why = Rejected {
+                    code: *change.code,
+                    expected: change.expected,
+                    found: Some(before.sequence),
+                    reason: RejectReason::OutsideMandate,
+                };
+                rejected.push((at, why));
+                continue;
+            }
+            ends_early = true;
+        }
         let past = v1::ReplacedState {
             state: value.unwrap_or_default(),
             blind: blind(change.chunk, change.code),
@@ -178,7 +195,10 @@ pub(super) fn compute(
     rejected.sort_unstable_by_key(|(at, _)| *at);
     let rejected: Vec<Rejected> = rejected.into_iter().map(|(_, why)| why).collect();
     if let (OrderMode::AllOrNothing, Some(first)) = (order.mode(), rejected.first()) {
-        return Err(first.reason.into());
+        return Err(match first.reason {
+            RejectReason::OutsideMandate => easing::rejection().into(),
+            reason => reason.into(),
+        });
     }
     let root = match rejected.is_empty() {
         true => Bytes::new(),
@@ -193,6 +213,7 @@ pub(super) fn compute(
         },
         changed,
         replaced,
+        ends_early,
     })
 }
 

@@ -7,6 +7,7 @@
 
 mod appeals;
 mod check_ins;
+mod easing;
 mod effects;
 mod erasure;
 mod issue;
@@ -29,6 +30,8 @@ use crate::runtime::rejection::{
 use crate::runtime::rule::AuthenticatedEntry;
 use crate::runtime::rule::{Kind, kind, no_approvals};
 
+#[doc(hidden)]
+pub use easing::ends_early;
 pub use effects::{changeable, first_rejected};
 pub use erasure::MAX_ERASED;
 pub(crate) use mandates::problem as mandate_problem;
@@ -49,6 +52,7 @@ pub(crate) static KINDS: [Kind; 13] = [
     kind!(StatusChunk: StatusChunk, Restricted, about order_id => orders::chunk)
         .bulk()
         .erasable()
+        .admitted_by(orders::admit_chunk)
         .explained(&effects::CODE_REASONS, effects::explain_rejected),
     kind!(MandateGrant: Mandate, Public, about authority => mandates::grant),
     kind!(MandateRevoke: MandateRevoke, Public, about authority => mandates::revoke),
@@ -71,10 +75,19 @@ fn in_force(
     authority: &[u8],
     region: &str,
 ) -> Result<Option<v1::Mandate>, StateError> {
+    Ok(granted(ctx, authority, region)?.map(|(mandate, _)| mandate))
+}
+
+/// Like [`in_force`], with the leaf index of its grant.
+fn granted(
+    ctx: &Ctx<'_, '_>,
+    authority: &[u8],
+    region: &str,
+) -> Result<Option<(v1::Mandate, u64)>, StateError> {
     let key = mandate_key(authority, region);
     let state: Option<v1::MandateState> = ctx.map_message(MANDATE_NAMESPACE, &key)?;
     let state = state.filter(|state| !state.revoked);
-    Ok(state.and_then(|state| state.mandate))
+    Ok(state.and_then(|state| Some((state.mandate?, state.leaf_index))))
 }
 
 /// The author's valid mandate for `region`; rejects the entry if there is none.

@@ -1,8 +1,7 @@
 //! Rules of status orders and their chunks: an order is accepted within a mandate and takes effect
 //! with its last chunk.
 //!
-//! The mandate must also be valid when the order is completed. An order cannot be completed after
-//! its mandate was revoked or its own status has lapsed.
+//! An order cannot be completed after its mandate was revoked or replaced, or its own status has lapsed.
 //!
 //! The order's state (authority, reason, number of codes) is public in the map. The chunks, which
 //! list the codes, may be restricted, because they concern individuals.
@@ -13,16 +12,16 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, ActKind, CodeStatus, OrderMode, RejectReason, Role};
 
 use super::{
-    RuleError, codes_of, effects, hash_field, hash_or_none, in_force, mandate, no_approvals,
-    order_of, require, require_field, require_with, text_field,
+    RuleError, check_ins, codes_of, easing, effects, granted, hash_field, hash_or_none, keys_of,
+    mandate, no_approvals, order_of, require, require_field, require_with, text_field,
 };
 use crate::apps::health_codes::code::{DAY_MS, ORDER_NAMESPACE, acts, rewrite};
-use crate::crypto::hash::Hash;
+use crate::data::edition::{EASING_NEEDS_MANDATE, ORDERS_END_WITH_MANDATE};
 use crate::data::state::StateError;
 use crate::runtime::allowance;
 use crate::runtime::ctx::{Awaited, Ctx};
 use crate::runtime::rejection::Decided;
-use crate::runtime::rule::AuthenticatedEntry;
+use crate::runtime::rule::{AuthenticatedEntry, decode_body};
 
 /// The most changes of one order: enough for a city district, in a block that still takes seconds
 /// to apply.
@@ -196,7 +195,7 @@ pub(super) fn chunk(
         RejectReason::OrderChunkOutOfOrder,
     )?;
     let order = order_of(&state)?;
-    recheck_mandate(ctx, &state, order)?;
+    let mandate = recheck_mandate(ctx, &state, order)?;
     let received = u64::from(state.received) + codes.len() as u64;
     require(
         received <= u64::from(order.count),
@@ -204,9 +203,11 @@ pub(super) fn chunk(
     )?;
     let effects = if received == u64::from(order.count) {
         ctx.charge_work(allowance::CODE * received)?;
-        let read = |keys: &[Hash]| ctx.map_get_many(keys);
-        let now = ctx.timestamp_ms;
-        Some(effects::compute(ctx.state, read, &state, &chunk, now)?)
+        let effects = effects::compute(ctx, &state, &mandate, &chunk)?;
+        if effects.ends_early {
+            ctx.enforce_since(EASING_NEEDS_MANDATE, Err(easing::rejection().into()))?;
+        }
+        Some(effects)
     } else {
         None
     };
@@ -251,16 +252,56 @@ fn last_code(ctx: &Ctx<'_, '_>, state: &v1::OrderState) -> Result<Option<[u8; 32
     Ok(newest.codes.last_chunk::<32>().copied())
 }
 
-/// Checks that the mandate is still valid and that the order's status has not lapsed before it
-/// takes effect.
+/// The mandate with which the order was recorded. Fails if that has ended, or if the order's status has
+/// lapsed before it takes effect.
 fn recheck_mandate(
-    ctx: &Ctx<'_, '_>,
+    ctx: &mut Ctx<'_, '_>,
     state: &v1::OrderState,
     order: &v1::StatusOrder,
-) -> Result<(), RuleError> {
-    let mandate = in_force(ctx, &state.authority, &order.region)?;
-    let mandate = mandate.ok_or(RejectReason::OutsideMandate)?;
+) -> Result<v1::Mandate, RuleError> {
+    let found = granted(ctx, &state.authority, &order.region)?;
+    let (mandate, granted_at) = found.ok_or(RejectReason::OutsideMandate)?;
     check_mandate(order, &mandate, ctx.timestamp_ms)?;
     let lapsed = order.lapses_at_ms != 0 && order.lapses_at_ms <= ctx.timestamp_ms;
-    Ok(require(!lapsed, RejectReason::OutsideMandate)?)
+    require(!lapsed, RejectReason::OutsideMandate)?;
+    // The later mandate may need an approval that the order never had.
+    let is_same = require_with(
+        granted_at <= state.leaf_index,
+        RejectReason::OutsideMandate,
+        "the mandate with which the order was recorded has ended; give a new order",
+    );
+    ctx.enforce_since(ORDERS_END_WITH_MANDATE, is_same.map_err(RuleError::from))?;
+    Ok(mandate)
+}
+
+/// Refuses a chunk that the ledger's edition would accept, and a later one would not. It reads only the
+/// chunk's own codes: a refusal costs its author nothing, so it must not cost the node much.
+pub(super) fn admit_chunk(
+    ctx: &mut Ctx<'_, '_>,
+    entry: &AuthenticatedEntry<'_>,
+) -> Result<(), RuleError> {
+    if EASING_NEEDS_MANDATE.is_in(ctx.edition) {
+        return Ok(());
+    }
+    let chunk: v1::StatusChunk = decode_body(ctx, entry)?;
+    let found: Option<v1::OrderState> = ctx.map_message(ORDER_NAMESPACE, &chunk.order_id)?;
+    let Some(state) = found.filter(|it| it.authority == entry.author && !it.applied) else {
+        return Ok(());
+    };
+    let order = order_of(&state)?;
+    let mandate = recheck_mandate(ctx, &state, order)?;
+    if mandate.statuses.contains(&CodeStatus::Green.into()) {
+        return Ok(());
+    }
+    let codes = codes_of(&chunk.codes)?;
+    let values = ctx.map_get_many(&keys_of(codes))?;
+    for ((code, expected), value) in codes.iter().zip(&chunk.expected_sequences).zip(values) {
+        let present = value.map(|it| check_ins::decode(code, &it)).transpose()?;
+        if let Ok(before) = effects::changeable(&order.region, code, *expected, present)
+            && easing::ends_early(order, &mandate, &before, ctx.timestamp_ms).is_some()
+        {
+            return ctx.enforce_since(EASING_NEEDS_MANDATE, Err(easing::rejection().into()));
+        }
+    }
+    Ok(())
 }

@@ -13,6 +13,7 @@ mod issues;
 mod mandates;
 mod orders;
 mod past;
+mod promise;
 mod random;
 mod recognition;
 mod status;

@@ -1,6 +1,7 @@
-//! The rules of edition 5 in real blocks, and what the facts say about the same events in edition 4.
+//! The rules of the editions 5 and 6 in real blocks, and what the facts say about the same events in earlier ones.
 #![allow(clippy::unwrap_used)]
 
+mod concurrent;
 mod flats;
 mod influence;
 mod others;

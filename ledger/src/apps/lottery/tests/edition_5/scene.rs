@@ -171,10 +171,10 @@ impl Scene {
         self.ledger.map(NAMESPACE, &self.id.0).unwrap()
     }
 
-    /// The next block is the first one of edition 5.
+    /// The next block is the first one of the next edition.
     pub fn upgrade(&mut self) {
         let change = v1::RulesChange {
-            rules_version: 5,
+            rules_version: self.ledger.tip().header.rules_version + 1,
             from_height: self.ledger.tip().header.height + 2,
         };
         let changed = self.submit(EntryKind::RulesChange, &OFFICES[..3], &change);
@@ -425,7 +425,15 @@ impl Scene {
     }
 
     pub fn replay(&self, entries: &[Recorded]) -> Result<(), ReplayError> {
-        let (ledger, state) = (&self.ledger, self.state());
+        self.replay_to(&self.state(), entries)
+    }
+
+    pub fn replay_to(
+        &self,
+        state: &v1::LotteryState,
+        entries: &[Recorded],
+    ) -> Result<(), ReplayError> {
+        let ledger = &self.ledger;
         let voided = |void: &v1::AttemptVoid| {
             let found = prove::voided_attempt(&ledger.state, &self.id, void.attempt);
             found.unwrap().unwrap()
@@ -434,7 +442,7 @@ impl Scene {
         let record = replay::Record {
             chain: &ledger.chain,
             id: &self.id,
-            state: &state,
+            state,
             voided: &voided,
             entries,
             authors: &ledger.chain.genesis.authors,

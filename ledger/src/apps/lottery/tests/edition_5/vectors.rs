@@ -1,4 +1,4 @@
-//! The golden vectors in `ledger/vectors/housing-5.json`: applicants' proofs of edition 5, with the facts
+//! The golden vectors in `ledger/vectors/housing-5.json` and `housing-6.json`: applicants' proofs of these editions, with the facts
 //! that a verifier reports, and the lottery's record.
 
 use cairn_proto::v1::{ChoiceResult, RulingDecision};
@@ -17,14 +17,19 @@ use crate::encoding::canonical;
 use crate::testing::public;
 use crate::verifier::verify;
 
-const PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/vectors/housing-5.json");
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/vectors");
 
 /// A draw beside an abandoned one, in a second attempt whose notice period was postponed. In the order
 /// of choice: a flat that was replaced after a hearing, an absence, a renunciation, and a family against
 /// which a backdated objection is open. Then a family that did not win.
-fn played() -> (Scene, [u64; 5]) {
-    let mut scene = Scene::new(5);
+fn played(edition: u32) -> (Scene, [u64; 5]) {
+    let mut scene = Scene::new(edition);
     scene.draw();
+    if edition == 6 {
+        // Nobody contributes to it, so edition 5 would not name it.
+        scene.register();
+        scene.freeze();
+    }
     scene.rules.units = FLATS.map(str::to_owned).into();
     scene.rules.notice_ms = DAY;
     scene.register();
@@ -64,9 +69,9 @@ fn concluded(facts: &ApplicantFacts) -> Value {
             "document_hash": source.document_hash.map(|hash| hash.to_string()),
         })
     };
-    let replacement = |it: &Replacement| json!({"from": it.from, "to": it.to, "after_hearing": it.after_hearing, "act": source(it.act)});
+    let replacement = |it: &Replacement| json!({"from": it.from, "to": it.to, "after_hearing": it.after_hearing, "hearing_ms": it.hearing_ms, "act": source(it.act)});
     let voided = |it: &Voided| json!({"attempt": it.attempt, "reason": it.reason, "was_drawn": it.was_drawn});
-    let other = |it: &OtherDraw| json!({"id": it.id.to_string(), "title": it.title, "is_drawn": it.is_drawn});
+    let other = |it: &OtherDraw| json!({"id": it.id.to_string(), "title": it.title, "is_drawn": (it.is_drawn || it.is_uncertified).then_some(it.is_drawn)});
     let names = |parties: &[Party]| parties.iter().map(Party::to_string).collect::<Value>();
     let (lottery, choice) = (&facts.lottery, &facts.choice);
     json!({
@@ -125,8 +130,8 @@ fn record(scene: &Scene) -> Vec<u8> {
     [&b"cairn-lottery-v1\n"[..], &canonical::encode(&file)].concat()
 }
 
-fn vectors() -> Value {
-    let (scene, serials) = played();
+fn vectors(edition: u32) -> Value {
+    let (scene, serials) = played(edition);
     let chain = &scene.ledger.chain;
     let case = |serial: u64| {
         let file = verify::write_file(&verify::applicant_file(chain, scene.proof(serial)));
@@ -153,11 +158,20 @@ fn vectors() -> Value {
 #[test]
 #[ignore = "writes the vectors; run by hand when a format changes on purpose"]
 fn write_the_vectors() {
-    std::fs::write(PATH, format!("{:#}\n", vectors())).unwrap();
+    for edition in [5, 6] {
+        let path = format!("{FOLDER}/housing-{edition}.json");
+        std::fs::write(path, format!("{:#}\n", vectors(edition))).unwrap();
+    }
 }
 
 #[test]
 fn the_same_proofs_and_facts_are_made() {
-    let committed = include_str!("../../../../../vectors/housing-5.json");
-    assert_eq!(vectors(), serde_json::from_str::<Value>(committed).unwrap());
+    for edition in [5, 6] {
+        let committed =
+            std::fs::read_to_string(format!("{FOLDER}/housing-{edition}.json")).unwrap();
+        assert_eq!(
+            vectors(edition),
+            serde_json::from_str::<Value>(&committed).unwrap()
+        );
+    }
 }

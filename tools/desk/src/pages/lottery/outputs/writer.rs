@@ -239,7 +239,8 @@ impl Writer {
             ];
             let statement = has_result.then_some((Output::Statement, Part::Statement));
             for (output, part) in parts.into_iter().chain(statement) {
-                let text = report::part(part, chain, &record, &history, page)?;
+                let text =
+                    report::part_in(report::Form::Fifth, part, chain, &record, &history, page)?;
                 made.push((output, text.into_bytes()));
             }
         }

@@ -1,0 +1,45 @@
+//! Which restrictions an order may end early.
+//!
+//! An order replaces a code's whole future: its status, and what follows a lapse. If only the ordered
+//! statuses were compared with the mandate, a yellow order that lapses in a second would turn a red code
+//! green. The rule does not ask whose order set the status, because an authority could first replace that
+//! order by an equal one of its own.
+
+use cairn_proto::v1::{self, CodeStatus, RejectReason};
+
+use crate::apps::health_codes::code::effective_status;
+use crate::runtime::rejection::Rejection;
+
+/// The status of `code` that `order` would end early if it took effect at `now_ms`, although `mandate` does
+/// not allow that. A mandate allows it if it has green, or both that status and the milder one.
+#[doc(hidden)]
+pub fn ends_early(
+    order: &v1::StatusOrder,
+    mandate: &v1::Mandate,
+    code: &v1::CodeState,
+    now_ms: u64,
+) -> Option<CodeStatus> {
+    let has = |status: CodeStatus| mandate.statuses.contains(&status.into());
+    if has(CodeStatus::Green) {
+        return None;
+    }
+    // Statuses change only at these times.
+    let times = [now_ms, code.lapses_at_ms, order.lapses_at_ms];
+    times.into_iter().find_map(|time| {
+        let time = time.max(now_ms).max(code.valid_from_ms);
+        let before = effective_status(code, time)?;
+        let after = match (1..=time).contains(&order.lapses_at_ms) {
+            true => order.on_lapse(),
+            false => order.status(),
+        };
+        (after < before && !(has(before) && has(after))).then_some(before)
+    })
+}
+
+/// It names no code and no status, because it can reach others than the order's authority.
+pub(super) fn rejection() -> Rejection {
+    Rejection::new(
+        RejectReason::OutsideMandate,
+        "the order ends a yellow or red status early, which needs a mandate that has green, or both statuses",
+    )
+}
