@@ -59,10 +59,12 @@ mod threads;
 mod types;
 
 pub use crate::core::Core;
+pub use crate::core::compact::CompactError;
 pub use crate::core::config::{CoreConfig, InitError, StartError};
 pub use crate::core::lag::Lag;
 pub use crate::core::status::{CoreStatus, PeerView};
 pub use crate::cosign::CosignError;
+pub use crate::leadership::leadership_transfer::TransferError;
 pub use crate::map_changes::MapChanges;
 pub use crate::network::{
     Clock, Inbound, Lane, MAX_FRAME_BYTES, Network, NetworkError, SystemClock,

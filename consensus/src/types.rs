@@ -13,6 +13,7 @@ use cairn_ledger::apply::Place;
 use cairn_storage::seal::Unsealed;
 use openraft::impls::leader_id_std;
 use openraft::raft::VoteRequest;
+use openraft::type_config::alias::CommittedLeaderIdOf;
 use serde::de::{DeserializeOwned, Error as _, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -85,6 +86,11 @@ pub(crate) fn place_of(log_id: &LogId) -> Place {
         term: *log_id.leader_id,
         index: log_id.index,
     }
+}
+
+/// The id of the Raft log entry that contained a block's proposal.
+pub(crate) fn log_id(place: Place) -> LogId {
+    LogId::new(CommittedLeaderIdOf::<Types>::new(place.term), place.index)
 }
 
 /// The payload of a Raft entry: the bytes of one proposal.

@@ -139,7 +139,7 @@ class ChoiceTest(unittest.TestCase):
         words = (
             f"Two institutions recorded {at.format(20)} that it did not come to choose at its turn.\n"
             'It chose "1-2801", as number 5 of those who chose.\n'
-            f'Two institutions replaced "1-2801" by "1-0103" {at.format(25)}, after a hearing.\n'
+            f'Two institutions replaced "1-2801" by "1-0103" {at.format(25)}, after a hearing of 0 days.\n'
         )
         self.assertIn(words, told(fifth(places={WINNER: place})))
         struck = {"status": 2, "since_ms": DRAWN, "choices": choices, "chose_as": 5}

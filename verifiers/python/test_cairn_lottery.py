@@ -335,6 +335,7 @@ This proof does not show:
 - that the unit was handed over;
 - that no unit of this row was replaced: before edition 5, a proof has only the last one;
 - that the organiser has no other real draw without the notary's certificate;
+- that the organiser ran no other lottery at the same time: older proofs omit these;
 - that what was recorded is true;
 - that no submitted entry was left out;
 - that the times are right: they are those of the ledger's blocks, which can be behind;

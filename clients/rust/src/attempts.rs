@@ -6,8 +6,8 @@
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
-use crate::cause::Cause;
-use crate::faults;
+use crate::faults::Fault;
+use crate::not_grpc::NotGrpc;
 
 /// The failed attempts of one call.
 #[derive(Debug, Default)]
@@ -19,7 +19,7 @@ struct Attempt {
     weight: Priority,
     text: String,
     /// Why further attempts are useless.
-    permanent: Option<Cause>,
+    permanent: Option<Fault>,
 }
 
 /// How informative an event is.
@@ -32,9 +32,8 @@ enum Priority {
 }
 
 impl AttemptLog {
-    /// Notes what happened at a node.
-    pub fn note(&mut self, node: &str, status: &Status) {
-        let fault = faults::permanent_fault(node, status);
+    /// Notes what happened at a node, with the permanent `fault` behind it, if there is one.
+    pub fn note(&mut self, node: &str, status: &Status, fault: Option<Fault>) {
         let reason = status.get_details_error_info().map(|info| info.reason);
         let weight = match status.code() {
             _ if reason.is_some() => Priority::Reason,
@@ -46,14 +45,16 @@ impl AttemptLog {
             (Some(fault), _) => fault.message.clone(),
             (None, Some(reason)) => format!("{} ({reason})", status.message()),
             (None, None) if weight == Priority::Silence => "no answer in time".to_owned(),
-            (None, None) => error_message(status),
+            (None, None) => {
+                NotGrpc::behind(status).map_or_else(|| error_message(status), |it| it.to_string())
+            }
         };
         let new = Attempt {
             node: node.to_owned(),
             weight,
             // Each node has one line.
             text: text.replace('\n', " "),
-            permanent: fault.map(|fault| fault.cause),
+            permanent: fault,
         };
         match self.0.iter_mut().find(|known| known.node == node) {
             Some(known) if known.weight <= new.weight => *known = new,
@@ -63,10 +64,10 @@ impl AttemptLog {
     }
 
     /// Why further attempts are useless, if they are at each of this many nodes.
-    pub fn permanent_cause(&self, nodes: usize) -> Option<Cause> {
+    pub fn permanent_fault(&self, nodes: usize) -> Option<&Fault> {
         let all = self.0.len() == nodes && self.0.iter().all(|attempt| attempt.permanent.is_some());
         let first = self.0.first().filter(|_| all);
-        first.and_then(|attempt| attempt.permanent.clone())
+        first.and_then(|attempt| attempt.permanent.as_ref())
     }
 
     /// Describes the attempts, and their `outcome` such as "no result within 60 s". Of several nodes, the
@@ -128,23 +129,23 @@ mod tests {
     #[test]
     fn the_reason_that_a_node_gave_outlasts_a_later_timeout() {
         let mut attempts = AttemptLog::default();
-        attempts.note("a", &Status::cancelled("Timeout expired"));
+        attempts.note("a", &Status::cancelled("Timeout expired"), None);
         assert_eq!(attempts.describe(None), "a: no answer in time");
-        attempts.note("a", &no_leader());
-        attempts.note("a", &Status::cancelled("Timeout expired"));
+        attempts.note("a", &no_leader(), None);
+        attempts.note("a", &Status::cancelled("Timeout expired"), None);
         assert_eq!(attempts.describe(None), "a: no leader is known (NO_LEADER)");
-        assert_eq!(attempts.permanent_cause(1), None);
+        assert_eq!(attempts.permanent_fault(1), None);
     }
 
     #[test]
     fn of_several_nodes_the_cause_comes_first_and_each_has_a_line() {
         let mut attempts = AttemptLog::default();
-        attempts.note("a", &Status::cancelled("Timeout expired"));
-        attempts.note("b", &Status::cancelled("Timeout expired"));
+        attempts.note("a", &Status::cancelled("Timeout expired"), None);
+        attempts.note("b", &Status::cancelled("Timeout expired"), None);
         let silent = "no node answers; late\n  a: no answer in time\n  b: no answer in time";
         assert_eq!(attempts.describe(Some("late")), silent);
-        attempts.note("b", &no_leader());
-        attempts.note("c", &Status::unavailable("it\nstops"));
+        attempts.note("b", &no_leader(), None);
+        attempts.note("c", &Status::unavailable("it\nstops"), None);
         assert_eq!(
             attempts.describe(Some("late")),
             "no leader is known (NO_LEADER); late\n  a: no answer in time\n  b: no leader is known \

@@ -4,9 +4,12 @@
 
 use std::time::Duration;
 
+use cairn_net::certificates::{self, Unusable};
 use cairn_platform::text_file;
+use tokio_rustls::rustls::crypto::ring;
 use tokio_rustls::rustls::pki_types::pem::PemObject as _;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use tokio_rustls::rustls::sign::CertifiedKey;
 use tonic::Status;
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 
@@ -54,36 +57,42 @@ pub(crate) fn of(settings: &Settings) -> Result<Vec<(String, Endpoint)>, Failure
 /// Reads the CA certificate. Without this check, a file without one would trust nobody.
 fn read_authority(pem: &[u8]) -> Result<Certificate, Failure> {
     let pem = text_file::pem(pem);
-    match has_certificate(&pem) {
-        true => Ok(Certificate::from_pem(pem)),
-        false => Err(not_pem("CA certificate").because(Cause::NoAuthority)),
+    if !matches!(CertificateDer::pem_slice_iter(&pem).next(), Some(Ok(_))) {
+        let message = format!(
+            "the file with the CA certificate {}",
+            Unusable::NoCertificate
+        );
+        return Err(Failure::Failed(message).because(Cause::NoAuthority));
     }
+    Ok(Certificate::from_pem(pem))
 }
 
-/// Reads the client certificate and its key. Without this check, a file in another format would
-/// seem to be a fault of the connection.
+/// Reads the client certificate and its key. Without these checks, a mistake in them would seem to be a
+/// fault of the connection.
 fn read_identity((certificate, key): &(Vec<u8>, Vec<u8>)) -> Result<Identity, Failure> {
     let (certificate, key) = (text_file::pem(certificate), text_file::pem(key));
-    if !has_certificate(&certificate) {
-        return Err(not_pem("client certificate").because(Cause::NoClientCertificate));
-    }
-    if PrivateKeyDer::from_pem_slice(&key).is_err() {
+    let chain = certificates::read(&certificate).map_err(|why| {
+        let cause = match why {
+            Unusable::NoCertificate => Cause::NoClientCertificate,
+            Unusable::Version1 => Cause::BadCertificate,
+        };
+        Failure::Failed(format!("the file with the client certificate {why}")).because(cause)
+    })?;
+    let Ok(private) = PrivateKeyDer::from_pem_slice(&key) else {
         let message = "the file with the key of the client certificate contains no private key in \
                        PEM format, or it is encrypted";
         return Err(Failure::Failed(message.to_owned()).because(Cause::NoClientKey));
+    };
+    let identity = Identity::from_pem(certificates::to_pem(&chain), key);
+    match CertifiedKey::from_der(chain, private, &ring::default_provider()) {
+        Ok(_) => Ok(identity),
+        Err(error) => {
+            let message = format!(
+                "the client certificate cannot be used with this key ({error}); name the key that it was issued for"
+            );
+            Err(Failure::Failed(message).because(Cause::BadCertificate))
+        }
     }
-    Ok(Identity::from_pem(certificate, key))
-}
-
-fn has_certificate(pem: &[u8]) -> bool {
-    matches!(CertificateDer::pem_slice_iter(pem).next(), Some(Ok(_)))
-}
-
-fn not_pem(what: &str) -> Failure {
-    Failure::Failed(format!(
-        "the file with the {what} contains no certificate in PEM format, which begins with \
-         -----BEGIN CERTIFICATE-----"
-    ))
 }
 
 /// Configures TLS: trusts `authority`, or the system's CAs if there is none.
@@ -118,7 +127,7 @@ fn tls_required(named: &str) -> Failure {
 }
 
 /// Converts the address of a node to a URL: `HOST:PORT`, `http://HOST:PORT`, `https://HOST[:PORT]`,
-/// or `unix:PATH` for the operator's socket.
+/// each perhaps with the path below which a proxy serves it, or `unix:PATH` for the operator's socket.
 fn url_of(named: &str) -> Result<String, Failure> {
     if named
         .strip_prefix("unix:")
@@ -137,6 +146,7 @@ fn url_of(named: &str) -> Result<String, Failure> {
     let url = format!("{scheme}://{}", address.trim_end_matches('/'));
     let uri: tonic::codegen::http::Uri = url.parse().map_err(|_| no_address(named))?;
     match (scheme.as_str(), uri.port(), uri.host()) {
+        _ if url.contains(['?', '#']) => Err(no_address(named)),
         ("http", Some(_), _) | ("https", _, Some(_)) => Ok(url),
         _ => Err(no_address(named)),
     }
@@ -162,6 +172,7 @@ mod tests {
             ("[::1]:7401", "http://[::1]:7401"),
             ("HTTP://a:1/", "http://a:1"),
             ("https://a:1", "https://a:1"),
+            ("a:1/ledger/", "http://a:1/ledger"),
             ("unix:/run/cairn/admin.sock", "unix:/run/cairn/admin.sock"),
             ("HTTPS://notary.example", "https://notary.example"),
         ] {
@@ -176,6 +187,7 @@ mod tests {
             "ftp://a:1",
             "unix:",
             "a b:1",
+            "a:1/?b",
         ] {
             let error = url_of(named).unwrap_err().to_string();
             assert!(error.contains("write HOST:PORT"), "{error}");

@@ -1,35 +1,91 @@
 //! Faults of connections that no retry fixes: a certificate that one side does not accept,
-//! and TLS on one side only.
+//! TLS on one side only, and a server that is no node.
 
 use std::error::Error;
 use std::io;
+use std::time::Duration;
 
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::TcpStream;
 use tokio_rustls::rustls::{self, CertificateError};
 use tonic::Status;
+use tonic::codegen::http::{StatusCode, Uri};
 
 use crate::cause::Cause;
+use crate::not_grpc::NotGrpc;
+
+/// How long a server may take to show what it speaks.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+/// The first bytes of a client of HTTP/2.
+const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
 /// A fault that remains until somebody changes the settings.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Fault {
-    pub cause: Cause,
+    /// `None` if it is not known whose settings are wrong.
+    pub cause: Option<Cause>,
     pub message: String,
 }
 
 /// The permanent fault behind an error of the connection to `node`, if there is one.
-pub(crate) fn permanent_fault(node: &str, status: &Status) -> Option<Fault> {
+pub(crate) async fn permanent_fault(node: &str, status: &Status) -> Option<Fault> {
+    if let Some(answer) = NotGrpc::behind(status) {
+        let message = answer.to_string();
+        return answer.is_permanent().then_some(Fault {
+            cause: None,
+            message,
+        });
+    }
     let (cause, message) = find(status.source()?)?;
     let address = node.rsplit("://").next().unwrap_or(node);
     let message = match cause {
         Cause::OnlyTls if node.starts_with("http://") => {
-            format!("it uses TLS; write https://{address}")
+            let first = tokio::time::timeout(PROBE_TIMEOUT, first_bytes(node)).await;
+            return other_protocol(address, &first.ok()??);
         }
         // A frame that is too long has other causes over TLS.
         Cause::OnlyTls => return None,
-        Cause::NoTls => format!("it does not use TLS; write http://{address}"),
+        Cause::NoTls => {
+            format!("its answer is not TLS; if it serves without TLS, write http://{address}")
+        }
         _ => message,
     };
-    Some(Fault { cause, message })
+    Some(Fault {
+        cause: Some(cause),
+        message,
+    })
+}
+
+/// How the server at `node` answers a client of HTTP/2. Every other protocol looks like a frame that is too long.
+async fn first_bytes(node: &str) -> Option<Vec<u8>> {
+    let url: Uri = node.parse().ok()?;
+    let mut stream = TcpStream::connect(url.authority()?.as_str()).await.ok()?;
+    stream.write_all(PREFACE).await.ok()?;
+    let mut first = Vec::new();
+    stream.read_buf(&mut first).await.ok()?;
+    Some(first)
+}
+
+fn other_protocol(address: &str, first: &[u8]) -> Option<Fault> {
+    // An alert of TLS 1.0 or later.
+    if first.starts_with(&[21, 3]) {
+        let message = format!("it uses TLS; write https://{address}");
+        return Some(Fault {
+            cause: Some(Cause::OnlyTls),
+            message,
+        });
+    }
+    let status = StatusCode::from_bytes(first.strip_prefix(b"HTTP/1.")?.get(2..5)?).ok()?;
+    let message = format!(
+        "it answered with status {status} of HTTP/1, and gRPC needs HTTP/2; check the address, and the settings of \
+         the proxy"
+    );
+    // A server that knows no HTTP/2 may also say 501 or 505.
+    let passes = matches!(status.as_u16(), 429 | 502..=504);
+    (!passes).then_some(Fault {
+        cause: None,
+        message,
+    })
 }
 
 fn find(error: &(dyn Error + 'static)) -> Option<(Cause, String)> {
@@ -41,7 +97,7 @@ fn find(error: &(dyn Error + 'static)) -> Option<(Cause, String)> {
             _ => None,
         };
     }
-    // The first bytes of a TLS alert, read as the length of an HTTP/2 frame.
+    // Perhaps the first bytes of a TLS alert, read as the length of an HTTP/2 frame.
     let http2 = error.downcast_ref::<h2::Error>();
     if http2.is_some_and(|error| error.reason() == Some(h2::Reason::FRAME_SIZE_ERROR)) {
         return Some((Cause::OnlyTls, String::new()));
@@ -102,6 +158,8 @@ fn server_certificate_fault(why: &CertificateError) -> (Cause, String) {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use futures::FutureExt as _;
+
     use super::*;
 
     fn status(error: impl Error + Send + Sync + 'static) -> Status {
@@ -111,7 +169,8 @@ mod tests {
     #[test]
     fn only_what_no_retry_fixes_is_a_permanent_fault() {
         let untrusted = rustls::Error::InvalidCertificate(CertificateError::UnknownIssuer);
-        let cause = |node, status: &Status| permanent_fault(node, status).map(|fault| fault.cause);
+        let fault = |node, status: &Status| permanent_fault(node, status).now_or_never().unwrap();
+        let cause = |node, status: &Status| fault(node, status)?.cause;
         let found = cause("https://a:1", &status(untrusted));
         assert_eq!(found, Some(Cause::Untrusted));
         // No other CA helps where the certificate itself does not fit.
@@ -123,9 +182,9 @@ mod tests {
             assert_eq!(found, Some(Cause::BadCertificate));
         }
         let renewed = rustls::Error::InvalidCertificate(CertificateError::BadSignature);
-        let fault = permanent_fault("https://a:1", &status(renewed)).unwrap();
-        assert_eq!(fault.cause, Cause::Untrusted);
-        assert!(fault.message.contains("replaced"), "{}", fault.message);
+        let found = fault("https://a:1", &status(renewed)).unwrap();
+        assert_eq!(found.cause, Some(Cause::Untrusted));
+        assert!(found.message.contains("replaced"), "{}", found.message);
         for (alert, expected) in [
             ("CertificateRequired", Cause::NoClientCertificate),
             ("UnknownCA", Cause::BadCertificate),
@@ -134,7 +193,6 @@ mod tests {
             assert_eq!(cause("https://a:1", &status(alert)), Some(expected));
         }
         let too_long = || status(h2::Error::from(h2::Reason::FRAME_SIZE_ERROR));
-        assert_eq!(cause("http://a:1", &too_long()), Some(Cause::OnlyTls));
         assert_eq!(cause("https://a:1", &too_long()), None);
         let refused = io::Error::from(io::ErrorKind::ConnectionRefused);
         assert_eq!(cause("http://a:1", &status(refused)), None);

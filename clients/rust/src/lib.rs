@@ -25,6 +25,7 @@
 //! | session | `session` | the pinned ledger, and the verification of answers |
 //! | | `choice`, `age` | which node answers; whether an answer is old |
 //! | | `nodes`, `endpoints`, `settings` | connections, retries and failover |
+//! | | `path_prefix`, `not_grpc` | nodes below a path of a proxy; answers that no node gave |
 //! | | `members_only` | keeps bodies and requests of the inbox from replicas |
 //! | | `attempts`, `faults` | what went wrong at each node; faults that no retry fixes |
 //! | base | `failure`, `cause` | errors, and causes to which a program adds its own advice |
@@ -61,6 +62,8 @@ pub mod inbox;
 pub mod keyed;
 mod members_only;
 pub mod nodes;
+mod not_grpc;
+mod path_prefix;
 pub mod progress;
 pub mod proofs;
 pub mod session;

@@ -16,11 +16,11 @@ use tonic::{Code, Status, Streaming};
 use tonic_types::StatusExt as _;
 
 use crate::attempts::AttemptLog;
-use crate::endpoints;
 use crate::failure::Failure;
 use crate::members_only::{MemberChannel, Role};
+use crate::not_grpc::NotGrpc;
 use crate::settings::{REPLICA, Settings};
-use crate::system;
+use crate::{endpoints, faults, path_prefix, system};
 
 /// Connections to each address. The second is opened only if the first has an old answer or none of what was
 /// asked for: behind a load balancer, it leads to another node.
@@ -98,7 +98,7 @@ impl Nodes {
     pub fn new(settings: &Settings) -> Result<Nodes, Failure> {
         let endpoints = endpoints::of(settings)?;
         let all = (0..CONNECTIONS).flat_map(|_| &endpoints);
-        let all = all.map(|(url, endpoint)| (url.clone(), endpoint.connect_lazy()));
+        let all = all.map(|(url, endpoint)| (url.clone(), path_prefix::channel(endpoint)));
         let named = (0..CONNECTIONS).flat_map(|_| &settings.nodes);
         Ok(Nodes {
             all: all.collect(),
@@ -216,6 +216,13 @@ impl Nodes {
             .collect()
     }
 
+    /// [`Nodes::other_links`], and the other connection to the address of `link`.
+    pub(crate) fn alternatives(&self, link: Link) -> Vec<Link> {
+        let mut others = self.other_links(link);
+        others.push(Link((link.0 + self.count()) % self.links()));
+        others
+    }
+
     /// Asks the node in use, and the next ones if it does not answer, until the timeout.
     pub(crate) async fn until_answered<T, E, F>(
         &self,
@@ -262,10 +269,8 @@ impl Nodes {
     {
         // Most of the time is left for the call itself.
         let within = OTHER_NODE_TIMEOUT.min(self.timeout / 2);
-        let mut others = self.other_links(link);
-        others.push(Link((link.0 + self.count()) % self.links()));
         let answers = FuturesUnordered::new();
-        for other in others {
+        for other in self.alternatives(link) {
             let answer = timeout(within, ask(other));
             answers.push(async move { Some((other, answer.await.ok()?.ok()?)) });
         }
@@ -310,12 +315,16 @@ impl Nodes {
         backoff: &mut Patience,
     ) -> Result<(), Failure> {
         self.role(link).forget();
-        backoff.attempts.note(self.url(link), status);
+        let fault = faults::permanent_fault(self.url(link), status).await;
+        backoff.attempts.note(self.url(link), status, fault);
         let waited = backoff.failed.get_or_insert_with(Instant::now).elapsed();
         let attempts = &backoff.attempts;
-        if let Some(cause) = attempts.permanent_cause(self.count()) {
-            let attempts = attempts.describe(None);
-            return Err(Failure::Failed(format!("{what}: {attempts}")).because(cause));
+        if let Some(fault) = attempts.permanent_fault(self.count()) {
+            let failure = Failure::Failed(format!("{what}: {}", attempts.describe(None)));
+            return Err(match fault.cause.clone() {
+                Some(cause) => failure.because(cause),
+                None => failure,
+            });
         }
         if let Some(show) = ON_WAITING.get()
             && let Some(text) = waiting_message(what, waited, backoff.left(), attempts)
@@ -409,6 +418,8 @@ fn no_answer() -> Status {
 /// Whether a retry, at this node or another one, may succeed.
 pub fn is_retryable(status: &Status) -> bool {
     match status.code() {
+        // No node has said this.
+        _ if NotGrpc::behind(status).is_some() => true,
         Code::Unavailable | Code::Cancelled | Code::Aborted | Code::DeadlineExceeded => true,
         Code::ResourceExhausted => status.get_details_retry_info().is_some(),
         // Broken connections are reported with these codes.
@@ -431,7 +442,7 @@ mod tests {
     #[test]
     fn a_long_wait_is_explained() {
         let mut attempts = AttemptLog::default();
-        attempts.note("http://a:1", &Status::unavailable("too few members"));
+        attempts.note("http://a:1", &Status::unavailable("too few members"), None);
         let left = Duration::from_secs(55);
         assert_eq!(
             waiting_message("asking", Duration::ZERO, left, &attempts),

@@ -40,6 +40,7 @@ use crate::failure::Failure;
 use crate::file;
 use crate::members_only::MemberChannel;
 use crate::nodes::{CallError, Link, Nodes};
+use crate::not_grpc::NotGrpc;
 use crate::settings::Settings;
 
 pub use crate::ids::{EntryKey, parse_hash};
@@ -104,7 +105,14 @@ pub async fn connect(settings: &Settings) -> Result<Session, Failure> {
 async fn first_genesis(nodes: &Nodes) -> Result<(Link, Bytes), Failure> {
     let ask = |link| async move {
         let mut client = ledger_client(nodes.channel(link));
-        let answer = client.get_genesis(v1::GetGenesisRequest {}).await?;
+        let answer = client.get_genesis(v1::GetGenesisRequest {}).await;
+        let has_path = nodes.url(link).matches('/').count() > 2;
+        let answer = answer.map_err(|status| match status.code() {
+            tonic::Code::Unimplemented if has_path => {
+                Status::unavailable("no node is served below this path")
+            }
+            _ => status,
+        })?;
         Ok::<_, Status>(answer.into_inner().genesis)
     };
     let first = nodes.link();
@@ -265,6 +273,35 @@ impl Session {
         Err(first)
     }
 
+    /// The answer of the first node that `is_enough` for a caller who holds something newer than some nodes do.
+    /// That node stays in use. If there is none, it is the answer of the node in use.
+    #[doc(hidden)]
+    pub async fn first_where<T, F>(
+        &self,
+        ask: impl Fn() -> F,
+        is_enough: impl Fn(&T) -> bool,
+    ) -> Result<T, Failure>
+    where
+        F: Future<Output = Result<T, Failure>>,
+    {
+        let first = ask().await?;
+        if is_enough(&first) {
+            return Ok(first);
+        }
+        let nodes = &self.choice.nodes;
+        let asked = nodes.link();
+        for link in nodes.alternatives(asked) {
+            nodes.use_link(link);
+            match ask().await {
+                Ok(answer) if is_enough(&answer) => return Ok(answer),
+                Err(failure) if matches!(failure.kind(), Failure::Fork(_)) => return Err(failure),
+                _ => {}
+            }
+        }
+        nodes.use_link(asked);
+        Ok(first)
+    }
+
     /// Fetches a page that a node serves over HTTP, beside gRPC.
     pub async fn page(&self, path: &str) -> Result<Bytes, Failure> {
         let what = format!("getting {path}");
@@ -274,16 +311,22 @@ impl Session {
             let failed = |error: tonic::transport::Error| Status::from_error(error.into());
             poll_fn(|cx| channel.poll_ready(cx)).await.map_err(failed)?;
             let answer = channel.call(request).await.map_err(failed)?;
+            if let Some(error) = Status::from_header_map(answer.headers()) {
+                return Err(error);
+            }
             let status = answer.status();
+            // A node says in plain text why it has no page, and a proxy in HTML.
+            let kind = answer.headers().get(http::header::CONTENT_TYPE);
+            let is_html = kind.is_some_and(|kind| kind.as_bytes().starts_with(b"text/html"));
             let body = Limited::new(answer.into_body(), MAX_PAGE).collect().await;
             let body = body.map_err(|error| Status::data_loss(format!("{path}: {error}")))?;
             let body = body.to_bytes();
             let why = || String::from_utf8_lossy(&body).trim().to_owned();
             match status.as_u16() {
                 200 => Ok(body),
-                404 => Err(Status::not_found(why())),
-                503 => Err(Status::unavailable(why())),
-                _ => Err(Status::unknown(format!("{status}: {}", why()))),
+                404 if !is_html => Err(Status::not_found(why())),
+                503 if !is_html => Err(Status::unavailable(why())),
+                _ => Err(NotGrpc(Some(status)).into()),
             }
         })
         .await

@@ -6,9 +6,11 @@
 //!
 //! - `config`: what a start needs, and why it fails.
 //! - `start`: opens the disks, starts Raft and spawns every task. `shared` holds the result.
+//! - `compact`: shortens the Raft log for the operator.
 //! - `inbound`: answers the requests of other members.
 //! - `status`, `lag`, `quorum_monitor`: what operators and clients learn of this node.
 
+pub(crate) mod compact;
 pub(crate) mod config;
 mod inbound;
 pub(crate) mod lag;
@@ -40,12 +42,14 @@ use openraft::{EmptyNode, ServerState};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
+use self::compact::CompactError;
 use self::config::{CoreConfig, InitError, StartError};
 use self::lag::Lag;
 use self::shared::Shared;
 use self::start::StartMode;
 use self::status::{CoreStatus, PeerView};
 use crate::cosign::{CosignError, others, tree_heads};
+use crate::leadership::leadership_transfer::TransferError;
 use crate::locked;
 use crate::map_changes::MapChanges;
 use crate::network::{Clock as _, Inbound, Lane};
@@ -427,6 +431,16 @@ impl Core {
     /// `timeout` has passed. A restart then causes no election timeout.
     pub async fn transfer_leadership(&self, timeout: Duration) {
         self.shared.transfer.to_best(timeout).await;
+    }
+
+    /// Has `target` lead or, without one, any other member. Returns the leader.
+    pub async fn transfer_leadership_to(&self, target: Option<u64>) -> Result<u64, TransferError> {
+        self.shared.transfer.on_request(target).await
+    }
+
+    /// Keeps only a snapshot of the current state, and the Raft log after it. Returns the snapshot's height.
+    pub async fn compact(&self) -> Result<u64, CompactError> {
+        compact::run(&self.shared, self.status().applied_height).await
     }
 
     /// The height of the newest certified snapshot that this node keeps for other members, and the

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use cairn_ledger::chain::Chain;
 use cairn_ledger::epochs::NodeKeys;
 use cairn_proto::v1;
-use cairn_storage::StateStore;
+use cairn_storage::{LogStore, StateStore};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
@@ -40,6 +40,7 @@ pub(crate) struct Shared {
     pub(crate) chain: Arc<Chain>,
     pub(crate) ledger: Arc<LedgerState>,
     pub(crate) store: Arc<StateStore>,
+    pub(crate) log: Arc<LogStore>,
     pub(crate) network: Arc<dyn Network>,
     pub(crate) raft: RaftHandle,
     pub(crate) follower: Follower,

@@ -76,7 +76,7 @@ pub(super) async fn start(config: CoreConfig, mode: StartMode) -> Result<Shared,
     check_member(&config, mode, &epochs, &ledger)?;
     check_state_reaches_log(&ledger)?;
     let (raft, follow_leader) = start_raft(&config, &ledger).await?;
-    let (durable, log) = (raft.durable.clone(), ledger.log.clone());
+    let durable = raft.durable.clone();
     let (publisher, leadership) = watch::channel(Leadership::default());
     let mut shared = assemble(&config, ledger, raft, &leadership);
 
@@ -87,7 +87,7 @@ pub(super) async fn start(config: CoreConfig, mode: StartMode) -> Result<Shared,
     tasks.extend(spawn_maintenance(&config, &shared));
     tasks.extend(spawn_membership(&shared));
     tasks.push(spawn_rollback_check(&shared));
-    tasks.push(spawn_eraser(&config, &shared, log));
+    tasks.push(spawn_eraser(&config, &shared));
     shared.tasks = Mutex::new(tasks);
     Ok(shared)
 }
@@ -298,6 +298,7 @@ fn assemble(
         chain: config.chain.clone(),
         ledger: ledger.state,
         store,
+        log: ledger.log,
         network: config.network.clone(),
         raft: raft.handle,
         follower: raft.follower,
@@ -476,11 +477,11 @@ fn spawn_rollback_check(shared: &Shared) -> JoinHandle<()> {
 }
 
 /// Removes erased bodies from this node's files.
-fn spawn_eraser(config: &CoreConfig, shared: &Shared, log: Arc<LogStore>) -> JoinHandle<()> {
+fn spawn_eraser(config: &CoreConfig, shared: &Shared) -> JoinHandle<()> {
     let eraser = Eraser {
         snapshots: shared.snapshots.clone(),
         store: shared.store.clone(),
-        log,
+        log: shared.log.clone(),
         raft: shared.raft.clone(),
         clock: shared.clock.clone(),
         io: config.io,

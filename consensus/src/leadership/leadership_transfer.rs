@@ -1,4 +1,4 @@
-//! Hands leadership over, if a leader is about to stop or cannot lead (`step_down`).
+//! Hands leadership over, if a leader is about to stop, cannot lead (`step_down`), or its operator asks for it.
 //!
 //! The leader informs all others, so that they do not reject its successor because they still
 //! follow it, and votes for the successor itself. The successor needs the other votes as in any
@@ -24,6 +24,34 @@ const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(1_000);
 const STEP_DOWN_TIMEOUT: Duration = Duration::from_secs(2);
 /// A member counts as responsive if it acknowledged a heartbeat sent within this time.
 const RESPONSIVE_WITHIN: Duration = Duration::from_millis(1_500);
+/// How often an operator's request is tried.
+const ATTEMPTS: usize = 3;
+/// How long an operator waits for the next leader: several elections.
+const NEW_LEADER_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// Why leadership was not handed over as an operator asked.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum TransferError {
+    /// Another member leads.
+    #[error(
+        "this node does not lead, so it cannot choose the next leader; run the command on the node of member {0}"
+    )]
+    NotLeader(u64),
+    /// The member that was named cannot lead now.
+    #[error(
+        "member {0} does not vote or does not answer, so this node still leads; see cairn-node status"
+    )]
+    Unfit(u64),
+    /// No other member can lead now.
+    #[error("no other member answers, so this node still leads; see cairn-node status")]
+    NoSuccessor,
+    /// The election had another result.
+    #[error("member {0} was elected instead; run the command again on its node")]
+    OtherElected(u64),
+    /// There is no leader.
+    #[error("no leader is known; see cairn-node status")]
+    NoLeader,
+}
 
 /// Hands this node's leadership over.
 pub(crate) struct LeadershipTransfer {
@@ -68,13 +96,65 @@ impl LeadershipTransfer {
         vote_for_nobody(&self.raft, term + 1).await
     }
 
+    /// Has `target` lead or, without one, any other member. Returns the leader.
+    pub(crate) async fn on_request(&self, target: Option<u64>) -> Result<u64, TransferError> {
+        let is_wanted = |leader| target.map_or(leader != self.me, |target| leader == target);
+        let (mut leader, mut term) = self.leader_from(0).await?;
+        if is_wanted(leader) {
+            return Ok(leader);
+        }
+        if leader != self.me {
+            return Err(TransferError::NotLeader(leader));
+        }
+        // If the successor loses its election, this node often wins the next one.
+        for _ in 0..ATTEMPTS {
+            // A leader that has begun to hand over takes no entries, so it begins only if that can succeed.
+            let mut fit = self
+                .successors()
+                .into_iter()
+                .filter(|(_, answers)| *answers);
+            let Some((next, _)) = fit.find(|(id, _)| is_wanted(*id)) else {
+                return Err(target.map_or(TransferError::NoSuccessor, TransferError::Unfit));
+            };
+            self.step_down(term, Some(next)).await;
+            (leader, term) = self.leader_from(term + 1).await?;
+            if leader != self.me {
+                break;
+            }
+            // Until the others have answered a heartbeat.
+            tokio::time::sleep(ATTEMPT_TIMEOUT).await;
+        }
+        is_wanted(leader)
+            .then_some(leader)
+            .ok_or(TransferError::OtherElected(leader))
+    }
+
+    /// Waits for a leader of `term` or a later one. Returns it with its term.
+    async fn leader_from(&self, term: u64) -> Result<(u64, u64), TransferError> {
+        let mut metrics = self.raft.metrics();
+        let known = async {
+            loop {
+                let found = {
+                    let now = metrics.borrow_watched();
+                    now.current_leader.map(|leader| (leader, now.current_term))
+                };
+                if found.is_some_and(|(_, now)| now >= term) {
+                    return found;
+                }
+                metrics.changed().await.ok()?;
+            }
+        };
+        let known = tokio::time::timeout(NEW_LEADER_TIMEOUT, known).await;
+        known.ok().flatten().ok_or(TransferError::NoLeader)
+    }
+
     /// If this node leads, hands leadership to the member that can take it soonest. Returns when
     /// another member leads, or when `timeout` has passed.
     pub(crate) async fn to_best(&self, timeout: Duration) {
         let deadline = Instant::now() + timeout;
         // If the target does not take over, it or another one is asked again.
         while Instant::now() < deadline
-            && let Some(target) = self.best()
+            && let Some(&(target, _)) = self.successors().first()
         {
             if self.to(target).await {
                 return;
@@ -102,9 +182,9 @@ impl LeadershipTransfer {
         tokio::time::timeout(ATTEMPT_TIMEOUT, moved).await.is_ok()
     }
 
-    /// The best successor: a connected voter that answers, and of these the one with the longest
-    /// log. `None`: there is none, or this node does not lead.
-    fn best(&self) -> Option<u64> {
+    /// The connected voters, and whether each answers. The best comes first: of those that answer, the
+    /// one with the longest log. Empty if this node does not lead.
+    fn successors(&self) -> Vec<(u64, bool)> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let voters: BTreeSet<u64> = metrics.membership_config.voter_ids().collect();
@@ -114,10 +194,14 @@ impl LeadershipTransfer {
         };
         // Only a leader has replication metrics.
         let others = metrics.replication.iter().flatten();
-        others
+        let mut all: Vec<_> = others
             .filter(|(id, _)| voters.contains(id) && **id != self.me)
             .filter(|(id, _)| self.network.connected(**id))
-            .max_by_key(|(id, matched)| (answers(id) == Some(true), **matched, Reverse(**id)))
-            .map(|(id, _)| *id)
+            .map(|(id, matched)| (*id, answers(id) == Some(true), *matched))
+            .collect();
+        all.sort_by_key(|(id, answers, matched)| (Reverse((*answers, *matched)), *id));
+        all.into_iter()
+            .map(|(id, answers, _)| (id, answers))
+            .collect()
     }
 }

@@ -28,11 +28,11 @@ use tokio::time::Instant;
 use crate::apply::applier::ensure_genesis;
 use crate::cosign;
 use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
-use crate::recovery::replay::{Replay, log_id, position_of};
+use crate::recovery::replay::{Replay, position_of};
 use crate::snapshot::Snapshots;
 use crate::snapshot::verify::{check_state, invalid_data};
 use crate::threads::{Io, run_blocking};
-use crate::types::{Membership, Position, StoredMembership, place_of, to_bytes};
+use crate::types::{Membership, Position, StoredMembership, log_id, place_of, to_bytes};
 
 /// How long to wait for a certified checkpoint of the current state. A busy ledger certifies
 /// several per second, and an idle one has its newest one certified already.

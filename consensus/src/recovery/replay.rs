@@ -14,24 +14,16 @@ use cairn_ledger::map::MapCache;
 use cairn_proto::v1;
 use cairn_storage::{LogStore, StateStore};
 use openraft::EntryPayload;
-use openraft::type_config::alias::CommittedLeaderIdOf;
 use prost::Message as _;
 
 use crate::secret;
 use crate::snapshot::verify::invalid_data;
-use crate::types::{
-    Entry, LogId, Position, StoredMembership, Types, from_bytes, place_of, to_bytes,
-};
+use crate::types::{Entry, Position, StoredMembership, from_bytes, log_id, place_of, to_bytes};
 
 /// The size of the cache for the map.
 const CACHE_BYTES: usize = 64 << 20;
 /// How many bytes of the Raft log are read at a time.
 const READ_BYTES: usize = 16 << 20;
-
-/// The id of the Raft log entry that contained a block's proposal.
-pub(crate) fn log_id(place: Place) -> LogId {
-    LogId::new(CommittedLeaderIdOf::<Types>::new(place.term), place.index)
-}
 
 /// Raft's position, as stored in a state.
 pub(crate) fn position_of(state: &StateStore) -> io::Result<Position> {

@@ -1,5 +1,5 @@
-//! Makes a snapshot of the current state: for a member that needs one, or to replace those that have
-//! erased bodies.
+//! Makes a snapshot of the current state: for a member that needs one, for the operator, or to replace
+//! those that have erased bodies.
 //!
 //! It belongs to a certified block and is kept like every other snapshot. Apply makes it at the
 //! next checkpoint. On an idle ledger, it is made at once from the newest block.
@@ -9,12 +9,13 @@ use std::sync::{Arc, MutexGuard};
 use std::time::Duration;
 
 use cairn_ledger::apply::{self, Place};
+use cairn_ledger::state::Writes;
 use tokio::time::Instant;
 
 use super::{Inner, Snapshots, StoredSnapshot};
 use crate::locked;
 use crate::threads::{Io, run_blocking};
-use crate::types::{Position, from_bytes, place_of};
+use crate::types::{Position, from_bytes, log_id, to_bytes};
 
 /// Before a snapshot is sent, a new one is made if the newest one is behind by this fraction of the
 /// normal interval between snapshots. Blocks after the snapshot take the receiver some twenty times
@@ -28,20 +29,6 @@ const FRESH_TIMEOUT: Duration = Duration::from_secs(2);
 const FRESH_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 impl Snapshots {
-    /// Makes a snapshot of the current state, if its newest block is certified.
-    pub(super) fn snapshot_certified_tip(&self, height: u64) -> io::Result<()> {
-        let certificate = self.store.checkpoint_at(height).map_err(io::Error::other)?;
-        let position = self.store.applied().map_err(io::Error::other)?;
-        if let (Some(certificate), Some(position)) = (certificate, position) {
-            let compacted = self.create(height)?;
-            locked(&self.inner).reset_counters();
-            self.certified(height, from_bytes(&position)?, certificate, compacted)?;
-            self.made.notify_one();
-            tracing::info!(height, "a snapshot of the state was made");
-        }
-        Ok(())
-    }
-
     /// Prevents changes of the state while the guard is held.
     pub(crate) fn lock_state(&self) -> MutexGuard<'_, ()> {
         locked(&self.state_lock)
@@ -75,31 +62,49 @@ impl Snapshots {
     /// Whether the newest snapshot has no body of the erasures up to `height`. If it may have one,
     /// another snapshot is made, now or at the next checkpoint.
     pub(crate) fn renew_after_erasure(&self, height: u64) -> io::Result<bool> {
-        let is_clean = || (self.newest()).is_some_and(|newest| newest.compacted >= height);
-        if !is_clean() {
-            self.snapshot_idle_tip()?;
-        }
-        let is_clean = is_clean();
-        let inner = &mut *locked(&self.inner);
-        inner.wanted |= !is_clean && inner.pending.is_none();
-        Ok(is_clean)
+        self.renew_if(|snapshot| snapshot.compacted < height)
     }
 
     /// Removes the snapshots that may have bodies of the erasures up to `height`. Returns false if one
     /// of them is still being sent, or if it is the newest one.
     pub(crate) fn remove_with_erased(&self, height: u64) -> io::Result<bool> {
-        let has_bodies = |snapshot: &Arc<StoredSnapshot>| snapshot.compacted < height;
+        self.remove_if(|snapshot| snapshot.compacted < height)
+    }
+
+    /// Like [`Self::renew_after_erasure`], for a snapshot of the block at `height` or a later one.
+    pub(crate) fn renew_from(&self, height: u64) -> io::Result<bool> {
+        self.renew_if(|snapshot| snapshot.height < height)
+    }
+
+    /// Like [`Self::remove_with_erased`], for the snapshots of blocks below `height`.
+    pub(crate) fn remove_below(&self, height: u64) -> io::Result<bool> {
+        self.remove_if(|snapshot| snapshot.height < height)
+    }
+
+    fn renew_if(&self, is_old: impl Fn(&StoredSnapshot) -> bool) -> io::Result<bool> {
+        let is_renewed = || self.newest().is_some_and(|newest| !is_old(&newest));
+        if !is_renewed() {
+            self.snapshot_idle_tip()?;
+        }
+        let is_renewed = is_renewed();
+        let inner = &mut *locked(&self.inner);
+        inner.wanted |= !is_renewed && inner.pending.is_none();
+        Ok(is_renewed)
+    }
+
+    fn remove_if(&self, is_old: impl Fn(&StoredSnapshot) -> bool) -> io::Result<bool> {
+        let is_old = |snapshot: &Arc<StoredSnapshot>| is_old(snapshot);
         let (unused, is_done) = {
             let Inner {
                 snapshots, retired, ..
             } = &mut *locked(&self.inner);
             // Another state may have been installed meanwhile.
-            if snapshots.last().is_none_or(has_bodies) {
+            if snapshots.last().is_none_or(is_old) {
                 return Ok(false);
             }
-            retired.extend(snapshots.extract_if(.., |snapshot| has_bodies(snapshot)));
+            retired.extend(snapshots.extract_if(.., |snapshot| is_old(snapshot)));
             let unused = retired.extract_if(.., |snapshot| Arc::strong_count(snapshot) == 1);
-            (unused.collect::<Vec<_>>(), !retired.iter().any(has_bodies))
+            (unused.collect::<Vec<_>>(), !retired.iter().any(is_old))
         };
         // Without the lock: deleting large files takes long, and apply needs it.
         for snapshot in unused {
@@ -117,18 +122,41 @@ impl Snapshots {
         let Some(header) = tip.map(|tip| tip.header) else {
             return Ok(());
         };
-        let position = self.store.applied().map_err(io::Error::other)?;
-        let position: Position = position.map_or(Ok(Position::default()), |p| from_bytes(&p))?;
-        // Not every log entry makes a block, and the position of a snapshot must be that of its
-        // block.
-        let place = position.last_applied.map(|last| place_of(&last));
-        let is_idle = place == Some(Place::of(&header));
         let known = self.newest().is_some_and(|snapshot| {
             snapshot.height >= header.height && snapshot.compacted >= self.erasures.compacted()
         });
-        if !is_idle || known || locked(&self.inner).pending.is_some() {
+        if known || locked(&self.inner).pending.is_some() {
             return Ok(());
         }
-        self.snapshot_certified_tip(header.height)
+        let height = header.height;
+        let certificate = self.store.checkpoint_at(height).map_err(io::Error::other)?;
+        let position = self.store.applied().map_err(io::Error::other)?;
+        let (Some(certificate), Some(position)) = (certificate, position) else {
+            return Ok(());
+        };
+        let mut position: Position = from_bytes(&position)?;
+        let block = log_id(Place::of(&header));
+        // The voters at that block are not known any more, so this waits for the next one.
+        if position
+            .membership
+            .log_id()
+            .is_some_and(|changed| changed.index > block.index)
+        {
+            return Ok(());
+        }
+        // A snapshot has the position of its block. What follows are the blank entries of new leaders, which a
+        // restart may apply again.
+        if position.last_applied.replace(block) != Some(block) {
+            let stored = self
+                .store
+                .commit_block(&Writes::new(), &to_bytes(&position)?);
+            stored.map_err(io::Error::other)?;
+        }
+        let compacted = self.create(height)?;
+        locked(&self.inner).reset_counters();
+        self.certified(height, position, certificate, compacted)?;
+        self.made.notify_one();
+        tracing::info!(height, "a snapshot of the state was made");
+        Ok(())
     }
 }

@@ -50,7 +50,7 @@ pub(crate) struct StoredSnapshot {
 }
 
 impl StoredSnapshot {
-    fn index(&self) -> u64 {
+    pub(crate) fn index(&self) -> u64 {
         self.meta.last_log_id.map_or(0, |last| last.index)
     }
 }

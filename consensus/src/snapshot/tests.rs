@@ -8,7 +8,7 @@ use cairn_storage::SimDatabaseVersions;
 
 use super::*;
 use crate::apply::applier::ensure_genesis;
-use crate::recovery::replay::log_id;
+use crate::types::log_id;
 
 fn position(index: u64) -> Position {
     Position {

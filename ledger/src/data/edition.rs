@@ -84,9 +84,11 @@ pub(crate) const CONFIRMED_PERIODS: LotteryFeature = LotteryFeature::since(5);
 pub const ORDERS_END_WITH_MANDATE: Feature = Feature::since(6);
 /// An order makes a code's status milder only if its mandate allows that.
 pub const EASING_NEEDS_MANDATE: Feature = Feature::since(6);
+/// Check-ins only make a code's status milder.
+pub(crate) const CHECK_INS_ONLY_EASE: Feature = Feature::since(6);
 /// The entries of a lottery's record must be public.
 pub const PUBLIC_LOTTERY_RECORDS: Feature = Feature::since(6);
-/// No change of members brings back a key that a member has replaced.
+/// No change of members, and no new author, brings back a key that a member has replaced.
 pub(crate) const NO_FORMER_KEYS: Feature = Feature::since(6);
 /// The map lists each organiser's running lotteries, also those of earlier editions.
 pub(crate) const RUNNING_DRAWS: Feature = Feature::since(6);

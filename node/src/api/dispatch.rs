@@ -111,6 +111,17 @@ impl Dispatcher {
         B::Error: Into<StdError>,
     {
         connection.mark_used();
+        let connection = match connection.for_request(request.headers()) {
+            Ok(connection) => connection,
+            Err(status) => {
+                self.metrics
+                    .call("(rejected)", status.code(), Duration::ZERO);
+                return match is_grpc(request.headers()) && BrowserRequest::of(&request).is_none() {
+                    true => status.into_http(),
+                    false => json::error_response(&status).map(|body| Body::new(Full::new(body))),
+                };
+            }
+        };
         if self.http_api.is_some() && json::is_call(&request) {
             let is_head = request.method() == tonic::codegen::http::Method::HEAD;
             let answer = self.http(request, connection).await;
@@ -414,12 +425,9 @@ fn with_error_info(answer: Response<Body>) -> Response<Body> {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use std::net::Ipv4Addr;
-
     use tonic_types::StatusExt;
 
     use super::*;
-    use crate::api::limits::connections::AddressLimits;
 
     fn dispatcher() -> Dispatcher {
         let (_, health) = tonic_health::server::health_reporter();
@@ -430,7 +438,7 @@ mod tests {
     async fn reason_of(dispatcher: Dispatcher, path: &str) -> String {
         let request = Request::post(path).header(CONTENT_TYPE, "application/grpc");
         let request = request.body(Body::empty());
-        let connection = Connection::new(Ipv4Addr::LOCALHOST.into(), AddressLimits::default());
+        let connection = Connection::alone();
         let answer = Arc::new(dispatcher)
             .handle(request.unwrap(), connection)
             .await;
@@ -476,7 +484,7 @@ mod tests {
                 callers,
                 ..dispatcher()
             };
-            let connection = Connection::new(Ipv4Addr::LOCALHOST.into(), AddressLimits::default());
+            let connection = Connection::alone();
             Arc::new(dispatcher).handle(request, connection).await
         };
         let call = |method: &str| {

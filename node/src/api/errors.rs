@@ -77,6 +77,10 @@ pub mod reason {
     pub const MUST_BE_PUBLIC: &str = "MUST_BE_PUBLIC";
     /// The node's files still have erased bodies, which no backup may get.
     pub const ERASURE_PENDING: &str = "ERASURE_PENDING";
+    /// Leadership was not handed over, or not to the member that was named.
+    pub const NOT_TRANSFERRED: &str = "NOT_TRANSFERRED";
+    /// The snapshot was not made, or the Raft log was not shortened.
+    pub const NOT_COMPACTED: &str = "NOT_COMPACTED";
     /// The cluster is formed already, or cannot be.
     pub const INITIALIZE_REJECTED: &str = "INITIALIZE_REJECTED";
 }

@@ -97,6 +97,8 @@ static METHODS: &[Method] = &[
     row("/cairn.v1.AdminService/SetSnapshotAside",         OPERATOR, Read,   Members, Messages::One,  Responses::One),
 
     row("/cairn.v1.MaintenanceService/PurgeErased",        OPERATOR, Read,   Members, Messages::One,  Responses::One),
+    row("/cairn.v1.MaintenanceService/TransferLeadership", OPERATOR, Read,   Members, Messages::One,  Responses::One),
+    row("/cairn.v1.MaintenanceService/Compact",            OPERATOR, Read,   Members, Messages::One,  Responses::One),
 
     row("/cairn.v1.ReplicaAdminService/GetReplicaStatus",  OPERATOR, Read,   Any,     Messages::One,  Responses::One),
 

@@ -92,6 +92,25 @@ impl AdminClient {
         answer.map(drop).map_err(|status| rejected(&status))
     }
 
+    /// Has the member `raft_id` lead or, with 0, any other.
+    pub async fn transfer_leadership(
+        &self,
+        raft_id: u64,
+    ) -> anyhow::Result<v1::TransferLeadershipResponse> {
+        let mut client = MaintenanceServiceClient::new(self.1.clone());
+        let answer = client
+            .transfer_leadership(v1::TransferLeadershipRequest { raft_id })
+            .await;
+        Ok(answer.map_err(|status| rejected(&status))?.into_inner())
+    }
+
+    /// Has the node make a snapshot and shorten its Raft log.
+    pub async fn compact(&self) -> anyhow::Result<v1::CompactResponse> {
+        let mut client = MaintenanceServiceClient::new(self.1.clone());
+        let answer = client.compact(v1::CompactRequest {}).await;
+        Ok(answer.map_err(|status| rejected(&status))?.into_inner())
+    }
+
     /// Has it set a certified snapshot of its state aside for a backup; the certificate. Waits while the
     /// node removes erased bodies from its state.
     pub async fn set_snapshot_aside(&mut self) -> anyhow::Result<v1::Checkpoint> {

@@ -9,12 +9,14 @@
 //! - `purge_erased`: finishes pending erasures at once.
 //! - `rehearse`: measures the node's capacity.
 //! - `backup`: makes, lists and restores backups; also the subcommands repair and uncertified.
+//! - `maintenance`: hands over leadership, and compacts.
 //! - `fsck`: checks the data of a stopped node.
 
 mod admin_client;
 mod backup;
 mod doctor;
 mod fsck;
+mod maintenance;
 mod output;
 mod purge_erased;
 mod rehearse;
@@ -108,6 +110,28 @@ enum Command {
         /// Seconds to wait at most
         #[arg(long, default_value_t = 600, value_name = "SECONDS")]
         wait: u64,
+    },
+    /// Hand leadership to another member, and wait until that one leads
+    #[command(
+        after_help = "Entries wait for a moment, and none is lost. Without --to, a node that does not lead has nothing \
+                      to do. A node that stops does this by itself.\n\n  cairn-node transfer-leadership --config node.toml"
+    )]
+    TransferLeadership {
+        #[command(flatten)]
+        flags: Flags,
+        /// The number of the member that is to lead [default: the one that can take over soonest]
+        #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
+        to: Option<u64>,
+    },
+    /// Make a snapshot of the state now, and delete older snapshots and the Raft log before it
+    #[command(
+        after_help = "The ledger keeps all its entries, and the node goes on recording. It shortens its log by itself, \
+                      too. A member that is behind gets the snapshot afterwards, instead of the log.\n\n  \
+                      cairn-node compact --config node.toml"
+    )]
+    Compact {
+        #[command(flatten)]
+        flags: Flags,
     },
     /// Measure how many requests per second the running node can answer
     #[command(
@@ -258,6 +282,11 @@ pub fn main() -> ExitCode {
         Command::PurgeErased { flags, wait } => load_member(flags).and_then(|config| {
             process::runtime()?.block_on(purge_erased::run(&config, Duration::from_secs(wait)))
         }),
+        Command::TransferLeadership { flags, to } => load_member(flags).and_then(|config| {
+            process::runtime()?.block_on(maintenance::transfer_leadership(&config, to))
+        }),
+        Command::Compact { flags } => load_member(flags)
+            .and_then(|config| process::runtime()?.block_on(maintenance::compact(&config))),
         Command::Rehearse { flags, range } => rehearse(flags, &range),
         Command::Backup { flags, destination } => run_backup(flags, &destination),
         Command::Backups {

@@ -349,6 +349,9 @@ pub struct TlsFiles {
     pub key: PathBuf,
 }
 
+/// See [`Config::restart_settings`].
+pub type RestartSettings = BTreeMap<&'static str, String>;
+
 /// A node's settings, complete and checked.
 #[derive(Debug, Clone)]
 pub struct Config {
@@ -461,19 +464,77 @@ impl Config {
         logs.map(warning).collect()
     }
 
-    /// The settings that apply only after a restart, in a form that can be compared.
-    pub fn restart_settings(&self) -> String {
-        let mut restart_settings = self.clone();
-        restart_settings.log.clear();
-        restart_settings.proxies.clear();
-        restart_settings.witnesses.clear();
-        let restricted = [
-            &mut restart_settings.auditors,
-            &mut restart_settings.replicas,
+    /// The settings that apply only after a restart, by their keys, in a form that can be compared.
+    pub fn restart_settings(&self) -> RestartSettings {
+        // Without `..`, so that a new setting has to be placed here.
+        let Config {
+            flags: _,
+            log: _,
+            proxies: _,
+            witnesses: _,
+            genesis,
+            data,
+            role,
+            grpc,
+            offices,
+            admin,
+            auditors,
+            replicas,
+            metrics,
+            web,
+            web_nodes,
+            tls,
+            memory,
+            read_threads,
+            log_json,
+        } = self;
+        let listener =
+            |one: &Option<RestrictedListener>| one.clone().map(|one| (one.listen, one.tls));
+        let (auditors, replicas, is_replica) = (
+            listener(auditors),
+            listener(replicas),
+            self.member().is_err(),
+        );
+        let mut all: Vec<(&str, &dyn std::fmt::Debug)> = vec![
+            ("genesis", genesis),
+            ("data", data),
+            ("follow", &is_replica),
+            ("grpc", grpc),
+            ("offices", offices),
+            ("admin", admin),
+            ("auditors", &auditors),
+            ("replicas", &replicas),
+            ("metrics", metrics),
+            ("web", web),
+            ("web_nodes", web_nodes),
+            ("tls", tls),
+            ("memory_mib", memory),
+            ("read_threads", read_threads),
+            ("log_json", log_json),
         ];
-        for listener in restricted.into_iter().flatten() {
-            listener.certificates.clear();
+        if let Role::Member(member) = role {
+            let MemberConfig {
+                peers: _,
+                raft_id,
+                joining,
+                listen,
+                network_key,
+                cosign_key,
+                timing,
+                snapshots,
+            } = member;
+            all.extend::<[(_, &dyn std::fmt::Debug); _]>([
+                ("raft_id", raft_id),
+                ("joining", joining),
+                ("listen", listen),
+                ("network_key", network_key),
+                ("cosign_key", cosign_key),
+                ("timing", timing),
+                ("snapshots", snapshots),
+            ]);
         }
-        format!("{restart_settings:?}")
+        all.into_iter()
+            .map(|(key, value)| (key, format!("{value:?}")))
+            .collect()
     }
 }

@@ -39,7 +39,7 @@ pub struct MemberConfig {
 }
 
 /// From where a replica copies.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FollowConfig {
     /// The listeners `replicas` of members or of other replicas, as URLs; at least one.
     pub sources: Vec<String>,

@@ -4,6 +4,7 @@
 //! - `data_folder`: who owns the data folder, and its lock.
 //! - `backup_lock`: the lock that backups and restores hold.
 //! - `last_runs`: the results of the last backup and the last rehearsal.
+//! - `usage`: the size of its parts.
 //! - `mount`, `full_disk`, `integrity`: detect a missing disk, a full disk and missing blocks.
 
 pub mod backup_lock;
@@ -12,6 +13,7 @@ pub mod full_disk;
 pub mod integrity;
 pub mod last_runs;
 pub mod mount;
+pub mod usage;
 
 use std::fs::File;
 use std::io::{self, Write as _};

@@ -1,8 +1,10 @@
 //! All that is wrong with a node that runs, also with its machine: disk, backup and certificates.
 
+use std::path::Path;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, anyhow, bail};
+use cairn_platform::own_file;
 use cairn_proto::v1::{Fault, GetNodeStatusResponse};
 
 use super::faults;
@@ -41,6 +43,16 @@ pub fn faults(config: &Config, answer: &GetNodeStatusResponse) -> Vec<Fault> {
     faults
 }
 
+/// The resident memory of this process, in bytes.
+pub(super) fn resident_memory() -> Option<u64> {
+    let status = own_file::read_to_string(Path::new("/proc/self/status")).ok()?;
+    let line = status
+        .lines()
+        .find_map(|line| line.strip_prefix("VmRSS:"))?;
+    let kib: u64 = line.split_whitespace().next()?.parse().ok()?;
+    Some(kib << 10)
+}
+
 /// What is wrong with the certificates in the settings.
 pub(super) fn certificate_faults(config: &Config) -> impl Iterator<Item = Fault> {
     let errors = certificates(config).into_iter().filter_map(Result::err);
@@ -61,7 +73,15 @@ pub fn certificates(config: &Config) -> Vec<Found> {
     let mut found = vec![shared.map_or(Ok((none.to_owned(), None)), certificate)];
     for (key, listener) in config.restricted_listeners() {
         let clients = ClientCertificates::load(key, &listener.certificates);
-        found.extend(clients.err().map(Err));
+        match clients {
+            Ok(clients) => found.extend(
+                clients
+                    .faults()
+                    .into_iter()
+                    .map(|fault| Err(anyhow!(fault))),
+            ),
+            Err(error) => found.push(Err(error)),
+        }
         let own = listener.tls.clone().map(certificate);
         found.extend(own.map(|own| own.with_context(|| format!("{key}.tls"))));
     }

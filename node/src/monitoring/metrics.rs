@@ -1,6 +1,6 @@
 //! Metrics for Prometheus, on a separate address.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::time::Duration;
@@ -18,7 +18,10 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Semaphore;
 
+use super::machine;
 use crate::backend::Backend;
+use crate::config::Config;
+use crate::disk::usage::{self, Usage};
 use crate::disk::{self, last_runs};
 use crate::replica::Replica;
 use crate::tls::Tls;
@@ -80,6 +83,12 @@ struct Listener {
     listener: &'static str,
 }
 
+/// A part of the data folder.
+#[derive(Debug, Clone, PartialEq, Eq, Hash, EncodeLabelSet)]
+struct Part {
+    part: &'static str,
+}
+
 /// What is counted.
 #[derive(Debug, Default)]
 pub struct Metrics {
@@ -106,6 +115,9 @@ pub struct Metrics {
     rehearsed: Gauge,
     members: Gauge,
     disk_free: Gauge,
+    data: Family<Part, Gauge>,
+    resident_memory: Gauge,
+    memory_budget: Gauge,
     certificate_expiry: Gauge,
     listener_certificate_expiry: Family<Listener, Gauge>,
     prepared_change: Gauge,
@@ -174,6 +186,16 @@ impl Metrics {
             &self.disk_free,
         );
         gauge(
+            "resident_memory_bytes",
+            "Memory of this process",
+            &self.resident_memory,
+        );
+        gauge(
+            "memory_budget_bytes",
+            "The setting memory_mib",
+            &self.memory_budget,
+        );
+        gauge(
             "certificate_expiry_timestamp_seconds",
             "When the first of the TLS certificates ends; 0 without TLS",
             &self.certificate_expiry,
@@ -183,6 +205,8 @@ impl Metrics {
             "When the TLS certificate of a listener ends",
             self.listener_certificate_expiry.clone(),
         );
+        let help = "Disk space of each part of the data folder";
+        registry.register("data_bytes", help, self.data.clone());
         let help = "This program";
         registry.register("build_info", help, self.build.clone());
         let help = "Until a call is answered, by method; of a stream, until it begins";
@@ -312,7 +336,13 @@ impl Metrics {
         );
     }
 
-    fn observe(&self, backend: &Backend, data: &Path, certificates: &[(&'static str, Tls)]) {
+    fn observe(&self, backend: &Backend, config: &Config, certificates: &[(&'static str, Tls)]) {
+        let data = &config.data;
+        set(
+            &self.resident_memory,
+            machine::resident_memory().unwrap_or(0),
+        );
+        set(&self.memory_budget, config.memory.mib() << 20);
         set(
             &self.rehearsed,
             last_runs::rehearsed_rate(data).unwrap_or(0),
@@ -329,11 +359,16 @@ impl Metrics {
         self.build.get_or_create(&Version { version }).set(1);
         match backend {
             Backend::Member(core) => self.observe_member(core, data),
-            Backend::Replica(replica) => self.observe_replica(replica),
+            Backend::Replica(replica) => self.observe_replica(replica, data),
         }
     }
 
-    fn observe_replica(&self, replica: &Replica) {
+    fn set_size(&self, part: &'static str, bytes: u64) {
+        set(&self.data.get_or_create(&Part { part }), bytes);
+    }
+
+    fn observe_replica(&self, replica: &Replica, data: &Path) {
+        self.set_size("map", usage::bytes_below(&data.join("map")));
         let status = replica.status();
         set(&self.certified, status.certified_height.unwrap_or(0));
         set(&self.stopped, u64::from(!status.stopped.is_empty()));
@@ -345,6 +380,11 @@ impl Metrics {
     }
 
     fn observe_member(&self, core: &Core, data: &Path) {
+        let usage = Usage::of_member(data);
+        self.set_size("raft", usage.raft);
+        self.set_size("state", usage.state);
+        self.set_size("snapshots", usage.snapshots);
+        self.set_size("inbox", usage.inbox);
         let status = core.status();
         set(&self.applied, status.applied_height);
         set(&self.certified, status.certified_height.unwrap_or(0));
@@ -387,13 +427,13 @@ fn set(gauge: &Gauge, value: u64) {
     gauge.set(i64::try_from(value).unwrap_or(i64::MAX));
 }
 
-/// Answers scrapes on `listener` for ever. Any request gets the metrics of the node whose data folder
-/// this is. `certificates` has the listeners with a certificate of their own.
+/// Answers scrapes on `listener` for ever. Any request gets the metrics of the node with these
+/// settings. `certificates` has the listeners with a certificate of their own.
 pub async fn serve(
     listener: TcpListener,
     metrics: Arc<Metrics>,
     backend: Backend,
-    data: PathBuf,
+    config: Arc<Config>,
     certificates: Vec<(&'static str, Tls)>,
 ) {
     let registry = Arc::new(metrics.registry(&backend));
@@ -411,7 +451,7 @@ pub async fn serve(
                 continue;
             }
         };
-        metrics.observe(&backend, &data, &certificates);
+        metrics.observe(&backend, &config, &certificates);
         let registry = registry.clone();
         tokio::spawn(async move {
             let scrape = tokio::time::timeout(SCRAPE_DEADLINE, answer(stream, &registry));

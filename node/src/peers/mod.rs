@@ -102,7 +102,7 @@ impl PeersConfig {
         for member in &self.members.members {
             let peer = gate.others().find(|(id, _)| *id == member.raft_id);
             let dials = peer.is_some_and(|(_, peer)| gate.dials_first(&peer));
-            if dials && self.addresses_of(member).is_empty() {
+            if dials && addresses_of(&self.addresses, member).is_empty() {
                 return Err(PeersError::NoAddress {
                     raft_id: member.raft_id,
                     institution: member.institution.clone(),
@@ -111,16 +111,15 @@ impl PeersConfig {
         }
         Ok(())
     }
+}
 
-    /// All addresses at which a member may be: the configured one first, because an operator can
-    /// change it without a quorum. A wrong one does no harm, since the peer id is verified.
-    fn addresses_of(&self, member: &v1::Member) -> Vec<PeerAddress> {
-        let configured = self.addresses.get(&member.raft_id).cloned();
-        let mut addresses = Vec::from_iter(configured);
-        addresses.extend(PeerAddress::certified(member));
-        addresses.dedup();
-        addresses
-    }
+/// All addresses at which a member may be: the configured one first, because an operator can
+/// change it without a quorum. A wrong one does no harm, since the peer id is verified.
+fn addresses_of(configured: &BTreeMap<u64, PeerAddress>, member: &v1::Member) -> Vec<PeerAddress> {
+    let mut addresses = Vec::from_iter(configured.get(&member.raft_id).cloned());
+    addresses.extend(PeerAddress::certified(member));
+    addresses.dedup();
+    addresses
 }
 
 /// What an operator wants to know of the connection to a member.
@@ -145,6 +144,9 @@ struct Peer {
 /// Who may connect now.
 struct AllowList {
     gate: Gate,
+    members: v1::MemberSet,
+    /// The setting `peers`.
+    configured: BTreeMap<u64, PeerAddress>,
     peers: BTreeMap<u64, Peer>,
     /// Former members, each with the task that sends it the notice.
     former: BTreeMap<PeerId, AbortOnDrop>,
@@ -163,6 +165,8 @@ fn write(allow_list: &SharedAllowList) -> RwLockWriteGuard<'_, AllowList> {
 /// The connections to all other members.
 pub struct Peers {
     config: PeersConfig,
+    /// Where its tasks run.
+    runtime: tokio::runtime::Handle,
     allow_list: SharedAllowList,
     transport: Transport,
     control: libp2p_stream::Control,
@@ -190,10 +194,13 @@ impl Peers {
             chain_prefix,
             allow_list: Arc::new(RwLock::new(AllowList {
                 gate,
+                members: config.members.clone(),
+                configured: config.addresses.clone(),
                 peers: BTreeMap::new(),
                 former: BTreeMap::new(),
             })),
             config,
+            runtime: tokio::runtime::Handle::current(),
             transport,
             control,
             tasks: Mutex::default(),
@@ -223,6 +230,7 @@ impl Peers {
                 .map(|(raft_id, _)| *raft_id)
                 .collect();
             allow_list.gate = gate.clone();
+            allow_list.members = members.clone();
             gone.iter()
                 .filter_map(|id| allow_list.peers.remove(id))
                 .collect()
@@ -238,13 +246,26 @@ impl Peers {
                 allow_list.peers.insert(raft_id, peer);
             }
         }
+        self.dial(&mut write(&self.allow_list));
+        Ok(())
+    }
+
+    /// Takes a changed setting `peers`. Connections stay, and the next ones go to the new addresses.
+    pub fn set_addresses(&self, configured: BTreeMap<u64, PeerAddress>) {
         let mut allow_list = write(&self.allow_list);
-        for member in &members.members {
+        allow_list.configured = configured;
+        self.dial(&mut allow_list);
+    }
+
+    /// Has each member dialled and expected at its addresses.
+    fn dial(&self, allow_list: &mut AllowList) {
+        let (gate, runtime) = (&allow_list.gate, &self.runtime);
+        for member in &allow_list.members.members {
             let Some(peer) = allow_list.peers.get_mut(&member.raft_id) else {
                 continue;
             };
             peer.link.set_member(member.raft_id, &member.institution);
-            let addresses = self.config.addresses_of(member);
+            let addresses = addresses_of(&allow_list.configured, member);
             if peer
                 .dialled
                 .as_ref()
@@ -254,13 +275,12 @@ impl Peers {
                 peer.link.set_address(first.unwrap_or_default());
                 let (link, first) = (&peer.link, gate.dials_first(&peer.peer));
                 let tasks = [
-                    tokio::spawn(dialer::keep_expected(link.clone(), addresses.clone())),
-                    tokio::spawn(dialer::keep_dialled(link.clone(), addresses.clone(), first)),
+                    runtime.spawn(dialer::keep_expected(link.clone(), addresses.clone())),
+                    runtime.spawn(dialer::keep_dialled(link.clone(), addresses.clone(), first)),
                 ];
                 peer.dialled = Some((addresses, tasks.map(AbortOnDrop)));
             }
         }
-        Ok(())
     }
 
     /// Lets the former members of `epochs` connect, only to get a notice. Call it after each

@@ -47,8 +47,8 @@ impl From<Status> for End {
 }
 
 /// Follows `sources`, beginning with the first, until the replica has to stop. They are those that the
-/// replica was made with.
-pub async fn follow(mut mirror: Mirror, sources: &[impl Source]) {
+/// replica's status lists.
+pub async fn follow(mirror: &mut Mirror, sources: &[impl Source]) {
     let replica = mirror.replica.clone();
     // The sources that have failed since the replica last caught up, and whether a copy would help.
     let (mut failed, mut needs_copy) = (0, false);
@@ -58,7 +58,7 @@ pub async fn follow(mut mirror: Mirror, sources: &[impl Source]) {
         }
         let request = mirror.begin_stream(needs_copy && failed >= sources.len());
         let mut stream = Stream {
-            mirror: &mut mirror,
+            mirror,
             index,
             caught_up: false,
         };

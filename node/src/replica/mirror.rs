@@ -106,6 +106,21 @@ impl Mirror {
         self.versions.abort();
     }
 
+    /// Ends the stream, and lists these sources from now on. Those that stay keep their counters.
+    pub fn change_sources(&mut self, addresses: &[String]) {
+        self.end_stream();
+        let listed = &mut self.replica.progress().sources;
+        let status = |address: &String| {
+            let known = listed.iter().find(|known| known.address == *address);
+            v1::SourceStatus {
+                address: address.clone(),
+                in_use: false,
+                ..known.cloned().unwrap_or_default()
+            }
+        };
+        *listed = addresses.iter().map(status).collect();
+    }
+
     /// Takes the next part of the stream. After an error, the stream must end.
     pub(super) fn receive(&mut self, part: v1::StreamMapResponse) -> Result<Received, StepError> {
         let mut incoming = match self.incoming.take() {

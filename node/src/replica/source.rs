@@ -7,6 +7,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, anyhow};
+use cairn_net::certificates;
 use cairn_platform::text_file::read_pem;
 use cairn_proto::v1;
 use cairn_proto::v1::replica_service_client::ReplicaServiceClient;
@@ -81,7 +82,9 @@ impl RemoteSource {
     fn endpoint(&self) -> anyhow::Result<Endpoint> {
         let read = |path: &Path| read_pem(path).map_err(|error| anyhow!("{error}"));
         let own = &self.settings.identity;
-        let identity = Identity::from_pem(read(&own.certificate)?, read(&own.key)?);
+        let chain = certificates::read(&read(&own.certificate)?);
+        let chain = chain.map_err(|why| anyhow!("{} {why}", own.certificate.display()))?;
+        let identity = Identity::from_pem(certificates::to_pem(&chain), read(&own.key)?);
         let tls = ClientTlsConfig::new().identity(identity);
         let tls = match &self.settings.ca {
             Some(path) => tls.ca_certificate(Certificate::from_pem(read(path)?)),

@@ -24,7 +24,7 @@ use crate::api::{
     pools,
 };
 use crate::backend::Backend;
-use crate::config::{Config, Witness};
+use crate::config::{Config, FollowConfig, Witness};
 use crate::monitoring::metrics::{self, Metrics};
 use crate::tls::{ClientCertificates, Tls};
 use crate::transparency::publisher::Publisher;
@@ -95,11 +95,12 @@ impl Listeners {
         })
     }
 
-    /// Starts a thread for each listener.
+    /// Starts a thread for each listener. A replica is told of changed `sources`.
     pub(super) fn serve(
         self,
         backend: Backend,
         member: Option<OfMember>,
+        sources: Option<watch::Sender<FollowConfig>>,
         chain: Arc<Chain>,
         config: &Config,
     ) -> anyhow::Result<Serving> {
@@ -121,6 +122,8 @@ impl Listeners {
         let reloader = Reloader {
             proxies: Arc::new(RwLock::new(config.proxies.clone())),
             witnesses,
+            peers: member.as_ref().map(|member| member.peers.clone()),
+            sources,
             clients: admitted
                 .map(|(key, admitted)| (key, admitted.clients.clone()))
                 .collect(),
@@ -169,7 +172,7 @@ impl Listeners {
                     tokio::net::TcpListener::from_std(listener)?,
                     services.metrics.clone(),
                     services.backend.clone(),
-                    config.data.clone(),
+                    services.config.clone(),
                     certificates.clone(),
                 ));
             }

@@ -152,7 +152,7 @@ fn run_member(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Res
     };
     let backend = Backend::Member(raft.core.clone());
     let own = Some((parts, publisher, witnesses));
-    let mut serving = listeners.serve(backend.clone(), own, chain.clone(), config)?;
+    let mut serving = listeners.serve(backend.clone(), own, None, chain.clone(), config)?;
     let metrics = serving.metrics.clone();
     raft.core.on_fsync(move |took| metrics.synced(took));
 
@@ -184,7 +184,13 @@ fn run_replica(chain: Arc<Chain>, follow: &FollowConfig, config: &Config) -> any
     let listeners = Listeners::bind(config)?;
     let follower = FollowerThread::start(chain.clone(), follow, config)?;
     let backend = Backend::Replica(follower.replica);
-    let mut serving = listeners.serve(backend.clone(), None, chain.clone(), config)?;
+    let mut serving = listeners.serve(
+        backend.clone(),
+        None,
+        Some(follower.settings),
+        chain.clone(),
+        config,
+    )?;
 
     let (grpc_at, admin_at) = (serving.grpc_at, config.admin.display());
     tracing::info!(

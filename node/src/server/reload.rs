@@ -1,5 +1,6 @@
 //! Applies changed settings to the running node, as far as that is possible without a restart: log
-//! levels, witnesses, proxies, auditors and replicas. The log names what needs a restart.
+//! levels, witnesses, proxies, auditors, replicas, peers and a replica's sources. The log names what needs a
+//! restart.
 //!
 //! The file is looked at every few seconds, like certificates (`tls`). One that cannot be used changes
 //! nothing, and neither does one that changes from one look to the next: somebody is writing it, and what
@@ -12,8 +13,9 @@ use std::time::Duration;
 use tokio::sync::watch;
 
 use crate::api::Proxies;
-use crate::config::{Config, Witness};
+use crate::config::{Config, FollowConfig, RestartSettings, Role, Witness};
 use crate::log;
+use crate::peers::Peers;
 use crate::tls::ClientCertificates;
 
 /// How often the file is looked at.
@@ -29,12 +31,19 @@ pub struct Reloader {
     pub witnesses: watch::Sender<Vec<Witness>>,
     /// The auditors and the replicas, if they are served, by their keys in the file.
     pub clients: BTreeMap<&'static str, Arc<ClientCertificates>>,
+    /// A member's connections to the others.
+    pub peers: Option<Arc<Peers>>,
+    /// From where a replica copies.
+    pub sources: Option<watch::Sender<FollowConfig>>,
 }
 
 impl Reloader {
     /// Follows the settings file that `config` was read from, for ever.
     pub async fn follow(self, mut config: Config) {
         let started = config.restart_settings();
+        self.clients
+            .values()
+            .for_each(|clients| warn_of_faults(clients));
         let mut last_error = String::new();
         let mut seen = format!("{config:?}");
         let mut pause = POLL_INTERVAL;
@@ -79,13 +88,14 @@ impl Reloader {
                 && clients.reload(&listener.certificates)?
             {
                 tracing::info!("{key} reloaded");
+                warn_of_faults(clients);
             }
         }
         Ok(())
     }
 
     /// Applies what differs between two states of the file. The node `started` with these restart-only settings.
-    fn apply(&self, old: &Config, new: &Config, started: &str) {
+    fn apply(&self, old: &Config, new: &Config, started: &RestartSettings) {
         if new.log != old.log {
             match log::set_levels(&new.log) {
                 Ok(_) => tracing::info!(levels = new.log, "log levels reloaded"),
@@ -101,25 +111,43 @@ impl Reloader {
             self.witnesses.send_replace(new.witnesses.clone());
             tracing::info!(witnesses = new.witnesses.len(), "witnesses reloaded");
         }
-        match needs_restart(&old.restart_settings(), &new.restart_settings(), started) {
-            Some(true) => {
-                tracing::warn!("settings were changed that apply after a restart of this node");
+        match (&old.role, &new.role, &self.peers, &self.sources) {
+            (Role::Member(old), Role::Member(new), Some(peers), _) if new.peers != old.peers => {
+                peers.set_addresses(new.peers.clone());
+                tracing::info!(peers = new.peers.len(), "peers reloaded");
             }
-            Some(false) => {
-                tracing::info!("no changed setting needs a restart any more");
+            (Role::Replica(old), Role::Replica(new), _, Some(sources)) if new != old => {
+                sources.send_replace(new.clone());
             }
+            _ => {}
+        }
+        match needs_restart(&old.restart_settings(), &new.restart_settings(), started).as_deref() {
             None => {}
+            Some([]) => tracing::info!("no changed setting needs a restart any more"),
+            Some(keys) => tracing::warn!(
+                "settings were changed that apply after a restart of this node: {}",
+                keys.join(", ")
+            ),
         }
     }
 }
 
-/// Whether a change of the restart-only settings needs a restart of a node that `started` with others. `None`:
-/// they did not change.
-fn needs_restart(old: &str, new: &str, started: &str) -> Option<bool> {
-    match new == old {
-        true => None,
-        false => Some(new != started),
+fn warn_of_faults(clients: &ClientCertificates) {
+    for fault in clients.faults() {
+        tracing::warn!("{fault}");
     }
+}
+
+/// The settings that need a restart of a node that `started` with others. `None`: no restart-only setting changed.
+fn needs_restart(
+    old: &RestartSettings,
+    new: &RestartSettings,
+    started: &RestartSettings,
+) -> Option<Vec<&'static str>> {
+    let changed = new
+        .iter()
+        .filter(|(key, value)| started.get(*key) != Some(*value));
+    (new != old).then(|| changed.map(|(key, _)| *key).collect())
 }
 
 /// An error in the file as a line of the log: without the excerpt, whose line number is named.
@@ -145,6 +173,8 @@ mod tests {
             proxies: Proxies::default(),
             witnesses: watch::Sender::new(Vec::new()),
             clients: BTreeMap::new(),
+            peers: None,
+            sources: None,
         };
         let old = testing::config("");
         let new = testing::config(
@@ -179,8 +209,8 @@ mod tests {
         let old = testing::config("").restart_settings();
         let new = testing::config("metrics = \"127.0.0.1:7009\"").restart_settings();
         assert_eq!(needs_restart(&old, &old, &old), None);
-        assert_eq!(needs_restart(&old, &new, &old), Some(true));
-        assert_eq!(needs_restart(&new, &old, &old), Some(false));
+        assert_eq!(needs_restart(&old, &new, &old), Some(vec!["metrics"]));
+        assert_eq!(needs_restart(&new, &old, &old), Some(Vec::new()));
         assert_eq!(needs_restart(&new, &new, &old), None, "it was said before");
     }
 }

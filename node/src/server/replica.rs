@@ -6,7 +6,7 @@ use std::thread::JoinHandle;
 use anyhow::Context as _;
 use cairn_ledger::chain::Chain;
 use cairn_storage::{Memory, RocksDatabaseVersions};
-use tokio::sync::oneshot;
+use tokio::sync::{oneshot, watch};
 
 use super::member::runtime;
 use crate::config::{Config, FollowConfig};
@@ -19,6 +19,8 @@ use crate::replica::source::RemoteSource;
 /// The thread, and the replica that it keeps current.
 pub(super) struct FollowerThread {
     pub(super) replica: Arc<Replica>,
+    /// Takes changed settings.
+    pub(super) settings: watch::Sender<FollowConfig>,
     pub(super) stop: oneshot::Sender<()>,
     pub(super) ended: oneshot::Receiver<()>,
     pub(super) thread: JoinHandle<()>,
@@ -35,6 +37,7 @@ impl FollowerThread {
         let replica = Arc::new(Replica::new(chain, &settings.sources));
         let mirror = open(replica.clone(), config)?;
         let runtime = runtime()?;
+        let (settings, changes) = watch::channel(settings.clone());
         let (stop, mut stopped) = oneshot::channel();
         let (ends, ended) = oneshot::channel();
         let thread = std::thread::Builder::new().name("follower".to_owned());
@@ -45,16 +48,48 @@ impl FollowerThread {
                 tokio::select! {
                     _ = &mut stopped => {}
                     // A replica that cannot follow any more still tells its operator why.
-                    () = follow(mirror, &sources) => drop(stopped.await),
+                    () = follow_settings(mirror, sources, changes) => drop(stopped.await),
                 }
             });
         })?;
         Ok(FollowerThread {
             replica,
+            settings,
             stop,
             ended,
             thread,
         })
+    }
+}
+
+/// Follows the sources that the settings name at each time, until the replica has to stop.
+async fn follow_settings(
+    mut mirror: Mirror,
+    mut sources: Vec<RemoteSource>,
+    mut changes: watch::Receiver<FollowConfig>,
+) {
+    loop {
+        let (new, settings) = tokio::select! {
+            () = follow(&mut mirror, &sources) => return,
+            Some(changed) = next_sources(&mut changes) => changed,
+        };
+        mirror.change_sources(&settings.sources);
+        sources = new;
+        tracing::info!(sources = ?settings.sources, "follow reloaded");
+    }
+}
+
+/// Waits for changed settings that can be used.
+async fn next_sources(
+    changes: &mut watch::Receiver<FollowConfig>,
+) -> Option<(Vec<RemoteSource>, FollowConfig)> {
+    loop {
+        changes.changed().await.ok()?;
+        let settings = changes.borrow_and_update().clone();
+        match RemoteSource::all(&settings) {
+            Ok(sources) => return Some((sources, settings)),
+            Err(error) => tracing::warn!("{error:#}; keeping the previous settings"),
+        }
     }
 }
 

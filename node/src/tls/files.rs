@@ -5,6 +5,7 @@
 
 use std::path::Path;
 
+use cairn_net::certificates::Unusable;
 use tokio_rustls::rustls::pki_types::CertificateDer;
 use x509_parser::prelude::{FromDer as _, X509Certificate, X509Name};
 
@@ -90,9 +91,12 @@ fn inside(bytes: &[u8]) -> Option<&[u8]> {
     }
 }
 
-/// Why there is no certificate in a file, and what to do.
-pub fn no_certificate(path: &Path, bytes: &[u8]) -> String {
+/// Why a file has no certificate that can be used, and what to do.
+pub fn unusable(path: &Path, bytes: &[u8], why: Unusable) -> String {
     let at = path.display();
+    if why != Unusable::NoCertificate {
+        return format!("{at} {why}");
+    }
     let reason = match Format::of(bytes) {
         Format::Empty => "it is empty".to_owned(),
         Format::Pkcs12 => format!(
@@ -147,29 +151,6 @@ pub fn no_key(path: &Path, bytes: &[u8]) -> String {
         Format::Unknown => "it is not PEM".to_owned(),
     };
     format!("{at} has no private key that can be used: {reason}")
-}
-
-/// Puts the holder's certificate first, and each issuer's behind the one that it issued, if the file
-/// begins with an issuer's. Authorities send chains in either order.
-pub fn holder_first(mut chain: Vec<CertificateDer<'static>>) -> Vec<CertificateDer<'static>> {
-    let issued = |issuer: &CertificateDer<'_>, other: &CertificateDer<'_>| match [issuer, other]
-        .map(|der| X509Certificate::from_der(der))
-    {
-        [Ok((_, issuer)), Ok((_, other))] => {
-            is(issuer.subject(), other.issuer()) && !is(issuer.subject(), other.subject())
-        }
-        _ => false,
-    };
-    let is_holder = |one: &CertificateDer<'_>| !chain.iter().any(|other| issued(one, other));
-    let mut next = chain.iter().position(is_holder).filter(|at| *at > 0);
-    let mut ordered = Vec::new();
-    while let Some(at) = next {
-        let last = chain.remove(at);
-        next = chain.iter().position(|issuer| issued(issuer, &last));
-        ordered.push(last);
-    }
-    ordered.extend(chain);
-    ordered
 }
 
 /// Whether clients find a way from the certificate to a root. `Err`: they do not. `Ok(Some)`: only those
@@ -294,6 +275,7 @@ pub(super) mod tests {
     fn each_format_is_named_with_the_command_that_converts_it() {
         let (certificate, key) = issue("node", None);
         let path = Path::new("x");
+        let no_certificate = |path, bytes: &[u8]| unusable(path, bytes, Unusable::NoCertificate);
         let message = no_certificate(path, certificate.der());
         assert!(
             message.contains("openssl x509 -inform DER -in x"),

@@ -12,7 +12,8 @@ use std::path::PathBuf;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
-use anyhow::{Context as _, anyhow};
+use anyhow::anyhow;
+use cairn_net::certificates::{self, Unusable};
 use cairn_platform::text_file::read_pem;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::client::danger::HandshakeSignatureValid;
@@ -52,14 +53,12 @@ impl TlsFiles {
     fn parse(&self, contents: &Contents) -> anyhow::Result<CertifiedKey> {
         let [certificate, key] = contents;
         let (certificate_at, key_at) = (self.certificate.display(), self.key.display());
-        let chain = chain_in(certificate);
-        let none = || {
-            format!(
+        let chain = certificates::read(certificate).map_err(|why| {
+            anyhow!(
                 "tls: {}",
-                files::no_certificate(&self.certificate, certificate)
+                files::unusable(&self.certificate, certificate, why)
             )
-        };
-        let chain = chain.filter(|chain| !chain.is_empty()).with_context(none)?;
+        })?;
         let read = PrivateKeyDer::from_pem_slice(key);
         let key = read.map_err(|_| anyhow!("tls: {}", files::no_key(&self.key, key)))?;
         CertifiedKey::from_der(chain, key, &provider()).map_err(|error| match error {
@@ -73,12 +72,6 @@ impl TlsFiles {
             ),
         })
     }
-}
-
-/// The certificates in PEM, the holder's own first. `None`: one of them is damaged.
-fn chain_in(pem: &[u8]) -> Option<Vec<CertificateDer<'static>>> {
-    let chain = CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>();
-    chain.ok().map(files::holder_first)
 }
 
 fn provider() -> CryptoProvider {
@@ -105,13 +98,16 @@ impl ResolvesServerCert for CurrentCertificate {
     }
 }
 
+/// A holder's name, and the certificate or why TLS cannot use it.
+type Listed = (String, Result<CertificateDer<'static>, String>);
+
 /// The certificates of auditors, or of replicas. Exactly those that the operator lists are accepted, whoever issued
 /// them, because institutions have no common CA.
 #[derive(Debug)]
 pub struct ClientCertificates {
     /// The table in the settings that lists them.
     key: &'static str,
-    known: RwLock<Vec<(String, CertificateDer<'static>)>>,
+    known: RwLock<Vec<Listed>>,
     algorithms: WebPkiSupportedAlgorithms,
 }
 
@@ -134,26 +130,36 @@ impl ClientCertificates {
         Ok(changed)
     }
 
-    fn read(
-        key: &str,
-        files: &BTreeMap<String, PathBuf>,
-    ) -> anyhow::Result<Vec<(String, CertificateDer<'static>)>> {
+    fn read(key: &str, files: &BTreeMap<String, PathBuf>) -> anyhow::Result<Vec<Listed>> {
         let read = |(name, path): (&String, &PathBuf)| {
             let pem = read_pem(path)
                 .map_err(|error| anyhow!("{key}: {error}; it is the certificate of {name}"))?;
-            let certificate = chain_in(&pem).and_then(|chain| chain.into_iter().next());
-            let certificate = certificate
-                .with_context(|| format!("{key}: {}", files::no_certificate(path, &pem)))?;
+            let fault = |why| format!("{key}: {}", files::unusable(path, &pem, why));
+            let certificate = match certificates::read(&pem) {
+                Ok(mut chain) => Ok(chain.swap_remove(0)),
+                // It keeps only its holder out, and must not stop a node that ran with it.
+                Err(why @ Unusable::Version1) => Err(fault(why)),
+                Err(why) => return Err(anyhow!(fault(why))),
+            };
             Ok((name.clone(), certificate))
         };
         files.iter().map(read).collect()
+    }
+
+    /// Why holders who are listed cannot connect.
+    pub fn faults(&self) -> Vec<String> {
+        let known = self.known.read().unwrap_or_else(PoisonError::into_inner);
+        known
+            .iter()
+            .filter_map(|(_, certificate)| certificate.clone().err())
+            .collect()
     }
 
     /// Whose certificate this is.
     pub fn name_of(&self, presented: &CertificateDer<'_>) -> Option<String> {
         let known = self.known.read().unwrap_or_else(PoisonError::into_inner);
         let mut known = known.iter();
-        let (name, _) = known.find(|(_, certificate)| certificate == presented)?;
+        let (name, _) = known.find(|(_, certificate)| certificate.as_ref() == Ok(presented))?;
         Some(name.clone())
     }
 }
@@ -246,7 +252,7 @@ impl Tls {
     /// Whether clients find a way from the certificate to a root: see [`files::check_chain`].
     pub fn check_chain(&self) -> Result<Option<String>, String> {
         let [certificate, _] = &self.read;
-        let chain = chain_in(certificate).unwrap_or_default();
+        let chain = certificates::read(certificate).unwrap_or_default();
         let roots = rustls_native_certs::load_native_certs().certs;
         let at = self.files.certificate.display();
         files::check_chain(certificate, &chain, &roots).map_err(|error| format!("{at}: {error}"))

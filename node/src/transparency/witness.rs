@@ -8,51 +8,33 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use cairn_ledger::log::{self, TreeId};
 use cairn_ledger::tlog::{self, TreeHead};
+use cairn_net::http;
 use cairn_storage::View;
-use ureq::Agent;
-use ureq::tls::{Certificate, RootCerts, TlsConfig};
 
 use crate::config::Witness;
 
 /// A witness answers in this time, or sees the next checkpoint.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
-/// A quiet log is signed once a minute, and connections are kept for longer than that.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(90);
 /// Characters of a witness' complaint that are logged.
 const MAX_ERROR_CHARS: usize = 200;
 /// The pause after "too many requests", if the witness names none, and the longest.
 const BACKOFF: (Duration, Duration) = (Duration::from_secs(10), Duration::from_secs(3_600));
 
-/// The connection to a witness, and the tree size that it signed last.
+/// A witness, and the tree size that it signed last.
 pub struct WitnessClient {
     /// Who it is, and where.
     pub witness: Witness,
-    agent: Agent,
     /// The leaves of the log that it signed last, as far as this node knows.
     known_size: u64,
     /// No request is sent before this time.
     backoff_until: Option<Instant>,
 }
 
-/// What a witness answered.
-struct Answer {
-    status: u16,
-    text: String,
-    /// How long it wants to be left alone.
-    retry_after: Option<Duration>,
-}
-
 impl WitnessClient {
     /// Creates the client without connecting.
     pub fn new(witness: Witness) -> WitnessClient {
-        let config = Agent::config_builder()
-            .timeout_global(Some(REQUEST_TIMEOUT))
-            .max_idle_age(IDLE_TIMEOUT)
-            .http_status_as_error(false)
-            .tls_config(TlsConfig::builder().root_certs(roots()).build());
         WitnessClient {
             witness,
-            agent: config.build().into(),
             known_size: 0,
             backoff_until: None,
         }
@@ -73,11 +55,13 @@ impl WitnessClient {
             return Ok(None);
         }
         self.backoff_until = None;
+        let url = format!("{}/add-checkpoint", self.witness.url.trim_end_matches('/'));
         // It says what it knows where that is another size than this node thinks.
         for _ in 0..2 {
             let path = log::consistency_proof(view, &TreeId::LEDGER, self.known_size, head.size)?;
-            let answer = self.post(&tlog::witness_request(self.known_size, &path, note))?;
-            match answer.status {
+            let request = tlog::witness_request(self.known_size, &path, note);
+            let answer = http::post(&url, &[], &request, REQUEST_TIMEOUT)?;
+            match answer.status.as_u16() {
                 200 => {
                     self.known_size = head.size;
                     let line = head.cosigned_by(&self.witness.key, &answer.text);
@@ -112,36 +96,5 @@ impl WitnessClient {
         }
         self.known_size = 0;
         bail!("it knows another log than this one: compare nodes with cairn checkpoint compare")
-    }
-
-    fn post(&self, request: &str) -> anyhow::Result<Answer> {
-        let url = format!("{}/add-checkpoint", self.witness.url.trim_end_matches('/'));
-        let mut answer = self.agent.post(url).send(request)?;
-        let retry_after = answer.headers().get("retry-after");
-        let retry_after = retry_after.and_then(|after| after.to_str().ok()?.parse().ok());
-        let text = answer
-            .body_mut()
-            .with_config()
-            .limit(64 << 10)
-            .read_to_string()?;
-        Ok(Answer {
-            status: answer.status().as_u16(),
-            text,
-            retry_after: retry_after.map(Duration::from_secs),
-        })
-    }
-}
-
-/// The authorities that this machine trusts, or `SSL_CERT_FILE` names, so that a witness may have a
-/// certificate of a private one. A machine without any, such as a small container, uses those of
-/// browsers.
-fn roots() -> RootCerts {
-    let trusted = rustls_native_certs::load_native_certs().certs;
-    match trusted.is_empty() {
-        true => RootCerts::WebPki,
-        false => trusted
-            .iter()
-            .map(|der| Certificate::from_der(der).to_owned())
-            .into(),
     }
 }

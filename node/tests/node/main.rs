@@ -4,6 +4,7 @@
 mod backup;
 mod catch_up;
 mod cluster;
+mod controls;
 mod details;
 mod edge;
 mod editions;

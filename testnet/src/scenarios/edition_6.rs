@@ -1,8 +1,9 @@
 //! A part of the upgrade: what edition 6 forbids is tried before and after the change to it, while a lottery
 //! and an order are under way.
 
+use std::ffi::OsString;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::{Instant, UNIX_EPOCH};
 
 use anyhow::ensure;
@@ -11,7 +12,7 @@ use cairn_ledger::code::changes_root;
 use crate::harness::cairn::{Field, args};
 use crate::harness::genesis::{REASONS, REGION};
 use crate::scene::health_codes::Order;
-use crate::scene::{REJECTED, Scene, code_files};
+use crate::scene::{Scene, code_files};
 
 pub const EDITION: u32 = 6;
 const APPLICANTS: u32 = 20;
@@ -69,7 +70,7 @@ async fn beyond_mandates(scene: &mut Scene, green: &str, red: &str) -> anyhow::R
     grant(scene, "red", "").await?;
     let chunk = half_an_order(scene, (green, 1), "status = \"red\"").await?;
     grant(scene, "red", "approver_role = \"health\"").await?;
-    refused(scene, &chunk, "has ended").await?;
+    refused(scene, args!["entry", "submit", chunk], "has ended").await?;
     scene.shows(green, "green").await?;
 
     grant(scene, "yellow", "").await?;
@@ -83,17 +84,13 @@ async fn beyond_mandates(scene: &mut Scene, green: &str, red: &str) -> anyhow::R
     scene
         .ordered("a code is red", &Order::of("red", list.clone()))
         .await?;
-    refused(scene, &chunk, "status early").await?;
+    refused(scene, args!["entry", "submit", chunk], "status early").await?;
     let by_command = Order {
         authority: "neighbour",
         approver: None,
         ..Order::of("yellow", list)
     };
-    let error = scene
-        .cairn
-        .rejected(scene.order(&by_command), REJECTED)
-        .await?;
-    ensure!(error.to_string().contains("red status early"), "{error}");
+    refused(scene, scene.order(&by_command), "red status early").await?;
     scene.shows(red, "red").await?;
     let what = "an order ends with its mandate, and a mandate for yellow does not end red";
     scene.steps.done_since("beyond mandates", what, began);
@@ -144,12 +141,12 @@ async fn draft(scene: &Scene, name: &str, form: &str) -> anyhow::Result<PathBuf>
     Ok(draft)
 }
 
-async fn refused(scene: &Scene, draft: &Path, why: &str) -> anyhow::Result<()> {
-    let error = scene
-        .cairn
-        .rejected(args!["entry", "submit", draft], REJECTED)
-        .await?;
-    ensure!(error.to_string().contains(why), "{error}");
+async fn refused(scene: &Scene, command: Vec<OsString>, why: &str) -> anyhow::Result<()> {
+    let answer = scene.cairn.attempt(command).await?;
+    let is_refused = answer
+        .as_ref()
+        .is_err_and(|error| error.to_string().contains(why));
+    ensure!(is_refused, "expected a refusal with \"{why}\": {answer:?}");
     Ok(())
 }
 

@@ -52,7 +52,11 @@ pub async fn run(scene: &mut Scene, cluster: &mut Cluster) -> anyhow::Result<()>
     scene.steps.done_since("documents", what, began);
 
     let began = Instant::now();
-    cairn.run(args!["audit", "replay"]).await?;
+    // Orders are restricted.
+    let operator = scene
+        .offline
+        .online(&[scene.layout.operators_url(1)], &scene.plan.chain_id);
+    operator.run(args!["audit", "replay"]).await?;
     let what = "each block by its own rules";
     scene.steps.done_since("replayed", what, began);
     Ok(())

@@ -124,10 +124,22 @@ pub async fn check(
     acks: &[Ack],
 ) -> anyhow::Result<Vec<Hash>> {
     let request = v1::GetCheckpointRequest::default();
-    let answer = ledger.get_checkpoint(request).await?.into_inner();
+    let mut answer = ledger.get_checkpoint(request).await?.into_inner();
+    // An entry whose client has given up may still be certified during the listing.
+    let listed = loop {
+        let listed = list(ledger).await?;
+        let before = std::mem::replace(
+            &mut answer,
+            ledger.get_checkpoint(request).await?.into_inner(),
+        );
+        let header =
+            |answer: &v1::GetCheckpointResponse| answer.checkpoint.clone().map(|it| it.header);
+        if header(&before) == header(&answer) {
+            break listed;
+        }
+    };
     let epochs = epochs(ledger, chain).await?;
     let newest = certified(&epochs, answer.checkpoint.as_ref())?;
-    let listed = list(ledger).await?;
     let (size, leaves) = (newest.header().tree_size, leaves(&listed));
     ensure!(
         size == leaves.len() as u64,

@@ -212,9 +212,9 @@ fn outputs(given: ConfigFile, folder: &Path) -> Result<Vec<Output>, String> {
         });
     }
     for webhook in given.webhook {
-        let uri = webhook.url.parse::<ureq::http::Uri>().ok();
+        let uri = webhook.url.parse::<cairn_net::http::Uri>().ok();
         let uri = uri.filter(|uri| matches!(uri.scheme_str(), Some("http" | "https")));
-        let host = uri.as_ref().and_then(ureq::http::Uri::host);
+        let host = uri.as_ref().and_then(cairn_net::http::Uri::host);
         let host = host.ok_or("webhook: url must be a URL that begins with https:// or http://")?;
         all.push(Output {
             name: name("webhook", host, &webhook.url),

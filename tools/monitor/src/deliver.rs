@@ -6,7 +6,7 @@
 use std::fs::OpenOptions;
 use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::{Child, Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -91,23 +91,34 @@ pub(crate) async fn deliver(
     }
 }
 
-/// Sends on a thread that nobody joins, so that an output that hangs delays neither others nor the end of
-/// the monitor.
 async fn send(context: &Context<'_>, target: &Target, events: Vec<Event>) -> io::Result<()> {
-    let (target, print) = (target.clone(), context.console.printer());
-    let (done, result) = oneshot::channel();
-    thread::Builder::new().spawn(move || {
-        let mut each = events.iter();
-        let _ = done.send(match target {
-            Target::Console => {
-                each.for_each(print);
+    match target.clone() {
+        Target::Console => {
+            let print = context.console.printer();
+            detached(move || {
+                events.iter().for_each(print);
                 Ok(())
+            })
+            .await
+        }
+        Target::File(path) => detached(move || append(&path, events.into_iter())).await,
+        Target::Webhook(webhook) => {
+            detached(move || events.iter().try_for_each(|event| webhook.post(event))).await
+        }
+        Target::Hook(command) => {
+            for event in &events {
+                run(&command, event).await?;
             }
-            Target::File(path) => append(&path, each.cloned()),
-            Target::Hook(command) => each.try_for_each(|event| run(&command, event)),
-            Target::Webhook(webhook) => each.try_for_each(|event| webhook.post(event)),
-        });
-    })?;
+            Ok(())
+        }
+    }
+}
+
+/// Works on a thread that nobody joins, so that an output that hangs delays neither others nor the end of
+/// the monitor.
+async fn detached(work: impl FnOnce() -> io::Result<()> + Send + 'static) -> io::Result<()> {
+    let (done, result) = oneshot::channel();
+    thread::Builder::new().spawn(move || drop(done.send(work())))?;
     result.await.map_err(io::Error::other)?
 }
 
@@ -141,12 +152,28 @@ fn append(path: &Path, events: impl Iterator<Item = Event>) -> io::Result<()> {
     }
 }
 
-fn run(command: &[String], event: &Event) -> io::Result<()> {
+/// A hook's process. It is killed with its children when this is dropped, also because the monitor ends.
+struct Hook(Child);
+
+impl Drop for Hook {
+    fn drop(&mut self) {
+        #[cfg(unix)]
+        {
+            use rustix::process::{Pid, Signal, kill_process_group};
+            let _ = kill_process_group(Pid::from_child(&self.0), Signal::KILL);
+        }
+        if self.0.kill().is_ok() {
+            let _ = self.0.wait();
+        }
+    }
+}
+
+async fn run(command: &[String], event: &Event) -> io::Result<()> {
     let line = event.line()?;
     let mut hook = Command::new(&command[0]);
     #[cfg(unix)]
     std::os::unix::process::CommandExt::process_group(&mut hook, 0);
-    let mut child = hook
+    let child = hook
         .args(&command[1..])
         .env("CAIRN_EVENT_ID", &event.id)
         .env("CAIRN_EVENT_TYPE", event.event_type.name())
@@ -155,27 +182,20 @@ fn run(command: &[String], event: &Event) -> io::Result<()> {
         // The monitor's own output is only events.
         .stdout(io::stderr())
         .spawn()?;
-    if let Some(mut input) = child.stdin.take() {
+    let mut hook = Hook(child);
+    if let Some(mut input) = hook.0.stdin.take() {
         // A hook need not read it.
         thread::spawn(move || input.write_all(line.as_bytes()));
     }
     let deadline = Instant::now() + ACCEPT_WITHIN;
     let why = loop {
-        match child.try_wait()? {
+        match hook.0.try_wait()? {
             Some(status) if status.success() => return Ok(()),
             Some(status) => break format!("it ended with {status}"),
-            None if Instant::now() < deadline => thread::sleep(Duration::from_millis(5)),
+            None if Instant::now() < deadline => tokio::time::sleep(Duration::from_millis(5)).await,
             None => break format!("it did not end within {} s", ACCEPT_WITHIN.as_secs()),
         }
     };
-    // It is run again, so each attempt would leave its children.
-    #[cfg(unix)]
-    {
-        use rustix::process::{Pid, Signal, kill_process_group};
-        let _ = kill_process_group(Pid::from_child(&child), Signal::KILL);
-    }
-    child.kill()?;
-    child.wait()?;
     Err(io::Error::other(why))
 }
 
@@ -186,6 +206,40 @@ mod tests {
 
     use super::*;
     use crate::event::EventType;
+
+    #[cfg(target_os = "linux")]
+    #[tokio::test]
+    async fn a_hooks_children_end_with_it_and_with_the_monitor() {
+        let event = Event::new(&Hash::ZERO, EventType::Order, "1", String::new(), 1.into());
+        for end in ["exit 0", "wait"] {
+            let folder = tempfile::tempdir().unwrap();
+            let path = folder.path().join("pid");
+            let script = format!("sleep 600 & echo $! > {}; {end}", path.display());
+            let command = ["sh".to_owned(), "-c".to_owned(), script];
+            let child = || {
+                std::fs::read_to_string(&path)
+                    .ok()?
+                    .trim()
+                    .parse::<u32>()
+                    .ok()
+            };
+            let pause = || tokio::time::sleep(Duration::from_millis(50));
+            let started = async {
+                while end != "wait" || child().is_none() {
+                    pause().await;
+                }
+            };
+            tokio::select! {
+                ended = run(&command, &event) => ended.unwrap(),
+                () = started => {}
+            }
+            // That of a zombie is empty.
+            let line = format!("/proc/{}/cmdline", child().unwrap());
+            while std::fs::read(&line).is_ok_and(|line| !line.is_empty()) {
+                pause().await;
+            }
+        }
+    }
 
     #[test]
     fn a_line_that_was_cut_short_does_not_spoil_the_next() {

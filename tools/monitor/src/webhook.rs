@@ -2,15 +2,13 @@
 
 use std::io;
 use std::path::PathBuf;
-use std::sync::LazyLock;
 use std::time::Duration;
 
 use cairn_client::file;
 use cairn_ledger::visible;
+use cairn_net::http::{self, Answer};
 use serde::Deserialize;
 use serde_json::{Value, json};
-use ureq::Agent;
-use ureq::tls::{Certificate, RootCerts, TlsConfig};
 
 use crate::event::Event;
 
@@ -18,8 +16,6 @@ use crate::event::Event;
 pub(crate) const ACCEPT_WITHIN: Duration = Duration::from_secs(30);
 /// WeCom takes 2,048 bytes of text, which is the least of the robots.
 const MAX_MESSAGE_BYTES: usize = 1_500;
-/// A longer answer is no robot's error.
-const MAX_ANSWER_BYTES: u64 = 64 << 10;
 
 #[derive(Debug, Clone)]
 pub(crate) struct Webhook {
@@ -77,41 +73,18 @@ impl Format {
     }
 }
 
-/// Trusts the system's authorities, or those of browsers if it has none. It follows no redirection,
-/// which would turn the request into one without the event.
-static AGENT: LazyLock<Agent> = LazyLock::new(|| {
-    let trusted = rustls_native_certs::load_native_certs().certs;
-    let roots = match trusted.is_empty() {
-        true => RootCerts::WebPki,
-        false => trusted
-            .iter()
-            .map(|der| Certificate::from_der(der).to_owned())
-            .into(),
-    };
-    let config = Agent::config_builder()
-        .timeout_global(Some(ACCEPT_WITHIN))
-        .http_status_as_error(false)
-        .max_redirects(0)
-        .tls_config(TlsConfig::builder().root_certs(roots).build());
-    config.build().into()
-});
-
 impl Webhook {
     pub fn post(&self, event: &Event) -> io::Result<()> {
-        let mut request = (AGENT.post(&self.url)).header("Content-Type", "application/json");
-        if let Some(path) = &self.token_file {
-            let token = file::read_text(path).map_err(io::Error::other)?;
-            request = request.header("Authorization", format!("Bearer {}", token.trim()));
-        }
-        let mut answer = request
-            .send(self.format.body(event)?)
-            .map_err(io::Error::other)?;
-        let status = answer.status();
+        let token = self.token_file.as_deref().map(file::read_text).transpose();
+        let token = token.map_err(io::Error::other)?;
+        let bearer = token.map(|token| format!("Bearer {}", token.trim()));
+        let mut headers = vec![("Content-Type", "application/json")];
+        headers.extend(bearer.as_deref().map(|bearer| ("Authorization", bearer)));
+        let body = self.format.body(event)?;
+        let Answer { status, text, .. } = http::post(&self.url, &headers, &body, ACCEPT_WITHIN)?;
         if !status.is_success() {
             return Err(io::Error::other(format!("it answered {status}")));
         }
-        let text = answer.body_mut().with_config().limit(MAX_ANSWER_BYTES);
-        let text = text.read_to_string().unwrap_or_default();
         if self.format.is_taken(&text) {
             return Ok(());
         }

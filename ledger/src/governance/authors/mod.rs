@@ -7,6 +7,7 @@ use bytes::Bytes;
 use cairn_proto::v1::{self, RejectReason};
 
 use crate::crypto::{bls, ed25519};
+use crate::data::edition::NO_FORMER_KEYS;
 use crate::data::policy;
 use crate::data::state::StateError;
 use crate::encoding::canonical;
@@ -39,6 +40,10 @@ fn register(
         let mut holders = members.iter().filter(|m| m.seed_key == author.seed_key);
         let one_name = holders.all(|member| member.institution == author.name);
         require(!known && one_name, RejectReason::AuthorKeyTaken)?;
+        ctx.enforce_since(
+            NO_FORMER_KEYS,
+            members::former_keys::check_seed_key(ctx, &author.seed_key),
+        )?;
         ctx.charge_work(allowance::PAIRING)?;
     }
     let proven = bls::is_absent_or_proven(&author.seed_key, &author.seed_key_proof);

@@ -12,11 +12,13 @@ use super::{NAMESPACE, in_force};
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::{Rejection, RuleError};
 
+const SEED_KEY: &str = "seed key";
+
 fn keys(member: &v1::Member) -> impl Iterator<Item = (&'static str, &Bytes)> {
     let all = [
         ("cosigning key", &member.cosign_key),
         ("network key", &member.peer_id),
-        ("seed key", &member.seed_key),
+        (SEED_KEY, &member.seed_key),
         ("office key", &member.office_key),
     ];
     all.into_iter().filter(|(_, key)| !key.is_empty())
@@ -24,7 +26,20 @@ fn keys(member: &v1::Member) -> impl Iterator<Item = (&'static str, &Bytes)> {
 
 /// Rejects a member set with a former key.
 pub(super) fn check(ctx: &Ctx<'_, '_>, next: &v1::MemberSet) -> Result<(), RuleError> {
-    let proposed: BTreeSet<_> = next.members.iter().flat_map(keys).collect();
+    let proposed = next.members.iter().flat_map(keys).collect();
+    reject_former(ctx, &proposed, RejectReason::MembershipKeyTaken)
+}
+
+/// Rejects a former seed key as that of a new author.
+pub(crate) fn check_seed_key(ctx: &Ctx<'_, '_>, key: &Bytes) -> Result<(), RuleError> {
+    reject_former(ctx, &[(SEED_KEY, key)].into(), RejectReason::AuthorKeyTaken)
+}
+
+fn reject_former(
+    ctx: &Ctx<'_, '_>,
+    proposed: &BTreeSet<(&str, &Bytes)>,
+    reason: RejectReason,
+) -> Result<(), RuleError> {
     let (mut newest_epochs, mut newest_keys) = (BTreeMap::new(), BTreeSet::new());
     for epoch in (0..=in_force(ctx)?.epoch).rev() {
         // The replay of single entries has no earlier sets.
@@ -40,7 +55,7 @@ pub(super) fn check(ctx: &Ctx<'_, '_>, next: &v1::MemberSet) -> Result<(), RuleE
                         "{name} had this {purpose} until epoch {epoch}, and a former key is never used \
                          again; make the card from the newest one"
                     );
-                    return Err(Rejection::new(RejectReason::MembershipKeyTaken, detail).into());
+                    return Err(Rejection::new(reason, detail).into());
                 }
             }
         }

@@ -13,7 +13,7 @@
 //! - `prepare`: changes that are prepared first, so that new nodes catch up.
 //! - `shortfall`: whether the members that run can continue after a change.
 
-mod former_keys;
+pub(crate) mod former_keys;
 mod prepare;
 mod shortfall;
 

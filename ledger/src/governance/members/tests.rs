@@ -533,10 +533,32 @@ fn blocks_reject_a_former_office_key_from_edition_6_on() {
         change_and_carry(&mut ledger, &set);
         let mut back = next(&ledger);
         back.members[3].office_key = first;
-        let applied = ledger.block(vec![signed(&ledger, &back)]);
+        let applied = ledger.block(vec![entry(&ledger, &back, OFFICES[0], &[OFFICES[1], 142])]);
         assert_eq!(applied.outcomes[0].rejected(), expected);
         assert!(applied.details[0].contains("a former key"));
     }
+}
+
+#[test]
+fn from_edition_6_on_no_author_gets_a_former_seed_key() {
+    let mut ledger = in_edition(6);
+    let [former, newest] = [1, 2].map(|n| SeedSecret::from_key_material(&[n + 200; 32]).unwrap());
+    for secret in [&former, &newest] {
+        let mut set = next(&ledger);
+        set.members[3].seed_key = secret.public_key().to_vec().into();
+        set.members[3].seed_key_proof = bls::prove_possession(secret).to_vec().into();
+        change_and_carry(&mut ledger, &set);
+    }
+    let author = v1::Author {
+        public_key: public(150),
+        name: "another".to_owned(),
+        role: Role::Institute as i32,
+        seed_key: former.public_key().to_vec().into(),
+        seed_key_proof: bls::prove_possession(&former).to_vec().into(),
+    };
+    let draft = ledger.draft(EntryKind::AuthorRegister, &author.public_key, &author);
+    let entry = ledger.compose(draft, OFFICES[0], &[OFFICES[1], OFFICES[3]]);
+    assert_eq!(ledger.submit(entry), Err(RejectReason::AuthorKeyTaken));
 }
 
 #[test]

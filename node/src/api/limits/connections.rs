@@ -5,17 +5,19 @@
 //! one address, but a new connection is rejected if all others of that address are in use.
 
 use std::collections::HashMap;
-use std::net::{IpAddr, Ipv6Addr};
+use std::net::IpAddr;
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
-use ipnet::IpNet;
 use prometheus_client::metrics::gauge::Gauge;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 use tokio_util::sync::CancellationToken;
+use tonic::codegen::http::HeaderMap;
 use tonic::{Request, Status};
 
+use super::address::{AddressLimits, Proxies, is_listed, subscriber};
+use super::forwarded::{ForwardedCall, ForwardedClients};
 use crate::api::errors::overloaded;
 
 /// The most connections on one listener. Each costs a file descriptor and some tens of kilobytes.
@@ -33,27 +35,15 @@ const IN_USE: Duration = Duration::from_secs(2);
 const FREE_SLOT_WAIT: Duration = Duration::from_millis(10);
 /// After waiting in vain, the listener does not wait again for this time.
 const FREE_SLOT_BACKOFF: Duration = Duration::from_millis(500);
-/// The most bytes of incomplete requests, and of unread answers, for one address: three of the
-/// largest entries each. That is a quarter of a listener's budget.
-pub const ADDRESS_BYTES: usize = 16 << 20;
-/// The most long reads of one address that run at once, so that those of others run between.
-const ADDRESS_EXPORTS: usize = 4;
-/// Streams of blocks of one address: a quarter of them all.
-pub const ADDRESS_REPLAYS: usize = 4;
-/// Streams of certificates of one address: an eighth of them all.
-pub const ADDRESS_WATCHES: usize = 128;
 /// The most long-lived streams of one connection. Other calls always remain possible.
 pub const CONNECTION_STREAMS: usize = 3;
-
-/// Addresses and networks of proxies. They may change while the node runs.
-pub type Proxies = Arc<RwLock<Vec<IpNet>>>;
 
 /// The connections of one listener, and their limits.
 #[derive(Debug, Default)]
 pub struct ConnectionSlots {
     open: Mutex<Open>,
-    /// Addresses of proxies, behind which there are many clients.
-    proxies: Proxies,
+    /// The proxies, and the clients behind them.
+    forwarded: Arc<ForwardedClients>,
     /// The number of open connections.
     taken: Gauge,
     /// Notified when a connection ends.
@@ -76,43 +66,17 @@ impl Open {
     }
 }
 
-/// Limits that all connections of one address share.
+/// One connection, as a call on it knows it: with that call's client, if a proxy named one.
 #[derive(Debug, Clone)]
-pub struct AddressLimits {
-    /// Budget for the bytes of incomplete requests.
-    pub requests: Arc<Semaphore>,
-    /// Budget for the bytes of unread answers.
-    pub answers: Arc<Semaphore>,
-    /// Limit of long reads that run at once; further ones wait.
-    pub exports: Arc<Semaphore>,
-    /// Streams of blocks.
-    pub replays: Arc<Semaphore>,
-    /// Streams of certificates.
-    pub watches: Arc<Semaphore>,
-}
-
-impl Default for AddressLimits {
-    fn default() -> Self {
-        let bytes = || Arc::new(Semaphore::new(ADDRESS_BYTES));
-        Self {
-            requests: bytes(),
-            answers: bytes(),
-            exports: Arc::new(Semaphore::new(ADDRESS_EXPORTS)),
-            replays: Arc::new(Semaphore::new(ADDRESS_REPLAYS)),
-            watches: Arc::new(Semaphore::new(ADDRESS_WATCHES)),
-        }
-    }
-}
-
-/// One connection, as all calls on it know it.
-#[derive(Debug, Clone)]
-pub struct Connection(Arc<State>);
+pub struct Connection(Arc<State>, Option<Arc<ForwardedCall>>);
 
 #[derive(Debug)]
 struct State {
     address: IpAddr,
     limits: AddressLimits,
     streams: Arc<Semaphore>,
+    /// Only on a connection of a listed proxy.
+    forwarded: Option<Arc<ForwardedClients>>,
     began: Instant,
     /// Milliseconds since `began` at which it was used last; 0 before the first call.
     used: AtomicU64,
@@ -122,17 +86,44 @@ struct State {
 }
 
 impl Connection {
+    /// A connection that shares its limits with no other.
+    #[cfg(test)]
+    pub fn alone() -> Self {
+        Self::new([127, 0, 0, 1].into(), AddressLimits::default(), None)
+    }
+
     /// From `address`, with what it shares with others from there.
-    pub fn new(address: IpAddr, limits: AddressLimits) -> Self {
-        Self(Arc::new(State {
+    fn new(
+        address: IpAddr,
+        limits: AddressLimits,
+        forwarded: Option<Arc<ForwardedClients>>,
+    ) -> Self {
+        let streams = match forwarded {
+            // A proxy opens another connection if one is full, and would pass a refusal on to some client.
+            Some(_) => Semaphore::MAX_PERMITS,
+            None => CONNECTION_STREAMS,
+        };
+        let state = State {
             address,
             limits,
-            streams: Arc::new(Semaphore::new(CONNECTION_STREAMS)),
+            streams: Arc::new(Semaphore::new(streams)),
+            forwarded,
             began: Instant::now(),
             used: AtomicU64::new(0),
             end: CancellationToken::new(),
             caller: OnceLock::new(),
-        }))
+        };
+        Self(Arc::new(state), None)
+    }
+
+    /// The connection for a request with these headers. If it is a listed proxy's, the limits are those of the
+    /// client that the proxy names.
+    pub fn for_request(self, headers: &HeaderMap) -> Result<Connection, Status> {
+        let Some(clients) = &self.0.forwarded else {
+            return Ok(self);
+        };
+        let call = clients.admit(headers)?;
+        Ok(Self(self.0, call.map(Arc::new)))
     }
 
     /// The connection that a request came on.
@@ -152,9 +143,9 @@ impl Connection {
         self.0.caller.get().map_or("somebody", String::as_str)
     }
 
-    /// What it shares with other connections from its address.
+    /// What it shares with other calls from its client's address.
     pub fn limits(&self) -> &AddressLimits {
-        &self.0.limits
+        self.1.as_ref().map_or(&self.0.limits, |call| call.limits())
     }
 
     /// A slot for a long-lived stream.
@@ -209,13 +200,13 @@ impl Drop for ConnectionSlot {
 }
 
 impl ConnectionSlots {
-    /// Creates the limits of one listener. `proxies` are addresses with many clients: each
-    /// connection from there counts as an address of its own. `taken` is the metric of open
-    /// connections.
+    /// Creates the limits of one listener. `proxies` are addresses with many clients. If they
+    /// name none, each of their connections counts as an address of its own. `taken` is the metric of
+    /// open connections.
     pub fn new(proxies: Proxies, taken: Gauge) -> Self {
         Self {
             open: Mutex::default(),
-            proxies,
+            forwarded: Arc::new(ForwardedClients::new(proxies)),
             taken,
             left: Notify::new(),
             threads: AtomicI64::new(1),
@@ -268,8 +259,7 @@ impl ConnectionSlots {
     /// The address under which a connection counts, and whether that is a proxy's.
     fn address_key(&self, from: IpAddr) -> (IpAddr, bool) {
         let from = from.to_canonical();
-        let proxies = self.proxies.read().unwrap_or_else(PoisonError::into_inner);
-        let proxy = proxies.iter().any(|network| network.contains(&from));
+        let proxy = is_listed(&self.forwarded.proxies, from);
         (if proxy { from } else { subscriber(from) }, proxy)
     }
 
@@ -294,7 +284,11 @@ impl ConnectionSlots {
             evicted.end();
             self.leave(&mut open, &evicted);
         }
-        let connection = Connection::new(address, limits.unwrap_or_default());
+        let connection = Connection::new(
+            address,
+            limits.unwrap_or_default(),
+            proxy.then(|| self.forwarded.clone()),
+        );
         self.taken.inc();
         let neighbours = open.connections.entry(address).or_default();
         neighbours.push(connection.clone());
@@ -326,17 +320,13 @@ fn least_recently_used<'a>(all: impl Iterator<Item = &'a Connection>) -> Option<
     all.min_by_key(|connection| connection.last_used()).cloned()
 }
 
-/// The network prefix of a subscriber: a single one has 2^64 addresses of IPv6.
-fn subscriber(address: IpAddr) -> IpAddr {
-    match address {
-        IpAddr::V4(_) => address,
-        IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() >> 64 << 64).into(),
-    }
-}
-
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use std::sync::RwLock;
+
+    use ipnet::IpNet;
+
     use super::*;
 
     fn address(number: i64) -> IpAddr {
@@ -427,6 +417,35 @@ mod tests {
     }
 
     #[test]
+    fn only_a_listed_proxy_can_name_its_clients() {
+        let proxies = Arc::new(RwLock::new(vec![IpNet::from(address(1))]));
+        let slots = Arc::new(ConnectionSlots::new(proxies, Gauge::default()));
+        let call = |slot: &ConnectionSlot, client: &str| {
+            let header = ("x-forwarded-for".parse().unwrap(), client.parse().unwrap());
+            let headers = HeaderMap::from_iter([header]);
+            slot.connection.clone().for_request(&headers).unwrap()
+        };
+        let share = |one: &Connection, other: &Connection| {
+            Arc::ptr_eq(&one.limits().watches, &other.limits().watches)
+        };
+        let [first, second, direct] = [1, 1, 2].map(|number| enter(&slots, number));
+        assert!(share(
+            &call(&first, "192.0.2.1"),
+            &call(&second, "192.0.2.1")
+        ));
+        assert!(!share(
+            &call(&first, "192.0.2.1"),
+            &call(&first, "192.0.2.2")
+        ));
+        assert!(share(
+            &call(&direct, "192.0.2.1"),
+            &call(&direct, "192.0.2.2")
+        ));
+        let streams = (0..=CONNECTION_STREAMS).map(|_| first.connection.stream());
+        assert!(streams.collect::<Result<Vec<_>, _>>().is_ok());
+    }
+
+    #[test]
     fn a_subscriber_of_version_6_is_one_address() {
         let slots = Arc::new(ConnectionSlots::default());
         let enter = |text: &str| slots.take(text.parse().unwrap()).unwrap();
@@ -441,7 +460,7 @@ mod tests {
 
     #[test]
     fn streams_of_one_connection_are_few() {
-        let connection = Connection::new(address(1), AddressLimits::default());
+        let connection = Connection::alone();
         let taken: Vec<_> = (0..CONNECTION_STREAMS)
             .map(|_| connection.stream().unwrap())
             .collect();

@@ -1,14 +1,17 @@
 //! What keeps one client from exhausting the node. Limits of a single method are beside it, in
 //! `services`.
 //!
-//! - `connections`: connections of a listener, and what those of one address share.
+//! - `address`: what the calls of one client address share. `forwarded`: the clients behind proxies.
+//! - `connections`: connections of a listener.
 //! - `request_budget`: memory and time of requests that have not arrived completely.
 //! - `response_budget`: memory and time of responses that were not read yet.
 //! - `deadline`: how long a call may take.
 //! - `pools`: the threads on which calls run, and load shedding.
 
+pub mod address;
 pub mod connections;
 pub mod deadline;
+mod forwarded;
 pub mod pools;
 pub mod request_budget;
 pub mod response_budget;

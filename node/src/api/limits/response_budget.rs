@@ -18,7 +18,8 @@ use tonic::Status;
 use tonic::body::Body;
 use tonic::codegen::http::HeaderMap;
 
-use super::connections::{ADDRESS_BYTES, Connection};
+use super::address::ADDRESS_BYTES;
+use super::connections::Connection;
 use crate::api::errors::overloaded;
 
 /// Budget of a listener for large answers that were not read yet.
@@ -207,10 +208,7 @@ impl HttpBody for CountedBody {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use std::net::Ipv4Addr;
-
     use super::*;
-    use crate::api::limits::connections::AddressLimits;
 
     /// As much at once as is asked for.
     struct SingleFrame(Option<Bytes>);
@@ -225,7 +223,7 @@ mod tests {
     }
 
     fn client() -> Connection {
-        Connection::new(Ipv4Addr::LOCALHOST.into(), AddressLimits::default())
+        Connection::alone()
     }
 
     async fn answer(

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cairn_consensus::backup::StageError;
-use cairn_consensus::{Core, ErasureStep, InitError, Lag, Quorum};
+use cairn_consensus::{CompactError, Core, ErasureStep, InitError, Lag, Quorum};
 use cairn_ledger::chain::{Chain, NEWEST_RULES};
 use cairn_ledger::epochs::Standing;
 use cairn_proto::v1;
@@ -15,6 +15,7 @@ use tonic::{Code, Request, Response, Status};
 use super::reader::Reader;
 use crate::api::errors::{Failure, invalid, no_view, reason, unreadable};
 use crate::config::Config;
+use crate::disk::usage::Usage;
 use crate::inbox::Inbox;
 use crate::log;
 use crate::monitoring::{machine, standing};
@@ -196,6 +197,54 @@ impl MaintenanceService for AdminApi {
         let _ = self.inbox.sweep().await;
         self.core.purge_erased();
         Ok(Response::new(v1::PurgeErasedResponse {}))
+    }
+
+    async fn transfer_leadership(
+        &self,
+        request: Request<v1::TransferLeadershipRequest>,
+    ) -> Result<Response<v1::TransferLeadershipResponse>, Status> {
+        let target = Some(request.into_inner().raft_id).filter(|id| *id != 0);
+        // In a task of its own: a leader must not be left halfway because the caller has gone.
+        let core = self.core.clone();
+        let transfer = tokio::spawn(async move { core.transfer_leadership_to(target).await });
+        let not_done =
+            |why: String| Failure::new(Code::FailedPrecondition, reason::NOT_TRANSFERRED, why);
+        let leader = transfer
+            .await
+            .map_err(|error| not_done(error.to_string()))?;
+        let leader = leader.map_err(|error| not_done(error.to_string()))?;
+        let institution = self.institution(leader);
+        Ok(Response::new(v1::TransferLeadershipResponse {
+            leader,
+            institution,
+        }))
+    }
+
+    async fn compact(
+        &self,
+        _: Request<v1::CompactRequest>,
+    ) -> Result<Response<v1::CompactResponse>, Status> {
+        let bytes = || {
+            let usage = Usage::of_member(&self.config.data);
+            usage.raft + usage.snapshots
+        };
+        let bytes_before = bytes();
+        let snapshot_height = self.core.compact().await.map_err(|error| {
+            let code = match error {
+                CompactError::NotCertified | CompactError::InUse => Code::Unavailable,
+                CompactError::Io(_) => Code::Internal,
+            };
+            Failure::new(code, reason::NOT_COMPACTED, error.to_string())
+        })?;
+        tracing::info!(
+            snapshot_height,
+            "the Raft log was compacted by an operator's command"
+        );
+        Ok(Response::new(v1::CompactResponse {
+            snapshot_height,
+            bytes_before,
+            bytes_after: bytes(),
+        }))
     }
 }
 

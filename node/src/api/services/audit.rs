@@ -19,7 +19,7 @@ use crate::api::limits::connections::Connection;
 use crate::backend::Backend;
 
 /// A part ends with the record that makes it longer than this.
-const PART_BYTES: usize = 512 << 10;
+const PART_BYTES: usize = 256 << 10;
 /// Records in one read. Each may be the body of the largest entry.
 const READ_RECORDS: usize = 16;
 /// The records of the ledger begin here. Those before are the node's own.

@@ -29,7 +29,8 @@ use super::reader::{ByteBudget, MAX_CHANGES_BYTES, MAX_LIST_BYTES, Page, Reader,
 use super::submit::Submission;
 use crate::api::audit_log::RestrictedAccess;
 use crate::api::errors::{self, Failure, invalid, not_found, reason};
-use crate::api::limits::connections::{ADDRESS_REPLAYS, Connection};
+use crate::api::limits::address::ADDRESS_REPLAYS;
+use crate::api::limits::connections::Connection;
 use crate::api::readiness::other_nodes_hint;
 use crate::backend::{Backend, Views as _};
 

@@ -192,8 +192,9 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("GetNodeStatusResponse.wrong_setting", Bytes(KEY)),
     ("GetNodeStatusResponse.prepared_nodes", Times(MAX_MEMBERS)),
     ("PreparedNode.institution", Bytes(200)),
-    // Keys and values of 512 KiB, as much again for their lengths, and one entry.
-    ("StreamStateResponse.records", Bytes((1 << 20) + ENTRY)),
+    // Keys and values of 256 KiB, as much again for their lengths, and one entry.
+    ("StreamStateResponse.records", Bytes((512 << 10) + ENTRY)),
+    ("TransferLeadershipResponse.institution", Bytes(200)),
     ("GetNodeStatusResponse.ledger", Bytes(200)),
     // One for each link, and some about the node itself.
     ("GetNodeStatusResponse.faults", Times(2 * MAX_MEMBERS + 20)),

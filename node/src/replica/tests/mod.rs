@@ -77,8 +77,8 @@ impl Machine {
             step_bytes: self.step_bytes,
         };
         let versions = Arc::new(self.versions.clone());
-        let mirror = Mirror::open(replica.clone(), versions, self.data.path(), limits).unwrap();
-        let _ = tokio::time::timeout(Duration::from_millis(ms), follow(mirror, sources)).await;
+        let mut mirror = Mirror::open(replica.clone(), versions, self.data.path(), limits).unwrap();
+        let _ = tokio::time::timeout(Duration::from_millis(ms), follow(&mut mirror, sources)).await;
         replica
     }
 

@@ -25,11 +25,12 @@ type MayUse = (
 );
 
 /// All crates, without `cairn-` in front.
-const MAY_USE: [MayUse; 23] = [
+const MAY_USE: [MayUse; 24] = [
     ("proto", &[], &[]),
     ("proto-generator", &[], &[]),
     ("ledger", &["proto"], &[]),
     ("platform", &[], &[]),
+    ("net", &[], &[]),
     ("keys", &["platform"], &[]),
     ("storage", &["ledger", "proto"], &[]),
     ("consensus", &["ledger", "proto", "storage"], &["sim"]),
@@ -41,6 +42,7 @@ const MAY_USE: [MayUse; 23] = [
             "keys",
             "ledger",
             "load",
+            "net",
             "platform",
             "proto",
             "storage",
@@ -48,10 +50,14 @@ const MAY_USE: [MayUse; 23] = [
         &["sim", "testnet"],
     ),
     ("json", &["ledger", "proto"], &[]),
-    ("client", &["json", "ledger", "platform", "proto"], &[]),
+    (
+        "client",
+        &["json", "ledger", "net", "platform", "proto"],
+        &[],
+    ),
     (
         "office",
-        &["client", "keys", "ledger", "platform", "proto"],
+        &["client", "keys", "ledger", "net", "platform", "proto"],
         &[],
     ),
     (
@@ -63,7 +69,9 @@ const MAY_USE: [MayUse; 23] = [
     ),
     (
         "monitor",
-        &["client", "json", "ledger", "office", "platform", "proto"],
+        &[
+            "client", "json", "ledger", "net", "office", "platform", "proto",
+        ],
         &[],
     ),
     (

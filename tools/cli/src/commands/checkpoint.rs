@@ -79,10 +79,12 @@ pub async fn run(global: &Global, command: Command) -> Result<(), Failure> {
 
 async fn show(global: &Global, out: Option<&Path>, held: Option<&Path>) -> Result<(), Failure> {
     let session = session::connect(&global.settings()?).await?;
-    let checkpoint = session.checkpoint().await?;
-    let held = match held {
-        Some(path) => Some(extends_held(&session, path, &checkpoint).await?),
-        None => None,
+    let (checkpoint, held) = match held {
+        Some(path) => {
+            let (newest, held) = extends_held(&session, path).await?;
+            (newest, Some(held))
+        }
+        None => (session.checkpoint().await?, None),
     };
     if let Some(path) = out {
         #[expect(
@@ -104,16 +106,25 @@ async fn show(global: &Global, out: Option<&Path>, held: Option<&Path>) -> Resul
     Ok(())
 }
 
-/// Checks that the newest checkpoint extends the one in the user's file.
+/// The newest checkpoint, if it extends the one in the user's file.
 async fn extends_held(
     session: &Session,
     path: &Path,
-    newest: &CertifiedCheckpoint,
-) -> Result<Held, Failure> {
+) -> Result<(CertifiedCheckpoint, Held), Failure> {
     let name = path.display();
-    let held = session.certify(&held::read(path)?).await;
+    // First, so that a recent node is asked for the members of the held checkpoint.
+    session.checkpoint().await?;
+    let held = held::read(path)?;
+    let held = session.with_each_node(|| session.certify(&held)).await;
     let held = held.map_err(|failure| failure.during(&name.to_string()))?;
-    let (holds, has) = (held.header().height, newest.header().height);
+    let holds = held.header().height;
+    let newest = session
+        .first_where(
+            || session.checkpoint(),
+            |newest| newest.header().height >= holds,
+        )
+        .await?;
+    let has = newest.header().height;
     if has < holds {
         let node = session.node();
         return Err(Failure::NotFound(format!(
@@ -124,13 +135,9 @@ async fn extends_held(
     if let Some(theirs) = history::contradicting(session, &held).await? {
         return Err(fork(&held, &theirs));
     }
-    extends(session, &held, newest).await?;
-    Ok(Held::extended(
-        path,
-        &held,
-        newest,
-        &session.epoch_changes(),
-    ))
+    extends(session, &held, &newest).await?;
+    let held = Held::extended(path, &held, &newest, &session.epoch_changes());
+    Ok((newest, held))
 }
 
 async fn watch(global: &Global, count: Option<u64>) -> Result<(), Failure> {

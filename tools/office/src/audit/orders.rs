@@ -58,7 +58,8 @@ pub async fn of_acts(
 
 /// An order, and the keys that approved it. Its body may be restricted, but the map has its text.
 async fn fetch(session: &Session, id: Hash) -> Result<(v1::StatusOrder, Vec<Bytes>), Failure> {
-    let state = session.map_message::<v1::OrderState>(ORDER_NAMESPACE, id.as_bytes());
+    let ask = || session.map_message::<v1::OrderState>(ORDER_NAMESPACE, id.as_bytes());
+    let state = session.first_where(ask, Option::is_some);
     let (state, (_, entry)) = tokio::try_join!(state, session.receipt(EntryKey::Id(id)))?;
     let order = state.and_then(|state| state.order).ok_or_else(|| {
         let node = session.node();

@@ -17,7 +17,7 @@ use tokio::time::{Instant, Sleep};
 use tonic::body::Body;
 use tonic::{Code, Status};
 
-use super::connections::AddressLimits;
+use super::address::AddressLimits;
 use crate::api::errors::{Failure, overloaded, reason};
 
 /// Budget of a listener for incomplete requests: enough for 15 of the largest entries, or some ten

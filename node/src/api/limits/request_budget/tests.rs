@@ -6,7 +6,7 @@ use std::future::poll_fn;
 use tonic_types::StatusExt;
 
 use super::*;
-use crate::api::limits::connections::ADDRESS_BYTES;
+use crate::api::limits::address::ADDRESS_BYTES;
 
 /// Gives its parts at once, and then nothing for ever.
 struct Parts(VecDeque<Bytes>);

@@ -91,7 +91,11 @@ impl OrderView {
     fn text(&self) -> String {
         let mut status = self.status.to_owned();
         if self.lapses_at_ms > 0 {
-            status += &format!(" until {}", timestamp(self.lapses_at_ms));
+            status += &format!(
+                " until {}, then {}",
+                timestamp(self.lapses_at_ms),
+                self.on_lapse
+            );
         }
         let names: Vec<&str> = self.approvers.iter().map(|one| &*one.name).collect();
         let approved = match &names[..] {

@@ -240,6 +240,7 @@ fn notice_label(notice_ms: u64) -> String {
 pub fn hearing_label(window_ms: u64) -> String {
     match window_ms {
         0 => "no period: a prize can be struck at once".to_owned(),
+        1..1_000 => format!("no prize can be struck within {window_ms} ms of an objection"),
         _ => format!(
             "no prize can be struck within {} of an objection",
             duration::label(window_ms)

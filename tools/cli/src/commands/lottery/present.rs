@@ -92,8 +92,8 @@ fn holder(args: &Present, file: &ReceiptFile) -> Result<SigningKey, Failure> {
              redeemed"
         )),
         NoHolder::OwnKey => Failure::Usage(format!(
-            "{path} contains no secret, because you registered your own key; name its file with \
-             --holder-key"
+            "{path} contains no secret. If you registered your own key, name its file with \
+             --holder-key; otherwise use the first receipt that you got"
         )),
         NoHolder::OtherKey(key) => Failure::Failed(format!(
             "this is not the holder key of {path}, which is {}; name the file of that key with \

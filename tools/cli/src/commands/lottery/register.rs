@@ -165,7 +165,7 @@ pub async fn run(global: &Global, args: Register) -> Result<(), Failure> {
         let (id, receipts) = (args.id, args.receipts.display());
         output::note(format_args!(
             "note: whoever has {receipts} or an applicant's receipt can redeem the prize. Once the applicants \
-             have their receipts, keep only a list without the keys:\n  cairn lottery receipt {id} --receipts \
+             have their receipts and the list is final, keep only a list without the keys:\n  cairn lottery receipt {id} --receipts \
              {receipts} --for-audit open-receipts.csv\nand delete {receipts}, the receipts, and their copies"
         ));
     }

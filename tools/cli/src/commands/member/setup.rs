@@ -105,17 +105,20 @@ fn print(global: &Global, member: Card, out: &Path, raft_id: Option<u64>, next: 
         raft_id,
     };
     output::print(global, &view, |view| {
-        let mut lines = vec![
-            line("card", format!("{}; it contains no secrets", view.card)),
-            line(
+        let mut lines = vec![line(
+            "card",
+            format!("{}; it contains no secrets", view.card),
+        )];
+        if out.join(NODE).exists() {
+            lines.push(line(
                 "for the node",
                 format!("{}; no other key belongs there", view.node_folder),
-            ),
-            line(
-                "keys",
-                "keep a copy of all of them offline: they are in no backup",
-            ),
-        ];
+            ));
+        }
+        lines.push(line(
+            "keys",
+            "keep a copy of all of them offline: they are in no backup",
+        ));
         lines.extend(view.raft_id.map(|id| {
             line(
                 "raft_id",
@@ -165,9 +168,14 @@ pub fn rekey(global: &Global, rekey: &Rekey) -> Result<(), Failure> {
         Key::Office => Purpose::Author,
     });
     let card = setup::rekey(&rekey.card, &purposes.collect::<Vec<_>>(), &rekey.out)?;
-    let next = "a member proposes the change: cairn member propose --rotate CARD\n\
-                or, if the node's data are lost: cairn member propose --remove N --card CARD\n\
-                the node keeps its node.toml and genesis.bin";
+    let next = match rekey.out.join(NODE).exists() {
+        true => {
+            "a member proposes the change: cairn member propose --rotate CARD\n\
+             or, if the node's data are lost: cairn member propose --remove N --card CARD\n\
+             the node keeps its node.toml and genesis.bin"
+        }
+        false => "a member proposes the change: cairn member propose --rotate CARD",
+    };
     print(global, card, &rekey.out, None, next);
     Ok(())
 }

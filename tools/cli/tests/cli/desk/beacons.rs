@@ -80,11 +80,20 @@ fn the_systems_proxy_is_used_and_no_public_relay_for_a_private_beacon() {
     assert!(desk.settled(&page).contains("beacon is private"));
     assert_eq!(requests.try_iter().count(), 0);
 
-    // Nothing listens there.
-    desk.post(&format!("{page}/draw"), &[("relay", &dead_url())], &[])
-        .unwrap();
+    // Only the proxy knows this host.
+    desk.post(
+        &format!("{page}/draw"),
+        &[("relay", "http://relay.invalid")],
+        &[],
+    )
+    .unwrap();
     assert_eq!(facts(&desk.settled(&page), "stage"), ["drawing"]);
-    assert!(requests.recv().unwrap().starts_with("CONNECT 127.0.0.1:"));
+    assert!(
+        requests
+            .recv()
+            .unwrap()
+            .starts_with("CONNECT relay.invalid:")
+    );
 }
 
 #[test]

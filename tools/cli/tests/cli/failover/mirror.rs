@@ -60,3 +60,27 @@ fn a_mirror_fetches_the_tiles_that_it_lost_and_still_notices_another_log() {
     add_entries(&mut scene, ["d", "e"].map(str::to_owned).into_iter());
     assert_eq!(mirror(&scene.node(), &[]), 2);
 }
+
+#[test]
+fn a_mirror_passes_over_a_node_that_knows_less() {
+    let mut scene = Scene::of(Ledger::current());
+    add_entries(&mut scene, ["a"].map(str::to_owned).into_iter());
+    let behind = scene.node();
+    add_entries(&mut scene, ["b"].map(str::to_owned).into_iter());
+    let (healthy, folder, id) = (scene.node(), scene.path("mirror"), scene.id());
+    let both = format!("{},{}", behind.url, healthy.url);
+    let mirror = |nodes| {
+        [
+            "tlog",
+            "mirror",
+            &folder,
+            "--chain-id",
+            &id,
+            "--node",
+            nodes,
+        ]
+    };
+    let size = json(&mirror(&healthy.url))["tree_size"].clone();
+    assert_eq!(json(&mirror(&both))["tree_size"], size);
+    assert!(fails(&mirror(&behind.url), 1).contains("NODE_BEHIND"));
+}

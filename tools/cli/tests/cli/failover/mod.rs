@@ -4,6 +4,7 @@
 
 mod errors;
 mod mirror;
+mod proxies;
 mod streams;
 
 use std::net::Ipv4Addr;
@@ -138,6 +139,22 @@ fn a_load_balancer_is_asked_again_if_it_leads_to_a_node_that_is_behind() {
         let replayed = json(&words(&ledger.line("audit replay", &[&url])));
         assert_eq!(replayed["tree_size"], 3);
     }
+}
+
+#[test]
+fn a_command_that_holds_something_newer_than_a_node_asks_the_next_one() {
+    let ledger = Moments::new();
+    let (slow, healthy) = (Node::start(&recent(&ledger.earlier)), ledger.healthy());
+    let held = ledger.scene.path("held");
+    let show =
+        |flag: &str, nodes: &[&str]| ledger.line(&format!("checkpoint show {flag} {held}"), nodes);
+    let height = json(&words(&show("--out", &[&healthy.url])))["height"].clone();
+    let both = json(&words(&show("--held", &[&slow.url, &healthy.url])));
+    assert_eq!(both["height"], height);
+    assert_eq!(
+        error_of(&show("--held", &[&slow.url]), 3)["cause"],
+        "NODE_BEHIND"
+    );
 }
 
 #[test]

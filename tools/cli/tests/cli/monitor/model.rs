@@ -76,7 +76,7 @@ impl History {
         let sequence = self.code(n).sequence;
         let mut order = Order::of(STATUSES[usize::from(self.below(3))], &[(n, sequence)]).body;
         if self.below(2) == 0 {
-            order.lapses_at_ms = self.ledger.now + HOUR;
+            order.lapses_at_ms = self.ledger.now + 2 * HOUR;
             order.on_lapse = STATUSES[usize::from(self.below(3))].into();
         }
         let keys = self.keys;

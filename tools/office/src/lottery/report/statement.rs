@@ -40,6 +40,11 @@ pub fn page(page: &mut Html, subject: &Subject<'_>) -> Result<(), Failure> {
         seed += &format!("申请人代表报数：{}。", attempt::called(subject, state).zh);
     }
     seed += &told::influence(&subject.facts.influence).zh;
+    if !subject.may_be_sealed {
+        seed += &told::others(&subject.facts.others)
+            .map(|others| others.zh)
+            .unwrap_or_default();
+    }
     let results = rules
         .tiers
         .iter()

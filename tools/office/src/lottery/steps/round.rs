@@ -12,15 +12,13 @@ use cairn_client::file;
 use cairn_client::session::Patience;
 use cairn_ledger::bls::SeedSecret;
 use cairn_ledger::lottery::beacon;
+use cairn_net::http;
 use serde::Deserialize;
-use ureq::tls::{Certificate, RootCerts, TlsConfig};
 
 use crate::lottery::state::Proven;
 
 /// Timeout for one answer of a relay.
 const RELAY_TIMEOUT: Duration = Duration::from_secs(10);
-/// Maximum size of an answer in bytes. A round has a few hundred.
-const MAX_ANSWER: u64 = 1 << 16;
 
 /// The source of the round.
 pub enum Source {
@@ -119,42 +117,21 @@ impl Round {
 
 /// Host and port of the system's proxy, if requests to the relay at this address go through one.
 pub fn proxy_for(relay: &str) -> Option<String> {
-    let (proxy, relay) = (ureq::Proxy::try_from_env()?, relay.parse().ok()?);
-    (!proxy.is_no_proxy(&relay)).then(|| format!("{}:{}", proxy.host(), proxy.port()))
+    http::proxy_for(relay)
 }
 
 /// Fetches a round from a relay, through the system's proxy, without verifying it.
 async fn fetch(url: &str, round: u64) -> Result<Round, String> {
     let address = format!("{}/public/{round}", url.trim_end_matches('/'));
     let asked = address.clone();
-    let answer = tokio::task::spawn_blocking(move || {
-        let config = ureq::Agent::config_builder()
-            .timeout_global(Some(RELAY_TIMEOUT))
-            .tls_config(TlsConfig::builder().root_certs(roots()).build());
-        let agent: ureq::Agent = config.build().into();
-        let mut answer = agent.get(&asked).call()?;
-        answer
-            .body_mut()
-            .with_config()
-            .limit(MAX_ANSWER)
-            .read_to_string()
-    });
+    let answer = tokio::task::spawn_blocking(move || http::get(&asked, RELAY_TIMEOUT));
     let with_source = |what: &dyn std::fmt::Display| format!("{address}: {what}");
-    let text = answer.await.map_err(|error| with_source(&error))?;
-    parse_round(&text.map_err(|error| with_source(&error))?).map_err(|what| with_source(&what))
-}
-
-/// The authorities that this machine trusts, or `SSL_CERT_FILE` names, because relays can be behind
-/// a proxy with a private one. A machine without any uses those of browsers.
-fn roots() -> RootCerts {
-    let trusted = rustls_native_certs::load_native_certs().certs;
-    match trusted.is_empty() {
-        true => RootCerts::WebPki,
-        false => trusted
-            .iter()
-            .map(|der| Certificate::from_der(der).to_owned())
-            .into(),
+    let answer = answer.await.map_err(|error| with_source(&error))?;
+    let answer = answer.map_err(|error| with_source(&error))?;
+    if !answer.status.is_success() {
+        return Err(with_source(&format!("it answered {}", answer.status)));
     }
+    parse_round(&answer.text).map_err(|what| with_source(&what))
 }
 
 /// A round in the JSON format of drand's HTTP relays.
@@ -228,7 +205,7 @@ mod tests {
                 "HTTP/1.1 {status}\r\ncontent-length: {length}\r\nconnection: close\r\n\r\n{body}"
             )
         };
-        let long = " ".repeat(MAX_ANSWER as usize + 1);
+        let long = " ".repeat(64 << 10) + &body;
         let url = relay(vec![
             whole("404 Not Found", ""),
             whole("200 OK", "soon"),

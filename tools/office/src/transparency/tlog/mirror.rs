@@ -73,14 +73,16 @@ async fn update(
     fs::create_dir_all(folder).map_err(|error| write_error(folder, &error))?;
     // Before the node is asked: after waiting, its answer could be older than the mirror.
     let _locked = lock(&path).await?;
-    let (head, note) = published(session).await?;
     let held = held(session, folder)?;
     let known = held.as_ref().map_or(0, |held| held.size);
+    let (head, note) = session
+        .first_where(|| published(session), |(head, _)| head.size >= known)
+        .await?;
     if known > head.size {
         let (node, known, size) = (session.node(), count(known), count(head.size));
         return Err(Failure::Failed(format!(
-            "the mirror has {known} leaves, but {node} published only {size} ({NODE_BEHIND}); ask \
-             another node"
+            "the mirror has {known} leaves, but {node} published only {size} ({NODE_BEHIND}); try \
+             again later, or name further nodes"
         )));
     }
     let mut mirror = Mirror {

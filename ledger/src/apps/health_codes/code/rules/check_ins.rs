@@ -8,7 +8,7 @@
 use bytes::Bytes;
 use cairn_proto::v1::{self, RejectReason};
 
-use super::regions::rule_of;
+use super::regions::{only_eases, rule_of};
 use super::{RuleError, codes_of, keys_of, no_approvals, require};
 use crate::apps::health_codes::code::{NAMESPACE, check_in_day, effective_status, history};
 use crate::data::map;
@@ -29,6 +29,7 @@ pub(super) fn record(
         rule.stations.contains(&entry.author),
         RejectReason::CheckInWrongStation,
     )?;
+    only_eases(ctx, &rule)?;
     let codes = codes_of(&given.codes)?;
     let waited = ctx.timestamp_ms.checked_sub(given.observed_at_ms);
     require(

@@ -6,6 +6,7 @@ use cairn_proto::v1::{self, CodeStatus, RejectReason, Role};
 use super::mandates::signed_by_granters;
 use super::{RuleError, require_field, text_field};
 use crate::apps::health_codes::code::REGION_RULE_NAMESPACE;
+use crate::data::edition::CHECK_INS_ONLY_EASE;
 use crate::encoding::canonical;
 use crate::runtime::ctx::Ctx;
 use crate::runtime::rejection::Decided;
@@ -25,6 +26,7 @@ pub(super) fn set(
 ) -> Result<(), RuleError> {
     signed_by_granters(ctx, entry)?;
     check(&rule)?;
+    only_eases(ctx, &rule)?;
     let region = rule.region.clone();
     let state = v1::RegionRuleState {
         rule: Some(rule),
@@ -73,6 +75,17 @@ fn check(rule: &v1::RegionRule) -> Decided {
         !rule.release_from.contains(&rule.release_to) && rule.release_to != unspecified,
         "release_to: none of release_from",
     )
+}
+
+/// Checks that a release is no restriction: that would need an order, with a mandate and an approval. Check-ins ask
+/// this too, because their rule may be of an earlier edition.
+pub(super) fn only_eases(ctx: &mut Ctx<'_, '_>, rule: &v1::RegionRule) -> Result<(), RuleError> {
+    let eases = rule.release_from.iter().all(|from| rule.release_to < *from);
+    let decided = require_field(
+        eases,
+        "release_to of the region's rule: milder than each of release_from",
+    );
+    ctx.enforce_since(CHECK_INS_ONLY_EASE, decided.map_err(RuleError::from))
 }
 
 /// The settings of `region`.

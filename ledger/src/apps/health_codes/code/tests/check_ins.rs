@@ -4,6 +4,7 @@
 use cairn_proto::v1::Role;
 
 use super::*;
+use crate::data::chain::Chain;
 
 const STATION: u8 = HEALTH;
 const DELAY: u64 = 2 * DAY_MS;
@@ -275,4 +276,34 @@ fn a_regions_rule_is_set_by_granters_and_must_be_one_that_can_work() {
         ledger.map(REGION_RULE_NAMESPACE, FREE_REGION.as_bytes()),
         Some(kept)
     );
+}
+
+#[test]
+fn from_edition_6_on_no_check_in_restricts_a_code() {
+    let restricts = v1::RegionRule {
+        check_ins: 1,
+        release_from: vec![CodeStatus::Green as i32],
+        release_to: CodeStatus::Red as i32,
+        ..seven_days()
+    };
+    let genesis = v1::Genesis {
+        rules_version: 5,
+        ..with_offices().genesis
+    };
+    let mut ledger = Ledger::of(Chain::from_bytes(&canonical::encode(&genesis)).unwrap());
+    let body = issue_body(&ledger, FREE_REGION, &codes(10..15));
+    submit(&mut ledger, EntryKind::CodeIssue, AUTHORITY, &body).unwrap();
+    set_rule(&mut ledger, &restricts).unwrap();
+    check_in(&mut ledger, &codes(13..14)).unwrap();
+    assert_eq!(state(&ledger, 13).unwrap().status(), CodeStatus::Red);
+    let change = v1::RulesChange {
+        rules_version: 6,
+        from_height: ledger.tip().header.height + 2,
+    };
+    signed(&mut ledger, EntryKind::RulesChange, &[], &change, &OFFICES).unwrap();
+    let refused = Err(RejectReason::FieldOutOfRange);
+    assert_eq!(check_in(&mut ledger, &codes(14..15)), refused);
+    assert_eq!(set_rule(&mut ledger, &restricts), refused);
+    set_rule(&mut ledger, &seven_days()).unwrap();
+    check_in(&mut ledger, &codes(10..15)).unwrap();
 }

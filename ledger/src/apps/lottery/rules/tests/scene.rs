@@ -294,7 +294,11 @@ pub(super) fn entry(
     Admitted {
         id: hash::plain(&bytes),
         signed_hash: hash::plain(&bytes),
-        envelope,
+        // Not part of the id, on which pinned roots depend.
+        envelope: v1::Envelope {
+            visibility: v1::Visibility::Public as i32,
+            ..envelope
+        },
         signed: v1::SignedEntry {
             envelope: bytes,
             signatures,

@@ -33,7 +33,7 @@ pub struct AuditRoster {
     #[arg(long, value_name = "NAME")]
     weight_column: Option<String>,
     /// The applicants' receipts: the file from cairn lottery register, or the one for the notary
-    /// from cairn lottery receipt --for-audit, which has no secrets
+    /// from cairn lottery receipt --for-audit, which has no holder's secret key
     #[arg(long, value_name = "FILE")]
     receipts: PathBuf,
     /// The notary's tag key

@@ -1,0 +1,15 @@
+//! What nodes and clients share to reach servers.
+//!
+//! | module | content |
+//! |---|---|
+//! | `certificates` | reads a certificate and its chain from a file |
+//! | `http` | the HTTP client for beacons, witnesses and webhooks |
+//! | `proxy` | chooses its proxy |
+
+#![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
+pub mod certificates;
+#[cfg(feature = "http")]
+pub mod http;
+#[cfg(feature = "http")]
+mod proxy;

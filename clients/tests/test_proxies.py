@@ -1,0 +1,215 @@
+"""Nodes behind nginx and HAProxy, with the files in packaging/proxies, and requests that leave through a proxy."""
+
+import base64
+import hashlib
+import http.client
+import json
+import re
+import socket
+import ssl
+import subprocess
+import threading
+import time
+
+import debian
+from support import PROGRAMS, ROOT, LedgerTest
+
+#: The limit of streams of checkpoints for one address.
+WATCHES = 128
+NEW_KEY = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
+NGINX = """daemon off; master_process off; pid nginx.pid; error_log nginx.log; events {}
+http { client_body_temp_path .; proxy_temp_path .; fastcgi_temp_path .; uwsgi_temp_path .; scgi_temp_path .;
+access_log off; include site.conf; }"""
+
+
+class ProxyTest(LedgerTest):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.settings = cls.data / "local/nodes/2/node.toml"
+        cls.restart_with(f'proxies = ["127.0.0.1"]\nweb = "{ROOT}/web/dist"')
+
+    @classmethod
+    def restart_with(cls, settings):
+        cls.stop_node(cls.nodes[1])
+        cls.settings.write_text(f"{cls.settings.read_text()}{settings}\n")
+        cls.cluster("up")
+
+    def shell(self, script):
+        return self.run_program("bash", "-euc", script)
+
+    def self_signed(self, name):
+        names = "-addext basicConstraints=CA:FALSE -addext subjectAltName=IP:127.0.0.1"
+        self.shell(f"openssl req -x509 {NEW_KEY} -subj /CN={name} {names} -keyout {name}.key -out {name}.pem")
+        return self.folder / f"{name}.pem"
+
+    def cairn(self, *words, **variables):
+        environment = {"CAIRN_NODE": self.nodes[0], "CAIRN_CHAIN_ID": self.chain_id, **variables}
+        line = [PROGRAMS / "cairn", *map(str, words)]
+        return subprocess.run(line, cwd=self.folder, env=environment, capture_output=True, text=True, check=False)
+
+    def start_proxy(self, name):
+        """Starts a proxy before node 2, with the packaged file. Only addresses and folders are replaced."""
+        self.ca, self.port = self.self_signed("node"), debian.free_port()
+        (self.folder / "node.pem.key").symlink_to("node.key")
+        text = next((ROOT / "packaging/proxies").glob(f"{name}.*")).read_text()
+        text = re.sub(r"(listen|bind) :?443", rf"\1 127.0.0.1:{self.port}", text)
+        site = self.folder / "site.conf"
+        site.write_text(text.replace("127.0.0.1:7401", self.nodes[1]).replace("/etc/ssl/cairn", str(self.folder)))
+        (self.folder / "nginx.conf").write_text(NGINX)
+        flags = ["-e", "stderr", "-p", self.folder, "-c", "nginx.conf"] if name == "nginx" else ["-q", "-f", site]
+        debian.serve(self, self.port, name, *flags)
+        return f"https://127.0.0.1:{self.port}"
+
+    def request(self, method, path, body=None, client="127.0.0.2", **headers):
+        context = ssl.create_default_context(cafile=self.ca)
+        connection = http.client.HTTPSConnection("127.0.0.1", self.port, source_address=(client, 0), context=context)
+        self.addCleanup(connection.close)
+        connection.request(method, path, body, {name.replace("_", "-"): value for name, value in headers.items()})
+        return connection.getresponse()
+
+    def watch(self, client, **headers):
+        """Opens a stream of checkpoints, as a browser does. Returns whether it is served."""
+        path, kind = "/cairn.v1.LedgerService/WatchCheckpoints", "application/grpc-web+proto"
+        answer = self.request("POST", path, bytes(5), client, content_type=kind, **headers)
+        self.assertEqual(answer.status, 200)
+        return answer.getheader("grpc-status") is None and answer.read(1) == b"\0"
+
+    def hold_lottery(self, url):
+        """Runs the commands of the tutorial's lottery."""
+        section = re.search(r"## 7\..*?(?=\n## )", (ROOT / "docs/tutorial.md").read_text(), re.DOTALL)[0]
+        commands = "".join(re.findall(r"```sh\n(.*?)```", section, re.DOTALL))
+        settings = f"export CAIRN_NODE={url} SSL_CERT_FILE={self.ca}; KEYS={self.key().parent}"
+        self.shell(f"{settings}\n{commands}")
+
+    def check(self, url, stopped):
+        self.hold_lottery(url)
+        self.assertIn(b"<html", self.request("GET", "/").read())
+        self.assertEqual(self.request("GET", "/readyz").status, 200)
+
+        # A client that names other addresses is still one client, and takes nothing from another.
+        served = [self.watch("127.0.0.2", x_forwarded_for=f"192.0.2.{n}") for n in range(WATCHES + 2)]
+        self.assertEqual(served, [True] * WATCHES + [False] * 2)
+        self.assertTrue(all(self.watch("127.0.0.3") for _ in range(12)))
+
+        both = ["--node", f"{url},{self.nodes[0]}"]
+        trusted = {"SSL_CERT_FILE": str(self.ca), "CAIRN_CHAIN_ID": self.chain_id}
+        line = [PROGRAMS / "cairn", "checkpoint", "watch", "--count", "2", *both]
+        with subprocess.Popen(line, env=trusted, stdout=subprocess.PIPE) as watcher:
+            self.addCleanup(watcher.kill)
+            self.assertTrue(watcher.stdout.readline())
+            self.addCleanup(self.cluster, "up")
+            self.stop_node(self.nodes[1])
+            (self.folder / "document").write_text(url)
+            record = ["evidence", "record", "--key", self.key(), "--file", "document", "--title", "Document"]
+            done = self.cairn(*record, *both, **trusted)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertEqual(watcher.wait(), 0)
+        variables = ["env", f"CAIRN_NODE={both[1]}", f"SSL_CERT_FILE={self.ca}", f"NODE_EXTRA_CA_CERTS={self.ca}"]
+        self.run_program(*variables, "python3", "-c", "import cairn; cairn.connect()")
+        script = f'const {{ cairn }} = await import("{ROOT}/clients/tests/testnet.mjs"); await cairn.connect();'
+        self.run_program(*variables, "node", "--input-type=module", "--eval", script)
+        done = self.cairn("checkpoint", "show", "--node", url, "--timeout", 8, "-o", "json", **trusted)
+        error = json.loads(done.stderr.splitlines()[-1])["error"]
+        self.assertIn(f"{url}: it answered with HTTP status {stopped}", error["message"])
+        self.assertTrue(error["retryable"])
+
+
+class Nginx(ProxyTest):
+    def test_a_node_behind_it(self):
+        self.check(self.start_proxy("nginx"), stopped=502)
+
+    def test_below_a_path(self):
+        url = self.start_proxy("nginx")
+        mirror = ["tlog", "mirror", "mirror", "--ca", self.ca, "--node"]
+        done = self.cairn(*mirror, f"{url}/ledger/")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertNotEqual(self.cairn(*mirror, f"{url}/other").returncode, 0)
+        (self.folder / "document").write_text("below a path")
+        record = ["evidence", "record", "--key", self.key(), "--file", "document", "--title", "Document"]
+        done = self.cairn(*record, "--ca", self.ca, "--node", f"{url}/ledger")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertIn("CA that is not trusted", self.cairn("checkpoint", "show", "--node", f"{url}/ledger").stderr)
+
+
+class Haproxy(ProxyTest):
+    def test_a_node_behind_it(self):
+        self.check(self.start_proxy("haproxy"), stopped=503)
+
+    def test_the_proxy_protocol_is_not_taken_for_tls(self):
+        port, site = debian.free_port(), self.folder / "tcp.cfg"
+        site.write_text(f"listen a\n bind 127.0.0.1:{port}\n server a {self.nodes[1]} send-proxy\n")
+        debian.serve(self, port, "haproxy", "-q", "-f", site)
+        done = self.cairn("checkpoint", "show", "--node", f"127.0.0.1:{port}", "--timeout", 3)
+        self.assertEqual(done.returncode, 1)
+        self.assertNotIn("TLS", done.stderr)
+
+    def test_client_certificates_mean_the_same_to_node_and_client(self):
+        server, port = self.self_signed("server"), debian.free_port()
+        self.shell(f"""
+            openssl req -x509 {NEW_KEY} -subj /CN=authority -keyout authority.key -out authority.pem
+            openssl req {NEW_KEY} -subj /CN=auditor -keyout auditor.key -out auditor.csr
+            echo basicConstraints=CA:FALSE > extensions
+            openssl x509 -req -in auditor.csr -CA authority.pem -CAkey authority.key -extfile extensions > own.pem
+            cat authority.pem own.pem > chain.pem""")
+        # Newer versions of OpenSSL no longer issue version 1.
+        der = ssl.PEM_cert_to_DER_cert((self.folder / "own.pem").read_text())
+        old = der.replace(bytes([0xA0, 3, 2, 1, 2]), bytes([0xA0, 3, 2, 1, 0]), 1)
+        (self.folder / "old.pem").write_text(ssl.DER_cert_to_PEM_cert(old))
+        self.restart_with(f"""auditors.listen = "127.0.0.1:{port}"
+            auditors.certificates = {{ A = "{self.folder}/chain.pem", B = "{self.folder}/old.pem" }}
+            auditors.tls = {{ certificate = "{server}", key = "{self.folder}/server.key" }}""")
+        show = ["checkpoint", "show", "--node", f"https://127.0.0.1:{port}", "--ca", server, "--client-certificate"]
+        done = self.cairn(*show, "chain.pem", "--client-key", "auditor.key")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        for certificate, key, expected in [("old", "auditor", "version 1"), ("chain", "server", "with this key")]:
+            said = self.cairn(*show, f"{certificate}.pem", "--client-key", f"{key}.key").stderr
+            self.assertIn(expected, said)
+            self.assertNotIn("--ca", said)
+        status = [PROGRAMS / "cairn-node", "status", "--config", self.settings]
+        said = subprocess.run(status, capture_output=True, text=True, check=False)
+        self.assertIn("version 1", said.stdout + said.stderr)
+
+
+class Outgoing(LedgerTest):
+    def listen(self):
+        """A server that refuses everything. Returns its address, and the first bytes of each connection."""
+        server, received = socket.create_server(("127.0.0.1", 0)), []
+        self.addCleanup(server.close)
+
+        def accept():
+            while server.fileno() >= 0:
+                with server.accept()[0] as connection:
+                    received.append(connection.recv(100))
+
+        threading.Thread(target=accept, daemon=True).start()
+        return f"127.0.0.1:{server.getsockname()[1]}", received
+
+    def test_each_witness_is_reached_through_the_proxy_for_its_address(self):
+        (secure, to_secure), (socks, to_socks), (local, to_local) = (self.listen() for _ in range(3))
+        urls = ["https://a.invalid", "http://b.invalid", f"http://{local}"]
+        witnesses = ", ".join(f'{{ url = "{url}", key = "{witness_key(n)}" }}' for n, url in enumerate(urls))
+        node = self.data / "local/nodes/2"
+        self.stop_node(self.nodes[1])
+        (node / "node.toml").write_text((node / "node.toml").read_text() + f"witnesses = [{witnesses}]\n")
+        variables = {"https_proxy": f"http://{secure}", "all_proxy": f"socks5h://{socks}"}
+        line = [PROGRAMS / "cairn-node", "run", "--config", node / "node.toml"]
+        log = self.folder / "log"
+        with log.open("w") as file, subprocess.Popen(line, env=variables, stderr=file) as process:
+            try:
+                named = [f"through the proxy {proxy}" for proxy in (secure, socks)]
+                while not (to_local and all(text in log.read_text() for text in named)):
+                    self.assertIsNone(process.poll(), log.read_text())
+                    time.sleep(0.2)
+            finally:
+                process.terminate()
+        self.assertTrue(all(first.startswith(b"CONNECT a.invalid:443") for first in to_secure))
+        self.assertEqual({first[0] for first in to_socks}, {5})
+        self.assertTrue(to_local[0].startswith(b"POST /add-checkpoint"))
+
+
+def witness_key(number):
+    """The verifier key of a witness whose public key is the base point."""
+    name, key = f"example.com/{number}", bytes([4, 0x58] + [0x66] * 31)
+    key_id = hashlib.sha256(name.encode() + b"\n" + key).hexdigest()[:8]
+    return f"{name}+{key_id}+{base64.b64encode(key).decode()}"

@@ -1,0 +1,62 @@
+//! What counts as one client address, and the limits that all its calls share.
+
+use std::net::{IpAddr, Ipv6Addr};
+use std::sync::{Arc, PoisonError, RwLock};
+
+use ipnet::IpNet;
+use tokio::sync::Semaphore;
+
+/// The most bytes of incomplete requests, and of unread answers, for one address: three of the
+/// largest entries each. That is a quarter of a listener's budget.
+pub const ADDRESS_BYTES: usize = 16 << 20;
+/// The most long reads of one address that run at once, so that those of others run between.
+const ADDRESS_EXPORTS: usize = 4;
+/// Streams of blocks of one address: a quarter of them all.
+pub const ADDRESS_REPLAYS: usize = 4;
+/// Streams of certificates of one address: an eighth of them all.
+pub const ADDRESS_WATCHES: usize = 128;
+
+/// Addresses and networks of proxies. They may change while the node runs.
+pub type Proxies = Arc<RwLock<Vec<IpNet>>>;
+
+/// Limits that all calls of one address share.
+#[derive(Debug, Clone)]
+pub struct AddressLimits {
+    /// Budget for the bytes of incomplete requests.
+    pub requests: Arc<Semaphore>,
+    /// Budget for the bytes of unread answers.
+    pub answers: Arc<Semaphore>,
+    /// Limit of long reads that run at once; further ones wait.
+    pub exports: Arc<Semaphore>,
+    /// Streams of blocks.
+    pub replays: Arc<Semaphore>,
+    /// Streams of certificates.
+    pub watches: Arc<Semaphore>,
+}
+
+impl Default for AddressLimits {
+    fn default() -> Self {
+        let bytes = || Arc::new(Semaphore::new(ADDRESS_BYTES));
+        Self {
+            requests: bytes(),
+            answers: bytes(),
+            exports: Arc::new(Semaphore::new(ADDRESS_EXPORTS)),
+            replays: Arc::new(Semaphore::new(ADDRESS_REPLAYS)),
+            watches: Arc::new(Semaphore::new(ADDRESS_WATCHES)),
+        }
+    }
+}
+
+/// Whether `address` is that of a proxy.
+pub fn is_listed(proxies: &Proxies, address: IpAddr) -> bool {
+    let proxies = proxies.read().unwrap_or_else(PoisonError::into_inner);
+    proxies.iter().any(|network| network.contains(&address))
+}
+
+/// The network prefix of a subscriber: a single one has 2^64 addresses of IPv6.
+pub fn subscriber(address: IpAddr) -> IpAddr {
+    match address {
+        IpAddr::V4(_) => address,
+        IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() >> 64 << 64).into(),
+    }
+}

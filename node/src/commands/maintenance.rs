@@ -1,0 +1,30 @@
+//! `cairn-node transfer-leadership` and `cairn-node compact`.
+
+use std::time::Duration;
+
+use indicatif::HumanBytes;
+
+use super::admin_client::AdminClient;
+use crate::config::Config;
+use crate::log;
+
+/// Returns when the member `to` leads or, without one, any other than this one.
+pub async fn transfer_leadership(config: &Config, to: Option<u64>) -> anyhow::Result<()> {
+    let node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
+    let now = node.transfer_leadership(to.unwrap_or(0)).await?;
+    let name = cairn_ledger::visible::escape(&now.institution);
+    log::print(format_args!("leader     member {} ({name})", now.leader));
+    Ok(())
+}
+
+/// Returns when the node has one new snapshot, and only the log after it.
+pub async fn compact(config: &Config) -> anyhow::Result<()> {
+    let node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
+    let done = node.compact().await?;
+    let (before, after) = (HumanBytes(done.bytes_before), HumanBytes(done.bytes_after));
+    log::print(format_args!("snapshot   of block {}", done.snapshot_height));
+    log::print(format_args!(
+        "compacted  the Raft log and the snapshots, from {before} to {after}"
+    ));
+    Ok(())
+}
