@@ -193,6 +193,17 @@ pub trait DiskRead: Send + Sync + 'static {
     fn last(&self, prefix: &[u8]) -> Result<Option<(Bytes, Bytes)>, DiskError>;
 }
 
+/// The work of a database since it was opened. These counts do not depend on the machine's speed.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Activity {
+    /// Keys that were looked up, and scans.
+    pub reads: u64,
+    /// Bytes of the tables that flushes wrote.
+    pub flushed_bytes: u64,
+    /// Bytes of the tables that compactions wrote.
+    pub compacted_bytes: u64,
+}
+
 /// One database.
 pub trait Disk: DiskRead {
     /// Applies `batch`.
@@ -213,6 +224,11 @@ pub trait Disk: DiskRead {
     /// About how many bytes the keys from `first` to `last` take in files.
     fn approximate_bytes_between(&self, _first: &[u8], _last: &[u8]) -> u64 {
         0
+    }
+
+    /// What the database has done. Only RocksDB counts it, and only for the state.
+    fn activity(&self) -> Activity {
+        Activity::default()
     }
 
     /// Removes from all files the overwritten and deleted values of the keys from `first` to `last`,

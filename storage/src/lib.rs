@@ -42,7 +42,7 @@ pub mod view;
 pub mod write_back;
 
 pub use database_versions::{DatabaseVersions, SnapshotFile};
-pub use disk::{Batch, DISK_FULL, Disk, DiskError, DiskRead, Durability, Limit};
+pub use disk::{Activity, Batch, DISK_FULL, Disk, DiskError, DiskRead, Durability, Limit};
 pub use evidence::EquivocationKey;
 pub use guard::{GuardError, LastSigned, SignGuard};
 pub use raft_log::{LogError, LogStore, Slot};

@@ -134,6 +134,11 @@ impl Core {
         Ok(signers::signer(&*state, key)?.is_some())
     }
 
+    /// The work of the state's database since it was opened.
+    pub fn state_activity(&self) -> cairn_storage::Activity {
+        self.shared.store.disk().activity()
+    }
+
     /// The status of an entry: unknown, pending, rejected, committed or certified.
     pub fn entry_status(&self, id: &Hash) -> Result<v1::EntryStatus, StateError> {
         let outcome = apply::entry_outcome(&*self.shared.store, id)?;

@@ -261,7 +261,9 @@ impl<'a, 's> Ctx<'a, 's> {
         if let Some(found) = self.map_found.borrow().get(&key) {
             return Ok(found.clone());
         }
-        let found = map::get(self.state, &key)?;
+        // The cached pages also tell that a key is absent, for which the disk would search many tables.
+        let mut found = self.cache.get_many(self.state, &self.map_root, &[key])?;
+        let found = found.pop().flatten();
         self.map_found.borrow_mut().insert(key, found.clone());
         Ok(found)
     }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use anyhow::Context as _;
@@ -116,6 +116,9 @@ pub struct Metrics {
     members: Gauge,
     disk_free: Gauge,
     data: Family<Part, Gauge>,
+    state_reads: Counter,
+    state_flushed: Counter,
+    state_compacted: Counter,
     resident_memory: Gauge,
     memory_budget: Gauge,
     certificate_expiry: Gauge,
@@ -317,6 +320,12 @@ impl Metrics {
             "How long a block has waited for its certificate",
             &self.uncertified_for,
         );
+        let help = "Lookups and scans in the state's database";
+        registry.register("state_reads", help, self.state_reads.clone());
+        let help = "Bytes that flushes wrote to the state's tables";
+        registry.register("state_flushed_bytes", help, self.state_flushed.clone());
+        let help = "Bytes that compactions wrote to the state's tables";
+        registry.register("state_compacted_bytes", help, self.state_compacted.clone());
         let help = "Syncs of the Raft log";
         registry.register("raft_sync_duration_seconds", help, self.syncs.0.clone());
     }
@@ -385,6 +394,14 @@ impl Metrics {
         self.set_size("state", usage.state);
         self.set_size("snapshots", usage.snapshots);
         self.set_size("inbox", usage.inbox);
+        let activity = core.state_activity();
+        for (counter, count) in [
+            (&self.state_reads, activity.reads),
+            (&self.state_flushed, activity.flushed_bytes),
+            (&self.state_compacted, activity.compacted_bytes),
+        ] {
+            counter.inner().store(count, Ordering::Relaxed);
+        }
         let status = core.status();
         set(&self.applied, status.applied_height);
         set(&self.certified, status.certified_height.unwrap_or(0));

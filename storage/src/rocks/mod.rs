@@ -42,6 +42,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use bytes::{Bytes, BytesMut};
+use rocksdb::statistics::{StatsLevel, Ticker};
 use rocksdb::{
     BlockBasedIndexType, BlockBasedOptions, ColumnFamilyDescriptor, DB, DBCompressionType,
     DBPinnableSlice, DBRecoveryMode, DataBlockIndexType, Options, ReadOptions, WriteBatch,
@@ -55,7 +56,7 @@ pub use self::memory::Memory;
 use self::open::OpenDb;
 pub use self::open::wait_until_closed;
 use self::tail_marker::TailMarker;
-use crate::disk::{self, Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
+use crate::disk::{self, Activity, Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
 
 /// Bounds the table readers that stay open, and with them file handles and memory.
 const MAX_OPEN_FILES: i32 = 512;
@@ -81,7 +82,14 @@ const BACKGROUND_FAIRNESS: i32 = 10;
 /// Delays the compaction that removes data which only a deleted snapshot used, by one day (in
 /// seconds). By default RocksDB starts it when the snapshot is deleted. Every checkpoint creates
 /// and deletes a snapshot, so every table would be written twice.
-const REWRITE_AFTER: (&str, &str) = ("bottommost_file_compaction_delay", "86400");
+const REWRITE_AFTER: &str = "bottommost_file_compaction_delay=86400";
+/// Compactions end a table where the first byte of the keys changes. Entries, bodies, leaves and
+/// blocks are only appended, so their tables overlap no others and move down without being rewritten.
+const TABLE_FOR_EACH_KIND: &str =
+    "sst_partitioner_factory={id=SstPartitionerFixedPrefixFactory;length=1}";
+/// The size of the first level below the flushed tables, which each of their compactions rewrites.
+/// With RocksDB's default of 256 MiB, appended records would stay there for several rounds.
+const BASE_LEVEL_BYTES: u64 = 64 << 20;
 /// The largest number of values in one read, which holds all their blocks in memory. Larger
 /// requests are split, and their blocks are not cached.
 const READ_AT_ONCE: usize = 1_024;
@@ -103,7 +111,7 @@ pub enum Purpose {
 /// values.
 const MEMTABLE_BLOOM_RATIO: f64 = 0.05;
 
-fn options(purpose: Purpose, memory: &Memory) -> Options {
+fn options(purpose: Purpose, memory: &Memory) -> Result<Options, rocksdb::Error> {
     let mut table = BlockBasedOptions::default();
     table.set_block_cache(&memory.cache);
     table.set_block_size(BLOCK_BYTES);
@@ -112,7 +120,11 @@ fn options(purpose: Purpose, memory: &Memory) -> Options {
     table.set_pin_l0_filter_and_index_blocks_in_cache(true);
     table.set_format_version(6);
 
-    let mut options = Options::default();
+    // The binding has no setters for these.
+    let mut options = Options::default().get_options_from_string(match purpose {
+        Purpose::RaftLog => REWRITE_AFTER.to_owned(),
+        Purpose::Ledger => format!("{REWRITE_AFTER};{TABLE_FOR_EACH_KIND}"),
+    })?;
     options.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
     // The write-ahead log holds what is in the memtables and is replayed at the start; 64 MiB take
     // about 0.3 s. With one column family, only the memtable size limits it: `max_total_wal_size`
@@ -126,6 +138,9 @@ fn options(purpose: Purpose, memory: &Memory) -> Options {
         Purpose::Ledger => {
             options.set_max_write_buffer_number(memory::STATE_MEMTABLES.into());
             options.set_level_zero_file_num_compaction_trigger(TABLES_BEFORE_COMPACTION);
+            options.set_max_bytes_for_level_base(BASE_LEVEL_BYTES);
+            options.enable_statistics();
+            options.set_statistics_level(StatsLevel::ExceptHistogramOrTimers);
             // Partitioned, so that a miss loads only 4 KiB when the filters and indexes of a large
             // ledger do not fit into the cache.
             table.set_index_type(BlockBasedIndexType::TwoLevelIndexSearch);
@@ -161,12 +176,14 @@ fn options(purpose: Purpose, memory: &Memory) -> Options {
     options.set_stats_persist_period_sec(0);
     options.set_max_log_file_size(INFO_LOG_BYTES);
     options.set_keep_log_file_num(2);
-    options
+    Ok(options)
 }
 
 /// A RocksDB database in a folder.
 pub struct RocksDisk {
     db: Arc<OpenDb>,
+    /// They own the database's statistics.
+    options: Options,
     path: PathBuf,
     /// Only the Raft log has a tail marker.
     marker: Option<Mutex<TailMarker>>,
@@ -196,7 +213,8 @@ impl RocksDisk {
             Purpose::Ledger => None,
         };
         wal_gaps::mark_gaps(path)?;
-        let options = options(purpose, memory);
+        let options = options(purpose, memory)
+            .map_err(|error| disk_error("setting the options of the database", path, &error))?;
         let family = ColumnFamilyDescriptor::new(COLUMN_FAMILY, options.clone());
         let db = DB::open_cf_descriptors(&options, path, [family]).map_err(|error| {
             if ["While lock file", "lock hold by current process"]
@@ -209,11 +227,9 @@ impl RocksDisk {
             }
             disk_error("opening the database", path, &error)
         })?;
-        // The binding has no setter for this one.
-        db.set_options(&[REWRITE_AFTER])
-            .map_err(|error| disk_error("setting an option of the database", path, &error))?;
         Ok(Self {
             db: Arc::new(OpenDb::new(db)),
+            options,
             path: path.to_path_buf(),
             marker,
             latch,
@@ -332,6 +348,17 @@ impl Disk for RocksDisk {
     fn approximate_bytes_between(&self, first: &[u8], last: &[u8]) -> u64 {
         let range = [rocksdb::Range::new(first, last)];
         self.db.get_approximate_sizes(&range).iter().sum()
+    }
+
+    fn activity(&self) -> Activity {
+        let count = |ticker| self.options.get_ticker_count(ticker);
+        Activity {
+            reads: count(Ticker::NumberKeysRead)
+                + count(Ticker::NumberMultigetKeysRead)
+                + count(Ticker::NumberDbSeek),
+            flushed_bytes: count(Ticker::FlushWriteBytes),
+            compacted_bytes: count(Ticker::CompactWriteBytes),
+        }
     }
 
     fn compact(&self, first: &[u8], last: &[u8]) -> Result<(), DiskError> {

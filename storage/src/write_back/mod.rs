@@ -24,7 +24,7 @@ use bytes::Bytes;
 
 use self::buffer::{Buffer, MAX_KEY_BYTES, Version};
 use self::layers::{Layer, Layers};
-use crate::disk::{Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
+use crate::disk::{Activity, Batch, Disk, DiskError, DiskRead, Durability, Limit, Op};
 
 /// A batch of at least this many changes begins a buffer. It is a block of about six entries.
 const LONG_BATCH: usize = 48;
@@ -293,6 +293,10 @@ impl<D: Disk> Disk for WriteBack<D> {
 
     fn approximate_bytes_between(&self, first: &[u8], last: &[u8]) -> u64 {
         self.below().approximate_bytes_between(first, last)
+    }
+
+    fn activity(&self) -> Activity {
+        self.below().activity()
     }
 
     fn compact(&self, first: &[u8], last: &[u8]) -> Result<(), DiskError> {

@@ -4,7 +4,7 @@
 //!   which can have `chinese` names,
 //!   and `plan` writes `cluster.json` and the nodes' settings. `auditors` adds listeners for auditors.
 //! - Nodes: `ports` reserves their addresses, `cluster` starts, watches, kills and stops them, and
-//!   `admin` asks for their status. `replicas` adds read replicas.
+//!   `admin` asks for their status, and `metrics` for their metrics. `replicas` adds read replicas.
 //! - Programs: `programs` finds them, `cairn` runs the command, and `variables` sets it up for a shell.
 //! - The system: `process`, `signals` and `clock`.
 
@@ -18,6 +18,7 @@ pub mod genesis;
 pub mod institutions;
 pub mod keys;
 pub mod layout;
+pub(crate) mod metrics;
 pub mod plan;
 pub mod ports;
 pub mod process;

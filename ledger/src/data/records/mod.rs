@@ -5,6 +5,7 @@ mod prove;
 
 pub use prove::{prove_entries, prove_entry};
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use bytes::Bytes;
@@ -422,6 +423,24 @@ pub fn entry_outcome(state: &dyn StateRead, id: &Hash) -> Result<Option<EntryOut
     };
     let outcome = parse().ok_or_else(|| corrupt(&format!("outcome of entry {id}"), "wrong length"));
     outcome.map(Some)
+}
+
+/// Those of the entries that have an outcome. One sorted read of all is cheaper than one read for each.
+pub(crate) fn recorded_among(
+    state: &dyn StateRead,
+    ids: impl Iterator<Item = Hash>,
+) -> Result<BTreeSet<Hash>, StateError> {
+    /// A store does not cache the filters that a read of thousands of keys loads.
+    const AT_ONCE: usize = 512;
+    let key = |id: &Hash| keyspace::key(keyspace::OUTCOME, &[id.as_bytes()]);
+    let (mut ids, mut recorded) = (Vec::from_iter(ids), BTreeSet::new());
+    ids.sort_unstable();
+    for ids in ids.chunks(AT_ONCE) {
+        let outcomes = state.multi_get(&ids.iter().map(key).collect::<Vec<_>>())?;
+        let pairs = ids.iter().zip(outcomes);
+        recorded.extend(pairs.filter_map(|(id, outcome)| outcome.map(|_| *id)));
+    }
+    Ok(recorded)
 }
 
 pub(crate) fn put_outcome(state: &mut Overlay<'_>, id: &Hash, height: u64, outcome: &v1::Outcome) {

@@ -11,6 +11,8 @@ mod deprecated;
 mod proposal;
 mod restart;
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
 use cairn_proto::schema::Described as _;
 use cairn_proto::v1::{self, RejectReason};
@@ -236,8 +238,10 @@ pub fn apply(
         members::note_certificate(&mut ctx, known)?;
     }
     let mut block = Block::after(&parent);
+    let admitted = proposal.entries.iter().flat_map(|entry| &entry.admitted);
+    block.recorded = records::recorded_among(state, admitted.map(|entry| entry.id))?;
     for entry in &proposal.entries {
-        if let Some(admitted) = acceptable(&ctx, entry)? {
+        if let Some(admitted) = block.acceptable(&ctx, entry) {
             block.record(&mut ctx, admitted, &entry.bytes)?;
         }
         // Entries after a membership change leave no trace and can be submitted again: the change's
@@ -386,25 +390,6 @@ fn known_certificate(
         certified: certified.header_hash(),
         computed,
     })
-}
-
-/// The entry, unless it is malformed or was recorded before.
-fn acceptable<'a>(
-    ctx: &Ctx<'_, '_>,
-    proposed: &'a ProposedEntry,
-) -> Result<Option<&'a Admitted>, StateError> {
-    let Some(entry) = &proposed.admitted else {
-        return Ok(None);
-    };
-    // To programs that know only this edition of the rules, an envelope with a later kind is malformed.
-    let envelope = v1::Envelope::schema();
-    if canonical::check_in(ctx.edition.number(), envelope, &entry.signed.envelope).is_err() {
-        return Ok(None);
-    }
-    if entry_outcome(ctx.state, &entry.id)?.is_some() {
-        return Ok(None);
-    }
-    Ok(Some(entry))
 }
 
 /// The result of checking an entry before it is submitted.
@@ -575,6 +560,8 @@ fn leaves_no_trace(reason: &RejectReason) -> bool {
 struct Block {
     parent_hash: Hash,
     next_leaf: u64,
+    /// The proposal's entries that have an outcome, in this block or an earlier one.
+    recorded: BTreeSet<Hash>,
     leaves: Vec<Hash>,
     outcomes: Vec<v1::Outcome>,
     details: Vec<String>,
@@ -588,6 +575,19 @@ impl Block {
             next_leaf: parent.header.tree_size,
             ..Self::default()
         }
+    }
+
+    /// The entry, unless it is malformed or was recorded before.
+    fn acceptable<'a>(
+        &self,
+        ctx: &Ctx<'_, '_>,
+        proposed: &'a ProposedEntry,
+    ) -> Option<&'a Admitted> {
+        let entry = proposed.admitted.as_ref()?;
+        // To programs that know only this edition of the rules, an envelope with a later kind is malformed.
+        let envelope = v1::Envelope::schema();
+        canonical::check_in(ctx.edition.number(), envelope, &entry.signed.envelope).ok()?;
+        (!self.recorded.contains(&entry.id)).then_some(entry)
     }
 
     /// Decides about an entry and stores its `bytes` with its outcome. Rejected entries are stored,
@@ -644,6 +644,7 @@ impl Block {
             },
         };
         records::put_outcome(ctx.state, &entry.id, ctx.height, &outcome);
+        self.recorded.insert(entry.id);
         self.outcomes.push(outcome);
         self.details.push(detail);
         Ok(())

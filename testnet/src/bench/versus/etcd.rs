@@ -1,113 +1,129 @@
 //! One run of a new cluster of etcd.
 
 use std::fs::{self, File};
-use std::net::SocketAddr;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
 use bytes::Bytes;
-use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep};
 
 use super::system::{
     IN_FLIGHT, LEADER_TIMEOUT, MESSAGES_PER_SECOND, Messages, Run, System, VALUE_BYTES,
 };
 use super::{NODES, Options};
+use crate::harness::metrics;
 use crate::harness::ports::PortBlock;
 
 /// The puts in one transaction of etcd, which is its match for a stream.
 const PUTS_PER_TRANSACTION: usize = 16;
 
-/// Etcd's processes; they end with this.
-struct Etcd(Vec<Child>);
+/// etcd's default of 2 GiB would end a long run.
+const QUOTA_BYTES: u64 = 16 << 30;
+
+/// A cluster of etcd, whose processes end with this value.
+pub(super) struct Etcd {
+    nodes: Vec<Child>,
+    ports: PortBlock,
+}
 
 impl Drop for Etcd {
     fn drop(&mut self) {
-        for child in &mut self.0 {
+        for child in &mut self.nodes {
             let _ = child.kill();
             let _ = child.wait();
         }
     }
 }
 
-pub(super) async fn run(folder: &Path, options: &Options, time: Duration) -> anyhow::Result<Run> {
-    let _ = fs::remove_dir_all(folder);
-    fs::create_dir_all(folder)?;
-    let block = PortBlock::reserve(NODES)?;
-    let ports = &block.nodes;
-    let peers: Vec<String> = (1..)
-        .zip(ports)
-        .map(|(id, ports)| format!("n{id}=http://{}", ports.peers))
-        .collect();
-    let mut etcd = Etcd(Vec::new());
-    for (id, ports) in (1..).zip(ports) {
-        let (client, peer) = (
-            format!("http://{}", ports.grpc),
-            format!("http://{}", ports.peers),
-        );
-        let log = File::create(folder.join(format!("n{id}.log")))?;
-        let child = Command::new("etcd")
-            .args([
-                "--name",
-                &format!("n{id}"),
-                "--initial-cluster",
-                &peers.join(","),
-            ])
-            .args([
-                "--listen-client-urls",
-                &client,
-                "--advertise-client-urls",
-                &client,
-            ])
-            .args([
-                "--listen-peer-urls",
-                &peer,
-                "--initial-advertise-peer-urls",
-                &peer,
-            ])
-            // As Cairn's.
-            .args(["--heartbeat-interval", "150", "--election-timeout", "750"])
-            .arg("--data-dir")
-            .arg(folder.join(format!("n{id}")))
-            .stdout(Stdio::null())
-            .stderr(log)
-            .spawn()
-            .context("cannot start etcd")?;
-        etcd.0.push(child);
+impl Etcd {
+    /// Starts a new cluster in `folder`, which is replaced.
+    pub(super) fn start(folder: &Path) -> anyhow::Result<Etcd> {
+        let _ = fs::remove_dir_all(folder);
+        fs::create_dir_all(folder)?;
+        let (nodes, ports) = (Vec::new(), PortBlock::reserve(NODES)?);
+        let mut etcd = Etcd { nodes, ports };
+        let ports = &etcd.ports.nodes;
+        let peers: Vec<String> = (1..)
+            .zip(ports)
+            .map(|(id, ports)| format!("n{id}=http://{}", ports.peers))
+            .collect();
+        for (id, ports) in (1..).zip(ports) {
+            let (client, peer) = (
+                format!("http://{}", ports.grpc),
+                format!("http://{}", ports.peers),
+            );
+            let log = File::create(folder.join(format!("n{id}.log")))?;
+            let child = Command::new("etcd")
+                .args([
+                    "--name",
+                    &format!("n{id}"),
+                    "--initial-cluster",
+                    &peers.join(","),
+                ])
+                .args([
+                    "--listen-client-urls",
+                    &client,
+                    "--advertise-client-urls",
+                    &client,
+                ])
+                .args([
+                    "--listen-peer-urls",
+                    &peer,
+                    "--initial-advertise-peer-urls",
+                    &peer,
+                ])
+                // As Cairn's.
+                .args(["--heartbeat-interval", "150", "--election-timeout", "750"])
+                .args(["--quota-backend-bytes", &QUOTA_BYTES.to_string()])
+                .arg("--data-dir")
+                .arg(folder.join(format!("n{id}")))
+                .stdout(Stdio::null())
+                .stderr(log)
+                .spawn()
+                .context("cannot start etcd")?;
+            etcd.nodes.push(child);
+        }
+        Ok(etcd)
     }
-    let count = MESSAGES_PER_SECOND * usize::try_from(time.as_secs())?;
-    let messages = Messages::new((0..count).map(put).collect());
-    let systems = ports.iter().zip(&etcd.0).map(|(ports, node)| System {
-        at: ports.grpc,
-        path: "/etcdserverpb.KV/Put",
-        pids: etcd.0.iter().map(Child::id).collect(),
-        leader: node.id(),
-        apart: options.leader_apart,
-        messages: messages.clone(),
-    });
-    let systems: Vec<System> = systems.collect();
-    let began = Instant::now();
-    loop {
-        for (index, system) in systems.iter().enumerate() {
-            if leads(system.at).await.unwrap_or(false) {
-                let other = systems[(index + 1) % NODES].at;
-                let kill = || {
-                    etcd.0[index].kill()?;
-                    etcd.0[index].wait()?;
-                    Ok(())
-                };
-                let batched = transactions(system, count, time);
-                return system.measure(time, batched, kill, other).await;
+
+    /// Waits for a leader, and returns its index and single puts of new keys to it.
+    pub(super) async fn leader(&self, apart: bool) -> anyhow::Result<(usize, System)> {
+        let began = Instant::now();
+        while began.elapsed() < LEADER_TIMEOUT {
+            for (index, ports) in self.ports.nodes.iter().enumerate() {
+                let leads = metrics::read(ports.grpc, ["etcd_server_is_leader"]).await;
+                if leads.is_ok_and(|leads| leads == [1]) {
+                    let system = System {
+                        at: ports.grpc,
+                        path: "/etcdserverpb.KV/Put",
+                        pids: self.nodes.iter().map(Child::id).collect(),
+                        leader: self.nodes[index].id(),
+                        apart,
+                        messages: Messages::numbered(put),
+                    };
+                    return Ok((index, system));
+                }
             }
+            sleep(Duration::from_millis(200)).await;
         }
-        if began.elapsed() > LEADER_TIMEOUT {
-            bail!("no leader; its logs are in {}", folder.display());
-        }
-        sleep(Duration::from_millis(200)).await;
+        bail!("etcd has no leader; its logs are in the testnet's folder, under etcd/")
     }
+}
+
+pub(super) async fn run(folder: &Path, options: &Options, time: Duration) -> anyhow::Result<Run> {
+    let mut etcd = Etcd::start(folder)?;
+    let (index, system) = etcd.leader(options.leader_apart).await?;
+    let other = etcd.ports.nodes[(index + 1) % NODES].grpc;
+    let kill = || {
+        etcd.nodes[index].kill()?;
+        etcd.nodes[index].wait()?;
+        Ok(())
+    };
+    let count = MESSAGES_PER_SECOND * usize::try_from(time.as_secs())?;
+    let batched = transactions(&system, count, time);
+    system.measure(time, batched, kill, other).await
 }
 
 /// Puts a second in transactions, with [`IN_FLIGHT`] puts under way. Their keys are new from `first` on.
@@ -142,17 +158,6 @@ async fn transactions(single: &System, first: usize, time: Duration) -> anyhow::
         );
     }
     Ok(tally.within as f64 * PUTS_PER_TRANSACTION as f64 / time.as_secs_f64())
-}
-
-/// Whether the etcd at this address is the leader, by its metrics.
-async fn leads(at: SocketAddr) -> anyhow::Result<bool> {
-    let mut connection = TcpStream::connect(at).await?;
-    connection
-        .write_all(b"GET /metrics HTTP/1.0\r\n\r\n")
-        .await?;
-    let mut answer = String::new();
-    connection.read_to_string(&mut answer).await?;
-    Ok(answer.lines().any(|line| line == "etcd_server_is_leader 1"))
 }
 
 /// A `PutRequest` of etcd's API: the key, and the value.

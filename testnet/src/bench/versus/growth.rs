@@ -1,9 +1,6 @@
-//! Appends to one ledger until it is large: the rate, the bytes written for an entry, and a restart.
+//! Appends to one ledger and to one cluster of etcd in turns, until both are large.
 
-use std::collections::BTreeMap;
-use std::convert::Infallible;
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
@@ -11,17 +8,22 @@ use tokio::time::sleep;
 
 use super::NODES;
 use super::entries::{self, Authors};
+use super::etcd::Etcd;
+use super::system::System;
 use crate::bench::cpu;
 use crate::harness::cluster::Cluster;
 use crate::harness::layout::Layout;
+use crate::harness::metrics;
 use crate::harness::ports::PortBlock;
 use crate::harness::programs::Programs;
 use crate::steps::thousands;
 
 const STREAMS: usize = 4;
-/// The rate is printed for each of so many equal parts.
-const PARTS: usize = 10;
+/// The number of turns of each system. Each turn is a line of the table.
+const TURNS: usize = 10;
 const RESTART_TIMEOUT: Duration = Duration::from_secs(120);
+/// Processes are idle when they use less than a tenth of a core for this long.
+const IDLE: Duration = Duration::from_millis(300);
 
 pub async fn run(
     layout: &Layout,
@@ -37,67 +39,171 @@ pub async fn run(
 }
 
 async fn measure(cluster: &mut Cluster, authors: &Authors, count: usize) -> anyhow::Result<()> {
-    let entries = authors.sign(cluster.layout(), count)?;
+    let turn = count.div_ceil(TURNS);
+    let entries = authors.sign(cluster.layout(), count + turn / 2)?;
+    let (entries, before_kill) = entries.split_at(count);
+    let etcd = Etcd::start(&cluster.layout().root().join("etcd"))?;
+    let mut puts = Puts::new(etcd.leader(false).await?.1);
     cluster.start_all().await?;
     cluster.form().await?;
-    let leader = cluster.leader().await?;
-    let node = cluster
-        .plan
-        .nodes
-        .iter()
-        .find(|node| node.raft_id == leader);
-    let at = node.context("the leader is no member")?.ports.offices;
-    let follower = cluster.ids().into_iter().find(|id| *id != leader);
-    let follower = follower.context("there is no other member")?;
-    let pids: Vec<u32> = cluster
-        .ids()
-        .into_iter()
-        .filter_map(|id| cluster.pid(id))
-        .collect();
-    let work = || pids.iter().map(|pid| cpu::time_of(*pid)).sum::<Duration>();
-    let mut logs = WriteAheadLogs::of(&cluster.layout().node_data(follower));
+    let (leader, nodes) = (cluster.leader().await?, cluster.plan.nodes.clone());
+    let at = nodes.iter().find(|node| node.raft_id == leader);
+    let at = at.context("the leader is no member")?.ports.offices;
+    let follower = nodes.iter().find(|node| node.raft_id != leader);
+    let follower = follower.context("there is no other member")?.raft_id;
+    let pids = nodes.iter().filter_map(|node| cluster.pid(node.raft_id));
+    let pids: Vec<u32> = pids.collect();
+    let scraped: Vec<SocketAddr> = nodes.iter().map(|node| node.ports.metrics).collect();
 
     let size = entries.first().map_or(0, |entry| entry.len());
-    println!("entries of {size} bytes, in {STREAMS} streams to {NODES} nodes\n");
     println!(
-        "{:>10} {:>10} {:>24} {:>26}",
-        "entries", "a second", "µs of processor each", "bytes to ledger/ for each"
+        "entries of {size} bytes, in {STREAMS} streams to {NODES} nodes; etcd gets single puts\n"
     );
-    let (mut rates, mut done) = (Vec::new(), 0);
-    for part in entries.chunks(count.div_ceil(PARTS)) {
-        let (bytes_before, work_before) = (logs.bytes(), work());
-        let rate = tokio::select! {
-            rate = entries::stream(at, part, STREAMS) => rate?,
-            never = logs.follow() => match never {},
-        };
+    println!(
+        "{:>10} {:>21} {:>6} {:>21} {:>29}",
+        "", "appends a second", "", "µs of processor each", "RocksDB, per entry and node"
+    );
+    print_row([
+        "entries",
+        "Cairn",
+        "etcd",
+        "ratio",
+        "Cairn",
+        "etcd",
+        "reads",
+        "flushed",
+        "compacted",
+    ]);
+    let (mut costs, mut done) = (Vec::new(), 0);
+    let mut counted = rocksdb_counts(&scraped).await?;
+    for part in entries.chunks(turn) {
         done += part.len() as u64;
-        println!(
-            "{:>10} {:>10} {:>24} {:>26}",
+        let (their_rate, their_cost) = puts.fill_to(done).await?;
+        let before = time_of(&pids);
+        let rate = entries::stream(at, part, STREAMS).await?;
+        let cost = (time_when_idle(&pids).await - before).as_secs_f64() * 1e6 / part.len() as f64;
+        let earlier = std::mem::replace(&mut counted, rocksdb_counts(&scraped).await?);
+        let each = |at: usize| (counted[at] - earlier[at]) as f64 / (part.len() * NODES) as f64;
+        print_row([
             thousands(done),
             thousands(rate as u64),
-            (work() - work_before).as_micros() / part.len() as u128,
-            thousands((logs.bytes() - bytes_before) / part.len() as u64)
+            thousands(their_rate as u64),
+            format!("{:.2}", rate / their_rate),
+            format!("{cost:.0}"),
+            format!("{their_cost:.0}"),
+            format!("{:.2}", each(0)),
+            format!("{:.0} B", each(1)),
+            format!("{:.0} B", each(2)),
+        ]);
+        costs.push(cost);
+    }
+    drop(etcd);
+    if let [first, .., last] = costs[..] {
+        println!(
+            "\nan append of the last turn costs {:.2} times as much as one of the first",
+            last / first
         );
-        rates.push(rate);
     }
-    if let [first, .., last] = rates[..] {
-        println!("\nthe last rate is {:.2} of the first", last / first);
-    }
+    let [_, flushed, compacted] = counted.map(|count| count as f64);
     println!(
-        "bytes to ledger/ for each entry, in all: {}",
-        thousands(logs.bytes() / done)
+        "compactions wrote {:.2} bytes for each byte flushed",
+        compacted / flushed.max(1.0)
     );
     let peaks = pids.iter().map(|pid| cpu::peak_memory_mib(*pid));
     println!(
         "peak memory of the nodes, MiB: {:?}",
         peaks.collect::<Result<Vec<_>, _>>()?
     );
-    let took = restart(cluster, follower, done).await?;
+    entries::stream(at, before_kill, STREAMS).await?;
+    let took = restart(cluster, follower, done + before_kill.len() as u64).await?;
     println!(
-        "a follower that is killed now has all entries again {:.2} s after its start",
+        "a follower that is killed right after full load has all entries again {:.2} s after its start",
         took.as_secs_f64()
     );
     Ok(())
+}
+
+fn print_row(cells: [impl std::fmt::Display; 9]) {
+    let widths = [10, 10, 10, 6, 10, 10, 8, 9, 10];
+    let cells = cells.iter().zip(widths);
+    let cells: Vec<String> = cells
+        .map(|(cell, width)| format!("{cell:>width$}"))
+        .collect();
+    println!("{}", cells.join(" "));
+}
+
+/// The reads, flushed bytes and compacted bytes of all nodes.
+async fn rocksdb_counts(nodes: &[SocketAddr]) -> anyhow::Result<[u64; 3]> {
+    let names = [
+        "cairn_state_reads_total",
+        "cairn_state_flushed_bytes_total",
+        "cairn_state_compacted_bytes_total",
+    ];
+    let mut sums = [0; 3];
+    for node in nodes {
+        for (sum, count) in sums.iter_mut().zip(metrics::read(*node, names).await?) {
+            *sum += count;
+        }
+    }
+    Ok(sums)
+}
+
+fn time_of(pids: &[u32]) -> Duration {
+    pids.iter().map(|pid| cpu::time_of(*pid)).sum()
+}
+
+/// Waits until the processes are idle, and returns their processor time. A compaction that outlasts a
+/// turn then counts for that turn, and does not slow the other system's.
+async fn time_when_idle(pids: &[u32]) -> Duration {
+    loop {
+        let before = time_of(pids);
+        sleep(IDLE).await;
+        if time_of(pids) - before < IDLE / 10 {
+            return before;
+        }
+    }
+}
+
+/// The puts to a cluster of etcd.
+struct Puts {
+    system: System,
+    stored: u64,
+    /// Puts a second in the last turn.
+    rate: f64,
+}
+
+impl Puts {
+    fn new(system: System) -> Puts {
+        // Too high a guess, so that the first call does not overshoot.
+        let (stored, rate) = (0, 50_000.0);
+        Puts {
+            system,
+            stored,
+            rate,
+        }
+    }
+
+    /// Puts until etcd has at least `keys`, and returns the puts a second and the µs of processor for each.
+    /// The load generator runs for a time, not for a count, so it ends a little above that size.
+    async fn fill_to(&mut self, keys: u64) -> anyhow::Result<(f64, f64)> {
+        let (before, stored_before) = (time_of(&self.system.pids), self.stored);
+        let (mut seconds, mut within) = (0.0, 0);
+        while within == 0 || self.stored < keys {
+            let time = (keys.saturating_sub(self.stored) as f64 / self.rate).max(0.2);
+            let tally = self
+                .system
+                .append_singly(Duration::from_secs_f64(time))
+                .await?;
+            self.stored += tally.answered();
+            (seconds, within) = (seconds + time, within + tally.within);
+            self.rate = within.max(1) as f64 / seconds;
+        }
+        let used = time_when_idle(&self.system.pids).await - before;
+        Ok((
+            self.rate,
+            used.as_secs_f64() * 1e6 / (self.stored - stored_before) as f64,
+        ))
+    }
 }
 
 async fn restart(cluster: &mut Cluster, node: u64, entries: u64) -> anyhow::Result<Duration> {
@@ -112,42 +218,4 @@ async fn restart(cluster: &mut Cluster, node: u64, entries: u64) -> anyhow::Resu
         sleep(Duration::from_millis(10)).await;
     }
     Ok(began.elapsed())
-}
-
-/// The write-ahead logs of `ledger/`. Everything that a node stores there passes through them once.
-struct WriteAheadLogs {
-    folder: PathBuf,
-    /// Also of those that RocksDB has deleted.
-    sizes: BTreeMap<PathBuf, u64>,
-}
-
-impl WriteAheadLogs {
-    fn of(data: &Path) -> Self {
-        Self {
-            folder: data.join("ledger/0"),
-            sizes: BTreeMap::new(),
-        }
-    }
-
-    fn bytes(&mut self) -> u64 {
-        for file in fs::read_dir(&self.folder).into_iter().flatten().flatten() {
-            if file
-                .path()
-                .extension()
-                .is_some_and(|ending| ending == "log")
-                && let Ok(metadata) = file.metadata()
-            {
-                self.sizes.insert(file.path(), metadata.len());
-            }
-        }
-        self.sizes.values().sum()
-    }
-
-    /// Sees the final size of each log: it exists until its table is written, which takes longer than this pause.
-    async fn follow(&mut self) -> Infallible {
-        loop {
-            self.bytes();
-            sleep(Duration::from_millis(40)).await;
-        }
-    }
 }

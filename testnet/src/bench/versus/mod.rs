@@ -33,7 +33,7 @@ Examples:
   testnet/versus-etcd --pairs 7        a median that moves less
   testnet/versus-etcd --leader-apart   the leader shares its processor with no other node or client
   testnet/versus-etcd --authors 200    entries of many authors
-  testnet/versus-etcd --grow 1000000   Cairn alone, while one ledger grows to so many entries
+  testnet/versus-etcd --grow 1000000   the ratio at each size, while both grow to so many entries
 
 Needs etcd: on Debian, apt-get install etcd-server. Medians of all runs are printed, with the least and the most.
 A ratio is Cairn's value divided by etcd's in the same pair.";
@@ -54,14 +54,14 @@ pub struct Options {
     /// How many authors sign Cairn's entries, in turn
     #[arg(long, default_value_t = 1, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=200))]
     authors: u8,
-    /// Instead, append so many entries to one ledger, and print the rate and the bytes written as it grows
+    /// Instead, append so many entries to one cluster of each, in turns, and print rates and costs as they grow
     #[arg(long, value_name = "N", conflicts_with = "leader_apart", value_parser = clap::value_parser!(u32).range(1_000..=10_000_000))]
     grow: Option<u32>,
 }
 
 /// Runs it in `layout`, whose folder it replaces.
 pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
-    if options.grow.is_none() && Command::new("etcd").arg("--version").output().is_err() {
+    if Command::new("etcd").arg("--version").output().is_err() {
         bail!("etcd is not installed; on Debian: apt-get install etcd-server");
     }
     let programs = Programs::find()?;

@@ -62,19 +62,22 @@ pub(super) struct System {
 
 /// Each is sent once: an entry that was recorded before would be answered from memory.
 pub(super) struct Messages {
-    all: Vec<Bytes>,
+    numbered: Box<dyn Fn(usize) -> Bytes + Send + Sync>,
     next: AtomicUsize,
 }
 
 impl Messages {
     pub(super) fn new(all: Vec<Bytes>) -> Arc<Messages> {
-        let next = AtomicUsize::new(0);
-        Arc::new(Messages { all, next })
+        Messages::numbered(move |number| all[number % all.len()].clone())
+    }
+
+    pub(super) fn numbered(make: impl Fn(usize) -> Bytes + Send + Sync + 'static) -> Arc<Messages> {
+        let (numbered, next) = (Box::new(make), AtomicUsize::new(0));
+        Arc::new(Messages { numbered, next })
     }
 
     fn next(&self) -> Bytes {
-        let next = self.next.fetch_add(1, Ordering::Relaxed);
-        self.all[next % self.all.len()].clone()
+        (self.numbered)(self.next.fetch_add(1, Ordering::Relaxed))
     }
 }
 
@@ -135,11 +138,8 @@ impl System {
                 .sum::<Duration>()
         };
         let (before, leader_before) = (used(), cpu::time_of(self.leader));
-        let tally = self.call(CONNECTIONS, IN_FLIGHT / CONNECTIONS, time).await;
-        let appends = u32::try_from(tally.answered())?.max(1);
-        if tally.rejected > 0 {
-            bail!("{} of {} appends were rejected", tally.rejected, tally.due);
-        }
+        let tally = self.append_singly(time).await?;
+        let appends = u32::try_from(tally.answered())?;
         let work = (used() - before) / appends;
         let leaders_work = (cpu::time_of(self.leader) - leader_before) / appends;
         let batched_rate = batched.await?;
@@ -159,6 +159,19 @@ impl System {
             leaders_work,
             leaderless: other.written_again().await?,
         })
+    }
+
+    /// Makes single calls for so long, with [`IN_FLIGHT`] under way.
+    pub(super) async fn append_singly(&self, time: Duration) -> anyhow::Result<Tally> {
+        let tally = self.call(CONNECTIONS, IN_FLIGHT / CONNECTIONS, time).await;
+        if tally.rejected > 0 || tally.answered() == 0 {
+            let (answered, rejected) = (tally.answered(), tally.rejected);
+            bail!(
+                "of {} appends, {answered} were answered and {rejected} rejected",
+                tally.due
+            );
+        }
+        Ok(tally)
     }
 
     /// The time until an append is answered. Some are submitted all the time, for what a node does with those
