@@ -10,6 +10,7 @@ use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use cairn_ledger::hash::Hash;
+use cairn_platform::folder_format::{self, FormatError};
 use cairn_platform::own_file;
 use cairn_proto::v1;
 
@@ -22,6 +23,9 @@ pub enum DataError {
     /// A system call failed.
     #[error("cannot use the data folder {path}: {error}")]
     Io { path: PathBuf, error: io::Error },
+    /// Its format is newer, or unknown.
+    #[error(transparent)]
+    Format(#[from] FormatError),
     /// Another process has it.
     #[error(
         "another process uses the data folder {path}: stop it, or give this node a folder of its own"
@@ -81,6 +85,7 @@ impl DataFolder {
             }
             Err(TryLockError::Error(error)) => return Err(failed(&lock_path)(error)),
         }
+        folder_format::check_and_record(path)?;
         let identity = path.join("identity");
         match own_file::read_to_string(&identity) {
             Ok(found) if found.trim_end() == wanted => {}
@@ -183,6 +188,20 @@ mod tests {
             let mode = fs::metadata(path).unwrap().permissions().mode();
             assert_eq!(mode & 0o7777, OWNER_ONLY, "{}", path.display());
         }
+    }
+
+    #[test]
+    fn a_folder_of_a_newer_version_is_refused_and_one_without_a_format_opens() {
+        let root = tempfile::tempdir().unwrap();
+        let open = || DataFolder::open(root.path(), &Hash([1; 32]), 1).map(drop);
+        open().unwrap();
+        let format = root.path().join("format");
+        fs::write(&format, "99\n").unwrap();
+        let error = open().unwrap_err().to_string();
+        assert!(error.contains("use the newer version"), "{error}");
+        fs::remove_file(&format).unwrap();
+        open().unwrap();
+        assert!(format.exists());
     }
 
     #[test]

@@ -5,8 +5,9 @@
 //!
 //! This file is the interface; `unix` and `windows` implement it. `locked` has the types through
 //! which a file is locked before it is read and changed. Files are read with [`text_file`] if people
-//! make or save them, and otherwise with [`own_file`].
+//! make or save them, and otherwise with [`own_file`]. [`folder_format`] keeps programs from newer data.
 
+pub mod folder_format;
 mod locked;
 pub mod own_file;
 pub mod text_file;

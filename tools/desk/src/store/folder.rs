@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! desk.toml      addresses of nodes, language, telephone numbers
+//! format         the format of this folder, so that an older desk refuses a newer one
 //! genesis.bin    the ledger to trust
 //! keys/          the office's key files
 //! offices/       what other offices sent about themselves
@@ -21,6 +22,7 @@ use cairn_client::file::{read_toml, sync_folder};
 use cairn_ledger::hash::Hash;
 use cairn_office::private_file;
 use cairn_office::table::Reading;
+use cairn_platform::folder_format::{self, FormatError};
 use serde::{Deserialize, Serialize};
 
 /// The folders of an office's folder.
@@ -43,6 +45,15 @@ impl Folder {
     pub fn open(path: &Path) -> Result<Folder, Failure> {
         let path = std::path::absolute(path).map_err(|error| file_error(path, &error))?;
         create(&path)?;
+        folder_format::check_and_record(&path).map_err(|error| {
+            let path = path.display();
+            Failure::Failed(error.to_string()).in_chinese(match error {
+                FormatError::Newer { .. } => {
+                    format!("文件夹 {path} 已由更新版本的 Cairn 使用过。请改用新版本打开，其中的内容没有改动。")
+                }
+                _ => format!("无法读写文件夹 {path} 中的文件 format。请检查这个文件、它的权限和磁盘空间。"),
+            })
+        })?;
         let folder = Folder(path);
         for part in SUBFOLDERS {
             create(&folder.0.join(part))?;
@@ -213,5 +224,14 @@ mod tests {
     #[test]
     fn a_title_becomes_a_part_of_a_files_name() {
         assert_eq!(file_name("城南/夜市: \"摊位\""), "城南夜市 摊位");
+    }
+
+    #[test]
+    fn a_folder_of_a_newer_desk_is_refused_and_not_changed() {
+        let home = tempfile::tempdir().unwrap();
+        fs::write(home.path().join("format"), "99\n").unwrap();
+        let refusal = Folder::open(home.path()).unwrap_err();
+        assert!(refusal.chinese().unwrap().contains("新版本"));
+        assert_eq!(fs::read_dir(home.path()).unwrap().count(), 1);
     }
 }

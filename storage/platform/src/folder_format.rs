@@ -1,0 +1,98 @@
+//! The file `format`, with which a node's data folder and a desk's folder say how their data are stored.
+//!
+//! A program that met newer data without it might misread them, or write older data between them. The file is
+//! not part of snapshots or backups, whose formats released programs read.
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Write as _};
+use std::path::{Path, PathBuf};
+
+/// The format that this program writes. Raise it with any change that the release before cannot read. Folders
+/// of the formats 1 to 3 have no such file.
+const FORMAT: u32 = 4;
+
+/// Why a folder must not be used.
+#[derive(Debug, thiserror::Error)]
+pub enum FormatError {
+    /// A newer program has used the folder.
+    #[error(
+        "a newer version of Cairn has written {folder}: its format is {found}, and this program knows formats up \
+         to {FORMAT}. Nothing was changed; use the newer version"
+    )]
+    Newer {
+        /// The folder.
+        folder: PathBuf,
+        /// Its format.
+        found: u32,
+    },
+    /// The file has no number.
+    #[error(
+        "{0} is damaged: it must contain the number of a format. Delete it if no newer version of Cairn has used \
+         its folder"
+    )]
+    Damaged(PathBuf),
+    /// The file cannot be read or written.
+    #[error("cannot use {0}: {1}")]
+    Io(PathBuf, io::Error),
+}
+
+/// Refuses a folder with a newer format, and otherwise records this program's. Call it before anything else in
+/// the folder is read or changed.
+pub fn check_and_record(folder: &Path) -> Result<(), FormatError> {
+    let path = folder.join("format");
+    let found = match fs::read(&path) {
+        Ok(bytes) => String::from_utf8_lossy(&bytes).trim().parse(),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(0),
+        Err(error) => return Err(FormatError::Io(path, error)),
+    };
+    match found {
+        Ok(FORMAT) => Ok(()),
+        Ok(..FORMAT) => record(folder, &path).map_err(|error| FormatError::Io(path, error)),
+        Ok(found) => {
+            let folder = folder.to_owned();
+            Err(FormatError::Newer { folder, found })
+        }
+        Err(_) => Err(FormatError::Damaged(path)),
+    }
+}
+
+/// Writes the file as a whole or not at all.
+fn record(folder: &Path, path: &Path) -> io::Result<()> {
+    let _lock = crate::lock_folder(folder)?;
+    let part = path.with_extension("part");
+    let mut file = File::create(&part)?;
+    writeln!(file, "{FORMAT}")?;
+    file.sync_all()?;
+    fs::rename(part, path)?;
+    crate::sync_folder(folder)
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn older_folders_get_this_format_and_newer_or_unknown_ones_stay_as_they_are() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("format");
+        check_and_record(folder.path()).unwrap();
+        let ours = fs::read_to_string(&path).unwrap();
+        assert_eq!(ours, format!("{FORMAT}\n"));
+        for accepted in ["3", &ours] {
+            fs::write(&path, accepted).unwrap();
+            check_and_record(folder.path()).unwrap();
+            assert_eq!(fs::read_to_string(&path).unwrap(), ours);
+        }
+        for (refused, is_newer) in [
+            (&*format!("{}\r\n", FORMAT + 1), true),
+            ("", false),
+            ("x", false),
+        ] {
+            fs::write(&path, refused).unwrap();
+            let error = check_and_record(folder.path()).unwrap_err();
+            assert_eq!(matches!(error, FormatError::Newer { .. }), is_newer);
+            assert_eq!(fs::read_to_string(&path).unwrap(), refused);
+        }
+    }
+}
