@@ -6,7 +6,7 @@
 //! Namespaces and mounts are removed at the end, or by the next run.
 //!
 //! - Kinds of runs: `kills` with `failover`, `rolling`, `cuts`, `unfit_leader`, `clocks`, `damage`,
-//!   `full_disk`, `torn`, `grow` and `admin`.
+//!   `full_disk`, `torn`, `grow`, `admin` and `long`.
 //! - What injects faults: `net`, `proxy`, `disk` and `slow_sync`.
 //! - What judges and reports: `examine` and `times`.
 
@@ -20,6 +20,7 @@ mod failover;
 mod full_disk;
 mod grow;
 mod kills;
+mod long;
 mod net;
 mod proxy;
 mod rolling;
@@ -61,6 +62,7 @@ Examples:
   testnet/chaos                       200 kills under load, then 30 times the leader
   testnet/chaos --kills 20 --seed 7
   testnet/chaos --admin 500           500 steps of the manual's procedures, with operators' mistakes
+  testnet/chaos --long 60             an hour of ordinary work and faults, with a replica and a monitor
   testnet/chaos --damage              flip bits in a stopped node's files, 1000 times
   testnet/chaos --damage --flips 0    every byte of every file, hours
   testnet/chaos --cuts 60             cut, one-way, lossy and slow lines; root, iproute2, nftables
@@ -73,8 +75,9 @@ Examples:
   testnet/chaos --grow 1000000        restarts and an empty node's catch-up, with figures";
 
 /// What a run does instead of killing: one of them.
-const MODES: [&str; 9] = [
+const MODES: [&str; 10] = [
     "admin",
+    "long",
     "damage",
     "cuts",
     "unfit_leader",
@@ -107,6 +110,9 @@ pub struct Options {
     /// With --admin: the seconds within which the ledger has to certify after a step
     #[arg(long, default_value_t = 10, value_name = "SECONDS")]
     within: u64,
+    /// Run for so many minutes instead, with lotteries, erasures, backups, kills and changes of members; 0: one round
+    #[arg(long, value_name = "MINUTES", conflicts_with = "nodes")]
+    long: Option<u16>,
     /// Damage a stopped node's files instead of killing
     #[arg(long)]
     damage: bool,
@@ -250,6 +256,9 @@ async fn run_faults(
         let (shared, sizes) = ((&oracle, &rng), (entries, options.copies));
         return grow::run(cluster, layout, &client, shared, sizes).await;
     }
+    if options.long.is_some() {
+        cluster.serve_replicas()?;
+    }
     cluster.start_all().await?;
     cluster.form().await?;
     if options.damage {
@@ -279,6 +288,9 @@ async fn run_faults(
         under_load(&client, &oracle, &rng, options.writers, storm)
             .await?
             .print("corrected clocks to next certified write");
+    } else if let Some(minutes) = options.long {
+        let bounds = (Duration::from_mins(minutes.into()), options.writers);
+        long::run(cluster, &client, (&oracle, &rng), bounds).await?;
     } else if options.full_disk {
         for leads in [false, true] {
             let (shared, disks) = ((&oracle, &rng), &mut resources.disks);

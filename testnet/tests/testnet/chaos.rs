@@ -49,6 +49,11 @@ fn procedures_of_operators_with_mistakes_end_as_their_commands_report() {
 }
 
 #[test]
+fn a_round_of_the_long_run_loses_nothing_and_raises_no_false_alarm() {
+    chaos(&["--long", "0", "--writers", "2", "--seed", "1"]);
+}
+
+#[test]
 fn a_missing_program_is_reported_before_the_ledger_is_filled() {
     let data = tempfile::tempdir().unwrap();
     let options = ["chaos", "--grow", "100", "--late-program", "missing"];

@@ -1,0 +1,100 @@
+//! Runs an auditor's monitor, and checks that it reports what happened and nothing else.
+
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+use std::fs::{self, File};
+use std::path::PathBuf;
+use std::process::{Child, Command, Stdio};
+
+use anyhow::{Context as _, ensure};
+use serde_json::Value;
+
+use crate::harness::cairn::{Cairn, Field, args};
+use crate::harness::programs::Programs;
+use crate::scene::Scene;
+
+/// A monitor has no setting for its memory, and has to stay within this.
+pub(super) const MEMORY_BYTES: u64 = 300 << 20;
+/// The one true warning: the monitor does not know the address of a member that has just joined.
+const EXPECTED_WARNING: &str = "member-not-compared";
+
+/// A running monitor, which is killed when this is dropped.
+pub(super) struct Monitor {
+    child: Child,
+    cairn: Cairn,
+    follow: Vec<OsString>,
+    events: PathBuf,
+}
+
+impl Monitor {
+    /// Starts it on the operators' sockets, which show restricted bodies, so that it replays the rules.
+    pub(super) fn start(programs: &Programs, scene: &Scene) -> anyhow::Result<Monitor> {
+        let (layout, plan) = (&scene.layout, &scene.plan);
+        let [config, copy, events, log] =
+            ["monitor.toml", "copy.sqlite", "events.jsonl", "monitor.log"]
+                .map(|name| layout.root().join(name));
+        fs::write(&config, "[[file]]\npath = \"events.jsonl\"\n")?;
+        let mut follow = args!["audit", "follow", "--copy", copy, "--config", config];
+        follow.extend(args!["--chain-id", plan.chain_id]);
+        for node in &plan.nodes {
+            follow.extend(args!["--node", layout.operators_url(node.raft_id)]);
+        }
+        let child = Command::new(&programs.cairn)
+            .args(&follow)
+            .env_clear()
+            .stdin(Stdio::null())
+            .stdout(Stdio::null())
+            .stderr(File::create(log)?)
+            .spawn()?;
+        let cairn = scene.offline.clone();
+        Ok(Monitor {
+            child,
+            cairn,
+            follow,
+            events,
+        })
+    }
+
+    pub(super) fn pid(&self) -> u32 {
+        self.child.id()
+    }
+
+    /// Completes the copy, and compares the events with what so many `rounds` have done.
+    pub(super) async fn finish(mut self, rounds: u32) -> anyhow::Result<()> {
+        ensure!(
+            self.child.try_wait()?.is_none(),
+            "the monitor has ended: see monitor.log"
+        );
+        self.child.kill()?;
+        self.child.wait()?;
+        let once = [self.follow.clone(), args!["--once"]].concat();
+        self.cairn.run(once).await?;
+        // By id, because an event may come twice.
+        let mut kinds = BTreeMap::new();
+        for line in fs::read_to_string(&self.events)?.lines() {
+            let event: Value = serde_json::from_str(line).context("an event is no JSON")?;
+            let kind = Field(&event, "type").text()?;
+            let is_true = event["severity"] == "notice" || kind == EXPECTED_WARNING;
+            ensure!(is_true, "the monitor raised a false alarm: {event}");
+            kinds.insert(Field(&event, "id").text()?, kind);
+        }
+        for (kind, expected) in [("members-changed", 2 * rounds), ("bodies-erased", rounds)] {
+            let found = kinds.values().filter(|found| *found == kind).count();
+            ensure!(
+                found == expected as usize,
+                "{found} events {kind}, expected {expected}"
+            );
+        }
+        println!(
+            "the monitor reported each change of members and each erasure, and raised no false alarm"
+        );
+        Ok(())
+    }
+}
+
+impl Drop for Monitor {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
