@@ -178,7 +178,7 @@ pub fn from_bytes<T: DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
     if rest.is_empty() {
         Ok(value)
     } else {
-        Err(invalid("has bytes behind its end", rest.len()))
+        Err(invalid("has trailing bytes", rest.len()))
     }
 }
 

@@ -47,7 +47,7 @@ pub enum DiskError {
         detail: String,
     },
     /// A write or sync failed before, so nothing more is written. Stop the node.
-    #[error("nothing is written any more, because an earlier write or sync failed: {first}")]
+    #[error("writes are disabled, because an earlier write or sync failed: {first}")]
     Latched {
         /// The first failure.
         first: String,

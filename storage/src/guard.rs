@@ -101,7 +101,7 @@ impl SignGuard {
                 Some(
                     LastSigned::from_bytes(&bytes).ok_or_else(|| LogError::Damaged {
                         place: "the sign guard".into(),
-                        detail: "not a guard's record",
+                        detail: "the record is malformed",
                     })?,
                 )
             }

@@ -166,7 +166,7 @@ fn index_of(key: &[u8]) -> Result<u64, LogError> {
         .map(u64::from_be_bytes)
         .ok_or_else(|| LogError::Damaged {
             place: format!("key {key:02x?}"),
-            detail: "not a record's key",
+            detail: "invalid record key",
         })
 }
 
@@ -315,7 +315,7 @@ impl LogStore {
         }
         Err(LogError::Damaged {
             place: format!("records {} to {}", range.start, range.end),
-            detail: "removed again and again while they were read",
+            detail: "repeatedly removed while being read",
         })
     }
 

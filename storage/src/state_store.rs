@@ -113,7 +113,7 @@ impl StateStore {
                 if !disk.scan(&[], &[], Limit::pairs(1))?.is_empty() {
                     return Err(StoreError::Corrupt {
                         place: "the ledger folder".into(),
-                        detail: "it holds records and does not name its ledger".into(),
+                        detail: "it contains records but no chain id".into(),
                     });
                 }
                 let mut batch = Batch::new();
@@ -287,7 +287,7 @@ fn height_of(key: &[u8]) -> Result<u64, StoreError> {
         .map(u64::from_be_bytes)
         .ok_or_else(|| StoreError::Corrupt {
             place: format!("key {key:02x?}"),
-            detail: "not a checkpoint's key".into(),
+            detail: "invalid checkpoint key".into(),
         })
 }
 

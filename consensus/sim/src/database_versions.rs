@@ -93,7 +93,7 @@ impl FaultyDatabaseVersions {
         const AT_A_TIME: usize = 50;
         let (old, new) = (self.disks.disk(), self.disks.begun().1);
         let new = new.ok_or(DiskError::Unsupported {
-            what: "database version that was begun",
+            what: "pending database version",
         })?;
         let pairs: Vec<_> = new.dump().into_iter().collect();
         for (number, part) in pairs.chunks(AT_A_TIME).enumerate() {

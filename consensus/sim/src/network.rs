@@ -208,7 +208,7 @@ impl SimNetwork {
     /// The answer that a planted bug invents for a lost request.
     pub(crate) fn made_up(&self, frame: &Frame, why: &str) -> Option<Bytes> {
         let left = self.planted == Planted::LeaverIsHeard;
-        if left != why.contains("is no member") {
+        if left != why.contains("is not a member") {
             return None;
         }
         match (self.planted, frame) {

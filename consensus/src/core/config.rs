@@ -72,7 +72,7 @@ pub enum StartError {
     },
     /// The members removed this member.
     #[error(
-        "the members removed member {raft_id} in block {height}; do not start this node again. To come back, the institution joins as a new member"
+        "the members removed member {raft_id} in block {height}; do not start this node again. To rejoin, the institution joins as a new member"
     )]
     Removed {
         /// The member's `raft_id`.
@@ -178,7 +178,7 @@ pub enum InitError {
     /// Too few of the other members answered what this node voted for and signed before. Start them
     /// and try again. If this node has stopped, its log says why.
     #[error(
-        "this node still asks the other members what it voted for and signed before: start them, then try again"
+        "this node is waiting for the other members to answer its rollback check: start them, then try again"
     )]
     NotReady,
     /// Raft rejected the request, or has stopped.

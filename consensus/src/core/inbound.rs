@@ -45,7 +45,7 @@ const MAX_CHANGES: usize = 16;
 
 /// The answer to votes, appends and snapshots while this node still asks the others (`recovery::rollback`).
 const NOT_READY: &str =
-    "not ready: this node still asks the other members what it voted for and signed before";
+    "not ready: this node is waiting for the other members to answer its rollback check";
 
 /// The answer of a node that has stopped taking part, for `reason`.
 fn stopped_for(reason: Option<String>) -> String {
@@ -74,14 +74,14 @@ pub(crate) async fn handle(
     }
     if !shared.cosigner.epochs().borrow().has(from) {
         // It left and its node still runs, or it is a new member that this node does not know yet.
-        return Err(format!("{from} is no member, as far as this node knows"));
+        return Err(format!("{from} is not a member, as far as this node knows"));
     }
     match lane {
         Lane::Forward => shared.submitter.forwarded(from, &request).await,
         Lane::Snapshot if !*shared.ready.borrow() => Err(NOT_READY.to_owned()),
         Lane::Snapshot => shared.receiver.handle(from, request).await,
         Lane::Control | Lane::Append => {
-            let (kind, body) = RequestKind::split(&request).ok_or("an unknown kind of request")?;
+            let (kind, body) = RequestKind::split(&request).ok_or("unknown request type")?;
             match kind {
                 RequestKind::Append
                 | RequestKind::Vote
@@ -154,7 +154,7 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
         return answer(probed);
     }
     shared.cosigner.request_epochs_from(from);
-    let why = format!("{unexpected}, to which no change of members known to this node leads");
+    let why = format!("{unexpected}, which matches no membership change that this node knows");
     Err(shared.checks.reject(from, why))
 }
 
@@ -193,7 +193,7 @@ fn proposal_timestamp(shared: &Shared, proposal: &Bytes) -> Result<u64, String> 
     let entries = Proposal::count_entries(proposal);
     if entries > most {
         return Err(format!(
-            "a proposal has {entries} entries, and a block may have {most}"
+            "a proposal has {entries} entries, and the limit for a block is {most}"
         ));
     }
     Ok(timestamp_of(proposal))
@@ -266,7 +266,7 @@ fn cosignature(shared: &Shared, from: u64, body: Bytes) -> Result<Bytes, String>
     // Copied, because a stored notice would otherwise keep the whole message in memory.
     let notice = v1::CosignatureNotice::decode(&body[..]).map_err(|error| error.to_string())?;
     if Hash::from_slice(&notice.header_hash).is_none() {
-        return Err("a header hash has 32 bytes".to_owned());
+        return Err("a header hash must have 32 bytes".to_owned());
     }
     match shared.cosigner.receive(from, &notice) {
         // Members that answer count as taking part.
@@ -286,7 +286,7 @@ fn cosignature(shared: &Shared, from: u64, body: Bytes) -> Result<Bytes, String>
 /// it reaches.
 fn cosignatures(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
     let request = v1::CosignaturesRequest::decode(body).map_err(|error| error.to_string())?;
-    let hash = Hash::from_slice(&request.header_hash).ok_or("a header hash has 32 bytes")?;
+    let hash = Hash::from_slice(&request.header_hash).ok_or("a header hash must have 32 bytes")?;
     let answer = v1::CosignaturesResponse {
         cosignatures: shared.cosigner.cosignatures_of(request.height, &hash),
         reached: shared.links.reached().into_iter().collect(),
@@ -309,8 +309,8 @@ fn tree_head(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
     let request = v1::TreeHeadRequest::decode(body).map_err(|error| error.to_string())?;
     let signed = shared.cosigner.sign_tree_head(request.height);
     let signed = signed.map_err(|error| error.to_string())?;
-    let signed =
-        signed.ok_or_else(|| format!("no certificate of block {} here", request.height))?;
+    let signed = signed
+        .ok_or_else(|| format!("this node has no certificate for block {}", request.height))?;
     Ok(signed.encode_to_vec().into())
 }
 

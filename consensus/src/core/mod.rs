@@ -62,7 +62,7 @@ use crate::stop::StopSignal;
 /// How long forming a cluster waits for the other members, which may still be starting.
 const INITIALIZE_TIMEOUT: Duration = Duration::from_secs(15);
 /// Why a member takes no part whose proof of its keys is not valid.
-const OTHER_KEYS: &str = "its node runs with another cosigning key or number than the members list; restart it with the right ones";
+const OTHER_KEYS: &str = "its node runs with another cosigning key or raft_id than the member set lists; restart it with the right ones";
 
 /// A running member. Clones refer to the same one.
 #[derive(Clone)]

@@ -52,7 +52,7 @@ impl QuorumMonitor {
                 // Others do not answer a node that is no member, and that is no fault of theirs.
                 _ if !self.epochs.borrow().has(self.me) => {}
                 Some(quorum) if quorum.is_lost() && !was_lost => {
-                    tracing::warn!("{quorum}: start the members that are away");
+                    tracing::warn!("{quorum}: start the members that are down");
                 }
                 Some(quorum) if !quorum.is_lost() && was_lost => {
                     tracing::info!("enough members answer again");

@@ -547,7 +547,7 @@ fn check_identity(store: &LogStore, raft_id: u64) -> Result<(), StartError> {
             Ok(found) => Err(StartError::OtherNode { found, raft_id }),
             Err(_) => Err(StartError::Log(LogError::Damaged {
                 place: "the node's identity".to_owned(),
-                detail: "not 8 bytes",
+                detail: "the record is not 8 bytes long",
             })),
         },
     }

@@ -242,8 +242,8 @@ impl Cosigner {
                 let side = if ahead_ms > 0 { "ahead of" } else { "behind" };
                 let by = Duration::from_millis(ahead_ms.unsigned_abs());
                 tracing::warn!(
-                    "this node's clock is wrong: {by:?} {side} those of {agree} of {all} other \
-                     members; set it, and keep it right with NTP"
+                    "this node's clock is wrong: {by:?} {side} the clocks of {agree} of {all} other members; \
+                     set it, and keep it synchronised with NTP"
                 );
             }
             Some(ClockEvent::Corrected) => tracing::info!("this node's clock is right again"),

@@ -34,8 +34,8 @@ impl Observer {
             return Ok(Self::default());
         };
         let kept = v1::Observed::decode(bytes).map_err(|_| LogError::Damaged {
-            place: "what members cosigned".to_owned(),
-            detail: "not such a record",
+            place: "the members' last cosignatures".to_owned(),
+            detail: "the record is malformed",
         })?;
         let members = kept.members.into_iter();
         let members = members.map(|m| (m.raft_id, m.notice.unwrap_or_default()));
@@ -127,7 +127,7 @@ impl Cosigner {
                     tracing::warn!(
                         member,
                         times,
-                        "a member sent an invalid cosignature as this node's"
+                        "a member sent an invalid cosignature and attributed it to this node"
                     );
                 }
                 return Ok(RollbackVerdict::NotYet);

@@ -34,12 +34,12 @@ const NEW_LEADER_TIMEOUT: Duration = Duration::from_secs(10);
 pub enum TransferError {
     /// Another member leads.
     #[error(
-        "this node does not lead, so it cannot choose the next leader; run the command on the node of member {0}"
+        "this node is not the leader, so it cannot choose the next leader; run the command on the node of member {0}"
     )]
     NotLeader(u64),
     /// The member that was named cannot lead now.
     #[error(
-        "member {0} does not vote or does not answer, so this node still leads; see cairn-node status"
+        "member {0} is not a voter or does not answer, so this node still leads; see cairn-node status"
     )]
     Unfit(u64),
     /// No other member can lead now.

@@ -90,8 +90,8 @@ impl Relay {
             {
                 tracing::warn!(
                     to = better,
-                    "too few cosigning members answer this leader for a certificate, and another member \
-                     reaches enough: transferring leadership to it"
+                    "this leader reaches too few cosigners for a certificate: transferring leadership to a \
+                     member that reaches enough"
                 );
                 next_transfer = Instant::now() + TRANSFER_COOLDOWN;
                 if !self.transfer.step_down(now.term, Some(better)).await {

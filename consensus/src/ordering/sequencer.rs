@@ -325,7 +325,9 @@ impl Sequencer {
             let answer = answer.await;
             match &answer {
                 Ok(Ok(_)) => {}
-                Ok(Err(error)) => tracing::debug!(%error, "a proposal was not committed here"),
+                Ok(Err(error)) => {
+                    tracing::debug!(%error, "a proposal was not committed on this node")
+                }
                 Err(_) => tracing::info!("Raft stopped before a proposal was applied"),
             }
             Done {

@@ -105,8 +105,9 @@ impl Links {
                     member,
                     round_trip_ms = took.as_millis(),
                     longest_ms = self.longest.as_millis(),
-                    "the link to this member is too slow for the timing settings: leaders may change all the \
-                     time; use a faster link, or raise election_min_ms and election_max_ms on all members"
+                    "the link to this member is too slow for the timing settings: leaders may change \
+                     frequently; use a faster link, or raise election_min_ms and election_max_ms on all \
+                     members"
                 );
             }
             None if link.slow => {

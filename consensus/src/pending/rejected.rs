@@ -19,50 +19,52 @@ pub enum SubmitRejected {
     #[error("the queue is full; try again later")]
     QueueFull,
     /// Too many blocks are committed but not certified, because cosigning members are missing.
-    #[error("too much is committed but uncertified; cosigning members are missing")]
+    #[error(
+        "too many committed blocks are waiting for a certificate, because cosigning members are missing"
+    )]
     TailTooLong,
     /// The leader did not answer. Whether it queued the entry is unknown; submitting it again is
     /// safe.
     #[error("the leader did not answer; submitting again is safe")]
     Unreachable,
     /// The leader's admission rejected the entry.
-    #[error("the leader's admission rejected the entry")]
+    #[error("the entry failed the leader's admission checks")]
     Invalid,
     /// An approval that the rules require is missing. A block would leave the entry out.
-    #[error("not all have approved whose approval the rules ask for; add it and submit again")]
+    #[error("an approval that the rules require is missing; add it and submit again")]
     ApprovalMissing,
     /// A key that signed belongs to no registered author. A block would leave the entry out.
     #[error(
-        "a key that signed is no author's, or was replaced or revoked; sign with the key in use, or have the members register its office: cairn entry new author-register"
+        "a signing key does not belong to a registered author, or was replaced or revoked; sign with the current key, or have the members register its office: cairn entry new author-register"
     )]
     SignerUnknown,
     /// Somebody approved whose approval the rules do not require. A block would leave the entry
     /// out.
-    #[error("somebody approved whose approval the rules do not ask for; leave it out")]
+    #[error("the entry has an approval that the rules do not require; remove it")]
     ApprovalUnexpected,
     /// The author has used up its hourly quota. Blocks leave out its entries until the next full
     /// hour.
     #[error(
-        "this author had as much recorded, or rejected, as anybody may in an hour; fix what was rejected, and submit again after the next full hour"
+        "the author's hourly quota is used up (rejected entries count too); fix what was rejected, and submit again after the next full hour"
     )]
     AllowanceSpent,
     /// The ledger's edition of the rules does not know the entry's kind, or one of its fields.
     #[error(
-        "the ledger's rules do not know this entry yet; leave out what is new in it, or have the members change to a later edition: cairn rules propose"
+        "the ledger's edition of the rules does not support this entry's kind or one of its fields; remove the newer fields, or have the members change to a later edition: cairn rules propose"
     )]
     EditionTooEarly,
     /// After this change of members, too few of them would run to record and certify entries.
     #[error(
-        "after this change of members, too few of them would run, and the ledger would stop; start the members that are away (cairn member status), or let new nodes catch up first (cairn member propose --prepare)"
+        "after this change of members, too few of them would run, and the ledger would stop; start the members that are down (cairn member status), or let new nodes catch up first (cairn member propose --prepare)"
     )]
     TooFewMembersRun,
     /// A new node of the prepared change does not run, lacks blocks, or has not proved its keys and number.
     #[error(
-        "a new node of the prepared change has not caught up, or has not proved the keys and the number that the change gives it; start it, check it with cairn-node status, and submit again"
+        "a new node of the prepared change has not caught up, or has not proved the keys and the raft_id that the change lists for it; start it, check it with cairn-node status, and submit again"
     )]
     NewMemberNotReady,
     /// The entry breaks a rule that the ledger's edition lacks, so a block would accept it.
-    #[error("nodes refuse this entry, which is in no block")]
+    #[error("nodes refuse this entry, so it was not recorded")]
     Rule(RejectReason),
     /// This node has stopped taking part. Use another one.
     #[error("this node has stopped; use another")]

@@ -84,7 +84,7 @@ impl ErasureGuard {
         match self.ledger_stands_still() {
             true => Ok(()),
             false => Err(Unreachable::from_string(
-                "it waits until erased bodies are removed",
+                "replication is paused until erased bodies are removed",
             )),
         }
     }

@@ -85,7 +85,7 @@ impl LogHashes {
                 None => format!("the leader of term {term}"),
             };
             let fork = format!(
-                "{} sent this node another log entry {before} than {} built on",
+                "{} sent this node a log entry {before} that differs from the one that {} built on",
                 led(known.term),
                 led(term)
             );
@@ -156,7 +156,7 @@ mod tests {
             fork.starts_with("member 1, leader of term 3, sent"),
             "{fork}"
         );
-        assert!(fork.contains("another log entry 5"), "{fork}");
+        assert!(fork.contains("a log entry 5 that differs"), "{fork}");
     }
 
     #[test]

@@ -161,9 +161,11 @@ impl Peer {
             let call = peer.call(lane, kind, RPCTypes::AppendEntries, &request, deadline);
             // Raft would panic at these answers, which no honest member gives.
             let why = match call.await? {
-                AppendEntriesResponse::PartialSuccess(_) => "a partial success of an append",
+                AppendEntriesResponse::PartialSuccess(_) => {
+                    "unexpected partial success of an append"
+                }
                 AppendEntriesResponse::Conflict if request.prev_log_id.is_none() => {
-                    "a conflict before the first entry"
+                    "a log conflict was reported before the first entry"
                 }
                 answer => return Ok(answer),
             };

@@ -36,7 +36,7 @@ pub(crate) async fn run(
             // If Raft has ended, this is reported elsewhere.
             Ok(Some(upto)) => drop(purge(&snapshots, &raft, upto).await),
             Err(error) => {
-                tracing::error!(%error, "snapshots of the state cannot be kept; this node stops");
+                tracing::error!(%error, "snapshots of the state cannot be stored; this node stops");
                 return failed.stop(StopCause::Storage, error);
             }
         }

@@ -56,8 +56,8 @@ pub enum StageError {
     Erasing,
     /// The only certified snapshot has erased bodies.
     #[error(
-        "the ledger certifies no new blocks, and this node's last snapshot has erased bodies; start the members \
-         that are away, or stop this node and run the backup again"
+        "the ledger certifies no new blocks, and this node's last snapshot has erased bodies; start the \
+         members that are down, or stop this node and run the backup again"
     )]
     SnapshotHasErased,
     /// The disk failed.
@@ -207,7 +207,7 @@ pub fn restore_state(
             && VoterHistory::of(&epochs).reaches(&[], voters))
     {
         return Err(invalid_data(format!(
-            "Raft's configuration is {membership}, to which no change of members leads"
+            "Raft's configuration is {membership}, which matches no membership change"
         )));
     }
     let mut evidence = state.list_equivocations().map_err(invalid_data)?;

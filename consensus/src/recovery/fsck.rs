@@ -75,7 +75,7 @@ pub fn check_consistent(raft: &RaftReport, state: &StateStore) -> io::Result<()>
     let applied = position.last_applied.map_or(0, |last| last.index);
     if let Some(purged) = raft.purged.filter(|purged| applied < *purged) {
         return Err(invalid_data(format!(
-            "the state ends with entry {applied} of the Raft log, which begins behind entry {purged}"
+            "the state ends with entry {applied} of the Raft log, but the log is purged up to entry {purged}"
         )));
     }
     let Some(signed) = raft.guard else {
@@ -85,7 +85,7 @@ pub fn check_consistent(raft: &RaftReport, state: &StateStore) -> io::Result<()>
     let ours = ours.map(|header| checkpoint::header_hash(&header));
     if ours.is_some_and(|ours| ours != signed.hash) {
         return Err(invalid_data(format!(
-            "this node signed another block {} than the one in the state",
+            "this node signed a block {} that differs from the one in the state",
             signed.height
         )));
     }

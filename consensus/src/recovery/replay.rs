@@ -47,7 +47,7 @@ pub(crate) fn each_entry(
             let entry: Entry = from_bytes(&record)?;
             if entry.log_id.index != index {
                 return Err(invalid_data(format!(
-                    "record {index} of the Raft log contains another index"
+                    "record {index} of the Raft log contains a different index"
                 )));
             }
             next = index + 1;
@@ -146,7 +146,7 @@ impl<'a> Replay<'a> {
             let (hash, _) = self.apply(&proposal, &position)?;
             if hash != cairn_ledger::checkpoint::header_hash(&block.header) {
                 return Err(invalid_data(format!(
-                    "block {height} has another hash when it is computed again"
+                    "block {height} has a different hash when it is recomputed"
                 )));
             }
         }

@@ -137,8 +137,8 @@ impl<'a> Stopped<'a> {
             return Ok(());
         }
         Err(invalid_data(format!(
-            "the state right after block {height} cannot be made again: a body that it needs was erased, and the \
-             Raft log begins later. Take another member's node, or an earlier backup"
+            "the state right after block {height} cannot be rebuilt: a body that it needs was erased, and the \
+             Raft log begins later. Use another member's node, or an earlier backup"
         )))
     }
 

@@ -167,7 +167,7 @@ impl Snapshots {
                 tracing::info!(
                     height,
                     ?purged,
-                    "a snapshot from before the purged log is removed"
+                    "removing a snapshot that is older than the purged part of the log"
                 );
                 versions.remove_snapshot(height).map_err(io::Error::other)?;
             } else {

@@ -62,17 +62,17 @@ impl Callers {
         let name = path.rsplit('/').next().unwrap_or_default();
         let advice = match allowed {
             [Operator] => {
-                "the operator alone: ask on the node's machine, as cairn-node status does"
+                "the operator only: call it on the node's machine, as cairn-node status does"
             }
             [Auditors, Operator] => {
-                "auditors: ask a member's listener for them with your certificate, or let its operator ask, \
-                 who names the node's socket, as in --node unix:/var/lib/cairn/admin.sock"
+                "auditors: connect to a member's [auditors] listener with your certificate, or have its \
+                 operator use the node's socket, as in --node unix:/var/lib/cairn/admin.sock"
             }
             [Replicas, Operator] => {
-                "replicas: ask a listener for them with a certificate that it lists"
+                "replicas: connect to a [replicas] listener with a certificate that it lists"
             }
             _ if self == Replicas => "clients: ask the node's public listener",
-            _ => "those who hand in entries: ask the node's public listener",
+            _ => "clients that submit entries: ask the node's public listener",
         };
         let message = format!("{name} is for {advice}");
         Err(Failure::new(Code::PermissionDenied, reason::METHOD_RESTRICTED, message).into())

@@ -256,7 +256,7 @@ impl Dispatcher {
         if self.delay.rejects(work) {
             let code = Code::ResourceExhausted;
             self.metrics.call("(rejected)", code, Duration::ZERO);
-            return overloaded("this node has too much to do; ask another one").into_http();
+            return overloaded("this node is overloaded; ask another one").into_http();
         }
         let dispatcher = self.clone();
         // In a box, so that it is not copied each time that it is moved.
@@ -371,7 +371,7 @@ impl Dispatcher {
 
 /// The response to an HTTP request while the node is overloaded.
 fn busy_page() -> Response<Body> {
-    let why = "this node has much to do: come back later, or ask another one\n";
+    let why = "this node is busy: try again later, or ask another one\n";
     let answer = (StatusCode::SERVICE_UNAVAILABLE, [(RETRY_AFTER, "1")], why);
     answer.into_response().map(Body::new)
 }
@@ -400,7 +400,7 @@ fn unknown_method() -> Status {
 }
 
 fn deadline_exceeded() -> Status {
-    let message = "the time that the client set is up; ask for the entry's status";
+    let message = "the client's deadline was exceeded; check the entry's status";
     Failure::new(Code::DeadlineExceeded, reason::DEADLINE_EXCEEDED, message).into()
 }
 

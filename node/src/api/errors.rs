@@ -173,7 +173,7 @@ pub fn withheld() -> Status {
 
 /// The node stops before a stream has ended.
 pub fn stopping() -> Status {
-    let message = "this node stops; ask another node";
+    let message = "this node is shutting down; ask another node";
     Failure::new(Code::Unavailable, reason::NODE_STOPPING, message)
         .retry_in(Duration::from_secs(1))
         .into()
@@ -182,8 +182,8 @@ pub fn stopping() -> Status {
 /// The node has had no new or renewed certificate for this time.
 pub fn behind(silence: Duration) -> Status {
     let message = format!(
-        "this node has had no new certificate for {} s: it is cut off, or the ledger certifies nothing; ask \
-         another node",
+        "this node has had no new certificate for {} s: it is disconnected, or the ledger has stopped \
+         certifying blocks; ask another node",
         silence.as_secs()
     );
     Failure::new(Code::Unavailable, reason::NODE_BEHIND, message)

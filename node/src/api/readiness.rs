@@ -28,7 +28,7 @@ pub fn not_ready_reason(backend: &Backend) -> Option<String> {
 fn of_member(core: &Core) -> Option<String> {
     match core.standing() {
         Standing::Member => {}
-        Standing::NotListed => return Some("this node is no member yet".to_owned()),
+        Standing::NotListed => return Some("this node is not a member yet".to_owned()),
         Standing::Removed { height } => {
             return Some(format!("the members removed this node in block {height}"));
         }
@@ -48,11 +48,11 @@ fn of_member(core: &Core) -> Option<String> {
         Lag::None => None,
         Lag::Unknown => {
             let reason =
-                "this node has just started, and compares its blocks with the other members'";
+                "this node has just started, and is comparing its blocks with the other members'";
             Some(reason.to_owned())
         }
         Lag::Blocks(missing) => Some(format!(
-            "this node lacks {missing} blocks that other members have, and fetches them"
+            "this node lacks {missing} blocks that other members have, and is fetching them"
         )),
     }
 }

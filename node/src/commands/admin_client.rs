@@ -47,8 +47,8 @@ impl AdminClient {
                 Err(error) => {
                     let (socket, error) = (socket.display(), anyhow::Error::from(error));
                     bail!(
-                        "no node answers at {socket}: start it first (cairn-node run), or ask as its user or \
-                         root: {}",
+                        "no node answers at {socket}: start it first (cairn-node run), or run this command as \
+                         the node's user or as root: {}",
                         error.root_cause()
                     );
                 }
@@ -128,7 +128,7 @@ impl AdminClient {
             }
         };
         let checkpoint = answer.into_inner().checkpoint;
-        checkpoint.context("the node named no certificate: it is of another version")
+        checkpoint.context("the node returned no certificate: it runs a different version")
     }
 
     /// Sets the log filter until the node stops, and returns the previous one.
@@ -149,7 +149,7 @@ fn is_erasing(status: &tonic::Status) -> bool {
 
 fn rejected(status: &tonic::Status) -> anyhow::Error {
     anyhow::anyhow!(
-        "the node rejected: {} ({:?})",
+        "the node rejected the request: {} ({:?})",
         status.message(),
         status.code()
     )

@@ -54,8 +54,8 @@ pub fn run(flags: Flags, output: Output) -> anyhow::Result<()> {
     ran?;
     match wrong {
         0 => Ok(()),
-        1 => bail!("one thing is wrong"),
-        count => bail!("{count} things are wrong"),
+        1 => bail!("one check failed"),
+        count => bail!("{count} checks failed"),
     }
 }
 
@@ -77,7 +77,7 @@ fn run_checks(flags: Flags, note: Note<'_>) -> anyhow::Result<()> {
         Ok(config) => config,
         Err(error) => {
             report("settings", Err(error.into()));
-            bail!("without settings there is nothing more to look at");
+            bail!("the remaining checks need valid settings");
         }
     };
     if let Err(error) = log::check(&config) {
@@ -194,14 +194,14 @@ fn check_member(config: &Config, member: &MemberConfig, note: Note<'_>) -> anyho
         Err(_) => {
             report(
                 "node",
-                Ok("does not run; what follows was tried in its place".to_owned()),
+                Ok("does not run; this command made the following checks itself".to_owned()),
             );
             report("ports", ports(config));
             let members = recorded_members(&config.data);
             for (raft_id, address) in &member.peers {
                 if members.as_ref().is_some_and(|ids| !ids.contains(raft_id)) {
                     let left = format!(
-                        "{raft_id} was no member when this node last ran: if it has left, remove its line in peers"
+                        "{raft_id} was not a member when this node last ran: if it has left, remove its line in peers"
                     );
                     report("member", Ok(left));
                     continue;
@@ -226,7 +226,7 @@ fn data_folder(data: &Path) -> anyhow::Result<String> {
     // Also if there are data: they are an old copy, or those of a node that was started without its disk.
     if let Some(mount_point) = mount::missing(data) {
         bail!(
-            "the disk of {} is not mounted, and {at} is to be on it: mount it, and do not replace this node",
+            "the disk of {} is not mounted, and {at} belongs on it: mount it, and do not replace this node",
             mount_point.display()
         );
     }
@@ -239,13 +239,11 @@ fn data_folder(data: &Path) -> anyhow::Result<String> {
     let found = std::fs::metadata(data)?;
     let mode = found.permissions().mode() & 0o7777;
     if mode & 0o077 != 0 {
-        bail!(
-            "{at} has mode {mode:04o}, so others can read what is restricted; run: chmod 700 {at}"
-        );
+        bail!("{at} has mode {mode:04o}, so others can read restricted data; run: chmod 700 {at}");
     }
     let owner = cairn_platform::own_file::read_to_string(data.join("identity")).unwrap_or_default();
     Ok(format!(
-        "{at}, of {}",
+        "{at}, owned by {}",
         match owner.trim() {
             "" => "nobody yet",
             owner => owner,
@@ -257,7 +255,7 @@ fn disk_of(data: &Path) -> anyhow::Result<String> {
     // Before the first start the folder above tells as much.
     let data = std::path::absolute(data)?;
     let existing = data.ancestors().find(|path| path.is_dir());
-    let folder = existing.context("no folder above the data folder is there")?;
+    let folder = existing.context("no parent of the data folder exists")?;
     let free = disk::free(folder)?;
     let gib = free as f64 / f64::from(1 << 30);
     if free < MIN_FREE_BYTES {
@@ -266,8 +264,12 @@ fn disk_of(data: &Path) -> anyhow::Result<String> {
             data.display()
         );
     }
-    let sync = disk::sync_time(folder)
-        .with_context(|| format!("cannot write in {}; who runs this?", folder.display()))?;
+    let sync = disk::sync_time(folder).with_context(|| {
+        format!(
+            "cannot write in {}; run this command as the node's user",
+            folder.display()
+        )
+    })?;
     let ms = sync.as_secs_f64() * 1e3;
     if sync > MAX_SYNC_TIME {
         bail!(
@@ -282,10 +284,10 @@ fn disk_of(data: &Path) -> anyhow::Result<String> {
 fn open_files() -> anyhow::Result<String> {
     match getrlimit(Resource::Nofile).maximum {
         Some(max) if max < MIN_OPEN_FILES => {
-            bail!("at most {max}; allow more: LimitNOFILE=65536 in the service, or ulimit -Hn")
+            bail!("at most {max}; raise the limit: LimitNOFILE=65536 in the service, or ulimit -Hn")
         }
         Some(max) => Ok(format!("up to {max}")),
-        None => Ok("as many as there are".to_owned()),
+        None => Ok("unlimited".to_owned()),
     }
 }
 
@@ -304,7 +306,7 @@ fn round_trip(address: &str, longest: Duration) -> anyhow::Result<Duration> {
     let at = found.next().context("the name has no address")?;
     let began = Instant::now();
     TcpStream::connect_timeout(&at, CONNECT_TIMEOUT).context(
-        "not reached: its node does not run, host and port are wrong, or a firewall is on the way",
+        "unreachable: its node is not running, the host or port is wrong, or a firewall blocks it",
     )?;
     let took = began.elapsed();
     if took > longest {

@@ -17,8 +17,8 @@ use crate::log;
 /// How long the last threads may take to close a database.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
 /// A damaged state can be repaired; a damaged Raft log cannot.
-const REPAIR_ADVICE: &str = "the state is damaged, and the node's promises are whole: give it the state from another \
-                    member's backup with cairn-node repair";
+const REPAIR_ADVICE: &str = "the state is damaged, but the Raft log and the sign guard are intact: restore \
+                    the state from another member's backup with cairn-node repair";
 
 /// Reads the Raft log and the state, and fails at the first damage.
 pub fn run(config: &Config) -> anyhow::Result<()> {
@@ -26,15 +26,15 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
     let chain = setup::chain(config)?;
     let data = config.data.display();
     if !config.data.join("raft").is_dir() {
-        bail!("{data} holds no node's data: name its folder with --data");
+        bail!("{data} contains no node data: name its folder with --data");
     }
     let folder = DataFolder::open(&config.data, &chain.id, config.member()?.raft_id)
-        .context("a node's disk can be read whole only while the node is stopped")?;
+        .context("stop the node first: fsck cannot check the data of a running node")?;
     let raft = read_raft_log(&folder)?;
     log::print(match &raft.records {
         None => "raft       no entries".to_owned(),
         Some(all) => format!(
-            "raft       entries {} to {} are whole",
+            "raft       entries {} to {} are intact",
             all.start(),
             all.end()
         ),
@@ -52,7 +52,7 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
     wait_until_closed(CLOSE_TIMEOUT);
     let found = report.context(REPAIR_ADVICE)?;
     log::print(format_args!(
-        "ledger     {} blocks, {} entries and {} keys are whole; certified up to block {}",
+        "ledger     {} blocks, {} entries and {} keys are intact; certified up to block {}",
         found.height + 1,
         found.checked.entries,
         found.checked.keys,
@@ -70,8 +70,8 @@ pub fn read_raft_log(folder: &DataFolder) -> anyhow::Result<RaftReport> {
     wait_until_closed(CLOSE_TIMEOUT);
     read.with_context(|| {
         format!(
-            "what this node promised is damaged in {}: keep the folder, never start a node from it, and have the \
-             members replace this node (docs/operations.md, Members)",
+            "the Raft log or the sign guard is damaged in {}: keep the folder, never start a node from it, \
+             and have the members replace this node (docs/operations.md, Members)",
             path.display()
         )
     })

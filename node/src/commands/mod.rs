@@ -101,7 +101,7 @@ enum Command {
     },
     /// Remove erased bodies from the data folder of the running node now, and wait until they are gone
     #[command(
-        after_help = "The node does this by itself within an hour of an erasure. It goes on recording entries \
+        after_help = "The node does this by itself within an hour of an erasure. It keeps recording entries \
                       meanwhile.\n\n  cairn-node purge-erased --config node.toml"
     )]
     PurgeErased {
@@ -111,23 +111,24 @@ enum Command {
         #[arg(long, default_value_t = 600, value_name = "SECONDS")]
         wait: u64,
     },
-    /// Hand leadership to another member, and wait until that one leads
+    /// Transfer leadership to another member, and wait until it is the leader
     #[command(
-        after_help = "Entries wait for a moment, and none is lost. Without --to, a node that does not lead has nothing \
-                      to do. A node that stops does this by itself.\n\n  cairn-node transfer-leadership --config node.toml"
+        after_help = "Writes pause briefly, and no entry is lost. Without --to, the command does nothing on a \
+                      follower. A leader also does this when it shuts down.\n\n  cairn-node \
+                      transfer-leadership --config node.toml"
     )]
     TransferLeadership {
         #[command(flatten)]
         flags: Flags,
-        /// The number of the member that is to lead [default: the one that can take over soonest]
+        /// The raft_id of the new leader [default: the one that can take over soonest]
         #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
         to: Option<u64>,
     },
     /// Make a snapshot of the state now, and delete older snapshots and the Raft log before it
     #[command(
-        after_help = "The ledger keeps all its entries, and the node goes on recording. It shortens its log by itself, \
-                      too. A member that is behind gets the snapshot afterwards, instead of the log.\n\n  \
-                      cairn-node compact --config node.toml"
+        after_help = "The ledger keeps all its entries, and the node keeps recording. The node also compacts \
+                      its log automatically. A member that is behind gets the snapshot afterwards, instead of \
+                      the log.\n\n  cairn-node compact --config node.toml"
     )]
     Compact {
         #[command(flatten)]
@@ -146,7 +147,7 @@ enum Command {
         #[command(flatten)]
         range: rehearse::Range,
     },
-    /// Back up new data of this node's ledger to a folder or to S3; the node may run or not
+    /// Make an incremental backup of the ledger in a folder or in S3, whether or not the node is running
     #[command(after_help = BACKUP_HELP)]
     Backup {
         #[command(flatten)]
@@ -181,7 +182,7 @@ enum Command {
                       --config node.toml"
     )]
     Fsck(Flags),
-    /// Replace the damaged state of a stopped node by a backup, also of another member
+    /// Replace the damaged state of a stopped node with a backup from any member
     #[command(
         after_help = "Keeps the node's identity. Needs an intact raft/ folder, which has its votes and its \
                       signing record. The damaged state is kept in the data folder.\n\n  cairn-node repair --config node.toml \
@@ -437,7 +438,7 @@ fn init(flags: Flags, timeout: Duration) -> anyhow::Result<()> {
     })?;
     log::print(match formed {
         true => "the cluster is formed",
-        false => "the cluster was formed before; there is nothing to do",
+        false => "the cluster was already formed; there is nothing to do",
     });
     Ok(())
 }
@@ -448,7 +449,7 @@ fn log_levels(flags: Flags, levels: String) -> anyhow::Result<()> {
         let mut node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
         node.set_log_levels(levels).await
     })?;
-    log::print(format_args!("until now it was {before}"));
+    log::print(format_args!("previous levels: {before}"));
     Ok(())
 }
 

@@ -31,7 +31,7 @@ pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
                 "finished   {most} pending erasures, in {took:.1?}"
             ));
             log::print(format_args!(
-                "the data folder has no body that was erased up to block {height}; other nodes remove their own"
+                "the data folder no longer contains any body that was erased up to block {height}; other nodes remove their own"
             ));
             return Ok(());
         }
@@ -47,8 +47,8 @@ pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
         };
         if began.elapsed() >= timeout {
             bail!(
-                "erased bodies may still be in the data folder after {timeout:?}: the node is {step}. It goes on \
-                 by itself; cairn-node status shows what is pending"
+                "erased bodies may still be in the data folder after {timeout:?}: the node is {step}. It \
+                 continues in the background; cairn-node status shows what is pending"
             );
         }
         if step != printed.0 && printed.1.elapsed() >= PRINT_AFTER {

@@ -60,7 +60,7 @@ pub async fn run(config: &Config, range: &Range) -> anyhow::Result<()> {
         tls: config.tls.as_ref().map(|_| cairn_load::tls()).transpose()?,
     };
     let (mut rate, mut sustained, mut is_retry) = (f64::from(range.from), None, false);
-    log::print("requests a second, how many of them were answered, and 99 of 100 within");
+    log::print("requests per second, share answered, and 99th percentile of latency");
     loop {
         let generator = LoadGenerator {
             pace: Pace::Steady(rate),
@@ -70,7 +70,7 @@ pub async fn run(config: &Config, range: &Range) -> anyhow::Result<()> {
         print_step(rate, &tally);
         if tally.answered() == 0 {
             bail!(
-                "nobody was answered at {}: start the node first, and ask it: cairn-node status",
+                "no request was answered at {}: start the node first, and check it: cairn-node status",
                 config.grpc
             );
         }
@@ -100,7 +100,7 @@ pub async fn run(config: &Config, range: &Range) -> anyhow::Result<()> {
     };
     last_runs::record_rehearsal(&config.data, sustained)?;
     log::print(format_args!(
-        "this node answers {sustained} questions a second at once; its metrics say so as \
+        "this node sustains {sustained} reads per second without queueing; it reports this in the metric \
          cairn_rehearsed_reads_per_second"
     ));
     Ok(())
@@ -131,8 +131,8 @@ fn reachable(listens: SocketAddr) -> anyhow::Result<SocketAddr> {
         ip if ip.is_unspecified() => Ok((Ipv4Addr::LOCALHOST, listens.port()).into()),
         IpAddr::V4(_) => Ok(listens),
         IpAddr::V6(_) => bail!(
-            "grpc is {listens}, and a rehearsal asks over IPv4, where a machine has many addresses: \
-             let the node listen on [::]:{} meanwhile",
+            "grpc is {listens}, and a rehearsal connects over IPv4, where a machine has many loopback \
+             addresses: let the node listen on [::]:{} meanwhile",
             listens.port()
         ),
     }

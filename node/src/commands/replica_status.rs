@@ -73,7 +73,7 @@ pub(super) fn lines(status: &v1::GetReplicaStatusResponse) -> Vec<String> {
 fn state(source: &v1::SourceStatus) -> String {
     match (source.in_use, &source.trouble[..]) {
         (true, _) => "followed".to_owned(),
-        (false, "") => "in reserve".to_owned(),
+        (false, "") => "standby".to_owned(),
         (false, trouble) => format!("failed when last tried: {trouble}"),
     }
 }

@@ -153,7 +153,7 @@ fn lines(status: &v1::GetNodeStatusResponse) -> Vec<String> {
         format!("erasures   {}", erasures(status)),
     ];
     if status.prepared {
-        let ends = "until cairn member activate makes it, or cairn member withdraw ends it";
+        let ends = "until cairn member activate activates it, or cairn member withdraw cancels it";
         lines.push(format!("prepared   a change of members, {ends}"));
         lines.extend(status.prepared_nodes.iter().map(prepared_node));
     }
@@ -165,10 +165,10 @@ fn lines(status: &v1::GetNodeStatusResponse) -> Vec<String> {
 fn prepared_node(node: &v1::PreparedNode) -> String {
     let state = match (node.connected, node.keys_proven, node.missing_log_entries) {
         (false, ..) => "is not connected".to_owned(),
-        (true, false, _) => "is connected, but has not proved its keys and its number".to_owned(),
-        (true, true, None) => "copies the ledger; the leader knows how far it is".to_owned(),
+        (true, false, _) => "is connected, but has not proved its keys and its raft_id".to_owned(),
+        (true, true, None) => "is copying the ledger; the leader shows its progress".to_owned(),
         (true, true, Some(missing)) => {
-            format!("copies the ledger, and lacks {missing} log entries")
+            format!("is copying the ledger, and lacks {missing} log entries")
         }
     };
     format!("new node   {}, {}, {state}", node.raft_id, node.institution)
@@ -234,9 +234,9 @@ fn table(peers: &[v1::PeerStatus]) -> Vec<String> {
 
 fn connection(peer: &v1::PeerStatus) -> String {
     match (peer.connected, &peer.trouble[..], &peer.takes_no_part[..]) {
-        (true, _, out) if !out.is_empty() => format!("connected, but takes no part: {out}"),
+        (true, _, out) if !out.is_empty() => format!("connected, but not taking part: {out}"),
         (true, "", _) => "connected".to_owned(),
-        (true, trouble, _) => format!("connected; a moment ago: {trouble}"),
+        (true, trouble, _) => format!("connected; recent error: {trouble}"),
         (false, "", _) => "not connected yet".to_owned(),
         (false, trouble, _) => trouble.to_owned(),
     }
@@ -302,7 +302,7 @@ mod tests {
         );
         assert!(absent.ends_with("nothing listens there"), "{absent}");
         assert!(
-            silent.ends_with("takes no part: it does not answer"),
+            silent.ends_with("not taking part: it does not answer"),
             "{silent}"
         );
         let faults = peers

@@ -26,13 +26,13 @@ pub fn hint(message: &str) -> Option<String> {
         return Some(above_tables(key));
     }
     let (_, table) = IN_TABLES.iter().find(|(known, _)| *known == key)?;
-    Some(format!("{key} belongs below a line with [{table}]"))
+    Some(format!("{key} belongs below the header [{table}]"))
 }
 
 /// What to do with a setting below a line with a table's name.
 pub fn above_tables(key: &str) -> String {
     format!(
-        "{key} stands below a line in [ ], so it belongs to that table: move it above the first such line"
+        "{key} is below a [table] header, so it belongs to that table: move it above the first header"
     )
 }
 

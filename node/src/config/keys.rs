@@ -31,7 +31,7 @@ pub enum KeyError {
     },
     /// It holds another key, or none that works.
     #[error(
-        "{path} is a {found} key, and a {purpose} key is needed: look whether two files were exchanged"
+        "{path} is a {found} key, and a {purpose} key is needed: check whether two files were swapped"
     )]
     Purpose {
         purpose: Purpose,

@@ -36,7 +36,9 @@ impl MemoryBudget {
             mib @ MIN_MIB.. => Ok(MemoryBudget { mib }),
             mib => Err(ConfigError::Invalid {
                 key: "memory_mib",
-                detail: format!("{mib} MiB are too few for a node: set at least {MIN_MIB}"),
+                detail: format!(
+                    "{mib} MiB is too little memory for a node: set at least {MIN_MIB}"
+                ),
             }),
         }
     }

@@ -273,7 +273,7 @@ pub struct Flags {
     /// Where to serve gRPC to clients
     #[arg(long, env = "CAIRN_GRPC", value_name = "IP:PORT")]
     grpc: Option<ListenAddress>,
-    /// Where to serve the same to offices and gates alone (not served unless set)
+    /// Where to serve gRPC to offices and gates only (not served unless set)
     #[arg(long, env = "CAIRN_OFFICES", value_name = "IP:PORT")]
     offices: Option<ListenAddress>,
     /// The socket for the operator's commands (default: admin.sock in the data folder)
@@ -282,7 +282,7 @@ pub struct Flags {
     /// Where to serve Prometheus metrics (not served unless set)
     #[arg(long, env = "CAIRN_METRICS", value_name = "IP:PORT")]
     metrics: Option<ListenAddress>,
-    /// The folder of the page for browsers (default: /usr/share/cairn/web, where it is there)
+    /// The folder of the page for browsers (default: /usr/share/cairn/web, if it exists)
     #[arg(long, env = "CAIRN_WEB", value_name = "DIR")]
     web: Option<PathBuf>,
     /// The key file that proves to peers who this node is
@@ -313,7 +313,9 @@ impl std::str::FromStr for PeerFlag {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let (id, address) = text.split_once('=').ok_or("write it as N=host:port")?;
-        let id = id.parse().map_err(|_| format!("\"{id}\" is no raft_id"))?;
+        let id = id
+            .parse()
+            .map_err(|_| format!("\"{id}\" is not a raft_id"))?;
         let address = address
             .parse::<PeerAddress>()
             .map_err(|error| error.to_string())?;
@@ -456,8 +458,8 @@ impl Config {
         let logs = keys.filter(|key| !key.is_cosigner());
         let warning = |key: &NamedKey| {
             format!(
-                "witnesses: \"{}\" is the key of a log, of type 1, so no signature of a witness fits it: ask for \
-                 the witness's own key, of type 4 or 6",
+                "witnesses: \"{}\" is the key of a log, of type 1, so it cannot verify a witness's signature: \
+                 ask for the witness's own key, of type 4 or 6",
                 key.verifier_key()
             )
         };

@@ -37,6 +37,10 @@ pub(super) fn find(data: &Path, genesis: &Path, cosign_key: &Path) -> Result<u64
 pub(super) fn read_genesis(path: &Path) -> anyhow::Result<Chain> {
     let bytes = cairn_platform::own_file::read(path)
         .with_context(|| format!("cannot read the genesis {}", path.display()))?;
-    Chain::from_bytes(&bytes)
-        .with_context(|| format!("{} is no genesis that this node knows", path.display()))
+    Chain::from_bytes(&bytes).with_context(|| {
+        format!(
+            "{} is not a genesis file that this version can read",
+            path.display()
+        )
+    })
 }

@@ -73,7 +73,7 @@ pub(super) fn resolve(flags: Flags, mut file: File, path: &Path) -> Result<Confi
         None => Ok(config),
         Some((key, other, port)) => Err(ConfigError::Invalid {
             key,
-            detail: format!("port {port} is that of {other}, too: give each a port of its own"),
+            detail: format!("port {port} is also used by {other}: give each a port of its own"),
         }),
     }
 }
@@ -90,7 +90,7 @@ fn member(
         if peers.insert(peer.raft_id, peer.address).is_some() {
             return Err(ConfigError::Invalid {
                 key: "peers",
-                detail: format!("raft_id {} stands twice; remove one", peer.raft_id),
+                detail: format!("raft_id {} is listed twice; remove one", peer.raft_id),
             });
         }
     }
@@ -132,7 +132,7 @@ fn restricted_listener(
     }
     if file.tls.is_none() && !has_tls {
         return invalid(format!(
-            "what is restricted travels over TLS only: add [tls], or [{key}.tls] for this listener alone"
+            "restricted data is served over TLS only: add [tls], or [{key}.tls] for this listener alone"
         ));
     }
     let certificates = file.certificates.into_iter();
@@ -179,13 +179,13 @@ fn missing(path: &Path, key: &'static str) -> ConfigError {
 fn socket(path: PathBuf) -> Result<PathBuf, ConfigError> {
     let name = path.file_name().and_then(|name| name.to_str());
     let detail = if name.is_some_and(|name| name.parse::<SocketAddr>().is_ok()) {
-        "is the path of a socket on this machine, and no address: leave it out, and the commands find it in \
-         the data folder"
+        "is the path of a socket on this machine, not a network address: leave it out, and the commands find \
+         it in the data folder"
             .to_owned()
     } else if path.as_os_str().len() > MAX_SOCKET_PATH {
         format!(
-            "{} has more than {MAX_SOCKET_PATH} bytes, which is the most that the system takes for a socket: \
-             choose a shorter one, such as /run/cairn/admin.sock",
+            "{} has more than {MAX_SOCKET_PATH} bytes, which is the system's limit for a socket path: choose \
+             a shorter one, such as /run/cairn/admin.sock",
             path.display()
         )
     } else {
@@ -220,7 +220,7 @@ fn web_nodes(file: Vec<String>) -> Result<Vec<String>, ConfigError> {
         Some(url) => Err(ConfigError::Invalid {
             key: "web_nodes",
             detail: format!(
-                "\"{url}\" is no address of a node: write it as https://two.example:7401"
+                "\"{url}\" is not a node's address: write it as https://two.example:7401"
             ),
         }),
     }
@@ -235,7 +235,7 @@ fn witnesses(file: Vec<FileWitness>) -> Result<Vec<Witness>, ConfigError> {
         let FileWitness { key, url } = witness;
         if !url.starts_with("https://") && !url.starts_with("http://") {
             return Err(invalid(format!(
-                "\"{url}\" is no address: it begins with https://"
+                "\"{url}\" is not a valid URL: it must begin with https://"
             )));
         }
         let key = key.parse().map_err(invalid)?;

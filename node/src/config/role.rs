@@ -89,7 +89,7 @@ impl FileFollow {
         }
         if let Some(source) = self.sources.iter().find(|source| !is_source(source)) {
             return Err(invalid(format!(
-                "\"{source}\" is no address of a listener [replicas]: write it with https:// and its port"
+                "\"{source}\" is not the address of a [replicas] listener: write it with https:// and its port"
             )));
         }
         Ok(FollowConfig {

@@ -89,7 +89,7 @@ impl Setup {
                     owner.raft_id,
                     owner.institution,
                     config.raft_id,
-                    own.map_or("which is none", |own| &own.institution[..]),
+                    own.map_or("which is not in the genesis", |own| &own.institution[..]),
                     owner.raft_id,
                 );
             }
@@ -115,7 +115,7 @@ impl Setup {
         let mut members = self.chain.members.members.iter();
         members
             .find(|member| member.raft_id == raft_id)
-            .map_or("no member of the genesis", |member| &member.institution)
+            .map_or("not a member in the genesis", |member| &member.institution)
     }
 }
 

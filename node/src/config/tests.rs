@@ -72,7 +72,7 @@ fn mistakes_of_editors_are_named() {
     let auditors =
         "[auditors]\nlisten = \"127.0.0.1:7005\"\n[auditors.certificates]\nlog = \"debug\"";
     let named = error(&format!("{COMPLETE}\n{auditors}\n{tls}"));
-    assert!(named.contains("log stands below"), "{named}");
+    assert!(named.contains("log is below"), "{named}");
     // The certificate of an auditor with the name of a setting is there.
     let certificate = tempfile::NamedTempFile::new().unwrap();
     let auditors = auditors.replace("debug", certificate.path().to_str().unwrap());
@@ -210,7 +210,7 @@ fn the_table_follow_makes_a_replica_which_has_no_settings_of_members() {
         ("", "\"http://one.example:7551\"", "with https://"),
         ("", "\"https://one.example\"", "its port"),
         (listener, source, "[replicas.tls]"),
-        (&tls, source, "replicas: port 7001 is that of grpc"),
+        (&tls, source, "replicas: port 7001 is also used by grpc"),
     ] {
         let error = replica(above, source).unwrap_err().to_string();
         assert!(error.contains(expected), "{error}");

@@ -14,8 +14,8 @@ pub fn acquire(data: &Path) -> anyhow::Result<File> {
     let (owner, me) = (fs::metadata(data)?.uid(), geteuid().as_raw());
     if owner != me {
         bail!(
-            "{} is user {owner}'s, and the node could not use what user {me} writes there; run this as its \
-             user: runuser -u cairn-node -- cairn-node …",
+            "{} belongs to user {owner}, and the node could not use what user {me} writes there; run this as \
+             its user: runuser -u cairn-node -- cairn-node …",
             data.display()
         );
     }
@@ -31,7 +31,7 @@ pub fn acquire(data: &Path) -> anyhow::Result<File> {
     match file.try_lock() {
         Ok(()) => Ok(file),
         Err(TryLockError::WouldBlock) => bail!(
-            "another backup or restore works in {}: wait until it has ended",
+            "another backup or restore is running in {}: wait until it has finished",
             data.display()
         ),
         Err(TryLockError::Error(error)) => Err(error).with_context(cannot),

@@ -33,7 +33,7 @@ pub async fn wait_for_space(data: &Path) {
     let at = data.display();
     let enough = HumanBytes(MIN_FREE_BYTES);
     tracing::error!(
-        "{DISK_FULL}: free some space on the disk of {at}; this node goes on by itself as soon as {enough} are free"
+        "{DISK_FULL}: free some space on the disk of {at}; this node resumes automatically as soon as {enough} are free"
     );
     loop {
         // Also if there seems to be space: a quota may be used up.

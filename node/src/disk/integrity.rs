@@ -25,9 +25,9 @@ pub fn check(state: &impl StateRead) -> anyhow::Result<()> {
     for height in sample(newest) {
         if apply::header_at(state, height)?.is_none() {
             bail!(
-                "the ledger's state is damaged: block {height} of {newest} is missing. Delete \
-                 everything but kept/ in the folder ledger/ of the data folder and start again: \
-                 the state is made again from its newest copy and raft/"
+                "the ledger's state is damaged: block {height} of {newest} is missing. Delete everything but \
+                 kept/ in the folder ledger/ of the data folder and start again: the state is rebuilt from \
+                 its newest snapshot and raft/"
             );
         }
     }

@@ -67,7 +67,7 @@ pub fn parse(text: &str) -> Result<EnvFilter, String> {
         directives.find(|directive| !directive.contains('=') && !is_level(directive))
     {
         return Err(format!(
-            "\"{directive}\" is no level: use error, warn, info, debug, trace or off, or MODULE=LEVEL"
+            "\"{directive}\" is not a log level: use error, warn, info, debug, trace or off, or MODULE=LEVEL"
         ));
     }
     // Nor does it mind a name that no module has, such as all before the first "=" if the comma is full-width.
@@ -77,14 +77,14 @@ pub fn parse(text: &str) -> Result<EnvFilter, String> {
         .filter_map(|directive| directive.trim().split(['=', '[']).next());
     if let Some(module) = modules.find(|module| module.contains(is_invalid)) {
         return Err(format!(
-            "\"{module}\" is no name of a module: separate levels by \",\", such as info,openraft=error"
+            "\"{module}\" is not a module name: separate levels by \",\", such as info,openraft=error"
         ));
     }
     // The library does not accept blanks behind commas.
     let directives: Vec<&str> = text.split(',').map(str::trim).collect();
     let levels = EnvFilter::try_new(with_moved_modules(&directives).join(","));
     levels.map_err(|error| {
-        format!("\"{text}\" is no list of levels, such as info,openraft=error: {error}")
+        format!("\"{text}\" is not a list of levels, such as info,openraft=error: {error}")
     })
 }
 

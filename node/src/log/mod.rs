@@ -74,7 +74,7 @@ pub fn check(config: &Config) -> anyhow::Result<()> {
 pub fn set_levels(text: &str) -> Result<String, String> {
     match LEVELS.get() {
         Some(set) => set(text),
-        None => Err("this program does not log yet".to_owned()),
+        None => Err("logging is not initialised yet".to_owned()),
     }
 }
 

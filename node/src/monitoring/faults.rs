@@ -61,7 +61,7 @@ fn absent_peer(peer: &v1::PeerStatus) -> Option<Fault> {
     let (zh, reason) = match (peer.connected, &peer.trouble[..], &peer.takes_no_part[..]) {
         (true, _, "") => return None,
         (true, _, out) => ("连得上，但没有参与", out),
-        (false, "", _) => ("还没有连上", "it has not been heard yet"),
+        (false, "", _) => ("还没有连上", "it has not answered yet"),
         (false, trouble, _) => ("连不上", trouble),
     };
     let (id, institution, address) = (peer.raft_id, &peer.institution, &peer.address);
@@ -84,8 +84,9 @@ fn slow_link(peer: &v1::PeerStatus, status: &v1::GetNodeStatusResponse) -> Optio
              请换用更快的线路，或在所有成员的节点上调高 election_min_ms 和 election_max_ms。"
         ),
         format!(
-            "member {id} ({institution}, {address}) answers after {took} ms, and the timing settings allow {longest} ms, so \
-             leaders may change all the time: use a faster link, or raise election_min_ms and election_max_ms on all members"
+            "member {id} ({institution}, {address}) answers after {took} ms, and the timing settings allow \
+             {longest} ms, so leaders may change frequently: use a faster link, or raise election_min_ms and \
+             election_max_ms on all members"
         ),
     ))
 }
@@ -114,7 +115,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
     if full_disk::is_cause(&status.stopped) {
         add(
             "磁盘已满，这个节点已停止参与。请腾出空间，它会自动恢复。".to_owned(),
-            "this node has stopped taking part, because its disk is full: free some space, and it goes on by itself"
+            "this node has stopped taking part, because its disk is full: free some space, and it resumes automatically"
                 .to_owned(),
         );
     } else if !status.stopped.is_empty() {
@@ -133,7 +134,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
             ),
             format!(
                 "a member signed two headers for one height ({proofs} proofs): export them with cairn audit \
-                 evidence, and talk to each other before anybody restarts anything"
+                 evidence, and consult the other members before restarting any node"
             ),
         );
     }
@@ -164,8 +165,8 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
                  否则它会停下。"
             ),
             format!(
-                "from block {from} on the ledger goes by rules {next}, and this node knows them up to {known}: install a \
-                 newer version before, or it stops there"
+                "from block {from} on the ledger uses edition {next} of the rules, and this node supports \
+                 editions up to {known}: upgrade it before then, or it stops at that block"
             ),
         );
     }
@@ -177,7 +178,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
             format!(
                 "只有 {answering} 家成员回应，至少要 {needed} 家，所以现在不能记入新内容，但可以查询。请启动没有回应的节点。"
             ),
-            format!("{lost}: start the members that are away; reads go on"),
+            format!("{lost}: start the members that are down; reads still work"),
         );
     } else if takes_part && status.leader == 0 && status.standing != standing::JOINING {
         let Fault { text, text_zh } = no_leader(status);
@@ -188,20 +189,20 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
         add(
             format!("这个节点缺少 {missing} 个区块。恢复参与之前，它给出的都是旧数据。"),
             format!(
-                "this node lacks {missing} blocks that other members have: its answers are old until it takes part again"
+                "this node lacks {missing} blocks that other members have: its answers are stale until it takes part again"
             ),
         );
     } else if missing > 0 {
         add(
             format!("这个节点缺少 {missing} 个区块，正在补齐。在此之前，它给出的是旧数据。"),
             format!(
-                "this node lacks {missing} blocks that other members have, and fetches them: its answers are old until then"
+                "this node lacks {missing} blocks that other members have, and is fetching them: its answers are stale until then"
             ),
         );
     } else if takes_part && status.comparing {
         add(
             "这个节点刚刚启动，还不知道是否缺少区块。请过几秒再看。".to_owned(),
-            "this node has just started, and does not know yet whether it lacks blocks: ask again in some seconds"
+            "this node has just started, and does not know yet whether it lacks blocks: ask again in a few seconds"
                 .to_owned(),
         );
     }
@@ -212,8 +213,8 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
                 "有一个区块等了 {waited} 秒还没有得到认证，因为有成员没有签名。请各成员的运维人员检查节点。"
             ),
             format!(
-                "a block has waited {waited} s for its certificate, because members do not cosign: have their operators \
-                 look at their nodes"
+                "a block has waited {waited} s for its certificate, because members do not cosign: ask their \
+                 operators to check their nodes"
             ),
         );
     }
@@ -228,7 +229,7 @@ pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
         add(
             format!("这台机器的时钟比其他成员{zh} {seconds:.1} 秒。请校准，并用 NTP 保持准确。"),
             format!(
-                "this machine's clock is {seconds:.1} s {en} the other members': set it, and keep it right with NTP"
+                "this machine's clock is {seconds:.1} s {en} the other members': set it, and keep it synchronised with NTP"
             ),
         );
     }
@@ -252,8 +253,8 @@ fn no_leader(status: &v1::GetNodeStatusResponse) -> Fault {
         ),
         _ => (
             "没有领导者，所以不能记入新内容。只要有足够多的成员在运行，几秒内就会选出。请启动没有运行的节点。",
-            "no leader is known, so nothing is recorded: the members elect one within seconds, if enough of them \
-             run; start those that are away",
+            "no leader is known, so nothing is recorded: the members elect one within seconds, if enough of \
+             them run; start those that are down",
         ),
     };
     fault(zh.to_owned(), en.to_owned())
@@ -313,7 +314,7 @@ mod tests {
         );
         let stopped = advice(status("its data are old", 7));
         assert!(!stopped.contains("no leader"), "{stopped}");
-        assert!(!stopped.contains("fetches"), "{stopped}");
+        assert!(!stopped.contains("fetching"), "{stopped}");
     }
 
     #[test]

@@ -91,13 +91,15 @@ pub fn certificates(config: &Config) -> Vec<Found> {
 fn certificate(files: TlsFiles) -> Found {
     let at = files.certificate.display().to_string();
     let tls = Tls::load(files)?;
-    let expires_at = tls.expires_at_s().context("it does not say when it ends")?;
+    let expires_at = tls.expires_at_s().context("its expiry date is unknown")?;
     let warning = tls.check_chain().map_err(anyhow::Error::msg)?;
     let now = SystemTime::now().duration_since(UNIX_EPOCH)?;
     let left = Duration::from_secs(u64::try_from(expires_at).unwrap_or(0)).saturating_sub(now);
     let days = left.as_secs() / 86_400;
     if left < RENEW_BEFORE {
-        bail!("{at} ends in {days} days: renew it; the node takes the new one without a restart");
+        bail!(
+            "{at} expires in {days} days: renew it; the node loads the new one without a restart"
+        );
     }
-    Ok((format!("{at} ends in {days} days"), warning))
+    Ok((format!("{at} expires in {days} days"), warning))
 }

@@ -172,17 +172,17 @@ impl Metrics {
         );
         gauge(
             "stopped",
-            "1 where this node stopped taking part; its log says why",
+            "1 if this node stopped taking part; its log says why",
             &self.stopped,
         );
         gauge(
             "rehearsed_reads_per_second",
-            "Reads that this node answered at once when it was last rehearsed; 0 before",
+            "Reads per second that this node sustained in its last rehearsal; 0 if there was none",
             &self.rehearsed,
         );
         gauge(
             "disk_free_bytes",
-            "Left for the data folder",
+            "Free disk space for the data folder",
             &self.disk_free,
         );
         gauge(
@@ -197,25 +197,25 @@ impl Metrics {
         );
         gauge(
             "certificate_expiry_timestamp_seconds",
-            "When the first of the TLS certificates ends; 0 without TLS",
+            "When the first of the TLS certificates expires; 0 without TLS",
             &self.certificate_expiry,
         );
         registry.register(
             "listener_certificate_expiry_timestamp_seconds",
-            "When the TLS certificate of a listener ends",
+            "When the TLS certificate of a listener expires",
             self.listener_certificate_expiry.clone(),
         );
         let help = "Disk space of each part of the data folder";
         registry.register("data_bytes", help, self.data.clone());
-        let help = "This program";
+        let help = "Version of this program";
         registry.register("build_info", help, self.build.clone());
-        let help = "Until a call is answered, by method; of a stream, until it begins";
+        let help = "Call latency, by method; for a stream, the time until it begins";
         registry.register("rpc_duration_seconds", help, self.durations.0.clone());
         let help = "Calls answered, by method and gRPC code";
         registry.register("rpc_calls", help, self.calls.clone());
         let help = "Clients connected, by listener";
         registry.register("client_connections", help, self.connections.clone());
-        let help = "Microseconds that a call waits for its turn, by listener";
+        let help = "Microseconds that a call waits in the queue, by listener";
         registry.register(
             "client_turn_microseconds",
             help,
@@ -231,15 +231,19 @@ impl Metrics {
 
     fn register_member(&self, registry: &mut Registry) {
         let mut gauge = |name, help, gauge: &Gauge| registry.register(name, help, gauge.clone());
-        gauge("applied_height", "Blocks applied here", &self.applied);
+        gauge(
+            "applied_height",
+            "Blocks applied by this node",
+            &self.applied,
+        );
         gauge(
             "queued_entries",
-            "Entries in the leader's queue here",
+            "Entries in this node's queue, if it is the leader",
             &self.queued,
         );
         gauge(
             "pending_entries",
-            "Entries handed in here without outcome",
+            "Entries submitted to this node that have no outcome yet",
             &self.pending,
         );
         gauge(
@@ -260,23 +264,23 @@ impl Metrics {
         );
         gauge(
             "needed_members",
-            "Members that have to answer, so that entries are recorded",
+            "Members that must answer for entries to be recorded (the quorum)",
             &self.needed,
         );
         gauge(
             "equivocations",
-            "Contradicting cosignatures held; above 0, raise the alarm",
+            "Conflicting cosignatures seen; above 0, raise the alarm",
             &self.equivocations,
         );
         gauge(
             "log_fork",
-            "1 where a leader sent this node another log than others; the status names it",
+            "1 if a leader forked the Raft log; the status names the leader",
             &self.log_fork,
         );
         gauge("is_leader", "1 on the leader", &self.leader);
         gauge(
             "unknown_rules",
-            "1 where members agreed on rules that this version does not know; the status says from when on",
+            "1 if the members scheduled an edition that this version does not support; the status shows its first block",
             &self.unknown_rules,
         );
         gauge("members", "Other members", &self.members);
@@ -309,7 +313,7 @@ impl Metrics {
         );
         seconds_gauge(
             "oldest_pending_seconds",
-            "How long the oldest entry without outcome has waited",
+            "How long the oldest pending entry has waited",
             &self.oldest_pending,
         );
         seconds_gauge(
@@ -326,9 +330,9 @@ impl Metrics {
         registry.register("replica_ready", help, self.replica_ready.clone());
         let help = "Time since the replica's checkpoint was known to be the latest; 0 without one";
         registry.register("replica_age_seconds", help, self.replica_age.clone());
-        let help = "Whole copies of the map that were verified since the start";
+        let help = "Full copies of the map that were verified since the start";
         registry.register("replica_copies", help, self.replica_copies.clone());
-        let help = "Steps of sources that failed verification since the start";
+        let help = "Updates from sources that failed verification since the start";
         registry.register(
             "replica_invalid_steps",
             help,

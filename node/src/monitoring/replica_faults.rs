@@ -29,7 +29,7 @@ pub fn of_replica(status: &GetReplicaStatusResponse) -> Vec<Fault> {
         let percent = status.copied_percent;
         add(
             format!("这个只读副本正在复制数据，已完成 {percent}%。请稍候。"),
-            format!("this replica is copying the map, and has {percent} %: wait for it"),
+            format!("this replica is copying the map, and is {percent} % done: wait for it"),
         );
     } else if !not_ready.is_empty() {
         let tried = status.sources.iter();
@@ -49,8 +49,8 @@ pub fn of_replica(status: &GetReplicaStatusResponse) -> Vec<Fault> {
                 "数据源 {address} 发来的数据有 {count} 次未通过验证，均未被采用。请通知它的运维人员。"
             ),
             format!(
-                "{address} sent steps that failed verification ({count}), and none was used: see the \
-                 log, and tell its operator"
+                "{address} sent updates that failed verification ({count}), and none was used: see the log, \
+                 and tell its operator"
             ),
         );
     }

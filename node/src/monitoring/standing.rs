@@ -50,8 +50,8 @@ pub fn fault(status: &v1::GetNodeStatusResponse) -> Option<Fault> {
         JOINING if wrong == RAFT_ID => (
             format!("成员机构给这个节点的编号是 {listed}。请设置 raft_id = {listed}，并用空的数据文件夹重启它。"),
             format!(
-                "the members list this node's network key under another number: set raft_id = {listed}, and start it \
-                 with an empty data folder"
+                "the members list this node's network key under another raft_id: set raft_id = {listed}, and \
+                 start it with an empty data folder"
             ),
         ),
         JOINING if !wrong.is_empty() => (
@@ -63,16 +63,17 @@ pub fn fault(status: &v1::GetNodeStatusResponse) -> Option<Fault> {
         ),
         JOINING if status.prepared_nodes.iter().any(|node| node.raft_id == status.raft_id) => (
             "这个节点正在复制账本，但还不是成员。变更已经准备好，请运行 cairn member activate。".to_owned(),
-            "this node copies the ledger, but is no member yet: an office makes the prepared change with \
-             cairn member activate"
+            "this node is copying the ledger, but is not a member yet: an office activates the prepared \
+             change with cairn member activate"
                 .to_owned(),
         ),
         JOINING => (
             "这个节点还不是成员，正在等待其他成员接纳。如果变更已经提交，请用 cairn member show 核对它的编号和密钥：已准备的变更也可能被撤回了。如果所有成员都已更换创世文件中的网络密钥，请先运行 cairn-node restore。"
                 .to_owned(),
-            "this node is no member yet, and waits for the change that lets it in. If that was submitted, compare \
-             this node's raft_id and keys with cairn member show: a prepared change may have been withdrawn. If no member has \
-             its network key of the genesis any more, begin with cairn-node restore"
+            "this node is not a member yet, and is waiting for the change that adds it. If that was \
+             submitted, compare this node's raft_id and keys with cairn member show: a prepared change may \
+             have been withdrawn. If all members have replaced the network keys in the genesis, begin with \
+             cairn-node restore"
                 .to_owned(),
         ),
         _ => return None,

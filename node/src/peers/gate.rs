@@ -25,11 +25,11 @@ const MAX_PEERS: u32 = 4 * cairn_ledger::policy::MAX_MEMBERS as u32;
 #[derive(Debug, thiserror::Error)]
 pub enum GateError {
     /// The member's peer id does not parse.
-    #[error("member {raft_id} ({institution}) has no valid peer id: make the genesis anew")]
+    #[error("member {raft_id} ({institution}) has no valid peer id: create the genesis again")]
     BadPeerId { raft_id: u64, institution: String },
     /// This node is not in the member set.
     #[error(
-        "raft_id {0} is not in the genesis; set raft_id to this node's own, or joining = true where it is to come in"
+        "raft_id {0} is not in the genesis; set raft_id to this node's own, or joining = true if it is a new member"
     )]
     NotAMember(u64),
     /// The network key belongs to another member or to none.

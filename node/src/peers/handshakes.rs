@@ -28,7 +28,7 @@ const MAX_PER_MEMBER: usize = 16;
 
 /// There is no place for another handshake.
 #[derive(Debug, thiserror::Error)]
-#[error("too many callers have not shown yet who they are")]
+#[error("too many unauthenticated connections are pending")]
 pub struct TooMany;
 
 /// Counts handshakes under way.

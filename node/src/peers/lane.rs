@@ -64,7 +64,7 @@ pub(super) async fn keep_open(mut task: LaneTask) {
                 }
                 error.to_string()
             }
-            Err(_) => "opening it took too long".to_owned(),
+            Err(_) => "opening the stream timed out".to_owned(),
         };
         tracing::debug!(peer = raft_id, lane = ?task.lane, reason = %ended, "stream ended");
         task.link.suspect();

@@ -28,20 +28,22 @@ pub enum LinkProblem {
     #[error("no answer from there ({0}): check host, port and firewalls")]
     NoAnswer(String),
     /// A connection, and no handshake.
-    #[error("what listens there does not speak as a node: fix the port, or its node hangs")]
+    #[error(
+        "the service there does not speak the peer protocol: the port is wrong, or the node hangs"
+    )]
     OtherProgram,
     /// A handshake with another key.
     #[error("{0} answers there: fix host and port, or the network key of that node")]
     OtherNode(String),
     /// It has no lane of this ledger.
     #[error(
-        "it keeps another ledger: compare its genesis file with this node's (cairn genesis show)"
+        "it belongs to another ledger: compare its genesis file with this node's (cairn genesis show)"
     )]
     OtherLedger,
     /// It accepts connections and ends them.
     #[error(
-        "it ends each connection at once: it does not know this node's network key yet, or the \
-         members removed this node, or another node runs with the same key"
+        "it closes each connection immediately: it does not know this node's network key yet, or the members \
+         removed this node, or another node runs with the same key"
     )]
     ClosesConnection,
     /// It is connected, and somebody else connects in its name.

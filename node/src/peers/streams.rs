@@ -144,7 +144,7 @@ impl Decoder for FrameDecoder {
         let length = u32::from_be_bytes(*length) as usize;
         if length < FRAME_HEAD || length - FRAME_HEAD > self.max_payload {
             return Err(malformed(format!(
-                "a frame of {length} bytes where {} are the most",
+                "a frame of {length} bytes exceeds the limit of {}",
                 self.max_payload + FRAME_HEAD
             )));
         }
@@ -159,7 +159,7 @@ impl Decoder for FrameDecoder {
             0 => FrameKind::Request,
             1 => FrameKind::Answer,
             2 => FrameKind::Rejection,
-            other => return Err(malformed(format!("unknown mark {other}"))),
+            other => return Err(malformed(format!("unknown frame type {other}"))),
         };
         Ok(Some(Frame {
             id,
@@ -263,7 +263,7 @@ impl LaneQueue {
                 limit: self.max_payload,
             });
         }
-        let full = |_| self.unreachable("too many requests wait for this peer");
+        let full = |_| self.unreachable("too many requests are queued for this peer");
         // At most `max_payload`, which fits.
         let weight = u32::try_from(request.len()).unwrap_or(u32::MAX);
         let slot = self.slots.clone().try_acquire_owned().map_err(full)?;
@@ -343,10 +343,10 @@ pub async fn exchange(
             on_frame();
             let oldest = locked(&outstanding).pop_front();
             let Some((id, _, outgoing)) = oldest else {
-                return Some("an answer to no request".to_owned());
+                return Some("an answer without a matching request".to_owned());
             };
             if id != frame.id || frame.mark == FrameKind::Request {
-                return Some(format!("answer {} where {id} was due", frame.id));
+                return Some(format!("received answer {}, expected {id}", frame.id));
             }
             let answer = if frame.mark == FrameKind::Answer {
                 Ok(frame.payload)
@@ -409,7 +409,7 @@ pub async fn serve(
                 let Some(frame) = frame else { return Ok(()) };
                 let Frame { id, mark, payload } = frame?;
                 if mark != FrameKind::Request {
-                    return Err(malformed("an answer where a request was due".to_owned()));
+                    return Err(malformed("received an answer, expected a request".to_owned()));
                 }
                 on_frame();
                 let bytes = payload.len();
@@ -448,7 +448,7 @@ fn answer_frame(id: u64, answer: Result<Bytes, String>, limit: usize) -> Frame {
             payload,
         },
         Ok(payload) => rejection(format!(
-            "an answer of {} bytes where {limit} are the most",
+            "an answer of {} bytes exceeds the limit of {limit}",
             payload.len()
         )),
         Err(detail) => rejection(detail),

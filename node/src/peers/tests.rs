@@ -460,9 +460,9 @@ async fn whatever_keeps_members_away_is_one_line_each_and_so_is_its_end() {
     let lines = [
         (nowhere, "its host name is not found"),
         (down, "nothing listens there"),
-        (web, "what listens there does not speak as a node"),
+        (web, "the service there does not speak the peer protocol"),
         (moved, &another[..]),
-        (abroad, "it keeps another ledger"),
+        (abroad, "it belongs to another ledger"),
     ];
     let lines = lines.map(|(id, message)| format!(" WARN {LINK}: {}: {message}", name(id)));
     for line in &lines {

@@ -81,7 +81,10 @@ pub async fn follow(mirror: &mut Mirror, sources: &[impl Source]) {
         {
             let status = &mut replica.progress().sources[index];
             if status.trouble != trouble {
-                tracing::warn!(source = status.address, "leaving a source: {trouble}");
+                tracing::warn!(
+                    source = status.address,
+                    "disconnecting from a source: {trouble}"
+                );
             }
             status.invalid_steps += u64::from(is_invalid);
             (status.in_use, status.trouble) = (false, trouble);

@@ -18,7 +18,7 @@ use cairn_storage::{DiskError, StateStore, StoreError};
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StepError {
     /// The source sent something wrong. Another one may do better.
-    #[error("it sent an invalid step: {0}")]
+    #[error("it sent an invalid update: {0}")]
     Invalid(String),
     /// Only a whole copy leads on.
     #[error("the whole map has to be copied, because {0}")]
@@ -93,9 +93,9 @@ impl Incoming {
     /// Takes the pairs and the leaves of a part.
     pub fn add(&mut self, pairs: Vec<v1::MapPair>, leaf_hashes: &[u8]) -> Result<(), StepError> {
         for v1::MapPair { key, value } in pairs {
-            let key = Hash::from_slice(&key).ok_or_else(|| invalid("a key is no hash"))?;
+            let key = Hash::from_slice(&key).ok_or_else(|| invalid("a key is not a hash"))?;
             if self.last_key.replace(key) >= Some(key) {
-                return Err(invalid("its keys do not ascend"));
+                return Err(invalid("its keys are not in ascending order"));
             }
             if value.is_empty() {
                 return Err(invalid("a value is empty"));
@@ -105,7 +105,7 @@ impl Incoming {
             self.pairs.insert(key, value);
         }
         let (leaves, []) = leaf_hashes.as_chunks() else {
-            return Err(invalid("a leaf is no hash"));
+            return Err(invalid("a leaf is not a hash"));
         };
         self.pending_bytes += leaf_hashes.len();
         self.leaves.extend(leaves.iter().copied().map(Hash));
@@ -137,12 +137,12 @@ impl Incoming {
         let (target, height) = (&self.target, self.target.header().height);
         if self.map_root != *target.map_root() {
             return Err(invalid(format!(
-                "its pairs do not give the map_root of block {height}"
+                "its key-value pairs do not match the map_root of block {height}"
             )));
         }
         if (self.tree_size, &self.log_root) != (target.header().tree_size, target.log_root()) {
             return Err(invalid(format!(
-                "its leaves do not give the log_root of block {height}"
+                "its leaves do not match the log_root of block {height}"
             )));
         }
         Ok(())
@@ -163,7 +163,7 @@ impl Incoming {
         if own.value != proof.value || !left_siblings(key, &own).eq(left_siblings(key, proof)) {
             let height = self.target.header().height;
             return Err(invalid(format!(
-                "its pairs up to {key} are not those of block {height}"
+                "its key-value pairs up to {key} are not those of block {height}"
             )));
         }
         Ok(())

@@ -130,7 +130,7 @@ impl Mirror {
                 let target = self.certify(part.checkpoint.as_ref())?;
                 if let Some(received) = self.compare(&target)? {
                     return match part.more {
-                        true => Err(invalid("it has parts, but leads nowhere")),
+                        true => Err(invalid("it has further parts, but no newer checkpoint")),
                         false => Ok(received),
                     };
                 }
@@ -231,7 +231,9 @@ impl Mirror {
             };
         }
         if target.header().epoch < own.header().epoch {
-            return Err(invalid(format!("block {height} is of an earlier epoch")));
+            return Err(invalid(format!(
+                "block {height} belongs to an earlier epoch"
+            )));
         }
         let is_same = target.header_hash() == own.header_hash();
         if !is_same

@@ -121,7 +121,7 @@ fn read_all(
     };
     let key = Hash::from_slice(&last[1..]).ok_or_else(|| StateError::Corrupt {
         place: format!("the map's value {}", hex::encode(last)),
-        detail: "its key is no hash".to_owned(),
+        detail: "its key is not a hash".to_owned(),
     })?;
     part.last_pair_proof = Some(view.prove(&key)?);
     *from = Some([last, &[0][..]].concat());

@@ -270,7 +270,7 @@ fn bind_socket(path: &Path) -> anyhow::Result<Socket> {
             let left = connected.err() == Some(io::ErrorKind::ConnectionRefused);
             if !left || socket_at(path).is_none() {
                 anyhow::bail!(
-                    "admin: {} is another process' socket, or no socket; set another path",
+                    "admin: {} is in use by another process, or is not a socket; set another path",
                     path.display()
                 );
             }

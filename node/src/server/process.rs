@@ -61,7 +61,7 @@ pub fn run(config: Config) -> anyhow::Result<()> {
     let ended = match run_once(&config) {
         Err(error) if full_disk::is_cause(&format!("{error:#}")) => {
             tracing::error!("{error:#}");
-            systemd::ready("does not serve: the disk is full");
+            systemd::ready("not serving: the disk is full");
             match runtime()?.block_on(full_disk::wait_for_space_or_signal(&config.data))? {
                 true => Exit::SpaceFreed,
                 false => Exit::Signal,
@@ -80,7 +80,7 @@ fn run_once(config: &Config) -> anyhow::Result<Exit> {
         && let Some(mount_point) = mount::missing(&config.data)
     {
         anyhow::bail!(
-            "the disk of {} is not mounted, and {} is to be on it: run mount {}, then start the node",
+            "the disk of {} is not mounted, and {} belongs on it: run mount {}, then start the node",
             mount_point.display(),
             config.data.display(),
             mount_point.display()
@@ -108,7 +108,7 @@ fn run_once(config: &Config) -> anyhow::Result<Exit> {
     let open = wait_until_closed(CLOSE_TIMEOUT);
     if open > 0 {
         tracing::warn!(
-            "{open} databases were not closed within {CLOSE_TIMEOUT:?}; they survive that"
+            "{open} databases were not closed within {CLOSE_TIMEOUT:?}; they recover at the next start"
         );
     }
     drop(folder);

@@ -131,7 +131,7 @@ pub fn no_key(path: &Path, bytes: &[u8]) -> String {
     let reason = match Format::of(bytes) {
         Format::Empty => "it is empty".to_owned(),
         Format::EncryptedKey => format!(
-            "the key is encrypted, and nobody types a password when the node starts: openssl pkey -in {at} -out node.key"
+            "the key is encrypted, and the node cannot ask for a password: openssl pkey -in {at} -out node.key"
         ),
         Format::KeyDer => format!(
             "the key is in DER, and PEM is needed: openssl pkey -inform DER -in {at} -out node.key"
@@ -199,12 +199,12 @@ pub fn check_chain(
     }
     match certificates.len() {
         1 => Ok(Some(format!(
-            "nothing leads from this certificate to a root that this machine trusts: append the certificate of its \
-             issuer, \"{issuer}\". If that is your institution's own root, install it on this machine \
+            "this certificate does not chain to a root that this machine trusts: append the certificate of \
+             its issuer, \"{issuer}\". If that is your institution's own root, install it on this machine \
              (update-ca-certificates), and give it to all clients (--ca)"
         ))),
         _ => Ok(Some(format!(
-            "it leads to \"{issuer}\", which this machine does not trust: clients need that certificate (--ca)"
+            "it chains to \"{issuer}\", which this machine does not trust: clients need that certificate (--ca)"
         ))),
     }
 }
@@ -255,7 +255,11 @@ pub(super) mod tests {
             check_chain(pem.as_bytes(), &der(chain), &der(roots))
         };
         assert_eq!(leads(&[&node, &middle], &[&root]), Ok(None));
-        assert_eq!(leads(&[&stranger], &[]), Ok(None), "it is its own root");
+        assert_eq!(
+            leads(&[&stranger], &[]),
+            Ok(None),
+            "it is a self-signed root"
+        );
         let alone = leads(&[&node], &[&root]).unwrap().unwrap();
         assert!(
             alone.contains("append") && alone.contains("middle"),

@@ -65,12 +65,14 @@ impl WitnessClient {
                 200 => {
                     self.known_size = head.size;
                     let line = head.cosigned_by(&self.witness.key, &answer.text);
-                    let (line, _) = line.context("it answered without a signature of its key")?;
+                    let (line, _) =
+                        line.context("it answered without a valid signature by its key")?;
                     return Ok(Some(line));
                 }
                 409 => {
                     let size = answer.text.trim().parse();
-                    let size: u64 = size.context("it rejects the checkpoint, and names no size")?;
+                    let size: u64 = size
+                        .context("it rejects the checkpoint, and does not report its tree size")?;
                     if size > head.size {
                         self.known_size = 0;
                         bail!(
@@ -95,6 +97,6 @@ impl WitnessClient {
             }
         }
         self.known_size = 0;
-        bail!("it knows another log than this one: compare nodes with cairn checkpoint compare")
+        bail!("it has seen a different log: compare nodes with cairn checkpoint compare")
     }
 }

@@ -112,7 +112,7 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
 
     let text = succeeds(&cluster, "backups", 1, place, &["--verify"]).await;
     assert!(
-        text.contains(&format!("height {height} is whole")),
+        text.contains(&format!("height {height} is intact")),
         "{text}"
     );
     let damaged = own.join("files").join(new.last().unwrap());

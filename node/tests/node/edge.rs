@@ -451,7 +451,7 @@ async fn a_rehearsal_finds_what_the_node_holds_and_its_metrics_say_so() {
     let not_started = cluster.run("rehearse", 5, &few);
     // It ends at a lower rate if answers take 250 ms, as they may on a busy machine.
     let running = eventually(async || match cluster.run("rehearse", 1, &few).await {
-        (Some(0), text) if text.contains("25 questions") => Ok(()),
+        (Some(0), text) if text.contains("25 reads per second") => Ok(()),
         (_, text) => Err(text),
     });
     let ((code, text), ()) = tokio::join!(not_started, running);

@@ -14,7 +14,7 @@ async fn a_damaged_state_is_found_and_repaired_from_another_members_backup() {
     cluster.caught_up(2, first.height).await;
     cluster.stop(2).await;
     let text = cluster.run_ok("fsck", 2, &[]).await;
-    assert!(text.contains("are whole; certified up to"), "{text}");
+    assert!(text.contains("are intact; certified up to"), "{text}");
 
     let version = cluster.data(2).join("ledger/0");
     let tables = fs::read_dir(&version)

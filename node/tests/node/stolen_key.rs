@@ -154,7 +154,7 @@ async fn frames_under_a_stolen_network_key_neither_end_the_ledger_nor_its_leader
     }
     assert!(!rejected.is_empty());
     for why in rejected {
-        assert!(why.contains("no change of members"), "{why}");
+        assert!(why.contains("matches no membership change"), "{why}");
     }
     drop(thief);
     let third = cluster.certified(other, cluster.evidence(3)).await;

@@ -134,7 +134,7 @@ pub enum Unfit {
     )]
     Format,
     /// The key needs a passphrase, and nobody was asked for it.
-    #[error("has a passphrase, which nobody can be asked for here")]
+    #[error("has a passphrase, which this program cannot ask for")]
     Locked,
     /// The key is in a token, and this step needs the key itself.
     #[error("names a key in a token, which signs entries only; this needs a key file")]

@@ -22,13 +22,13 @@ type Database = WriteBack<RocksDisk>;
 
 fn not_begun() -> DiskError {
     DiskError::Unsupported {
-        what: "database version that was begun",
+        what: "pending database version",
     }
 }
 
 fn not_plain(file: &str) -> DiskError {
     DiskError::Corrupt {
-        place: "a snapshot from elsewhere".into(),
+        place: "a received snapshot".into(),
         detail: format!("it names the file {file:?}"),
     }
 }
@@ -201,9 +201,8 @@ impl DatabaseVersions for RocksDatabaseVersions {
 
     fn free_bytes(&self) -> Result<u64, DiskError> {
         let stat = rustix::fs::statvfs(&self.folder);
-        let stat = stat.map_err(|error| {
-            io_error("asking how much space is left", &self.folder)(error.into())
-        })?;
+        let stat =
+            stat.map_err(|error| io_error("checking free disk space", &self.folder)(error.into()))?;
         Ok(stat.f_bavail.saturating_mul(stat.f_frsize))
     }
 
@@ -227,7 +226,7 @@ impl DatabaseVersions for RocksDatabaseVersions {
             match fs::read(&path) {
                 Ok(note) => kept.push((height, note.into())),
                 Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-                Err(error) => return Err(io_error("reading a snapshot's note", &path)(error)),
+                Err(error) => return Err(io_error("reading a snapshot's metadata", &path)(error)),
             }
         }
         kept.sort_unstable();
@@ -240,7 +239,7 @@ impl DatabaseVersions for RocksDatabaseVersions {
         match fs::remove_file(&note) {
             Ok(()) => sync_folder(&self.folder.join(KEPT))?,
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            Err(error) => return Err(io_error("removing a snapshot's note", &note)(error)),
+            Err(error) => return Err(io_error("removing a snapshot's metadata", &note)(error)),
         }
         remove_folder(&self.snapshot_folder(height))
     }
@@ -379,7 +378,12 @@ fn read_pointer(folder: &Path) -> Result<Option<u64>, DiskError> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             return without_pointer(folder);
         }
-        Err(error) => return Err(io_error("reading the pointer", &path)(error)),
+        Err(error) => {
+            return Err(io_error(
+                "reading the pointer to the current database version",
+                &path,
+            )(error));
+        }
     };
     match text.trim_end().parse() {
         Ok(number) if folder.join(text.trim_end()).is_dir() || number == 0 => Ok(Some(number)),

@@ -323,7 +323,7 @@ impl Disk for RocksDisk {
             let bytes = self
                 .db
                 .property_int_value(name)
-                .map_err(|error| disk_error("asking for a size", &self.path, &error))?;
+                .map_err(|error| disk_error("reading a size property", &self.path, &error))?;
             total = total.saturating_add(bytes.unwrap_or(0));
         }
         Ok(total)

@@ -99,7 +99,7 @@ impl TailMarker {
             newest = newer(newest, decode(&bytes));
         }
         if newest.is_none() && written {
-            return Err(corrupt("neither slot of the tail marker is whole"));
+            return Err(corrupt("neither slot of the tail marker is intact"));
         }
         let label = read_at(&file, LABEL_AT, seal::CHECKSUM_BYTES + LABEL_BYTES);
         let label = Bytes::from(label.map_err(&failed)?);
@@ -261,7 +261,7 @@ fn encode(count: u64, marker: &[u8]) -> Result<Vec<u8>, DiskError> {
         .ok()
         .filter(|_| marker.len() <= MAX_MARKER_BYTES)
         .ok_or(DiskError::Unsupported {
-            what: "room for a tail marker that long",
+            what: "room for a tail marker of this size",
         })?;
     let mut head = Vec::with_capacity(SLOT_BYTES);
     head.extend_from_slice(&len.to_be_bytes());

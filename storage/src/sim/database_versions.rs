@@ -109,7 +109,7 @@ fn absent(height: u64) -> DiskError {
 
 fn not_begun() -> DiskError {
     DiskError::Unsupported {
-        what: "database version that was begun",
+        what: "pending database version",
     }
 }
 

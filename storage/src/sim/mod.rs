@@ -455,7 +455,7 @@ impl Disk for SimDisk {
     }
 
     fn approximate_bytes(&self) -> Result<u64, DiskError> {
-        let medium = self.powered("asking for a size")?;
+        let medium = self.powered("reading a size property")?;
         let now = medium.written;
         let bytes = medium.pairs.iter().filter_map(|(key, versions)| {
             let value = at(versions, now)?.value.as_ref()?;

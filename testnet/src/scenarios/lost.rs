@@ -275,7 +275,7 @@ async fn restore(new: &Cluster, place: &Path, restart: &Restart) -> anyhow::Resu
     );
     for id in new.ids() {
         let output = new.run_ok(id, "restore", &with(&restart.signed)).await?;
-        let next = "next, as all who go on do: cairn-node run";
+        let next = "next, on every member of the restart: cairn-node run";
         ensure!(
             output.contains(next),
             "the next step is not named: {output}"

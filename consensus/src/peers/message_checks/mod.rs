@@ -66,11 +66,11 @@ impl Growth {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum OutOfRange {
     #[error(
-        "term {term} is too high: this ledger can have reached {most} at most, unless this node's clock is behind"
+        "term {term} is too high: the limit for a ledger of this age is {most}, unless this node's clock is behind"
     )]
     Term { term: u64, most: u64 },
     #[error(
-        "block or log entry {index} is too high: this ledger can have {most} at most, unless this node's clock is behind"
+        "block or log entry {index} is too high: the limit for a ledger of this age is {most}, unless this node's clock is behind"
     )]
     Entry { index: u64, most: u64 },
     #[error("a log entry of term {entry} in a message of term {term}")]
@@ -198,7 +198,7 @@ impl MessageChecks {
             Some(named) if named.voted_for == self.me && Some(named.term) > term => {
                 let term = named.term;
                 let why =
-                    format!("a vote for this node in term {term}, in which it was no candidate");
+                    format!("a vote for this node in term {term}, in which it was not a candidate");
                 Err(self.reject(member, why))
             }
             Some(named) => self.observe_term(member, named.term).map(|()| claim),
@@ -227,7 +227,7 @@ impl MessageChecks {
         if self.term_rate_limit.allow(member, term, Instant::now()) {
             return Ok(());
         }
-        let why = format!("term {term}: it raises the term far more often than leaders are lost");
+        let why = format!("term {term}: this member has exceeded the rate limit for new terms");
         Err(self.reject(member, why))
     }
 

@@ -31,7 +31,7 @@ use crate::types::{LogId, Types, Vote};
 const MAX_QUEUED: usize = 1024;
 
 const ENDED: &str = "Raft has stopped";
-const REPLACED: &str = "another member leads now";
+const REPLACED: &str = "another member is now the leader";
 
 type Append = AppendEntriesRequest<Types>;
 type Answer = Result<AppendEntriesResponse<Types>, String>;
@@ -153,7 +153,7 @@ impl<S: RaftStateMachine<Types, SnapshotData = SnapshotData>> Task<S> {
             || configuration.is_some_and(|id| id > last || id.index > last.index)
         {
             let why = format!(
-                "a snapshot up to {last}, which is after its term or before its configuration"
+                "a snapshot up to {last}, which is later than the sender's term or earlier than the snapshot's configuration"
             );
             return Err(self.checks.reject(vote.leader_id.voted_for, why));
         }
@@ -238,7 +238,7 @@ fn compare(state: &RaftState, matched: Option<LogId>, request: &Append) -> Resul
     let mut named = request.prev_log_id.into_iter().chain(entries());
     if let Some(id) = named.find(|id| Some(id.index) <= fixed && !has(*id)) {
         return Err(format!(
-            "log entry {id}, but another one at that index is committed, or is from the same leader"
+            "log entry {id} conflicts with an entry at that index that is committed or came from the same leader"
         ));
     }
     if request.vote != own_vote {

@@ -220,10 +220,7 @@ impl Receiver {
             .map(|(name, bytes)| SnapshotFile { name, bytes })
             .collect();
         if files.len() > MAX_FILES || !files.iter().all(SnapshotFile::is_plain) {
-            return Err(
-                "a snapshot with too many files, or with file names that no database has"
-                    .to_owned(),
-            );
+            return Err("a snapshot with too many files, or with invalid file names".to_owned());
         }
         if let Some(now) = &mut transfers.now
             && now.from == from
@@ -241,7 +238,7 @@ impl Receiver {
         let room = self.on_disk(|versions| versions.free_bytes()).await? / FREE_SPACE_DIVISOR;
         let Some(bytes) = bytes.filter(|bytes| *bytes <= room) else {
             return Err(format!(
-                "there is no space for the snapshot: {room} bytes of the disk may be used for one"
+                "there is no space for the snapshot: a snapshot may use at most {room} bytes of this disk"
             ));
         };
         let height = certified.header().height;
@@ -298,7 +295,7 @@ impl Receiver {
         }
         self.cosigner.request_epochs_from(from);
         let why = format!(
-            "a snapshot with {next}, to which no change of members known to this node leads"
+            "a snapshot with {next}, which matches no membership change that this node knows"
         );
         Err(self.checks.reject(from, why))
     }
@@ -313,7 +310,7 @@ impl Receiver {
         let target = now.files.get(now.file);
         let (Some(target), true) = (target, file as usize == now.file && offset == now.offset)
         else {
-            return Err(format!("byte {offset} of file {file} is not the next one"));
+            return Err(format!("byte {offset} of file {file} arrived out of order"));
         };
         let end = offset + bytes.len() as u64;
         now.last_request = Instant::now();

@@ -123,7 +123,7 @@ impl Sending<'_> {
             Answer::Done => return Ok(()),
             Answer::Checking => {
                 return Err(unreachable(
-                    "it verifies a snapshot that was not sent completely",
+                    "the receiver is verifying a snapshot that was not sent completely",
                 ));
             }
         };
@@ -141,7 +141,7 @@ impl Sending<'_> {
         match tokio::time::timeout(most, self.checked(transfer)).await {
             Ok(checked) => checked,
             Err(_) => Err(unreachable(format!(
-                "it still verifies the snapshot after {most:?}"
+                "the receiver is still verifying the snapshot after {most:?}"
             ))),
         }
     }
@@ -152,7 +152,9 @@ impl Sending<'_> {
                 Answer::Done => return Ok(()),
                 Answer::Checking => tokio::time::sleep(POLL_INTERVAL).await,
                 Answer::Go { .. } => {
-                    return Err(unreachable("it lacks a part of the snapshot that was sent"));
+                    return Err(unreachable(
+                        "the receiver lacks a part of the snapshot that was sent",
+                    ));
                 }
             }
         }
@@ -208,7 +210,9 @@ impl Sending<'_> {
 fn acknowledged(answer: Option<Result<Answer, Failure>>) -> Result<(), Failure> {
     match answer {
         None | Some(Ok(Answer::Go { .. })) => Ok(()),
-        Some(Ok(_)) => Err(unreachable("its answer does not fit the request")),
+        Some(Ok(_)) => Err(unreachable(
+            "the receiver's answer does not match the request",
+        )),
         Some(Err(error)) => Err(error),
     }
 }

@@ -40,7 +40,7 @@ fn readiness(
         return (StatusCode::OK, format!("ready for reads: {lost}\n"));
     }
     let state = if delay.rejects(Work::Read) {
-        "ready, and full: entries are taken, questions are rejected\n"
+        "ready, and full: entries are accepted, reads are rejected\n"
     } else if delay.rejects(Work::Export) {
         "ready, and busy: blocks and listings are rejected\n"
     } else {

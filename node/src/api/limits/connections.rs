@@ -129,7 +129,7 @@ impl Connection {
     /// The connection that a request came on.
     pub fn of<T>(request: &Request<T>) -> Result<Connection, Status> {
         let connection = request.extensions().get::<Connection>();
-        let unknown = || Status::internal("the call came on no connection");
+        let unknown = || Status::internal("the call has no connection information");
         connection.cloned().ok_or_else(unknown)
     }
 

@@ -102,10 +102,11 @@ impl Budget {
         let bytes = u32::try_from(data.len().min(ADDRESS_BYTES)).unwrap_or(u32::MAX);
         let take = |budget: &Arc<Semaphore>| budget.clone().try_acquire_many_owned(bytes);
         let own = take(&connection.limits().answers);
-        let own = own.map_err(|_| overloaded("read the answers that you were sent first"))?;
+        let own =
+            own.map_err(|_| overloaded("too many of your responses are unread; read them first"))?;
         let listeners = take(&self.0);
         let listeners =
-            listeners.map_err(|_| overloaded("too many answers of this node wait to be read"))?;
+            listeners.map_err(|_| overloaded("this node has too many unread responses"))?;
         let (held, read) = oneshot::channel();
         let connection = connection.clone();
         tokio::spawn(async move {

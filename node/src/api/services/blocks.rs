@@ -35,8 +35,9 @@ const MAX_SILENCE: Duration = Duration::from_secs(20);
 /// A certified block is missing from the view.
 pub fn missing(core: &Core, height: u64) -> Status {
     let other_nodes_hint = other_nodes_hint(core);
-    let message =
-        format!("block {height} is not under the newest certified checkpoint{other_nodes_hint}");
+    let message = format!(
+        "block {height} is not covered by the newest certified checkpoint{other_nodes_hint}"
+    );
     not_found(reason::BLOCK_NOT_FOUND, message)
 }
 

@@ -57,7 +57,10 @@ impl CodeStatusService for CodeApi {
     ) -> Result<Response<v1::BatchGetStatusResponse>, Status> {
         let codes = request.into_inner().codes;
         if codes.len() > MAX_CODES {
-            return Err(invalid("codes", format!("are at most {MAX_CODES}")));
+            return Err(invalid(
+                "codes",
+                format!("must have at most {MAX_CODES} items"),
+            ));
         }
         let reader = Reader::newest(&self.backend)?;
         let prove = |code: &bytes::Bytes| {
@@ -87,7 +90,7 @@ impl CodeStatusService for CodeApi {
             0 => sequence,
             from if from < sequence => from + 1,
             _ => {
-                let detail = format!("is at most {}", sequence.saturating_sub(1));
+                let detail = format!("must be at most {}", sequence.saturating_sub(1));
                 return Err(invalid("from_sequence", detail));
             }
         };

@@ -39,7 +39,7 @@ fn after(token: &str) -> Result<Option<EquivocationKey>, Status> {
     let key = hex::decode(token).ok();
     let key = key.and_then(|bytes| EquivocationKey::from_slice(&bytes));
     key.map(Some).ok_or_else(|| {
-        let message = "page_token is not one that this method gave out";
+        let message = "page_token was not issued by this method";
         Failure::new(Code::InvalidArgument, reason::PAGE_TOKEN_INVALID, message).into()
     })
 }

@@ -97,8 +97,9 @@ impl LedgerApi {
                 return Ok(leaf);
             }
             let other_nodes_hint = other_nodes_hint(self.core()?);
-            let message =
-                format!("{what} is not under the newest certified checkpoint{other_nodes_hint}");
+            let message = format!(
+                "{what} is not covered by the newest certified checkpoint{other_nodes_hint}"
+            );
             Err(not_found(reason::ENTRY_NOT_FOUND, message))
         };
         match key.ok_or_else(|| invalid("key", "entry_id or leaf_index is missing"))? {
@@ -140,7 +141,9 @@ fn entry(reader: &Reader, leaf: u64, bodies: Bodies) -> Result<v1::Entry, Status
 }
 
 fn missing_leaf(leaf: u64) -> Status {
-    errors::unreadable(&format!("leaf {leaf} is certified but not there"))
+    errors::unreadable(&format!(
+        "leaf {leaf} is certified but missing from the state"
+    ))
 }
 
 /// How a request names an entry.
@@ -443,7 +446,10 @@ impl LedgerService for LedgerApi {
     ) -> Result<Response<v1::BatchGetInclusionProofsResponse>, Status> {
         let leaves = request.into_inner().leaf_indexes;
         if leaves.len() > MAX_PROOFS {
-            return Err(invalid("leaf_indexes", format!("are at most {MAX_PROOFS}")));
+            return Err(invalid(
+                "leaf_indexes",
+                format!("must have at most {MAX_PROOFS} items"),
+            ));
         }
         let reader = Reader::newest(&self.backend)?;
         let size = reader.header().tree_size;
@@ -555,10 +561,7 @@ impl LedgerService for LedgerApi {
     ) -> Result<Response<v1::GetMapProofResponse>, Status> {
         let v1::GetMapProofRequest { namespace, key } = request.get_ref();
         if namespace.is_empty() || namespace.len() > MAX_NAMESPACE {
-            return Err(invalid(
-                "namespace",
-                "is none of those in the documentation",
-            ));
+            return Err(invalid("namespace", "is not one of the documented values"));
         }
         if key.len() > MAX_KEY {
             return Err(invalid("key", format!("has more than {MAX_KEY} bytes")));

@@ -146,7 +146,7 @@ pub fn page_size(requested: u32, default: u32, max: u32) -> Result<usize, Status
     let size = match requested {
         0 => default,
         requested if requested <= max => requested,
-        _ => return Err(invalid("page_size", format!("is at most {max}"))),
+        _ => return Err(invalid("page_size", format!("must be at most {max}"))),
     };
     usize::try_from(size).map_err(|_| invalid("page_size", "is too large for this machine"))
 }
@@ -169,7 +169,7 @@ impl Page {
         let bad = |message| -> Status {
             Failure::new(Code::InvalidArgument, reason::PAGE_TOKEN_INVALID, message).into()
         };
-        let foreign = || bad("page_token is not one that this method gave out");
+        let foreign = || bad("page_token was not issued by this method");
         let bytes = hex::decode(token).map_err(|_| foreign())?;
         let (size, next) = bytes.split_first_chunk::<8>().ok_or_else(foreign)?;
         let next: [u8; 8] = next.try_into().map_err(|_| foreign())?;
@@ -179,7 +179,7 @@ impl Page {
         };
         if page.tree_size > tree_size {
             // Another node gave it out, and this one is behind; or nobody did.
-            let message = "page_token is of a tree larger than this node's certified view";
+            let message = "page_token refers to a tree larger than this node's certified view";
             return Err(
                 Failure::new(Code::Unavailable, reason::SIZE_NOT_REACHED, message)
                     .retry_in(std::time::Duration::from_secs(1))

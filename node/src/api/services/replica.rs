@@ -129,7 +129,7 @@ impl Feed {
         match Step::new(view, &epochs, changes, &mut self.position) {
             Ok(step) => Ok(Some(step)),
             Err(ChangesNotKept) => {
-                let message = "this node no longer knows what has changed since that block";
+                let message = "this node no longer has the changes since that block";
                 Err(Failure::new(Code::OutOfRange, reason::CHANGES_NOT_KEPT, message).into())
             }
         }

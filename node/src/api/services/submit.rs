@@ -84,7 +84,7 @@ impl Submission {
         let deadline = Instant::now() + wait_time(metadata);
         let entry = self.admit(entry)?;
         let permit = self.waiting.try_acquire();
-        let _permit = permit.map_err(|_| overloaded("too many entries wait for their outcome"))?;
+        let _permit = permit.map_err(|_| overloaded("too many entries are pending"))?;
         self.queue(&entry, wait_for).await?;
         self.status_at(&entry, wait_for, deadline).await
     }
@@ -94,7 +94,7 @@ impl Submission {
     pub async fn check(&self, entry: Bytes) -> Result<DryRun, Status> {
         let entry = self.admit(entry)?;
         let permit = self.waiting.try_acquire();
-        let _permit = permit.map_err(|_| overloaded("too many entries wait for their outcome"))?;
+        let _permit = permit.map_err(|_| overloaded("too many entries are pending"))?;
         self.dry_run(&entry).await.map_err(errors::state)
     }
 
@@ -461,8 +461,8 @@ fn rejection(id: &Hash, rejected: SubmitRejected, next_hour: Duration) -> Status
 /// open: it may be in the log of members that are away, and this node submits it again by itself.
 fn undecided(id: &Hash, lost: Quorum) -> Status {
     let message = format!(
-        "{lost} now; this entry was submitted before, and may still be recorded: submit the same entry \
-         again later, and the answer says what became of it"
+        "{lost} now; this entry was submitted before, and may still be recorded: submit the same entry again \
+         later, to learn its outcome"
     );
     let reason = SubmitRejected::NoQuorum(lost).reason();
     let failure = Failure::new(Code::Unavailable, reason, message);

@@ -12,7 +12,7 @@ pub fn reason(status: Option<&v1::GetNodeStatusResponse>) -> Option<String> {
         let missing = status.missing_blocks;
         format!("this node is behind, and lacks {missing} blocks that other members have")
     } else if !status.stopped.is_empty() {
-        format!("this node takes no part any more ({})", status.stopped)
+        format!("this node has stopped taking part ({})", status.stopped)
     } else if answering < status.needed_members {
         format!("this node may be behind, because it reaches only {answering} of {members} members")
     } else if status.comparing {

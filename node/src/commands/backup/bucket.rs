@@ -128,7 +128,7 @@ pub fn wants_checksums(error: &str) -> bool {
 /// What to set up where a store rejects calls that others accept.
 pub fn advice(error: &str) -> &'static str {
     if error.contains("timed out") {
-        "; if the store or the line to it is slow, allow more time for one request, such as AWS_TIMEOUT=1h"
+        "; if the store or the connection to it is slow, allow more time for one request, such as AWS_TIMEOUT=1h"
     } else if rejects(error) {
         "; check keys and bucket. Some stores know a bucket by its host name only, BUCKET.HOST: then DNS has to \
          know this name, and AWS_ENDPOINT_URL must not have an IP address"

@@ -37,7 +37,7 @@ pub fn check(location: &str, ledger: &str, data: &Path) -> anyhow::Result<Option
 fn existing(path: &Path) -> anyhow::Result<(PathBuf, PathBuf)> {
     let path = std::path::absolute(path)?;
     let existing_part = path.ancestors().find(|above| above.exists());
-    let existing_part = existing_part.context("no folder above the backup is there")?;
+    let existing_part = existing_part.context("no parent of the backup folder exists")?;
     let below = path.strip_prefix(existing_part)?;
     let existing_part = fs::canonicalize(existing_part)?;
     let full_path = existing_part.join(below);

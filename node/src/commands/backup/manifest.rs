@@ -80,7 +80,7 @@ impl Manifest {
         );
         ensure!(
             manifest.chain_id == chain_id.to_string(),
-            "it is of the ledger {}",
+            "it belongs to the ledger {}",
             manifest.chain_id
         );
         for file in &manifest.files {
@@ -88,7 +88,7 @@ impl Manifest {
             let plain = SnapshotFile { name, bytes }.is_plain();
             ensure!(
                 plain && blake3::Hash::from_hex(&file.hash).is_ok(),
-                "it names a file that no database has: {file:?}"
+                "it lists an invalid file name: {file:?}"
             );
         }
         Ok(manifest)

@@ -198,7 +198,7 @@ fn raft_disk(folder: &DataFolder, memory: &Memory) -> anyhow::Result<Arc<dyn Dis
     let path = folder.path().join("raft");
     if !path.is_dir() {
         bail!(
-            "the node of {} has never run: it has nothing of its own",
+            "the node of {} has never run: there is nothing to back up",
             folder.path().display()
         );
     }

@@ -71,9 +71,9 @@ impl Source {
         let highest = found.backups.iter().map(|backup| backup.height).max();
         let base = base.with_context(|| {
             format!(
-                "no backup in {} ends with block {}, from which the offices let the ledger go on; the highest there \
-                 is of block {}. Back up the node that has that block (cairn-node backup), or have the offices sign \
-                 another restart",
+                "no backup in {} ends with block {}, at which the restart draft continues the ledger; the \
+                 newest one ends with block {}. Back up the node that has that block (cairn-node backup), or \
+                 have the offices sign another restart",
                 self.from,
                 restart.base_height,
                 highest.unwrap_or(0)
@@ -85,9 +85,9 @@ impl Source {
         });
         if let Some(newer) = newer.filter(|_| !leave_newer) {
             bail!(
-                "the restart goes on from block {}, and {} has a certified backup of block {}: what was recorded in \
-                 between would be lost. Have the offices sign a restart from there (cairn member recover, with a \
-                 node that has it). Only if that backup is damaged: --leave-newer",
+                "the restart continues from block {}, and {} has a certified backup of block {}: what was \
+                 recorded in between would be lost. Have the offices sign a restart from there (cairn member \
+                 recover, with a node that has it). Only if that backup is damaged: --leave-newer",
                 base.height,
                 self.from,
                 newer.height
@@ -130,7 +130,7 @@ pub async fn show(config: &Config, source: &Source, verify: bool) -> anyhow::Res
         let part = TempFolder(config.data.join(RESTORE_FOLDER));
         let RestoredState { checked, .. } = fetch(&store, &chain, &manifest, None, &part.0).await?;
         log::print(format_args!(
-            "the backup of height {} is whole: {}",
+            "the backup of height {} is intact: {}",
             manifest.height,
             describe_check(&checked)
         ));
@@ -170,14 +170,14 @@ impl Restart {
         };
         let name = path.display();
         let bytes = own_file::read(path).with_context(|| format!("cannot read {name}"))?;
-        let entry = entry::read_draft(&bytes).with_context(|| format!("{name} is no draft"))?;
+        let entry = entry::read_draft(&bytes).with_context(|| format!("{name} is not a draft"))?;
         let restart =
-            epochs::restart_of(&entry).with_context(|| format!("{name} is no restart"))?;
+            epochs::restart_of(&entry).with_context(|| format!("{name} is not a restart draft"))?;
         let envelope: v1::Envelope = canonical::decode(&entry.envelope)?;
         ensure!(
             envelope.not_after_ms > SystemClock.now_ms(),
-            "{name} ended at {}. Where others have gone on with it, take a backup that they made since, without \
-             --restart; else have the offices sign another one",
+            "{name} expired at {}. If other members have already restarted with it, restore a backup that \
+             they made since, without --restart; otherwise have the offices sign another one",
             date(envelope.not_after_ms)
         );
         Ok(Some((entry, restart)))
@@ -194,7 +194,7 @@ fn check_listed(setup: &Setup, me: u64, restart: &v1::MembershipRestart) -> anyh
         .collect();
     let own = own.with_context(|| {
         format!(
-            "the restart has no member {me}: set raft_id to this institution's number among {}",
+            "the restart has no member {me}: set raft_id to this institution's, which is one of {}",
             numbers.join(", ")
         )
     })?;
@@ -202,8 +202,8 @@ fn check_listed(setup: &Setup, me: u64, restart: &v1::MembershipRestart) -> anyh
     let peer_id = PeerId::from(setup.network_key.public()).to_bytes();
     ensure!(
         cosigns && own.peer_id == peer_id,
-        "the restart lists other keys for member {me}, {}: point cosign_key and network_key at the new keys that \
-         its card was made of",
+        "the restart lists other keys for member {me}, {}: point cosign_key and network_key at the new keys \
+         from which its card was made",
         own.institution
     );
     Ok(())
@@ -222,14 +222,14 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     for used in ["raft", "ledger"] {
         ensure!(
             restart.restart.is_none() || !config.data.join(used).exists(),
-            "{data} has another state: there is {used}/ in it. Who goes on after a restart begins with an empty \
-             folder: name another one as data"
+            "{data} is not empty: it contains {used}/. A restart needs an empty data folder: set data to \
+             another one"
         );
         ensure!(
             !config.data.join(used).exists(),
-            "{data} is the folder of a node that has run: there is {used}/ in it. If that is whole, start \
-             the node. If not, keep it, have the members replace this node under a new number, and restore \
-             into a new folder (docs/operations.md, Members)"
+            "{data} is the folder of a node that has run: it contains {used}/. If that is intact, start the \
+             node. If not, keep it, have the members replace this node under a new raft_id, and restore into \
+             a new folder (docs/operations.md, Members)"
         );
     }
     let leave_newer = restart.leave_newer;
@@ -246,9 +246,9 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
     let genesis = &chain.members.members;
     ensure!(
         manifest.member != me && genesis.iter().all(|member| member.raft_id != me),
-        "member {me} has taken part, and what it promised is in no backup: it could break its word. Have \
-         the members replace it, and set raft_id and the keys to those of the new member \
-         (docs/operations.md, Members)"
+        "member {me} has taken part, and backups contain neither its votes nor its sign guard, so it could \
+         vote or sign twice. Have the members replace it, and set raft_id and the keys to those of the new \
+         member (docs/operations.md, Members)"
     );
     let folder = DataFolder::open(&config.data, &chain.id, me)?;
     let _lock = backup_lock::acquire(folder.path())?;
@@ -265,23 +265,23 @@ pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> 
         describe_check(&restored.checked)
     ));
     let Some(restarted) = restored.restart else {
-        log::print("next, as soon as the members have let it in: cairn-node run --joining");
+        log::print("next, once the members have added it: cairn-node run --joining");
         log::print(
-            "where the ledger goes on after a restart: empty the folder, and add --restart DRAFT",
+            "if the ledger is being restarted with new members: empty the folder, and add --restart DRAFT",
         );
         return Ok(());
     };
     if !restarted.recomputed {
         log::print(
-            "bodies were erased, so rosters and rankings of lotteries were taken from the backup as they are: have an \
-             auditor draw again what is under way before it is certified",
+            "bodies were erased, so rosters and rankings of lotteries were taken from the backup as they are: \
+             have an auditor recompute each lottery in progress before it is certified",
         );
     }
     log::print(format_args!(
-        "the ledger goes on with a block that is the same for all who do; compare its hash: {}",
+        "the first block after the restart must be the same on all members; compare its hash: {}",
         restarted.first_block
     ));
-    log::print("next, as all who go on do: cairn-node run");
+    log::print("next, on every member of the restart: cairn-node run");
     Ok(())
 }
 
@@ -292,7 +292,7 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
     let data = config.data.display();
     ensure!(
         config.data.join("raft").is_dir(),
-        "{data} holds no node's promises, so there is nothing to repair: a new member begins with cairn-node restore"
+        "{data} contains no Raft log or sign guard, so there is nothing to repair: a new member begins with cairn-node restore"
     );
     let folder = DataFolder::open(&config.data, &chain.id, config.member()?.raft_id)?;
     let _lock = backup_lock::acquire(folder.path())?;
@@ -308,7 +308,7 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
         let ledger = RocksDatabaseVersions::open(&part.0, &Memory::new())?;
         let state = StateStore::open(ledger.current()?, &chain.id)?;
         cairn_consensus::fsck::check_consistent(&raft, &state).context(
-            "this node cannot go on from that backup: take a newer one, also another member's",
+            "this node cannot continue from that backup: use a newer one, from any member",
         )?;
     }
     wait_until_closed(CLOSE_TIMEOUT);
@@ -317,7 +317,8 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
     if ledger.exists() {
         let damaged_path = (1..).map(|n: u32| folder.path().join(format!("ledger.damaged-{n}")));
         let damaged_path = damaged_path.into_iter().find(|path| !path.exists());
-        let damaged_path = damaged_path.context("no name is left for the damaged state")?;
+        let damaged_path =
+            damaged_path.context("there is no unused folder name for the damaged state")?;
         fs::rename(&ledger, &damaged_path)
             .with_context(|| format!("cannot move {}", ledger.display()))?;
         log::print(format_args!(
@@ -333,7 +334,7 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
         "member {me} has the ledger up to height {height}: {}",
         describe_check(&checked)
     ));
-    log::print("next: cairn-node run; the others send it what came since");
+    log::print("next: cairn-node run; the others send it the newer blocks");
     Ok(())
 }
 
@@ -341,7 +342,7 @@ fn describe_check(checked: &Checked) -> String {
     let Checked {
         blocks, entries, ..
     } = checked;
-    format!("{blocks} blocks and {entries} entries lead from the genesis to its certificate")
+    format!("{blocks} blocks and {entries} entries verified, from the genesis to its certificate")
 }
 
 /// Copies a backup into `folder` as the database of a ledger, and checks all of it.
@@ -358,7 +359,7 @@ async fn fetch(
     // The rest is for this node's own life.
     ensure!(
         needed <= free / 2,
-        "the backup has {}, of {} that are free in {}, and may take half of that",
+        "the backup needs {}, but may use only half of the {} that are free in {}",
         HumanBytes(needed),
         HumanBytes(free),
         folder.display()
@@ -372,7 +373,7 @@ async fn fetch(
     bar.finish_and_clear();
     own_file::open(&files)?.sync_all()?;
 
-    log::print("checking all of it against its certificate");
+    log::print("verifying the backup against its certificate");
     let certificate = manifest.certificate()?;
     let ledger = RocksDatabaseVersions::open(folder, &Memory::new())?;
     let restored = backup::restore_state(chain, &ledger, &certificate, restart);
@@ -382,8 +383,8 @@ async fn fetch(
     }
     restored.context(match restart {
         None => {
-            "the backup is not the ledger that its members certified: take another one with --at"
+            "the backup is not the ledger that its members certified: choose another one with --at"
         }
-        Some(_) => "the ledger does not go on so",
+        Some(_) => "the restart cannot be applied to this backup",
     })
 }

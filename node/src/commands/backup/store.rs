@@ -137,7 +137,7 @@ impl Store {
                     Ok(found) if self.manifest(found.member, found.height) != object.location => {
                         let at = self.display_path(&object.location);
                         damaged.push(format!(
-                            "{at}: it is another member's, or of another height"
+                            "{at}: it belongs to another member or another height"
                         ));
                     }
                     Ok(manifest) => backups.push(manifest),
@@ -181,8 +181,8 @@ impl Store {
         if found != hash {
             let _ = self.objects.delete(&to).await;
             bail!(
-                "{} is not what was written: it was damaged there or on the way; back up again, and \
-                 elsewhere if that goes on",
+                "{} differs from what was written: it was damaged in storage or in transit; back up again, \
+                 and to another location if this repeats",
                 self.display_path(&to)
             );
         }
@@ -226,7 +226,7 @@ impl Store {
         let found = self.read(&from, Some(folder.join(&file.name)), bar).await?;
         ensure!(
             found == file.hash,
-            "{} is damaged: its hash is {found}. Take another backup with --at; to fix future backups, \
+            "{} is damaged: its hash is {found}. Choose another backup with --at; to fix future backups, \
              delete this file and back up again",
             self.display_path(&from)
         );
@@ -283,8 +283,8 @@ impl Store {
         let found = self.backups(Some(member)).await?;
         if let Some(damaged) = found.damaged.first() {
             bail!(
-                "nothing was removed, because nobody knows which files this backup needs: {damaged}; \
-                 delete that manifest if you can do without it"
+                "nothing was removed, because the files that this backup needs are unknown: {damaged}; delete \
+                 that manifest if you can do without it"
             );
         }
         let mut kept = found.backups;
@@ -404,8 +404,8 @@ async fn in_bucket(
     checksums: bool,
 ) -> anyhow::Result<Arc<dyn ObjectStore>> {
     let failure = format!(
-        "{location} cannot be used (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and \
-         AWS_ENDPOINT_URL set it up)"
+        "{location} cannot be used (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL \
+         configure it)"
     );
     let bucket = with_advice(bucket::open(location, root, checksums).await, failure)?;
     Ok(Arc::new(bucket))
@@ -416,7 +416,7 @@ fn folder(location: &str, ledger: &str, written: bool) -> anyhow::Result<LocalFi
     // Made here it would lie on this node's own disk, where the other one was not mounted.
     ensure!(
         FilePath::new(location).is_dir(),
-        "there is no folder {location}: mount its disk, or make the folder, once"
+        "there is no folder {location}: mount its disk, or create the folder before the first backup"
     );
     if written {
         let own = FilePath::new(location).join(ledger);

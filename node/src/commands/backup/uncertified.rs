@@ -34,7 +34,7 @@ pub struct UncertifiedArgs {
 pub fn uncertified(config: &Config, args: &UncertifiedArgs) -> anyhow::Result<()> {
     let chain = setup::chain(config)?;
     let folder = DataFolder::open(&config.data, &chain.id, config.member()?.raft_id)
-        .context("only the entries of a node that does not run are all there")?;
+        .context("stop the node first: only then is the list of its entries complete")?;
     let path = folder.path().join("ledger");
     if !path.is_dir() {
         bail!("{} holds no ledger", folder.path().display());
@@ -66,7 +66,7 @@ pub fn uncertified(config: &Config, args: &UncertifiedArgs) -> anyhow::Result<()
         return Ok(());
     }
     log::print(format_args!(
-        "{} entries above block {above} are in {}. Once the ledger goes on: cairn entry submit FILE",
+        "{} entries above block {above} are in {}. Once the ledger has been restarted: cairn entry submit FILE",
         left.len(),
         args.out.display()
     ));

@@ -37,7 +37,9 @@ fn a_prepared_node_is_activated_only_with_the_keys_and_the_number_of_the_change(
     site.kill(4);
     install(&site, "cosign", "first", 4);
     site.start(4);
-    until("4, Member-4, copies the ledger", || site.node(1, "status"));
+    until("4, Member-4, is copying the ledger", || {
+        site.node(1, "status")
+    });
     site.ok("member withdraw --key 2/office.key");
     site.propose(change);
     site.ok(LAST_SIGNS);

@@ -61,7 +61,7 @@ fn one_member_is_replaced_while_another_is_down_and_a_mistake_is_taken_back() {
     });
     let advice = until(": stop it", || site.node(3, "status"));
     assert!(
-        !advice.contains("away") && !advice.contains("join"),
+        !advice.contains("are down") && !advice.contains("join"),
         "{advice}"
     );
     let height = &site.node_json(3, "status")["standing_height"];

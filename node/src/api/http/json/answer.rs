@@ -81,7 +81,7 @@ impl HttpApi {
         let instead = |schema: &Schema, bytes: &[u8]| self.proof_file(schema, bytes);
         let value = within(MAX_VALUES, routed.route.answer, message, &instead);
         let mut value = value.map_err(|unshown| match unshown {
-            Unshown::Invalid => unreadable(&"an answer that is not valid"),
+            Unshown::Invalid => unreadable(&"the response is invalid"),
             Unshown::TooManyValues => {
                 let detail = "this answer has too many values for JSON; ask for less, or over gRPC";
                 Failure::new(Code::OutOfRange, reason::REQUEST_REJECTED, detail).into()

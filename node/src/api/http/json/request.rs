@@ -212,7 +212,7 @@ fn add_query(
             };
             return Err(invalid(
                 &name,
-                format!("is no parameter here; there are: {known}"),
+                format!("is not a parameter of this method; valid parameters: {known}"),
             ));
         };
         let values = match field.repeated {
@@ -255,7 +255,7 @@ fn body_fields(body: &Bytes) -> Result<Map<String, Value>, Status> {
         Ok(Value::Object(fields)) => Ok(fields),
         Ok(_) => Err(malformed(&"must be a JSON object, or a draft file")),
         Err(error) => Err(malformed(&format_args!(
-            "is no JSON and no draft file: {error}"
+            "is neither JSON nor a draft file: {error}"
         ))),
     }
 }

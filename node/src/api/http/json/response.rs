@@ -55,9 +55,9 @@ pub fn error_response(status: &Status) -> Response<Bytes> {
 
 pub(super) fn unknown(verb: &str, others: &[&'static str]) -> Response<Bytes> {
     let message = match others {
-        [] => format!("there is no such address; {DESCRIPTION} describes all"),
+        [] => format!("there is no such address; {DESCRIPTION} lists all endpoints"),
         _ => format!(
-            "this address is not for {verb}, but for {}",
+            "this address does not accept {verb}, only {}",
             others.join(" and ")
         ),
     };

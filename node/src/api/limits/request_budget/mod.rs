@@ -104,7 +104,7 @@ impl Bounded {
 
     fn timeout_error(&self) -> Status {
         if self.messages == Messages::Many && self.frames.is_between_messages() {
-            let message = "nothing was handed in on this stream for a minute; open another";
+            let message = "nothing was submitted on this stream for a minute; open another";
             let failure = Failure::new(Code::Unavailable, reason::STREAM_IDLE, message);
             return failure.retry_in(Duration::from_secs(1)).into();
         }
@@ -163,9 +163,9 @@ impl Held {
     fn set(&mut self, bytes: usize) -> Result<(), Status> {
         let bytes = if bytes > SMALL { bytes } else { 0 };
         set(&mut self.address, bytes)
-            .ok_or_else(|| overloaded("your address has too many bytes of requests under way"))?;
+            .ok_or_else(|| overloaded("your address has too many request bytes in flight"))?;
         set(&mut self.listener, bytes)
-            .ok_or_else(|| overloaded("this node has too many bytes of requests under way"))
+            .ok_or_else(|| overloaded("this node has too many request bytes in flight"))
     }
 }
 

@@ -26,7 +26,7 @@ impl Backend {
 
     /// The leaf, if the log has it.
     fn covered(&self, leaf: u64) -> Answer<u64> {
-        let message = format!("leaf {leaf} is not under the newest certified checkpoint");
+        let message = format!("leaf {leaf} is not covered by the newest certified checkpoint");
         match leaf < self.ledger.header().tree_size {
             true => Ok(leaf),
             false => Err(error(Code::NotFound, "ENTRY_NOT_FOUND", message)),
@@ -37,7 +37,7 @@ impl Backend {
         let id = hash_of(id)?;
         let outcome = apply::entry_outcome(&self.ledger.state, &id).unwrap();
         let accepted = outcome.filter(|outcome| outcome.rejected == 0);
-        let message = format!("entry {id} is not under the newest certified checkpoint");
+        let message = format!("entry {id} is not covered by the newest certified checkpoint");
         let unknown = || error(Code::NotFound, "ENTRY_NOT_FOUND", message);
         accepted
             .map(|outcome| outcome.leaf_index)
@@ -57,7 +57,7 @@ impl Backend {
 
     fn block(&self, height: u64) -> Answer<v1::StreamBlocksResponse> {
         let block = apply::read_block(&self.ledger.state, height, self.bodies).unwrap();
-        let message = format!("block {height} is not under the newest certified checkpoint");
+        let message = format!("block {height} is not covered by the newest certified checkpoint");
         let missing = || error(Code::NotFound, "BLOCK_NOT_FOUND", message);
         let block = block.ok_or_else(missing)?;
         let at = usize::try_from(height).unwrap();
