@@ -75,7 +75,6 @@ test("the hall sees every stage as it happens, also when the node behind the scr
   await page.waitForSelector(".winners li:nth-child(24)");
   await shot(page, "hall-certified");
   assert.deepEqual(await barriers(page), []);
-  await picture(page, "winners");
   await hall.close();
   await net.done;
   const standing = async (serial) => (await net.cairn("lottery", "check", await net.receipt(lottery, serial))).verdict;
@@ -206,7 +205,6 @@ test("anybody draws the lottery again, and sees what one digit changes", async (
   await page.waitForSelector(".otherwise .winners");
   assert.notEqual(await page.locator(".otherwise .winners").textContent(), first);
   await page.locator(".otherwise").scrollIntoViewIfNeeded();
-  await picture(page, "dice");
   assert.deepEqual(await barriers(page), []);
   await context.close();
 });
