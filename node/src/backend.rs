@@ -19,7 +19,7 @@ pub enum Backend {
     Replica(Arc<Replica>),
 }
 
-/// What proofs are made from.
+/// The source of certified views, from which proofs are made.
 pub trait Views {
     /// The newest certified view.
     fn view(&self) -> Option<Arc<View>>;
@@ -90,7 +90,7 @@ impl Backend {
         }
     }
 
-    /// Why this node stopped taking part, or following. `None` while it does.
+    /// Why this member stopped taking part, or this replica stopped following. `None` while it runs normally.
     pub fn stopped(&self) -> watch::Receiver<Option<String>> {
         match self {
             Backend::Member(core) => core.stopped(),

@@ -16,7 +16,6 @@
 //! verifies them at admission. Finally, proofs of codes from all parts of the map are measured
 //! after one warm-up pass. The values for 13 million codes are extrapolated from the depth of the
 //! map.
-//! more as it is deeper.
 #![allow(missing_docs, clippy::unwrap_used)]
 
 use std::collections::BTreeMap;
@@ -396,7 +395,7 @@ fn chain(key: &SigningKey) -> Chain {
     Chain::from_bytes(&canonical::encode(&genesis)).unwrap()
 }
 
-/// CPU time of this thread, as schedstat of proc(5) has it.
+/// CPU time of this thread, from schedstat in proc(5).
 fn thread_seconds() -> f64 {
     let stat = fs::read_to_string("/proc/thread-self/schedstat").unwrap_or_default();
     let nanoseconds = stat.split(' ').next().and_then(|f| f.parse::<u64>().ok());
@@ -407,7 +406,7 @@ fn thread_seconds() -> f64 {
 fn process_seconds() -> f64 {
     let stat = fs::read_to_string("/proc/self/stat").unwrap_or_default();
     let fields = stat.rsplit(')').next().unwrap_or_default().split(' ');
-    // Fields 14 and 15 of proc(5); behind the name the state is field 3.
+    // Fields 14 and 15 of proc(5). The first field after the name is field 3, the state.
     let ticks: u64 = fields
         .skip(12)
         .take(2)

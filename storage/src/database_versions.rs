@@ -49,8 +49,8 @@ pub trait DatabaseVersions: Send + Sync + 'static {
     /// same height. When this returns, the version itself is synced, too.
     fn create_snapshot(&self, height: u64) -> Result<(), DiskError>;
 
-    /// Stores a durable note about the snapshot at `height`. Snapshots without a note are removed
-    /// when the folder is opened again.
+    /// Durably stores a note (metadata) about the snapshot at `height`. Snapshots without a note
+    /// are removed when the folder is opened again.
     fn put_note(&self, height: u64, note: &[u8]) -> Result<(), DiskError>;
 
     /// The snapshots that have a note, in ascending order.

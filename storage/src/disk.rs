@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-/// How the message of [`DiskError::Full`] begins. It is also in the messages of what fails because of it.
+/// The prefix of the message of [`DiskError::Full`]. It also appears in the errors that this one causes.
 pub const DISK_FULL: &str = "the disk is full";
 
 /// Why a disk operation failed.
@@ -92,7 +92,7 @@ impl Limit {
         }
     }
 
-    /// True if, after `pairs` with `bytes` in all, a pair of `next` bytes is too much.
+    /// Whether another pair of `next` bytes would exceed the limit, after `pairs` pairs with `bytes` bytes.
     pub(crate) fn is_reached(&self, pairs: usize, bytes: usize, next: usize) -> bool {
         pairs >= self.pairs || (pairs > 0 && bytes.saturating_add(next) > self.bytes)
     }

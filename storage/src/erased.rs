@@ -1,4 +1,4 @@
-//! What it takes to remove erased bodies from the files of the state.
+//! Helpers that remove erased bodies from the files of the state.
 //!
 //! An erasure overwrites a body, and the old value stays in its table until a compaction includes both
 //! values and no snapshot can read the old one. `consensus` decides when that happens.
@@ -10,11 +10,12 @@ use cairn_ledger::state::Writes;
 
 use crate::disk::{Disk, DiskError};
 
-/// Bodies that lie within so many bytes share one compaction. It rewrites whole tables of 64 MiB, so one
-/// for each body would repeat work, and one for all could rewrite every body of a large ledger.
+/// Bodies that lie within this many bytes of each other share one compaction. It rewrites whole tables
+/// of 64 MiB, so one for each body would repeat work, and one for all could rewrite every body of a
+/// large ledger.
 const RANGE_BYTES: u64 = 256 << 20;
 
-/// How far erased bodies are gone from all files of a node.
+/// The progress of removing erased bodies from all files of a node.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Purged {
     /// The erasures in all blocks below this height are finished.

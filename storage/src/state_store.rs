@@ -158,7 +158,7 @@ impl StateStore {
         if !erased::any_in(writes) {
             return Ok(self.disk().write(&batch, Durability::Buffered)?);
         }
-        // A synced write passes the write-back buffer. Otherwise the snapshots of later blocks could be
+        // A synced write flushes the write-back buffer. Otherwise the snapshots of later blocks could be
         // older on disk than the erasure, and would keep its bodies.
         self.disk().write(&batch, Durability::Synced)?;
         self.readers.note_erasure();
@@ -170,7 +170,8 @@ impl StateStore {
         self.readers.any_before_erasure()
     }
 
-    /// How far erased bodies are gone from this node's files. A state without this record has everything to do.
+    /// The progress of removing erased bodies from this node's files. Without this record, all erasures are
+    /// unfinished.
     pub fn purged(&self) -> Result<Purged, StoreError> {
         let record = self.disk().get(&PURGED)?.unwrap_or_default();
         let parts = record.split_first_chunk();
@@ -180,7 +181,7 @@ impl StateStore {
         }))
     }
 
-    /// Records how far erased bodies are gone. If a crash loses this, the work is repeated.
+    /// Records the progress of removing erased bodies. If a crash loses this, the work is repeated.
     pub fn set_purged(&self, purged: Purged) -> Result<(), StoreError> {
         let mut batch = Batch::new();
         let record = [
@@ -254,7 +255,7 @@ impl StateStore {
     /// A snapshot of the current state, which later blocks do not change.
     pub fn snapshot(&self) -> Result<StateSnapshot, StoreError> {
         Ok(StateSnapshot {
-            // First, so that a snapshot that races with an erasure counts as older.
+            // Taken first, so that a snapshot that races with an erasure counts as older.
             _reader: self.readers.add(),
             disk: self.disk().snapshot()?,
         })

@@ -19,7 +19,7 @@ use crate::planted::Planted;
 use crate::rng::Rng;
 use crate::tampering;
 
-/// What the versions of one node keep until its next start.
+/// The state of one node's database versions that lasts until its next start.
 #[derive(Debug, Clone, Default)]
 pub struct Adopted {
     at: Arc<AtomicU64>,
@@ -43,7 +43,7 @@ pub struct FaultyDatabaseVersions {
     pub power: Power,
 }
 
-/// What is needed to make the power of a node fail during its own operations.
+/// The handles that are needed to cut a node's power during its own operations.
 #[derive(Debug, Clone)]
 pub struct Power {
     pub node: u64,

@@ -6,7 +6,7 @@ use cairn_storage::{Batch, Disk, Durability, LogStore, SignGuard, SimDatabaseVer
 
 use crate::world::{World, locked};
 
-/// One node's data. Clones are the same disks; the default is empty.
+/// One node's data. Clones share the disks; the default is empty.
 #[derive(Clone, Default)]
 pub struct Folders {
     raft: SimDisk,
@@ -32,7 +32,7 @@ impl Folders {
         copy
     }
 
-    /// The Raft log of one copy beside the state of another.
+    /// Combines the Raft log of one copy with the state of another.
     pub fn with_ledger_of(&self, other: &Folders) -> Folders {
         let (raft, ledger) = (self.copied().raft, other.copied().ledger);
         Folders { raft, ledger }
@@ -51,7 +51,7 @@ impl World {
         Folders { raft, ledger }
     }
 
-    /// From the next start on the node has this data.
+    /// Replaces the node's data, from its next start on.
     pub fn put_back(&self, id: u64, folders: Folders) {
         if let Some(node) = locked(&self.nodes).get_mut(&id) {
             node.raft = folders.raft;

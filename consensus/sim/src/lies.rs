@@ -420,7 +420,7 @@ impl Liar {
         .into()
     }
 
-    /// Whether this request asks what the sender voted for and signed before a restart.
+    /// Whether this request is a rollback check.
     pub fn is_rollback_check(&self, lane: Lane, request: &Bytes) -> bool {
         lane == Lane::Control && matches!(Kind::split(request), Some((Kind::RollbackCheck, _)))
     }

@@ -43,7 +43,7 @@ impl NetworkFaults {
     };
 }
 
-/// Replaces some bytes in the messages of one node to others by as many other bytes.
+/// Replaces a byte sequence in one node's outgoing messages with another of the same length.
 #[derive(Debug, Clone)]
 pub struct Lie {
     pub from: u64,
@@ -52,7 +52,7 @@ pub struct Lie {
     pub lie: Bytes,
 }
 
-/// What becomes of a request on its way, where a member lies or a test wants to.
+/// What happens to a request in transit, if a member lies or a test intervenes.
 pub enum Delivery {
     /// Sends it unchanged.
     Unchanged,
@@ -60,7 +60,7 @@ pub enum Delivery {
     Replaced(Bytes),
     /// Sends nothing, and notices after a while that no answer comes.
     Lost,
-    /// Sends nothing, and takes this for the answer.
+    /// Sends nothing, and returns this as the response.
     Answered(Bytes),
 }
 

@@ -1,8 +1,8 @@
 //! Raft's frames, as members send them, and the log entries and members in Raft's records.
 //!
 //! These types repeat the formats of `consensus`. Simulations read, make and alter frames with them
-//! and with nothing else. A test reads all that members send and writes it again: if a format changes
-//! here only or there only, it fails.
+//! and with nothing else. A test decodes and re-encodes every message that members send, so it fails
+//! if a format changes on one side only.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -13,18 +13,18 @@ pub type LogId = (u64, u64);
 pub type WireVote = (u64, Option<u64>, bool);
 /// Voters, and all nodes.
 pub type Members = (Vec<Vec<u64>>, Vec<(u64, ())>);
-/// The log entry that made them the members, and who they are.
+/// The log id of a configuration, and the configuration.
 pub type StoredMembers = (Option<LogId>, Members);
 
 /// A request with the time of its sender's clock.
 pub type Sent<T> = (u64, T);
-/// The vote that is asked for, the candidate's last entry, and whether its leader wants that.
+/// The requested vote, the candidate's last entry, and whether this is a leadership transfer.
 pub type Vote = (WireVote, Option<LogId>, bool);
 /// The answer: the voter's vote, whether it is granted, and the voter's last entry.
 pub type Voted = (WireVote, bool, Option<LogId>);
 /// The leader, the entry before, the entries, and the last committed one.
 pub type Append<B> = (WireVote, Option<LogId>, Vec<Entry<B>>, Option<LogId>);
-/// The leader, the next one, and the entry that the next one must have.
+/// The leader, its successor, and the entry that the successor must have.
 pub type Transfer = (WireVote, u64, Option<LogId>);
 /// The last entry in a snapshot, its members, and an empty name.
 pub type Position = (Option<LogId>, StoredMembers, String);

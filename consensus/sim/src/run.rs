@@ -36,7 +36,7 @@ where
     (ran.answer, ran.hash)
 }
 
-/// Runs one simulation, and also returns its notes. Panics where [`try_simulate`] has no answer.
+/// Runs one simulation, and also returns its notes. Panics if [`try_simulate`] returns an error.
 pub fn simulate_noted<T, F>(
     seed: u64,
     setup: Setup,
@@ -55,8 +55,8 @@ where
     }
 }
 
-/// Runs one simulation. Whatever the scenario checks, it has no answer if anything panicked, or if a
-/// node stopped unexpectedly.
+/// Runs one simulation. Whatever the scenario checks, it fails if anything panicked, or if a node
+/// stopped unexpectedly.
 pub fn try_simulate<T, F>(
     seed: u64,
     setup: Setup,

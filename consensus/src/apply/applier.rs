@@ -193,7 +193,7 @@ impl Applier {
             .block_computed(&block.header, &block.header_bytes, &block.header_hash)
             .map_err(io::Error::other)?;
         self.commit(&block.writes, position)?;
-        // Before the block can become a view.
+        // Recorded before the block can become a view, so that replicas find its changes.
         let heights = block.header.height.saturating_sub(1)..block.header.height;
         self.ledger.map_changes.record(heights, &block.writes);
         (self.snapshots.erasures).block_applied(&self.store, block.header.height, &block.writes)?;

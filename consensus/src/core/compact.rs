@@ -15,7 +15,7 @@ use crate::snapshot::Snapshots;
 use crate::threads::run_blocking;
 use crate::types::Types;
 
-/// Less than the deadline of a call.
+/// Shorter than the deadline of an RPC.
 const TIMEOUT: Duration = Duration::from_secs(45);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 

@@ -175,8 +175,8 @@ pub enum InitError {
     /// do.
     #[error("this node already has a Raft log: the cluster is formed")]
     AlreadyFormed,
-    /// Too few of the other members answered what this node voted for and signed before. Start them
-    /// and try again. If this node has stopped, its log says why.
+    /// Too few of the other members answered the rollback check. Start them and try again. If this
+    /// node has stopped, its log says why.
     #[error(
         "this node is waiting for the other members to answer its rollback check: start them, then try again"
     )]

@@ -43,7 +43,7 @@ use crate::types::{LogId, Membership, Types, VoteMessage, to_bytes};
 /// may have 256 KiB. A member that needs more asks again.
 const MAX_CHANGES: usize = 16;
 
-/// The answer to votes, appends and snapshots while this node still asks the others (`recovery::rollback`).
+/// The response to votes, appends and snapshots until the rollback check has passed (`recovery::rollback`).
 const NOT_READY: &str =
     "not ready: this node is waiting for the other members to answer its rollback check";
 
@@ -61,8 +61,8 @@ pub(crate) async fn handle(
     lane: Lane,
     request: Bytes,
 ) -> Result<Bytes, String> {
-    // A member that left may still have to vote for the configuration without it, and the node of a
-    // prepared change has to get ready. Both may ask what they need for their start.
+    // A removed member may still have to vote for the configuration without it, and the node of a
+    // prepared change has to catch up. Both may send the requests that they need at startup.
     if lane == Lane::Control {
         match RequestKind::split(&request) {
             Some((RequestKind::RollbackCheck, _)) => return rollback_check(shared, from).await,
@@ -73,7 +73,7 @@ pub(crate) async fn handle(
         }
     }
     if !shared.cosigner.epochs().borrow().has(from) {
-        // It left and its node still runs, or it is a new member that this node does not know yet.
+        // It was removed and its node still runs, or it is a new member that this node does not know yet.
         return Err(format!("{from} is not a member, as far as this node knows"));
     }
     match lane {
@@ -145,8 +145,9 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
     let Some(unexpected) = unexpected else {
         return answer(shared.follower.append(request).await);
     };
-    // A leader that looks for the end of this node's log sends entries from anywhere in its own, and
-    // these may be several changes ahead. It has to be told that they do not follow.
+    // A leader that probes for the end of this node's log sends entries from anywhere in its own, and
+    // these may be several membership changes ahead. It needs a log conflict as the response, not a
+    // rejection.
     request.entries.clear();
     request.leader_commit = None;
     let probed = shared.follower.append(request).await;
@@ -269,7 +270,7 @@ fn cosignature(shared: &Shared, from: u64, body: Bytes) -> Result<Bytes, String>
         return Err("a header hash must have 32 bytes".to_owned());
     }
     match shared.cosigner.receive(from, &notice) {
-        // Members that answer count as taking part.
+        // A stopped node returns an error, because members that answer are counted as available.
         Ok(_) if shared.stopped.cause().is_some() => Err(stopped_for(shared.stopped.reason())),
         Ok(mut answer) => {
             answer.keys = Some(shared.submitter.presence.own_keys.clone());

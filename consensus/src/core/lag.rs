@@ -71,7 +71,7 @@ impl LagDetector {
         // Right after a start or a disconnection, the node may lack any number of blocks.
         let mut late = !std::mem::replace(&mut self.heard, true);
         if let Some(reached) = self.goal.take_if(|goal| goal.height <= tip) {
-            // A node that took long for these blocks is as late with those that the others have now.
+            // If the node was slow to reach this height, it is assumed to lag behind the current one, too.
             late = now.duration_since(reached.set) >= GRACE_PERIOD;
         }
         if self.goal.is_none() && newest > tip {

@@ -61,7 +61,7 @@ use crate::stop::StopSignal;
 
 /// How long forming a cluster waits for the other members, which may still be starting.
 const INITIALIZE_TIMEOUT: Duration = Duration::from_secs(15);
-/// Why a member takes no part whose proof of its keys is not valid.
+/// The status of a member whose key proof is invalid.
 const OTHER_KEYS: &str = "its node runs with another cosigning key or raft_id than the member set lists; restart it with the right ones";
 
 /// A running member. Clones refer to the same one.
@@ -72,8 +72,8 @@ pub struct Core {
 
 impl Core {
     /// Starts the member on its disks. It takes part as soon as enough other members have answered
-    /// what it voted for and signed before. If the cluster is not formed yet, it waits for
-    /// [`Core::initialize`] on this node or another.
+    /// its rollback check. If the cluster is not formed yet, it waits for [`Core::initialize`] on
+    /// this node or another.
     pub async fn start(config: CoreConfig) -> Result<Core, StartError> {
         Self::start_as(config, StartMode::Member).await
     }
@@ -266,8 +266,8 @@ impl Core {
             && !self.shared.released.load(Ordering::Relaxed)
     }
 
-    /// Takes the changes of members with which another member explains why it no longer connects to
-    /// this node. They are verified, so a false claim has no effect.
+    /// Accepts the membership changes with which another member explains why it no longer connects
+    /// to this node. They are verified, so a false claim has no effect.
     pub fn accept_notice(&self, changes: &[v1::EpochChange]) {
         if self.shared.cosigner.learn(changes).is_ok() && self.standing().has_ended() {
             self.shared.released.store(true, Ordering::Relaxed);
@@ -321,7 +321,7 @@ impl Core {
         self.shared.stopped.subscribe()
     }
 
-    /// Stops this node from outside, and has the cause of its stop.
+    /// The signal with which other parts stop this node, and which records the cause.
     pub fn stop_signal(&self) -> &StopSignal {
         &self.shared.stopped
     }
@@ -433,7 +433,7 @@ impl Core {
         self.shared.transfer.to_best(timeout).await;
     }
 
-    /// Has `target` lead or, without one, any other member. Returns the leader.
+    /// Transfers leadership to `target` or, without one, to any other member. Returns the new leader.
     pub async fn transfer_leadership_to(&self, target: Option<u64>) -> Result<u64, TransferError> {
         self.shared.transfer.on_request(target).await
     }

@@ -49,7 +49,7 @@ impl QuorumMonitor {
             }
             let was_lost = self.quorum.borrow().is_some_and(|quorum| quorum.is_lost());
             match found {
-                // Others do not answer a node that is no member, and that is no fault of theirs.
+                // Members do not answer a non-member, so their silence does not mean that the quorum is lost.
                 _ if !self.epochs.borrow().has(self.me) => {}
                 Some(quorum) if quorum.is_lost() && !was_lost => {
                     tracing::warn!("{quorum}: start the members that are down");

@@ -51,8 +51,7 @@ pub(crate) struct Shared {
     pub(crate) tracker: Arc<Tracker>,
     pub(crate) queue: Arc<Queue>,
     pub(crate) stopped: StopSignal,
-    /// Whether enough others have answered what this node voted for and signed before. Until then,
-    /// it does not take part.
+    /// Whether the rollback check has passed. Until then, this node neither votes nor cosigns.
     pub(crate) ready: watch::Sender<bool>,
     pub(crate) reachable: watch::Sender<Arc<v1::MemberSet>>,
     pub(crate) checks: MessageChecks,

@@ -463,7 +463,7 @@ fn spawn_membership(shared: &Shared) -> [JoinHandle<()>; 3] {
     membership.spawn()
 }
 
-/// Asks the other members what this node voted for and signed, and then lets it take part.
+/// Runs the rollback check, and then lets this node vote and cosign.
 fn spawn_rollback_check(shared: &Shared) -> JoinHandle<()> {
     let check = RollbackCheck {
         checks: shared.checks.clone(),

@@ -23,7 +23,7 @@ pub struct PeerView {
     pub clock_ahead_ms: Option<i64>,
     /// The round trip to it, if it ever answered.
     pub round_trip: Option<Duration>,
-    /// Why it takes no part although there is a connection to it.
+    /// Why it does not take part in consensus although it is connected.
     pub takes_no_part: Option<String>,
 }
 
@@ -33,7 +33,7 @@ pub struct CoreStatus {
     /// This member's `raft_id`.
     pub raft_id: u64,
     /// "leader", "follower", "candidate", "learner" or "shutdown". "asking": the node does not take
-    /// part yet, because too few others have answered what it voted for and signed before.
+    /// part yet, because too few others have answered its rollback check.
     pub raft_state: &'static str,
     /// Raft's term.
     pub term: u64,
@@ -63,7 +63,7 @@ pub struct CoreStatus {
     pub peers: Vec<PeerView>,
     /// The new nodes of the prepared change of members, if there is one.
     pub prepared: Option<Vec<v1::PreparedNode>>,
-    /// What differs between this node and what the members list for it, and the number that they list.
+    /// The setting of this node that differs from the member set, and the `raft_id` in that set.
     pub wrong_setting: Option<(WrongSetting, u64)>,
     /// The longest round trip to another member that the timing settings allow.
     pub longest_round_trip: Duration,

@@ -74,7 +74,7 @@ impl CosignError {
     }
 }
 
-/// Where the newer data of a node may be, and what to do.
+/// Advice for the operator on where to find the node's newer data.
 fn newer_data(held: Option<u64>) -> &'static str {
     match held {
         None => {

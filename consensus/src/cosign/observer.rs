@@ -7,8 +7,9 @@
 //! so a lying member stops nobody. "No cosignature" and "height 0", the genesis, are different
 //! answers. Whom to ask, and for how long, is in `recovery::rollback`.
 //!
-//! These cosignatures also show how far ledger time and the clocks have come. So a timestamp in the
-//! Raft log that is ahead of real time is accepted if clocks were wrong when it was made.
+//! These cosignatures also show which times the ledger and the members' clocks have reached. So a
+//! timestamp in the Raft log that is ahead of real time is accepted if clocks were wrong when it
+//! was made.
 
 use std::collections::BTreeMap;
 

@@ -84,7 +84,8 @@ impl LeadershipTransfer {
     pub(crate) async fn step_down(&self, term: u64, target: Option<u64>) -> bool {
         match target {
             Some(target) => {
-                // Under load, it lacks the newest entries when it is asked first, and does nothing.
+                // Under load, the target may lack the newest entries at the first request, and then starts no
+                // election.
                 if !self.to(target).await {
                     self.to(target).await;
                 }
@@ -96,7 +97,7 @@ impl LeadershipTransfer {
         vote_for_nobody(&self.raft, term + 1).await
     }
 
-    /// Has `target` lead or, without one, any other member. Returns the leader.
+    /// Transfers leadership to `target` or, without one, to any other member. Returns the new leader.
     pub(crate) async fn on_request(&self, target: Option<u64>) -> Result<u64, TransferError> {
         let is_wanted = |leader| target.map_or(leader != self.me, |target| leader == target);
         let (mut leader, mut term) = self.leader_from(0).await?;
@@ -108,7 +109,7 @@ impl LeadershipTransfer {
         }
         // If the successor loses its election, this node often wins the next one.
         for _ in 0..ATTEMPTS {
-            // A leader that has begun to hand over takes no entries, so it begins only if that can succeed.
+            // A leader accepts no entries during a transfer, so it begins one only if it can succeed.
             let mut fit = self
                 .successors()
                 .into_iter()

@@ -138,7 +138,7 @@ async fn expire_lease(raft: &RaftHandle, leader: u64, term: u64, me: u64) -> Opt
         let voters = state.membership_state.effective().voter_ids();
         let left: Vec<u64> = voters.filter(|voter| *voter != leader).collect();
         let place = left.iter().filter(|voter| **voter < me).count() as u64;
-        // Another member is first in each term, because nobody may end terms too often.
+        // The order rotates with the term, because each member's new terms are rate-limited.
         let turn = (place + term) % left.len().max(1) as u64;
         (*state.vote_ref(), turn)
     };

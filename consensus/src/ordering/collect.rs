@@ -2,7 +2,7 @@
 //!
 //! A block has a fixed cost of about thirty entries, in messages, syncs and pages of the map. So
 //! while many clients submit entries, the sequencer waits as long as further ones keep arriving.
-//! After a short block it does not wait at all, so a lone write is not delayed.
+//! After a short block it does not wait at all, so a single write is not delayed.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use crate::pending::queue::LONG_PROPOSAL;
 
 /// With at least this many entries in a block, many clients submit entries at the same time.
 const MANY_ENTRIES: usize = 8;
-/// If no entry arrives for this long, all clients wait for their answers.
+/// If no entry arrives for this long, all clients are assumed to be waiting for their responses.
 const QUIET: Duration = Duration::from_millis(2);
 /// The longest time from one proposal to the next one, if that has entries.
 const MAX_INTERVAL: Duration = Duration::from_millis(15);

@@ -12,9 +12,10 @@ use prost::Message as _;
 use crate::pending::rejected::SubmitRejected;
 use crate::raft::presence::Presence;
 
-/// The member that should lead instead of this node before the change is queued, because it removes
-/// this node. From its certificate on, the others reject this node's appends. As leader it would be
-/// left with entries that they lack, and so refuse them a vote that they may need.
+/// The member to which leadership should be transferred before the change is queued, because the
+/// change removes this node. Once it is certified, the others reject this node's appends. As
+/// leader, this node would be left with entries that they lack, and would refuse them a vote that
+/// they may need.
 pub(super) fn successor(
     entry: &v1::SignedEntry,
     current: &v1::MemberSet,
@@ -59,7 +60,7 @@ pub(super) fn check(
     if next.epoch <= current.epoch {
         return Ok(());
     }
-    // Only a prepared change gives numbers to nodes that are no members yet.
+    // Only a prepared change assigns a `raft_id` to a node that is not a member yet.
     let member = |id| current.members.iter().find(|member| member.raft_id == id);
     let is_ready = |new: &v1::Member| {
         presence.has_caught_up(new.raft_id) && presence.has_keys_of(new) == Some(true)

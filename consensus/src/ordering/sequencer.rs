@@ -93,7 +93,7 @@ struct LeaderTerm {
     collector: Collector,
     /// The height and time of the newest certificate in a proposal.
     certificate: (u64, u64),
-    /// A certified header, and from when on the rules want a block after it.
+    /// A certified header, and the time from which the rules need another block after it.
     wanted_at: Option<(Hash, Option<u64>)>,
 }
 
@@ -177,8 +177,8 @@ impl Sequencer {
             return Due::Never;
         };
         let checkpoint = view.checkpoint();
-        // Before edition 5, an older program may lead, which makes no such blocks. Offices must not
-        // come to rely on something that depends on who leads.
+        // Before edition 5, the leader may run an older version, which does not make these blocks.
+        // Offices must not rely on behaviour that depends on which node is the leader.
         if !edition::BLOCKS_ON_DEMAND.is_in(checkpoint.header().rules_version) {
             return Due::Never;
         }
@@ -191,7 +191,7 @@ impl Sequencer {
                         .insert((checkpoint.header_hash(), at))
                         .1
                 }
-                // Blocks read the same values, and the node stops if that fails.
+                // Apply reads the same values, and stops the node if that fails.
                 Err(_) => None,
             },
         };

@@ -85,7 +85,7 @@ impl Submitter {
             let entry = match self.precheck(entry, awaited) {
                 Ok(Some(entry)) => match lost {
                     None => Arc::new(entry),
-                    // Nobody could record it before the client gives up.
+                    // Without a quorum, the entry could not be committed before the client times out.
                     Some(quorum) => {
                         answers[place..].fill(Err(SubmitRejected::NoQuorum(quorum)));
                         break;

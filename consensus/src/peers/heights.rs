@@ -1,4 +1,4 @@
-//! The heights up to which the other members say that they signed, and when each was heard last.
+//! The heights that the other members report having signed, and when each member last answered.
 //!
 //! They show whether this node lacks blocks (`core::lag`). A member may claim any height, so one counts only
 //! if more members claim it than may lie.
@@ -16,7 +16,7 @@ use crate::locked;
 #[derive(Debug, Default)]
 pub(crate) struct Heights {
     heard: Mutex<BTreeMap<u64, (u64, Instant)>>,
-    /// Some member was heard.
+    /// Notified when a member reports its height.
     changed: Notify,
 }
 
@@ -30,7 +30,7 @@ impl Heights {
         self.changed.notify_one();
     }
 
-    /// Returns when a member was heard since the last call.
+    /// Returns once a member has reported its height since the last call.
     pub(crate) async fn changed(&self) {
         self.changed.notified().await;
     }

@@ -1,8 +1,8 @@
-//! Whether a node runs with the keys and the number that a member set gives it.
+//! Whether a node runs with the keys and the `raft_id` that a member set gives it.
 //!
-//! The transport authenticates only the network key. A node with another cosigning key or number would
-//! acknowledge entries, but cosign nothing. So each node signs its number and its peer id with its
-//! cosigning key, and sends this proof with its answers to cosignatures.
+//! The transport authenticates only the network key. A node with another cosigning key or `raft_id`
+//! would acknowledge entries, but cosign nothing. So each node signs its `raft_id` and its peer id
+//! with its cosigning key, and sends this proof with its answers to cosignatures.
 
 use cairn_ledger::ed25519;
 use cairn_ledger::epochs::NodeKeys;
@@ -15,11 +15,11 @@ const TAG: &[u8] = b"cairn v1 node keys";
 /// The setting of a node that differs from what a member set lists for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum WrongSetting {
-    /// The set has its network key under another number.
+    /// The set lists its network key under another `raft_id`.
     RaftId,
-    /// The set has its number with another cosigning key.
+    /// The set lists its `raft_id` with another cosigning key.
     CosignKey,
-    /// The set has its number with another network key.
+    /// The set lists its `raft_id` with another network key.
     NetworkKey,
 }
 
@@ -36,15 +36,16 @@ pub(crate) fn sign(chain_id: &Hash, node: &NodeKeys, key: &SigningKey) -> v1::Ke
     }
 }
 
-/// Whether `proof`, which came from the network key of `member`, is for its number and cosigning key.
+/// Whether `proof`, which came from the network key of `member`, is for its `raft_id` and cosigning key.
 pub(crate) fn proves(chain_id: &Hash, proof: &v1::KeyProof, member: &v1::Member) -> bool {
     let message = message(chain_id, member.raft_id, &member.peer_id);
     proof.raft_id == member.raft_id
         && ed25519::verify(&member.cosign_key, &message, &proof.signature)
 }
 
-/// What is wrong with `node` by the first of `sets` that has its network key or its number, and the number
-/// that it has there. `None`: a set lists it as it runs, or none lists it.
+/// Compares `node` with the first of `sets` that lists its network key or its `raft_id`. Returns the
+/// setting that differs, and the `raft_id` in that set. `None`: a set lists it correctly, or none lists
+/// it.
 pub(crate) fn wrong_setting(
     node: &NodeKeys,
     sets: &[&v1::MemberSet],

@@ -16,8 +16,8 @@ use crate::locked;
 /// The fastest of this many newest answers counts. A busy processor delays some answers, a slow
 /// link all of them.
 const RTT_WINDOW: usize = 4;
-/// A member that has not answered for this time takes no part. A shorter silence is usual: a new
-/// connection, or a busy machine.
+/// A member that has not answered for this time counts as unavailable. A shorter silence is usual:
+/// a new connection, or a busy machine.
 const SILENT_AFTER: Duration = Duration::from_secs(3);
 
 /// The measurements of all links.
@@ -125,8 +125,8 @@ impl Links {
         answering.map(|(member, _)| *member).collect()
     }
 
-    /// Whether `member` has not answered for [`SILENT_AFTER`]. One that was asked nothing yet
-    /// answers if it is `connected`.
+    /// Whether `member` has not answered for [`SILENT_AFTER`]. Before the first request to it, a
+    /// member counts as responsive if it is `connected`.
     pub(crate) fn is_silent(&self, member: u64, connected: bool) -> bool {
         let since = match locked(&self.links).get(&member) {
             Some(link) => link.silent_since,
@@ -135,7 +135,7 @@ impl Links {
         since.is_some_and(|since| since.elapsed() >= SILENT_AFTER)
     }
 
-    /// Why `member` takes no part although there is a connection to it.
+    /// Why `member` does not take part in consensus although it is connected.
     pub(crate) fn takes_no_part(&self, member: u64) -> Option<String> {
         if !self.is_silent(member, true) {
             return None;

@@ -12,7 +12,7 @@ use tokio::time::Instant;
 
 use crate::locked;
 
-/// Short enough for an operator who watches the log, and at most some thousand lines a day.
+/// The minimum interval between two log lines for one problem. It allows at most a few thousand lines a day.
 const LOG_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The kinds of problems, which are counted separately for each member.

@@ -58,7 +58,7 @@ pub enum SubmitRejected {
         "after this change of members, too few of them would run, and the ledger would stop; start the members that are down (cairn member status), or let new nodes catch up first (cairn member propose --prepare)"
     )]
     TooFewMembersRun,
-    /// A new node of the prepared change does not run, lacks blocks, or has not proved its keys and number.
+    /// A new node of the prepared change does not run, lacks blocks, or has not proved its keys and `raft_id`.
     #[error(
         "a new node of the prepared change has not caught up, or has not proved the keys and the raft_id that the change lists for it; start it, check it with cairn-node status, and submit again"
     )]

@@ -1,9 +1,9 @@
-//! Lets the commit index travel with the next append, while no follower waits for it.
+//! Piggybacks the commit index on the next append, unless a follower is waiting for it.
 //!
 //! After each commit, openraft sends every follower an append without entries, a *commit notice*.
 //! That doubles the messages of a block. A follower needs the notice at once only to cosign a
-//! checkpoint, or to answer a client whose entry it forwarded. Every later request has the same
-//! or a higher commit index, so a notice that it overtakes can be dropped.
+//! checkpoint, or to answer a client whose entry it forwarded. Every later request has the same or
+//! a higher commit index, so it supersedes a delayed notice.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -12,7 +12,7 @@ use std::time::Duration;
 use futures::{Stream, StreamExt as _, stream};
 use tokio::time::{Instant, timeout_at};
 
-/// The longest delay. An idle leader proposes a checkpoint before it is over.
+/// The longest delay of a notice. An idle leader proposes a checkpoint within this time.
 const MAX_DELAY: Duration = Duration::from_millis(25);
 
 /// Shared by the sequencer and the connections to followers.
@@ -29,7 +29,7 @@ impl CommitNotices {
         }
     }
 
-    /// The requests for one follower, without the notices that a later request overtakes.
+    /// The requests for one follower, without the notices that a later request supersedes.
     pub(crate) fn delay<T>(
         self,
         requests: impl Stream<Item = T> + Unpin,

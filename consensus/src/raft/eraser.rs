@@ -1,7 +1,7 @@
 //! Removes erased bodies from the files of a running node.
 //!
-//! An erasure waits for others, unless somebody needs it finished. All that are pending then share these
-//! steps, while entries are recorded as usual:
+//! Erasures are delayed and batched, unless something needs them finished at once. All that are pending
+//! then share these steps, while entries are recorded as usual:
 //!
 //! 1. The tables of the state with their bodies are compacted, once no read can see the bodies.
 //! 2. A new snapshot replaces all others, which are hard links to the old tables.

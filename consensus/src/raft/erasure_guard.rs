@@ -2,7 +2,7 @@
 //!
 //! Until an erasure is finished, the Raft log and the snapshots have its bodies. A node that needs them
 //! waits, and the erasure is finished at once. That takes a new certificate, for which the ledger may need
-//! this very node. So if the ledger stands still, the node gets what there is, and erases it itself.
+//! this very node. So if the ledger is stalled, the node receives the bodies, and erases them itself.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,7 +22,7 @@ use crate::snapshot::erasures::ErasureStep;
 use crate::snapshot::{Snapshots, StoredSnapshot};
 use crate::types::{Entry, Types};
 
-/// Without a certificate for this time, the ledger stands still. Members renew theirs every 3 s.
+/// Without a certificate for this time, the ledger counts as stalled. Members renew theirs every 3 s.
 const STALLED_AFTER: Duration = Duration::from_secs(15);
 
 /// Decides whether entries or a snapshot may be sent.
@@ -36,8 +36,8 @@ pub(crate) struct ErasureGuard {
 }
 
 impl ErasureGuard {
-    /// Fails if one of these entries of the Raft log has an erased body. Raft keeps trying a node that is
-    /// not connected, which is no reason to hurry.
+    /// Fails if one of these entries of the Raft log has an erased body. Raft's retries to a disconnected
+    /// node do not bring the erasure forward.
     pub(crate) fn check_entries(
         &self,
         entries: &[Entry],
@@ -63,7 +63,8 @@ impl ErasureGuard {
         self.hold_if(erasure.is_some_and(|erasure| snapshot.compacted < erasure.height))
     }
 
-    /// The position of the body's block would not do: after a change of leaders, an entry can be proposed twice.
+    /// The position of the body's block is not sufficient: after a change of leaders, an entry can be proposed
+    /// twice.
     fn has_erased_body(&self, entry: &Entry) -> bool {
         let EntryPayload::Normal(payload) = &entry.payload else {
             return false;

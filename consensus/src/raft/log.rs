@@ -1,9 +1,9 @@
 //! The Raft log for openraft, on top of [`LogStore`], with the only place that syncs it.
 //!
-//! Entries are readable as soon as they are appended, and count once a sync has covered them. One
-//! thread syncs for all callbacks that wait. A vote is synced before it is answered. After a failed
-//! sync, all later operations fail too, and Raft stops. Reads are limited in bytes. The content of
-//! entries is not interpreted, except by [`LogHashes`].
+//! Entries are readable as soon as they are appended, and are durable once a sync has covered them.
+//! One thread syncs for all callbacks that wait. A vote is synced before it is answered. After a
+//! failed sync, all later operations fail too, and Raft stops. Reads are limited in bytes. The
+//! content of entries is not interpreted, except by [`LogHashes`].
 
 use std::fmt::Debug;
 use std::io;
@@ -145,7 +145,7 @@ impl RaftLog {
         Ok(log)
     }
 
-    /// Reads the newest proposal in the log, so that the next one can name it.
+    /// Reads the newest proposal in the log, so that the next one can refer to it.
     fn load_newest_hash(&self) -> io::Result<()> {
         let mut next = self.store.last_index();
         while let Some(index) = next {

@@ -15,7 +15,7 @@ use crate::raft::handle::RaftHandle;
 
 /// A node has caught up if it lacks fewer log entries than this. It gets the rest in one append.
 const CAUGHT_UP_WITHIN: u64 = 64;
-/// And if it has acknowledged a message of the leader within this time.
+/// It must also have acknowledged a message from the leader within this time.
 const ACKNOWLEDGED_WITHIN: Duration = Duration::from_secs(3);
 
 /// The leader's view of the other nodes.
@@ -30,16 +30,16 @@ pub(crate) struct Presence {
 }
 
 impl Presence {
-    /// Whether a member is connected and takes part with its keys, as far as this node can know. It may
-    /// lack blocks.
+    /// Whether a member is connected and takes part with the right keys, as far as this node can know.
+    /// It may lack blocks.
     pub(crate) fn runs(&self, member: &v1::Member) -> bool {
         let id = member.raft_id;
         (id == self.me || self.network.connected(id) && !self.links.is_silent(id, true))
             && self.has_keys_of(member) != Some(false)
     }
 
-    /// Whether the node of `member` has proved its keys and its number. `None`: it does not answer, or has an
-    /// older version.
+    /// Whether the node of `member` has proved its keys and its `raft_id`. `None`: it does not answer, or has
+    /// an older version.
     pub(crate) fn has_keys_of(&self, member: &v1::Member) -> Option<bool> {
         let proof = match member.raft_id == self.me {
             true => self.own_keys.clone(),

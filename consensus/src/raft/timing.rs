@@ -71,8 +71,7 @@ impl Timing {
             // Off by default. Without it, a node that comes back could replace a leader that the
             // others still follow.
             enable_pre_vote: Some(true),
-            // Enabled once enough others have answered what this node voted for and signed
-            // (`recovery::rollback`).
+            // Enabled once the rollback check has passed (`recovery::rollback`).
             enable_elect: false,
             // A restarted leader must be elected again, because the first proposal of a leadership
             // requests a checkpoint.

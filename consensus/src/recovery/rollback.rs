@@ -12,8 +12,8 @@
 //! detected: a vote or cosignature that reached only members that are down now. Answers are checked
 //! in `cosign`.
 //!
-//! The answers also say under which number the others know this node's network key. A node with another
-//! `raft_id` stops: it would acknowledge entries as one member, and cosign as none.
+//! The answers also say under which `raft_id` the others know this node's network key. A node with
+//! another `raft_id` stops: it would acknowledge entries as one member, and cosign as none.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -55,7 +55,7 @@ pub(crate) struct RollbackCheck {
 enum Answers {
     /// The highest term that they know.
     Term(u64),
-    /// They know this node under this number, which is not its own.
+    /// They know this node under this `raft_id`, which differs from its own.
     OtherNumber(u64),
 }
 

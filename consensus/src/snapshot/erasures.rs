@@ -2,7 +2,7 @@
 //!
 //! Apply notes each erasure. At a start, they are found again in the blocks that the state does not list
 //! as finished, so nothing is lost in a crash, and those of an older program are found, too. A state from
-//! elsewhere lists none as finished. `raft::eraser` removes the bodies.
+//! another node or a backup lists none as finished. `raft::eraser` removes the bodies.
 
 use std::io;
 use std::sync::Mutex;
@@ -18,7 +18,8 @@ use tokio::time::Instant;
 
 use crate::locked;
 
-/// While nothing is pending, the state records that after so many blocks. A start reads the later ones.
+/// While no erasure is pending, the state records this fact every so many blocks. Startup scans only the later
+/// blocks.
 const RECORD_EVERY_BLOCKS: u64 = 64;
 
 /// What the removal of erased bodies is doing, or waits for.
@@ -63,7 +64,7 @@ struct Inner {
     pending: Vec<Erasure>,
     /// Whether the ledger has had an erasure.
     has_any: bool,
-    /// The erasures up to this height do not wait for others.
+    /// The erasures up to this height are finished without the usual delay.
     requested: u64,
     /// The bodies of the erasures up to this height are gone from the current state's files.
     compacted: u64,
@@ -88,7 +89,7 @@ pub(crate) fn body_keys<'a>(erasures: impl IntoIterator<Item = &'a Erasure>) -> 
 }
 
 impl Erasures {
-    /// Begins anew with the state in `store`.
+    /// Reloads the pending erasures from the state in `store`.
     pub(crate) fn load(&self, store: &StateStore) -> io::Result<()> {
         let pending = unfinished(store)?;
         let has_any = store.purged().map_err(io::Error::other)?.has_erasures || !pending.is_empty();
@@ -201,8 +202,8 @@ impl Erasures {
         Ok((done, took.unwrap_or_default()))
     }
 
-    /// `delay` is how long an erasure waits for others. It counts from the time of its block, so a restart
-    /// does not prolong it.
+    /// The status for operators. `delay` is how long an erasure waits to be batched with later ones. It
+    /// counts from the time of its block, so a restart does not prolong it.
     pub(crate) fn status(&self, delay: Duration, now_ms: u64) -> PendingErasures {
         let inner = locked(&self.inner);
         let oldest = inner.pending.first().filter(|_| inner.requested == 0);

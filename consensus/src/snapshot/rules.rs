@@ -9,7 +9,7 @@ pub const SNAPSHOT_EVERY_BLOCKS: u64 = 5_000;
 /// Each snapshot flushes a memtable, which takes the apply thread about 0.2 s.
 pub const SNAPSHOT_EVERY_BYTES: u64 = 64 << 20;
 
-/// How long an erasure waits for others. The other half of an hour is for the work.
+/// How long an erasure waits to be batched with later ones. This leaves half an hour for the removal itself.
 const AFTER_ERASURE: Duration = Duration::from_secs(1_800);
 
 /// When snapshots are made.

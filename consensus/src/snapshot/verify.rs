@@ -1,4 +1,4 @@
-//! Verifies a state from elsewhere: a received snapshot, or a backup.
+//! Verifies a state that this node did not compute: a received snapshot, or a backup.
 //!
 //! [`check`] verifies all of it: the members' certificate under the ledger's genesis, the newest
 //! block, the whole log and map, every other certificate, and Raft's position.

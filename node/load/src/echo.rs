@@ -48,7 +48,7 @@ impl Echo {
             server = server.tls_config(tls).map_err(io::Error::other)?;
         }
         let (_stop, stopped) = oneshot::channel();
-        // Two bytes of a message of some thousand are the field's number and length.
+        // A message of a few thousand bytes also has a field tag and a length.
         let answer = Answer(Bytes::from(vec![7; bytes]));
         std::thread::spawn(move || {
             on_start();
@@ -58,7 +58,7 @@ impl Echo {
                     let _ = stopped.await;
                 },
             );
-            // Who calls sees that it ended, and why is of no use to them.
+            // Clients notice that the server has ended, and do not need the reason.
             let _ = runtime.block_on(served);
         });
         Ok(Echo { address, _stop })

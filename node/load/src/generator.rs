@@ -110,7 +110,7 @@ impl LoadGenerator {
     }
 }
 
-/// One connection, and those who call over it.
+/// One connection, and the simulated users who share it.
 struct Client {
     generator: Arc<LoadGenerator>,
     number: usize,
@@ -120,7 +120,7 @@ struct Client {
     next: Instant,
     batch_size: u32,
     interval: Duration,
-    /// Due, and not sent yet; the oldest first.
+    /// Calls that are due and not sent yet, oldest first.
     waiting: VecDeque<Attempt>,
     /// Retries by their due time, each with its number.
     retry_queue: BinaryHeap<Reverse<(Instant, u8)>>,
@@ -129,7 +129,7 @@ struct Client {
     tally: Tally,
 }
 
-/// What calls go over.
+/// The transport of a connection.
 trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
 
 impl<S: AsyncRead + AsyncWrite + Send + Unpin> Stream for S {}
@@ -140,7 +140,7 @@ pub fn source(network: u8, number: usize) -> Ipv4Addr {
     Ipv4Addr::new(127, network, octet(number / ADDRESSES), 1 + octet(number))
 }
 
-/// A connection of which the node sees `from` as the caller.
+/// Connects with `from` as the source address.
 pub async fn connect(from: Ipv4Addr, to: SocketAddr) -> io::Result<TcpStream> {
     let socket = TcpSocket::new_v4()?;
     socket.bind((from, 0).into())?;
@@ -151,11 +151,11 @@ pub async fn connect(from: Ipv4Addr, to: SocketAddr) -> io::Result<TcpStream> {
 
 /// A time below `max` milliseconds, so that retries do not coincide.
 fn random_delay(max: u64) -> Duration {
-    // Without randomness all of them wait for as long as they may.
+    // Without randomness, every client waits the maximum time.
     Duration::from_millis(getrandom::u64().map_or(max, |random| random % max))
 }
 
-/// Sends some of what there is to send, or else what the connection keeps back, as TLS does.
+/// Writes some pending bytes or, if there are none, flushes what the connection has buffered, as TLS does.
 async fn push(write: &mut (impl AsyncWrite + Unpin), out: &[u8]) -> io::Result<usize> {
     match out {
         [] => write.flush().await.map(|()| 0),
@@ -170,7 +170,7 @@ impl Client {
         began: Instant,
         time: Duration,
     ) -> Client {
-        // One connection after another.
+        // Staggers the connections.
         let share = number as f64 / generator.connections as f64;
         let (batch_size, interval, first) = match generator.pace {
             Pace::Steady(rate) => {
@@ -181,7 +181,7 @@ impl Client {
                 let interval = Duration::from_secs_f64(interval.min(3_600.0));
                 (batch_size as u32, interval, interval.mul_f64(share))
             }
-            // It begins once, and then answers are what calls wait for.
+            // At full pace, only the first calls are scheduled; each further one follows a response.
             Pace::Full(_) => (0, time, Duration::ZERO),
         };
         Client {
@@ -231,7 +231,7 @@ impl Client {
                 Err(_) => Err(io::ErrorKind::TimedOut.into()),
             };
             if self.is_done(0) && result.is_ok() {
-                // What a full pace has under way at its end counts as never made.
+                // Calls that are still in flight at the end of a full-pace run are not counted.
                 self.tally.due -= http.open() as u64;
                 self.tally.sent -= http.open() as u64;
             }
@@ -283,7 +283,7 @@ impl Client {
         }
     }
 
-    /// Counts what is due by now, and who gave up before anything was sent.
+    /// Queues the calls that are due, and counts those that timed out before they were sent.
     fn queue_due_calls(&mut self, now: Instant) {
         while self.next <= now && self.next < self.until {
             for _ in 0..self.batch_size {
@@ -311,7 +311,7 @@ impl Client {
         }
     }
 
-    /// Gives up the calls that have waited too long for an answer.
+    /// Cancels the calls that have timed out.
     fn cancel_expired(&mut self, http: &mut Http2) {
         let now = Instant::now();
         if now < self.last_timeout_check + TIMEOUT_CHECK_INTERVAL {
@@ -375,13 +375,13 @@ impl Client {
         }
     }
 
-    /// Nothing is due any more, and nobody waits. A full pace ends with its time.
+    /// Whether no call is due or in flight. A full-pace run ends when its time is up.
     fn is_done(&self, open: usize) -> bool {
         let is_idle = open == 0 && self.waiting.is_empty();
         Instant::now() >= self.until && (is_idle || matches!(self.generator.pace, Pace::Full(_)))
     }
 
-    /// When there is something to do without an answer.
+    /// The time of the next timer.
     fn next_wakeup(&self, open: usize) -> Instant {
         let mut next_wakeup = match open > 0 || !self.waiting.is_empty() {
             true => Instant::now() + TIMEOUT_CHECK_INTERVAL,

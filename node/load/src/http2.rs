@@ -31,14 +31,14 @@ const END_HEADERS: u8 = 4;
 const MAX_CONCURRENT_STREAMS: u16 = 3;
 const CANCEL: u32 = 8;
 
-/// What may be sent before the other side gives more, unless it says otherwise.
+/// The initial flow-control window, until the peer's settings change it.
 const FIRST_WINDOW: i64 = 65_535;
-/// What the node may send before this side gives more.
+/// The flow-control window that this client grants the node.
 const WINDOW: u32 = 1 << 30;
-/// No frame is larger unless one side allows it.
+/// HTTP/2's default maximum frame size.
 pub const MAX_FRAME: usize = 16 << 10;
 
-/// What the connection is, as each call says it.
+/// The `:scheme` of each call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Scheme {
     /// Clear text.
@@ -50,9 +50,9 @@ pub enum Scheme {
 /// One attempt at a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Attempt {
-    /// When it was to be made, whatever came in between.
+    /// When it was scheduled, regardless of any delay in sending.
     pub due: Instant,
-    /// How many times the same person tried before.
+    /// The number of earlier attempts at this call.
     pub retries: u8,
 }
 
@@ -77,13 +77,13 @@ pub struct Http2 {
     path: &'static str,
     scheme: Scheme,
     authority: String,
-    /// What is to be sent.
+    /// The bytes to send.
     pub out: Vec<u8>,
-    /// Calls under way by their stream's number, of which every second one is a client's.
+    /// Calls in flight, by stream id. Clients use the odd ids.
     calls: VecDeque<Option<Call>>,
     first: u32,
     open: usize,
-    /// How many may be under way: one, until the node says it.
+    /// The limit of concurrent streams: one, until the node's settings arrive.
     max_streams: usize,
     window: i64,
     received: u32,
@@ -119,7 +119,7 @@ impl Http2 {
         self.out.extend_from_slice(payload);
     }
 
-    /// Calls under way.
+    /// The number of calls in flight.
     pub fn open(&self) -> usize {
         self.open
     }
@@ -129,7 +129,7 @@ impl Http2 {
         self.first > 1 || !self.calls.is_empty()
     }
 
-    /// Whether the node takes another call now. What was not sent yet is not added to for ever.
+    /// Whether another call can be made now. The send buffer is bounded.
     pub fn has_room(&self) -> bool {
         !self.closing
             && self.open < self.max_streams
@@ -137,12 +137,12 @@ impl Http2 {
             && self.out.len() < MAX_FRAME
     }
 
-    /// Makes a call, for which its caller waits so long from now on.
+    /// Makes a call with the given timeout.
     pub fn call(&mut self, attempt: Attempt, message: &[u8], timeout: Duration) {
         let number = self.first + 2 * u32::try_from(self.calls.len()).unwrap_or(u32::MAX / 2);
         let headers = self.headers(number == 1, timeout);
         self.frame(HEADERS, END_HEADERS, number, &headers);
-        // Not compressed; and then the message's length.
+        // gRPC's message prefix: the compression flag, and then the length.
         let mut data = vec![0];
         data.extend_from_slice(&u32::try_from(message.len()).unwrap_or(0).to_be_bytes());
         data.extend_from_slice(message);
@@ -153,8 +153,8 @@ impl Http2 {
         self.open += 1;
     }
 
-    /// The header block (RFC 7541). The first one puts five fields into the connection's table, whose
-    /// newest field has the number 62; later ones name them.
+    /// The header block (RFC 7541). The first one adds five fields to the connection's dynamic table,
+    /// whose newest entry has index 62; later blocks refer to them.
     fn headers(&self, first: bool, timeout: Duration) -> Vec<u8> {
         // POST, and the scheme.
         let scheme = match self.scheme {
@@ -162,14 +162,14 @@ impl Http2 {
             Scheme::Https => 0x87,
         };
         let mut block = vec![0x83, scheme];
-        // Its length has seven bits.
+        // A string literal whose length fits into seven bits.
         let text = |block: &mut Vec<u8>, text: &str| {
             block.push(u8::try_from(text.len()).unwrap_or(0));
             block.extend_from_slice(text.as_bytes());
         };
         let timeout = format!("{:05}m", timeout.as_millis().min(99_999));
         if first {
-            // :path, :authority and content-type have numbers of their own; te and grpc-timeout do not.
+            // :path, :authority and content-type are in the static table; te and grpc-timeout are not.
             block.push(0x44);
             text(&mut block, self.path);
             block.push(0x41);
@@ -183,14 +183,14 @@ impl Http2 {
             text(&mut block, "grpc-timeout");
         } else {
             block.extend_from_slice(&[0x80 | 66, 0x80 | 65, 0x80 | 64, 0x80 | 63]);
-            // Not kept in the table: the name's number, 62, is 15 and 47.
+            // A literal without indexing. The name's index, 62, is encoded as 15 + 47.
             block.extend_from_slice(&[0x0f, 47]);
         }
         text(&mut block, &timeout);
         block
     }
 
-    /// Ends the calls that were due before `before`, as a client does whose time is up.
+    /// Cancels the calls that were due before `before`, like a client that times out.
     pub fn cancel_expired(&mut self, before: Instant, mut on_cancelled: impl FnMut(Attempt)) {
         for index in 0..self.calls.len() {
             let late = self.calls[index].take_if(|call| call.attempt.due < before);
@@ -204,7 +204,7 @@ impl Http2 {
         self.forget_ended();
     }
 
-    /// The calls under way, whose connection has ended.
+    /// The calls that were in flight when the connection ended.
     pub fn into_calls(self) -> impl Iterator<Item = Attempt> {
         self.calls.into_iter().flatten().map(|call| call.attempt)
     }
@@ -216,7 +216,8 @@ impl Http2 {
         }
     }
 
-    /// Takes in what the node sent; how many bytes of it, and `on_ended` for every call that ended.
+    /// Parses bytes from the node, and calls `on_ended` for every call that ended. Returns the number of bytes
+    /// consumed.
     pub fn receive(&mut self, bytes: &[u8], mut on_ended: impl FnMut(Attempt, Outcome)) -> usize {
         let mut at = 0;
         while let Some(header) = bytes.get(at..at + FRAME_HEADER) {
@@ -290,7 +291,7 @@ impl Http2 {
     }
 }
 
-/// The first four bytes as a number; 0 where there are fewer.
+/// The first four bytes as a number, or 0 if there are fewer.
 fn number(bytes: &[u8]) -> u32 {
     bytes
         .first_chunk()

@@ -41,7 +41,7 @@ impl AuditLog {
         let escaped = visible::escape(&format!(" {who}: {what}")).into_owned();
         line.push_str(&escaped);
         line.push('\n');
-        // In one piece: others write at the same time.
+        // A single write, because other threads append at the same time.
         #[expect(clippy::disallowed_methods, reason = "the system appends whole lines")]
         let mut options = File::options();
         let options = options.create(true).append(true).mode(0o600);
@@ -61,7 +61,7 @@ pub enum RestrictedAccess {
 }
 
 impl RestrictedAccess {
-    /// What is read of entries.
+    /// Which bodies of entries the caller may read.
     pub fn bodies(&self) -> Bodies {
         match self {
             RestrictedAccess::Withheld => Bodies::Public,

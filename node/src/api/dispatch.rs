@@ -35,10 +35,10 @@ use crate::monitoring::metrics::Metrics;
 /// Where tonic puts details.
 const DETAILS: &str = "grpc-status-details-bin";
 
-/// What answers the calls of one listener.
+/// Routes the calls of one listener to their handlers.
 pub struct Dispatcher {
     callers: Callers,
-    /// The number of this node's member. A replica has none.
+    /// The member's `raft_id`. `None` on a replica.
     member: Option<HeaderValue>,
     routes: Routes,
     pages: axum::Router,
@@ -53,7 +53,7 @@ pub struct Dispatcher {
 }
 
 impl Dispatcher {
-    /// gRPC by `routes`, as far as it is for these callers; all else by `pages`.
+    /// Serves the gRPC methods in `routes` that these callers may use, and all other requests from `pages`.
     pub fn new(
         callers: Callers,
         routes: Routes,
@@ -74,8 +74,8 @@ impl Dispatcher {
         }
     }
 
-    /// Runs writes and long reads on `pools`, and sheds reads while the listener's own thread has too
-    /// long a `delay`.
+    /// Runs writes and long reads on `pools`, and sheds reads while the scheduling `delay` of the
+    /// listener's own thread is too long.
     pub fn with_pools(self, pools: WorkerPools, delay: SchedulingDelay) -> Self {
         Self {
             pools: Some(pools),
@@ -147,7 +147,7 @@ impl Dispatcher {
     }
 
     /// A call over HTTP with JSON. It becomes a gRPC call, so the same rights and limits apply. Converting
-    /// takes long for large messages, so it is done where long reads are, or writes.
+    /// takes long for large messages, so it runs on the thread for long reads or for writes.
     async fn http<B>(self: Arc<Self>, request: Request<B>, connection: Connection) -> Response<Body>
     where
         B: HttpBody<Data = Bytes> + Send + 'static,
@@ -207,7 +207,7 @@ impl Dispatcher {
         let (head, body) = answer.into_parts();
         match self.responses.count_complete(body, connection) {
             Ok(body) => Response::from_parts(head, body),
-            // This one is small.
+            // An error response is small, so it is not counted.
             Err(status) => json::error_response(&status).map(|body| Body::new(Full::new(body))),
         }
     }
@@ -230,7 +230,7 @@ impl Dispatcher {
         if method.nodes == Nodes::Any {
             return self.run(request, connection, method).await;
         }
-        // A replica forwards nothing, or a surge would reach the members.
+        // A replica does not forward calls, so that load spikes do not reach the members.
         let Some(member) = self.member.clone() else {
             self.metrics
                 .call(method.label(), Code::Unavailable, Duration::ZERO);
@@ -270,7 +270,8 @@ impl Dispatcher {
         }
     }
 
-    /// A page: a short one here, a long one where listings are read, a few of one address at a time.
+    /// Serves a page. Short pages run on this thread; long ones run on the thread for long reads, with a limit
+    /// on concurrent requests per address.
     async fn page<B>(self: Arc<Self>, request: Request<B>, connection: Connection) -> Response<Body>
     where
         B: HttpBody<Data = Bytes> + Send + 'static,
@@ -280,7 +281,7 @@ impl Dispatcher {
         if work == Work::Export && self.delay.rejects(work) {
             return busy_page();
         }
-        // What a browser sends with a question is not read.
+        // The body of a request for a page is ignored.
         let request = request.map(|_| Body::empty());
         let dispatcher = self.clone();
         let response = Box::pin(async move {
@@ -340,7 +341,7 @@ impl Dispatcher {
         let mut request = request.map(bounded);
         let response = async {
             let exports = &connection.limits().exports;
-            // What waits for its place has arrived whole, within its budget and its time.
+            // A request is buffered completely, within its budget and timeout, before it waits for a permit.
             let _permit = match method.work {
                 Work::Export => {
                     request = buffered(request).await?;
@@ -358,9 +359,9 @@ impl Dispatcher {
             Ok(Err(status)) => Status::into_http(status),
             Err(_) => deadline_exceeded().into_http(),
         };
-        // A stream's status comes at its end; here it has begun well.
+        // A stream's status is in its trailers. Without a status in the headers, the call counts as successful.
         let code = Status::from_header_map(answer.headers()).map_or(Code::Ok, |s| s.code());
-        // A method that this node does not serve gets no series of its own.
+        // Unknown methods get no time series of their own, which bounds the number of labels.
         let known = code != Code::Unimplemented;
         let label = if known { method.label() } else { OTHER };
         self.metrics.call(label, code, began.elapsed());
@@ -382,7 +383,7 @@ async fn serve_page(mut pages: axum::Router, request: Request<Body>) -> Response
     }
 }
 
-/// The request, once all of it is there.
+/// Reads the whole body of the request into memory.
 async fn buffered(request: Request<Body>) -> Result<Request<Body>, Status> {
     let (head, body) = request.into_parts();
     let body = body.collect().await?.to_bytes();

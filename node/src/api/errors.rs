@@ -14,14 +14,14 @@ use tonic_types::{ErrorDetails, StatusExt};
 /// The domain of every reason.
 pub const DOMAIN: &str = "cairn";
 
-/// Stable reasons of this layer. Those of admission and of submission come from where they are
-/// decided.
+/// Stable error reasons of the API. Those of admission and submission are defined in their own
+/// modules.
 pub mod reason {
     /// This node has no certified checkpoint to answer from.
     pub const NO_CERTIFIED_VIEW: &str = "NO_CERTIFIED_VIEW";
-    /// The state could not be read; the operator has to look.
+    /// The state could not be read. The operator should check the disk.
     pub const STATE_UNREADABLE: &str = "STATE_UNREADABLE";
-    /// A request's field is missing or out of its range; the sentence names it.
+    /// A request's field is missing or out of its range; the message names it.
     pub const FIELD_INVALID: &str = "FIELD_INVALID";
     /// This listener does not permit the method. The message says who may call it.
     pub const METHOD_RESTRICTED: &str = "METHOD_RESTRICTED";
@@ -29,7 +29,7 @@ pub mod reason {
     pub const READ_NOT_RECORDED: &str = "READ_NOT_RECORDED";
     /// The map's value still contains restricted data, until a later block rewrites it.
     pub const VALUE_WITHHELD: &str = "VALUE_WITHHELD";
-    /// The page token is not one that this method gave out.
+    /// The page token was not issued by this method.
     pub const PAGE_TOKEN_INVALID: &str = "PAGE_TOKEN_INVALID";
     /// No entry with this id or index is certified.
     pub const ENTRY_NOT_FOUND: &str = "ENTRY_NOT_FOUND";
@@ -51,11 +51,11 @@ pub mod reason {
     pub const NODE_STOPPING: &str = "NODE_STOPPING";
     /// A stream of checkpoints ends because the node gets no new ones.
     pub const NODE_BEHIND: &str = "NODE_BEHIND";
-    /// The node has as many calls or watchers as it takes.
+    /// The node has reached its limit of calls or watchers.
     pub const OVERLOADED: &str = "OVERLOADED";
-    /// The request did not arrive whole in time.
+    /// The request did not arrive completely within the timeout.
     pub const REQUEST_TOO_SLOW: &str = "REQUEST_TOO_SLOW";
-    /// Nothing came on a stream of requests for long.
+    /// A request stream was idle for too long.
     pub const STREAM_IDLE: &str = "STREAM_IDLE";
     /// The request never reached a method: too large, malformed, cancelled or unknown.
     pub const REQUEST_REJECTED: &str = "REQUEST_REJECTED";
@@ -67,7 +67,7 @@ pub mod reason {
     pub const MEMBERS_ONLY: &str = "MEMBERS_ONLY";
     /// The changes since a replica's checkpoint are no longer kept; it has to copy the whole map.
     pub const CHANGES_NOT_KEPT: &str = "CHANGES_NOT_KEPT";
-    /// The sender, or the node, has as many messages in the inbox as it may.
+    /// The inbox quota of the sender, or of the node, is used up.
     pub const INBOX_FULL: &str = "INBOX_FULL";
     /// The inbox has a later message of this sender about the same subject.
     pub const MESSAGE_REPLACED: &str = "MESSAGE_REPLACED";
@@ -75,7 +75,7 @@ pub mod reason {
     pub const MESSAGE_NOT_STORED: &str = "MESSAGE_NOT_STORED";
     /// The entry is restricted, although the public record of a lottery needs its body.
     pub const MUST_BE_PUBLIC: &str = "MUST_BE_PUBLIC";
-    /// The node's files still have erased bodies, which no backup may get.
+    /// The node's files still contain erased bodies, which must not get into a backup.
     pub const ERASURE_PENDING: &str = "ERASURE_PENDING";
     /// Leadership was not handed over, or not to the member that was named.
     pub const NOT_TRANSFERRED: &str = "NOT_TRANSFERRED";
@@ -85,7 +85,7 @@ pub mod reason {
     pub const INITIALIZE_REJECTED: &str = "INITIALIZE_REJECTED";
 }
 
-/// An error on its way to a client.
+/// An error that is being built for a client.
 #[derive(Debug)]
 pub struct Failure {
     code: Code,
@@ -96,7 +96,7 @@ pub struct Failure {
 }
 
 impl Failure {
-    /// With a reason and a sentence that says what to do.
+    /// Creates an error with a stable reason and a message that says what to do.
     pub fn new(code: Code, reason: impl Into<String>, message: impl Into<String>) -> Failure {
         Failure {
             code,
@@ -107,7 +107,7 @@ impl Failure {
         }
     }
 
-    /// Adds a fact that programs may read.
+    /// Adds machine-readable metadata.
     pub fn with(mut self, key: &str, value: impl Into<String>) -> Failure {
         self.metadata.insert(key.to_owned(), value.into());
         self
@@ -143,7 +143,7 @@ pub fn not_found(reason: &str, message: impl Into<String>) -> Status {
     Failure::new(Code::NotFound, reason, message).into()
 }
 
-/// The state could not be read. The client learns that, the log learns why.
+/// The state could not be read. The cause is logged, and the client gets only a generic error.
 pub fn unreadable(error: &dyn std::fmt::Display) -> Status {
     tracing::error!(%error, "a read failed");
     let message = "this node cannot read its state; ask another one";

@@ -1,9 +1,9 @@
 //! Accepts client connections and serves them until their end.
 //!
 //! One loop accepts connections for each listener, with or without TLS; HTTP/2 and HTTP/1.1 use the
-//! same port. A new connection is accepted after all present ones had a turn. So during a surge,
-//! clients wait in the listen backlog, which costs nothing. Which connection is closed at the limit
-//! is decided in `connections`, and answers come from `dispatch`.
+//! same port. A new connection is accepted only after all existing ones were polled. So during a
+//! surge, clients wait in the listen backlog, which costs nothing. Which connection is closed at
+//! the limit is decided in `connections`, and answers come from `dispatch`.
 //!
 //! tonic's own server is not used: it cannot replace its TLS certificate while it runs, nor close
 //! one connection in favour of another.
@@ -36,17 +36,17 @@ use super::http::https;
 use super::limits::connections::{Connection, ConnectionSlot, ConnectionSlots};
 use crate::tls::ClientCertificates;
 
-/// A connection has this time until its first call: for TLS, HTTP/2's preface and the headers.
+/// The time from accepting a connection to its first call, including TLS, HTTP/2's preface and the headers.
 const FIRST_CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// Pause after a failed accept, most likely because no file descriptors are left.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
-/// Bytes of one call, and of one connection, that the client may send before they are read: round
-/// trips of 100 ms still carry 20 and 40 MBit/s.
+/// HTTP/2 flow-control windows of a stream and of a connection. At a round trip of 100 ms they
+/// allow 20 and 40 MBit/s.
 const CALL_WINDOW: u32 = 256 << 10;
 const CONNECTION_WINDOW: u32 = 512 << 10;
-/// Calls of one connection that begin in its turn.
+/// The maximum number of calls that one connection starts each time it is polled.
 const CALLS_PER_TURN: usize = 4;
-/// Request headers; ours are a few hundred bytes.
+/// The maximum size of request headers. Our clients send a few hundred bytes.
 const MAX_HEADERS: u32 = 16 << 10;
 /// Limit of calls that a client cancels before they begin, as a multiple of the calls that it may
 /// have at once. The connection is closed above it. Ordinary timeouts never reach it, but a reset
@@ -62,7 +62,7 @@ pub trait Acceptor: Send + 'static {
     /// One accepted connection.
     type Stream: AsyncRead + AsyncWrite + Send + Unpin + 'static;
 
-    /// The next connection with its address, and its user if the system knows it.
+    /// Accepts the next connection. Returns it with the peer's address and, on a Unix socket, the peer's user.
     fn next_connection(&self) -> impl Future<Output = io::Result<(Self::Stream, Caller)>> + Send;
 
     /// Further sockets of the same port, each for a thread of its own.
@@ -71,7 +71,7 @@ pub trait Acceptor: Send + 'static {
     }
 }
 
-/// Who connects.
+/// The peer of a connection.
 pub struct Caller {
     address: IpAddr,
     name: Option<String>,
@@ -82,8 +82,8 @@ impl Acceptor for TcpListener {
 
     async fn next_connection(&self) -> io::Result<(TcpStream, Caller)> {
         let (stream, from) = self.accept().await?;
-        // Answers are small and awaited: none may wait to be joined with the next. It fails where the
-        // client has left.
+        // Disables Nagle's algorithm, because responses are small and clients wait for them. This
+        // fails if the client has disconnected.
         let _ = stream.set_nodelay(true);
         let address = from.ip();
         Ok((
@@ -116,13 +116,13 @@ impl Acceptor for UnixListener {
     }
 }
 
-/// What is behind one listener.
+/// The state and settings of one listener.
 pub struct Listener {
-    /// Who is connected.
+    /// The open connections and their limits.
     pub slots: Arc<ConnectionSlots>,
     /// `None`: no encryption.
     pub tls: Option<TlsAcceptor>,
-    /// Those who may connect, where not everybody may.
+    /// The accepted client certificates, if the listener requires one.
     pub clients: Option<Arc<ClientCertificates>>,
     /// The most calls at once on one connection. Further ones wait at the client.
     pub max_concurrent_calls: u32,
@@ -130,7 +130,7 @@ pub struct Listener {
     pub dispatcher: Arc<Dispatcher>,
 }
 
-/// Serves whoever comes to `acceptor` until `stop`, then lets calls under way end.
+/// Serves connections from `acceptor` until `stop`, then drains the calls in progress.
 pub async fn serve(acceptor: impl Acceptor, listener: Arc<Listener>, stop: CancellationToken) {
     let connections = TaskTracker::new();
     loop {
@@ -140,7 +140,7 @@ pub async fn serve(acceptor: impl Acceptor, listener: Arc<Listener>, stop: Cance
         };
         match accepted {
             Ok((stream, from)) => {
-                // Without a slot it is closed here.
+                // A connection that gets no slot is dropped, which closes it.
                 if let Some(slot) = listener.slots.enter(from.address).await {
                     if let Some(name) = from.name {
                         slot.connection.set_caller(name);
@@ -154,7 +154,7 @@ pub async fn serve(acceptor: impl Acceptor, listener: Arc<Listener>, stop: Cance
                 tokio::time::sleep(ACCEPT_PAUSE).await;
             }
         }
-        // Lets all present connections have a turn first.
+        // Lets existing connections run before the next one is accepted.
         tokio::task::yield_now().await;
     }
     drop(acceptor);
@@ -194,8 +194,8 @@ impl Listener {
         }
     }
 
-    /// Names the caller after its certificate, and returns when that is no longer listed: a replica's
-    /// stream would otherwise go on for ever.
+    /// Names the caller after its certificate, and returns when that certificate is no longer listed.
+    /// A replica's stream would otherwise never end.
     async fn until_unlisted(
         &self,
         certificate: Option<CertificateDer<'_>>,
@@ -278,7 +278,7 @@ type Call = Pin<Box<dyn Future<Output = ()> + Send>>;
 #[derive(Clone)]
 struct PendingCalls {
     calls: Arc<Mutex<VecDeque<Call>>>,
-    /// No more than these wait for another turn. Who resets calls could have more.
+    /// Maximum number of queued calls. Without it, a client that resets streams could grow the queue.
     max: usize,
 }
 

@@ -82,7 +82,7 @@ static METHODS: &[Method] = &[
     row("/cairn.v1.CodeStatusService/ListOrders",          ALL,      Export, Members, Messages::One,  Responses::One),
 
     // Each request is signed by an author, which the method checks. Reading is `Write` work, too, so that a
-    // crowd of readers cannot keep offices from their drafts.
+    // crowd of readers cannot block offices' access to their drafts.
     row("/cairn.v1.InboxService/SendMessage",              WRITERS,  Write,  Members, Messages::One,  Responses::One),
     row("/cairn.v1.InboxService/ListMessages",             WRITERS,  Write,  Members, Messages::One,  Responses::One),
     row("/cairn.v1.InboxService/GetMessage",               WRITERS,  Write,  Members, Messages::One,  Responses::One),

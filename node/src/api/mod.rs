@@ -93,11 +93,11 @@ pub struct ApiServer {
     pub stop: CancellationToken,
 }
 
-/// What the listeners of a member share besides.
+/// Additional state that the listeners of a member share.
 pub struct MemberParts {
     /// The connections to the other members.
     pub peers: Arc<Peers>,
-    /// Drafts on their way between institutions.
+    /// Drafts that institutions send each other.
     pub inbox: Arc<Inbox>,
     /// The newest checkpoint in the format of transparency logs.
     pub checkpoint: Newest,
@@ -107,12 +107,12 @@ pub struct MemberParts {
 #[derive(Clone)]
 pub struct Admitted {
     pub clients: Arc<ClientCertificates>,
-    /// TLS for this listener, if it is not that for all clients.
+    /// The TLS certificate of this listener, if it differs from the node's default.
     pub tls: Option<Tls>,
 }
 
 impl ApiServer {
-    /// The largest request that hands in an entry.
+    /// The maximum size of a request that submits an entry.
     fn max_submission(&self) -> usize {
         self.chain.limits().max_entry_bytes as usize + MAX_REQUEST
     }
@@ -157,7 +157,7 @@ impl ApiServer {
         let own = admitted.as_ref().and_then(|admitted| admitted.tls.as_ref());
         let clients = admitted.as_ref().map(|admitted| admitted.clients.clone());
         let tls = match (callers, own.or(self.tls.as_ref()), &clients) {
-            // The system knows who opens the socket.
+            // The operator's socket needs no TLS: the kernel identifies the caller.
             (Callers::Operator, ..) | (_, None, None) => None,
             (_, Some(tls), None) => Some(tls.acceptor.clone()),
             (_, Some(tls), Some(clients)) => Some(tls.acceptor_for(clients.clone())?),

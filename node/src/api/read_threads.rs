@@ -29,8 +29,8 @@ pub struct ReadSockets {
 }
 
 impl ReadSockets {
-    /// Replaces `bound` with a socket for each thread. That `bound` could be opened shows that the
-    /// port was free: with `SO_REUSEPORT` alone, two nodes would share it without an error.
+    /// Replaces `bound` with a socket for each thread. Binding `bound` first proves that the port
+    /// was free: with `SO_REUSEPORT` alone, two nodes would share it without an error.
     pub fn replace(bound: TcpListener, threads: NonZeroUsize) -> io::Result<ReadSockets> {
         if threads == NonZeroUsize::MIN {
             return Ok(ReadSockets {
@@ -100,7 +100,7 @@ pub(super) async fn serve(
     listener.slots.scale_to(others.len() + 1);
     let start = |socket| start_thread(socket, listener.clone(), delay.clone(), stop.clone());
     let threads: Vec<_> = others.into_iter().map(start).collect::<Result<_, _>>()?;
-    // As a task: a runtime gives those their turn one after the other, and its main future more often.
+    // Spawned as a task, because the runtime schedules tasks fairly, but polls its main future more often.
     tokio::spawn(listener::serve(acceptor, listener, stop)).await?;
     for ended in threads {
         ended.await.map_err(io::Error::other)?;
@@ -131,7 +131,7 @@ fn start_thread(
                 () = ends.closed() => false,
             }
         });
-        // First, because its tasks keep the databases open.
+        // The runtime is dropped first, because its tasks keep the databases open.
         drop(runtime);
         if finished {
             let _ = ends.send(());

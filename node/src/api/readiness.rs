@@ -12,7 +12,7 @@ use tonic_health::server::HealthReporter;
 
 use crate::backend::Backend;
 
-/// How often a replica's readiness is looked at. Its view gets old without any event.
+/// The interval at which a replica's readiness is polled. Its view becomes stale without any event.
 const REPLICA_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Why clients should be sent to other nodes.
@@ -23,8 +23,8 @@ pub fn not_ready_reason(backend: &Backend) -> Option<String> {
     }
 }
 
-/// `None`: there is a view to answer from, the node takes part, and it lacks no blocks. Without a
-/// quorum, there is nothing newer elsewhere.
+/// `None` if the node is ready: it has a view, takes part in consensus, and lacks no blocks. A lost
+/// quorum does not count, because no other node has newer data then.
 fn of_member(core: &Core) -> Option<String> {
     match core.standing() {
         Standing::Member => {}
@@ -102,7 +102,7 @@ pub async fn follow_health(
         } else {
             ServingStatus::NotServing
         };
-        // Whoever watches is woken each time that it is set, changed or not.
+        // Setting the status wakes all watchers even if it is unchanged, so it is set only on a change.
         if reported != serving {
             reported = serving;
             report(&health, services, status).await;

@@ -21,7 +21,7 @@ use crate::log;
 const CALL_TIMEOUT: Duration = Duration::from_secs(60);
 /// How long a backup waits for the removal of erased bodies.
 const ERASURE_TIMEOUT: Duration = Duration::from_secs(3_600);
-/// Between attempts to reach a node that is still starting.
+/// The pause between attempts to reach a node that is still starting.
 const RETRY_DELAY: Duration = Duration::from_millis(200);
 
 /// A client of the node's `AdminService`.
@@ -85,14 +85,14 @@ impl AdminClient {
             .map_err(|status| rejected(&status))
     }
 
-    /// Has the node begin to remove erased bodies from its files.
+    /// Asks the node to begin removing erased bodies from its files.
     pub async fn purge_erased(&self) -> anyhow::Result<()> {
         let mut client = MaintenanceServiceClient::new(self.1.clone());
         let answer = client.purge_erased(v1::PurgeErasedRequest {}).await;
         answer.map(drop).map_err(|status| rejected(&status))
     }
 
-    /// Has the member `raft_id` lead or, with 0, any other.
+    /// Transfers leadership to the member `raft_id` or, with 0, to any other member.
     pub async fn transfer_leadership(
         &self,
         raft_id: u64,
@@ -104,15 +104,15 @@ impl AdminClient {
         Ok(answer.map_err(|status| rejected(&status))?.into_inner())
     }
 
-    /// Has the node make a snapshot and shorten its Raft log.
+    /// Asks the node to make a snapshot and purge its Raft log.
     pub async fn compact(&self) -> anyhow::Result<v1::CompactResponse> {
         let mut client = MaintenanceServiceClient::new(self.1.clone());
         let answer = client.compact(v1::CompactRequest {}).await;
         Ok(answer.map_err(|status| rejected(&status))?.into_inner())
     }
 
-    /// Has it set a certified snapshot of its state aside for a backup; the certificate. Waits while the
-    /// node removes erased bodies from its state.
+    /// Asks the node to stage a certified snapshot for a backup, and returns its certificate. Waits
+    /// while the node removes erased bodies from its state.
     pub async fn set_snapshot_aside(&mut self) -> anyhow::Result<v1::Checkpoint> {
         let (began, mut is_noted) = (Instant::now(), false);
         let answer = loop {

@@ -1,8 +1,8 @@
 //! `cairn-node doctor`: finds problems of a node and its machine, and says how to solve them.
 //!
 //! It changes nothing, and works whether the node runs or not. Each line is one check. The state
-//! that a running node reports is in `status`. What is right for some institutions and wrong for
-//! others is shown as `check`, which is no failure.
+//! that a running node reports is in `status`. A finding that may be intended is shown as `check`,
+//! and is not a failure.
 
 use std::cell::RefCell;
 use std::net::{TcpStream, ToSocketAddrs as _};
@@ -26,16 +26,16 @@ use crate::replica::codes_warning;
 use crate::replica::source::RemoteSource;
 use crate::server::process;
 
-/// Below so much a ledger has weeks at best, and snapshots for others find no place.
+/// With less free space, the disk lasts weeks at best, and snapshots for other members may not fit.
 const MIN_FREE_BYTES: u64 = 10 << 30;
-/// From here on people notice the disk at each append.
+/// A slower sync noticeably delays each append.
 const MAX_SYNC_TIME: Duration = Duration::from_millis(20);
-/// Connections and tables of the databases need some thousands.
+/// Connections and SST files need a few thousand file descriptors.
 const MIN_OPEN_FILES: u64 = 8_192;
-/// For connecting to a member's port.
+/// The timeout for connecting to a member's port.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Looks at everything, and fails if something is wrong.
+/// Runs all checks, and fails if one of them fails.
 pub fn run(flags: Flags, output: Output) -> anyhow::Result<()> {
     let checks = RefCell::new(Vec::new());
     let ran = run_checks(flags, &|result, name, detail| {
@@ -62,7 +62,7 @@ pub fn run(flags: Flags, output: Output) -> anyhow::Result<()> {
 /// Takes the result, the name and the details of a check.
 type Note<'a> = &'a dyn Fn(&str, &str, &str);
 
-/// Notes what a check has found, or what is wrong.
+/// Returns a function that reports the result of a check.
 fn reporter(note: Note<'_>) -> impl Fn(&str, anyhow::Result<String>) {
     move |what, found| match found {
         Ok(found) => note("ok", what, &found),
@@ -137,7 +137,7 @@ async fn check_replica(
         }
     }
     let mut warning = None;
-    // If they cannot be used, that was reported with the ledger.
+    // Unusable certificates were already reported by an earlier check.
     for source in RemoteSource::all(follow).unwrap_or_default() {
         let (address, header) = (&source.address, source.newest_header().await);
         let found = header.map(|header| {
@@ -170,7 +170,7 @@ fn check_member(config: &Config, member: &MemberConfig, note: Note<'_>) -> anyho
                 false => Err(anyhow::anyhow!(faults::texts(&faults).join("; "))),
             };
             report("node", found);
-            // A removed node is not meant to reach anybody.
+            // A removed node is not expected to reach its peers.
             for peer in answer
                 .peers
                 .iter()
@@ -223,7 +223,7 @@ fn check_member(config: &Config, member: &MemberConfig, note: Note<'_>) -> anyho
 
 fn data_folder(data: &Path) -> anyhow::Result<String> {
     let at = data.display();
-    // Also if there are data: they are an old copy, or those of a node that was started without its disk.
+    // This is an error even if the folder has data: they are an old copy, or from a start without the disk.
     if let Some(mount_point) = mount::missing(data) {
         bail!(
             "the disk of {} is not mounted, and {at} belongs on it: mount it, and do not replace this node",
@@ -252,7 +252,7 @@ fn data_folder(data: &Path) -> anyhow::Result<String> {
 }
 
 fn disk_of(data: &Path) -> anyhow::Result<String> {
-    // Before the first start the folder above tells as much.
+    // Before the first start the data folder does not exist, so its parent is checked.
     let data = std::path::absolute(data)?;
     let existing = data.ancestors().find(|path| path.is_dir());
     let folder = existing.context("no parent of the data folder exists")?;
@@ -298,7 +298,7 @@ fn ports(config: &Config) -> anyhow::Result<String> {
     Ok("are free".to_owned())
 }
 
-/// How soon a member's port answers: that is one round trip, which may take so `longest`.
+/// Measures the round trip to a member's port, which may be at most `longest`.
 fn round_trip(address: &str, longest: Duration) -> anyhow::Result<Duration> {
     let mut found = address.to_socket_addrs().with_context(|| {
         format!("the name in {address} is not found: fix it, or this machine's DNS")

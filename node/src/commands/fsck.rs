@@ -62,7 +62,7 @@ pub fn run(config: &Config) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The node's Raft log, read whole.
+/// Reads and checks the node's whole Raft log.
 pub fn read_raft_log(folder: &DataFolder) -> anyhow::Result<RaftReport> {
     let path = folder.path().join("raft");
     let open = || Ok(RocksDisk::open(&path, Purpose::RaftLog, &Memory::new())?);

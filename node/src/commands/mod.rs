@@ -340,7 +340,7 @@ fn command() -> clap::Command {
     })
 }
 
-/// An empty variable is one that is not set: files of containers can only empty it.
+/// Treats empty environment variables as unset, because container configurations often cannot unset one.
 fn without_empty_variables(command: clap::Command) -> clap::Command {
     command.mut_args(|arg| {
         let value = arg.get_env().and_then(std::env::var_os);
@@ -383,7 +383,7 @@ fn check(flags: Flags) -> anyhow::Result<()> {
         }
     };
     if let Some(files) = config.tls.clone() {
-        // Clients may know more certificates than this machine.
+        // Only a warning: clients may trust more roots than this machine.
         match tls::Tls::load(files)?.check_chain() {
             Ok(None) => {}
             Ok(Some(warning)) => log::print_warning(&format!("tls: {warning}")),
@@ -455,7 +455,7 @@ fn log_levels(flags: Flags, levels: String) -> anyhow::Result<()> {
 
 fn rehearse(flags: Flags, range: &rehearse::Range) -> anyhow::Result<()> {
     let config = Config::load(flags)?;
-    // A thousand connections need as many.
+    // A thousand connections need a thousand file descriptors.
     process::set_limits();
     process::runtime()?.block_on(rehearse::run(&config, range))
 }

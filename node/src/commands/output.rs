@@ -39,7 +39,7 @@ impl Output {
 
 /// The line of a status that names the ledger.
 pub fn ledger_line(name: &str, chain_id: &[u8]) -> String {
-    /// Bytes of a chain id by which people tell ledgers apart.
+    /// The number of bytes of a chain id that are shown to people.
     const SHORT_ID: usize = 6;
     let short = hex::encode(chain_id.get(..SHORT_ID).unwrap_or(chain_id));
     format!("ledger     {name} ({short}…)")

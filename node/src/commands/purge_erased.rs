@@ -1,4 +1,4 @@
-//! `cairn-node purge-erased`: has the running node finish its erasures now, and waits for that.
+//! `cairn-node purge-erased`: asks the running node to finish its erasures now, and waits for that.
 
 use std::time::{Duration, Instant};
 
@@ -8,9 +8,9 @@ use super::admin_client::AdminClient;
 use crate::config::Config;
 use crate::log;
 
-/// The pause between two questions for the progress.
+/// The interval at which the progress is polled.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-/// A step is printed if it takes so long. Most take a moment.
+/// A step is printed only if it takes this long. Most are shorter.
 const PRINT_AFTER: Duration = Duration::from_secs(1);
 
 /// Returns when no erasure is pending on this node.
@@ -20,7 +20,7 @@ pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
     let (mut most, mut printed) = (0, (String::new(), began));
     loop {
         most = most.max(node.status().await?.pending_erasures);
-        // Again each time, for erasures that came meanwhile, and after a restart of the node.
+        // Repeated in each round, to cover new erasures and a restart of the node.
         node.purge_erased().await?;
         let status = node.status().await?;
         // A node that is behind may not have applied an erasure yet.

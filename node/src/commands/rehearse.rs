@@ -22,14 +22,14 @@ use crate::config::Config;
 use crate::disk::last_runs;
 use crate::log;
 
-/// Each rate is asked for so long, and is so many times the one before.
+/// The duration of each step, and the factor by which the rate grows between steps.
 const STEP: Duration = Duration::from_secs(3);
 const RATE_FACTOR: f64 = 1.25;
-/// A node answers at once where 99 of 100 have their answer so soon.
+/// A rate is sustained if the 99th percentile of latency is at most this.
 const MAX_LATENCY: Duration = Duration::from_millis(250);
-/// Before a rate is tried again, for the first time may have been somebody else's fault.
+/// The pause before a failed rate is retried, in case another process caused the failure.
 const RETRY_DELAY: Duration = Duration::from_secs(2);
-/// As many connections as a surge brings, each from an address of its own.
+/// The number of connections in a typical load spike. Each has its own source address.
 const CONNECTIONS: usize = 1_000;
 
 /// The range of rates to measure.
@@ -43,7 +43,7 @@ pub struct Range {
     most: u32,
 }
 
-/// Asks the node that runs with this configuration, and notes the highest rate that it held.
+/// Sends load to the running node, and records the highest rate that it sustained.
 pub async fn run(config: &Config, range: &Range) -> anyhow::Result<()> {
     let generator = LoadGenerator {
         address: reachable(config.grpc)?,
@@ -125,7 +125,7 @@ fn any_code(number: u64) -> Bytes {
     v1::GetStatusRequest { code }.encode_to_vec().into()
 }
 
-/// Where this machine's many addresses reach the node.
+/// The address at which the node can be reached from this machine's many IPv4 loopback addresses.
 fn reachable(listens: SocketAddr) -> anyhow::Result<SocketAddr> {
     match listens.ip() {
         ip if ip.is_unspecified() => Ok((Ipv4Addr::LOCALHOST, listens.port()).into()),

@@ -1,5 +1,5 @@
 //! `cairn-node status`: what the running node says about itself and the other members, as a table,
-//! and what is wrong, each with what to do.
+//! and its faults with advice.
 //!
 //! The answer comes from the node (`admin_client`), and `monitoring::faults` finds what is wrong.
 //! Checks of the machine are in `doctor`.
@@ -53,7 +53,7 @@ async fn ask(config: &Config) -> anyhow::Result<(Vec<String>, Value, Vec<v1::Fau
         return Ok((lines, json, status.faults));
     }
     let mut status = node.status().await?;
-    // Another user than the node's may not see the folder.
+    // Users other than the node's may not be able to read the folder.
     status.faults = faults::all(&status, disk::free(&config.data).ok());
     Ok((lines(&status), to_json(&status), status.faults))
 }

@@ -67,7 +67,7 @@ pub fn same_port(all: &[(&'static str, SocketAddr)]) -> Option<(&'static str, &'
 
 fn overlap(one: SocketAddr, other: SocketAddr) -> bool {
     let (a, b) = (one.ip(), other.ip());
-    // [::] also hears IPv4.
+    // [::] also accepts IPv4.
     let all = |ip: IpAddr, of: IpAddr| ip.is_unspecified() && (ip.is_ipv6() || of.is_ipv4());
     one.port() != 0 && one.port() == other.port() && (a == b || all(a, b) || all(b, a))
 }

@@ -1,6 +1,6 @@
-//! Says what is wrong with a settings file where the TOML parser only says that something is.
+//! Adds hints to errors of the TOML parser in a settings file.
 //!
-//! It covers lines that stand in the wrong table.
+//! They cover keys that are in the wrong table.
 
 use super::File;
 
@@ -29,7 +29,7 @@ pub fn hint(message: &str) -> Option<String> {
     Some(format!("{key} belongs below the header [{table}]"))
 }
 
-/// What to do with a setting below a line with a table's name.
+/// The hint for a top-level setting that was written below a table header.
 pub fn above_tables(key: &str) -> String {
     format!(
         "{key} is below a [table] header, so it belongs to that table: move it above the first header"

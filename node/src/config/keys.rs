@@ -22,20 +22,20 @@ pub enum KeyError {
         path: PathBuf,
         error: io::Error,
     },
-    /// It is no key file.
+    /// The file is not a usable key file.
     #[error("{path} {unfit}{}", fix_hint(path, unfit))]
     Unfit {
         path: PathBuf,
         /// What is wrong with it.
         unfit: Unfit,
     },
-    /// It holds another key, or none that works.
+    /// The file holds a key for another purpose, or an invalid key.
     #[error(
         "{path} is a {found} key, and a {purpose} key is needed: check whether two files were swapped"
     )]
     Purpose {
         purpose: Purpose,
-        /// That of the key in the file.
+        /// The purpose of the key in the file.
         found: Purpose,
         path: PathBuf,
     },

@@ -1,8 +1,8 @@
 //! The memory budget of a node, and how it is divided between caches and memtables.
 //!
 //! The budget covers the whole process. A part of it is left for what has no fixed size: the program,
-//! connections, entries on their way, and the allocator's free pages. Requests and queues have their
-//! own limits, so a node that is flooded with large entries can exceed the budget.
+//! connections, entries in flight, and the allocator's free pages. Requests and queues have their own
+//! limits, so a node that is flooded with large entries can exceed the budget.
 
 use std::path::Path;
 
@@ -15,7 +15,7 @@ const MIN_MIB: u64 = 256;
 const MAX_DEFAULT_MIB: u64 = 8_192;
 /// The default if the system does not say how much memory there is.
 const FALLBACK_MIB: u64 = 512;
-/// What is left out of the caches: this much, and an eighth of the budget.
+/// The memory reserved for everything but caches: this much, plus an eighth of the budget.
 const RESERVED_MIB: u64 = 144;
 
 /// How much memory a node may use.

@@ -60,10 +60,10 @@ pub enum ConfigError {
         path: PathBuf,
         /// Names the line and the key.
         error: Box<toml::de::Error>,
-        /// What it most likely means, or nothing.
+        /// A hint at the likely cause, or an empty string.
         hint: String,
     },
-    /// It has another encoding, or a character that only looks right.
+    /// The file has the wrong encoding, or a lookalike character.
     #[error("{path}: {flaw}")]
     Text {
         path: PathBuf,
@@ -241,7 +241,7 @@ struct FileTiming {
     election_max_ms: Option<u64>,
 }
 
-/// Flags, each with its environment variable; what is given here wins over the file.
+/// Command-line flags and their environment variables. They override the file.
 #[derive(Debug, Clone, Default, clap::Args)]
 pub struct Flags {
     /// The configuration file
@@ -323,29 +323,29 @@ impl std::str::FromStr for PeerFlag {
     }
 }
 
-/// Somebody outside of the ledger who signs that the log only grows.
+/// An external witness, which signs that the log is append-only.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Witness {
-    /// As its operator publishes it.
+    /// Its public key, in the form that its operator publishes.
     pub key: NamedKey,
-    /// Where its `add-checkpoint` is.
+    /// The URL of its `add-checkpoint` endpoint.
     pub url: String,
 }
 
-/// A listener for auditors or for replicas: where they are served, and who they are.
+/// A listener for auditors or replicas: its address, and their client certificates.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RestrictedListener {
     pub listen: SocketAddr,
-    /// Their certificates in PEM, by the names under which their reads are put on record.
+    /// Their certificates in PEM, by the names that appear in the audit log.
     pub certificates: BTreeMap<String, PathBuf>,
-    /// The certificate that they are shown, if it is not that of the other listeners.
+    /// The server certificate of this listener, if it differs from that of the others.
     pub tls: Option<TlsFiles>,
 }
 
-/// Where certificate and key are.
+/// The paths of a certificate and its key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TlsFiles {
-    /// PEM: the certificate, and behind it those that lead to a root.
+    /// PEM: the certificate, followed by its intermediate certificates.
     pub certificate: PathBuf,
     /// PEM: its private key.
     pub key: PathBuf,
@@ -377,15 +377,15 @@ pub struct Config {
     pub replicas: Option<RestrictedListener>,
     /// Where metrics are served.
     pub metrics: Option<SocketAddr>,
-    /// Addresses and networks behind which many clients are.
+    /// Addresses and networks of proxies.
     pub proxies: Vec<IpNet>,
-    /// Who outside of the ledger signs that its log only grows.
+    /// External witnesses, which sign that the log is append-only.
     pub witnesses: Vec<Witness>,
     /// The folder of the page for browsers; there may be none.
     pub web: PathBuf,
     /// Other nodes that such a page may ask.
     pub web_nodes: Vec<String>,
-    /// Certificate and key that clients are shown; without, they are served in clear text.
+    /// The server certificate and its key. Without them, clients are served in clear text.
     pub tls: Option<TlsFiles>,
     /// How much memory the node may use.
     pub memory: MemoryBudget,
@@ -398,7 +398,7 @@ pub struct Config {
 }
 
 impl Config {
-    /// Reads the file, lays the flags over it and checks the whole.
+    /// Reads the file, applies the flags, and validates the result.
     pub fn load(flags: Flags) -> Result<Config, ConfigError> {
         let path = flags.config.clone();
         let text = text_file::read_toml(&path).map_err(|error| match error {
@@ -452,7 +452,7 @@ impl Config {
             .collect()
     }
 
-    /// What is wrong with settings with which a node can run all the same.
+    /// Problems in the settings that do not prevent a start.
     pub fn warnings(&self) -> Vec<String> {
         let keys = self.witnesses.iter().map(|witness| &witness.key);
         let logs = keys.filter(|key| !key.is_cosigner());
@@ -468,7 +468,7 @@ impl Config {
 
     /// The settings that apply only after a restart, by their keys, in a form that can be compared.
     pub fn restart_settings(&self) -> RestartSettings {
-        // Without `..`, so that a new setting has to be placed here.
+        // Destructured without `..`, so that a new setting does not compile until it is handled here.
         let Config {
             flags: _,
             log: _,

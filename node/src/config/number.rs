@@ -1,5 +1,5 @@
 //! Finds a node's `raft_id` if the settings have none. They are often written before the genesis, which
-//! gives out the numbers.
+//! assigns the ids.
 
 use std::path::Path;
 
@@ -9,8 +9,8 @@ use cairn_ledger::chain::Chain;
 use super::{ConfigError, keys};
 use crate::disk::data_folder;
 
-/// The number of the member that owns the data folder, or else of the one that the genesis lists with
-/// this cosigning key. The folder comes first, because keys get rotated.
+/// The `raft_id` of the member that owns the data folder, or else of the one that the genesis lists
+/// with this cosigning key. The folder comes first, because keys get rotated.
 pub(super) fn find(data: &Path, genesis: &Path, cosign_key: &Path) -> Result<u64, ConfigError> {
     if let Some(raft_id) = data_folder::owner(data) {
         return Ok(raft_id);

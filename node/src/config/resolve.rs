@@ -14,18 +14,19 @@ use super::{
     Witness, addresses, hints, number,
 };
 
-/// Our own news; the libraries' warnings repeat, several times a second, what ours say once.
+/// The default log filter. It silences libraries whose warnings repeat, several times a second, what the node
+/// logs once.
 const DEFAULT_LOG: &str = "info,openraft=error,openraft::raft::raft_inner=off,libp2p_swarm=warn";
 /// Where the Debian package puts the page for browsers.
 const WEB: &str = "/usr/share/cairn/web";
 /// The operator's socket in the data folder.
 const SOCKET: &str = "admin.sock";
-/// Of a path, as `unix(7)` has it, without the zero at its end.
+/// The maximum length of a socket's path, without the terminating zero: see `unix(7)`.
 const MAX_SOCKET_PATH: usize = 107;
-/// More threads are a typing error, and each takes a socket and a stack.
+/// A higher value is probably a typing error, and each thread needs a socket and a stack.
 const MAX_READ_THREADS: usize = 256;
 
-/// Lays the flags over the file at `path`, and checks the whole.
+/// Applies the flags to the file at `path`, and validates the result.
 pub(super) fn resolve(flags: Flags, mut file: File, path: &Path) -> Result<Config, ConfigError> {
     let given = flags.clone();
     let folder = folder_of(path);
@@ -100,7 +101,7 @@ fn member(
         Some(raft_id) => raft_id,
         None => number::find(data, genesis, &cosign_key)?,
     };
-    // One list may serve all members: a node's own line in it is no peer.
+    // All members may share one list, so a node's own entry is ignored.
     peers.remove(&raft_id);
     let (listen, network_key) = (flags.listen.or(file.listen.take()), file.network_key.take());
     Ok(MemberConfig {
@@ -123,7 +124,7 @@ fn restricted_listener(
     folder: &Path,
 ) -> Result<RestrictedListener, ConfigError> {
     let invalid = |detail| Err(ConfigError::Invalid { key, detail });
-    // A client may have the name of a setting: then there is a certificate.
+    // A client may be named like a setting. In that case its certificate file exists.
     let is_setting =
         |name: &str, at: &Path| hints::is_top_level(name) && !folder.join(at).is_file();
     let mut named = file.certificates.iter();
@@ -175,7 +176,7 @@ fn missing(path: &Path, key: &'static str) -> ConfigError {
     }
 }
 
-/// A path that the system takes for a socket, and no address: that is what it was once.
+/// Validates the path of the admin socket. A network address, which this setting once was, is rejected.
 fn socket(path: PathBuf) -> Result<PathBuf, ConfigError> {
     let name = path.file_name().and_then(|name| name.to_str());
     let detail = if name.is_some_and(|name| name.parse::<SocketAddr>().is_ok()) {

@@ -10,7 +10,7 @@ use tonic::codegen::http::Uri;
 use super::{ConfigError, File, TlsFiles};
 use crate::peers::address::PeerAddress;
 
-/// What a node is.
+/// The node's role: member or replica.
 #[derive(Debug, Clone)]
 pub enum Role {
     Member(MemberConfig),
@@ -38,12 +38,12 @@ pub struct MemberConfig {
     pub snapshots: SnapshotRules,
 }
 
-/// From where a replica copies.
+/// The settings of a replica's sources.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FollowConfig {
     /// The listeners `replicas` of members or of other replicas, as URLs; at least one.
     pub sources: Vec<String>,
-    /// The certificate by which they know this replica.
+    /// The client certificate with which this replica authenticates to its sources.
     pub identity: TlsFiles,
     /// The certificates of the sources or of their issuers. `None`: the system's.
     pub ca: Option<PathBuf>,

@@ -33,12 +33,12 @@ impl Setup {
             cosign_key: keys::cosign(&settings.cosign_key)?,
         };
         setup.check_owner(&setup.chain.members)?;
-        // A node that has run before, or is to come in, is judged by what its ledger says
+        // A node that has run before, or is joining, is checked against its ledger
         // ([`cairn_consensus::Core`]), which may be newer than the genesis.
         if settings.joining || config.data.join("ledger").exists() {
             return Ok(setup);
         }
-        // A member that came later, or has other keys now, is told to join where its ledger is missing.
+        // A member that joined later, or rotated its keys, is told to set `joining` if its ledger is missing.
         let checked = setup.check_genesis();
         checked.map_err(|error| anyhow::anyhow!("{error:#}. {}", mount::advice(&config.data)))?;
         Ok(setup)
@@ -62,14 +62,14 @@ impl Setup {
         Ok(())
     }
 
-    /// Fails where a key is that of another of the `members`, as after files were exchanged. A node that
-    /// is to come in must not have one either: the two would throw each other out.
+    /// Fails if a key belongs to another of the `members`, for example because files were swapped. This
+    /// also applies to a joining node: two nodes with one key would keep disconnecting each other.
     pub fn check_owner(&self, members: &v1::MemberSet) -> anyhow::Result<()> {
         let (config, members) = (&self.settings, &members.members);
         let own = members.iter().find(|m| m.raft_id == config.raft_id);
         let peer_id = PeerId::from(self.network_key.public()).to_bytes();
         let cosign_key = self.cosign_key.verifying_key();
-        // A network key may go on under another number, once its member has left.
+        // A network key may be reused under another `raft_id` once its member has left.
         let of_network = members
             .iter()
             .find(|m| own.is_some() && m.peer_id == peer_id);
@@ -97,7 +97,7 @@ impl Setup {
         Ok(())
     }
 
-    /// What the peers' side needs.
+    /// The configuration of the peer transport.
     pub fn peers(&self) -> PeersConfig {
         let config = &self.settings;
         PeersConfig {

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::*;
 
-/// All that a node needs.
+/// All required settings.
 pub const COMPLETE: &str = r#"
     genesis = "genesis.bin"
     data = "/var/lib/cairn"

@@ -73,7 +73,7 @@ fn mistakes_of_editors_are_named() {
         "[auditors]\nlisten = \"127.0.0.1:7005\"\n[auditors.certificates]\nlog = \"debug\"";
     let named = error(&format!("{COMPLETE}\n{auditors}\n{tls}"));
     assert!(named.contains("log is below"), "{named}");
-    // The certificate of an auditor with the name of a setting is there.
+    // An auditor is named like a setting, and its certificate exists.
     let certificate = tempfile::NamedTempFile::new().unwrap();
     let auditors = auditors.replace("debug", certificate.path().to_str().unwrap());
     let loaded = load(&format!("{COMPLETE}\n{auditors}\n{tls}"), Flags::default());

@@ -9,7 +9,7 @@ use cairn_platform::own_file;
 use cairn_storage::database_versions::BACKUP_LOCK;
 use rustix::process::geteuid;
 
-/// Nobody else works with backups in this data folder while this is held.
+/// Takes the lock. No other backup or restore can run in this data folder while it is held.
 pub fn acquire(data: &Path) -> anyhow::Result<File> {
     let (owner, me) = (fs::metadata(data)?.uid(), geteuid().as_raw());
     if owner != me {
@@ -38,7 +38,7 @@ pub fn acquire(data: &Path) -> anyhow::Result<File> {
     }
 }
 
-/// Waits for a backup or a restore that works in this data folder; whether there was one.
+/// Waits for a running backup or restore in this data folder. Returns whether there was one.
 pub fn wait(data: &Path) -> anyhow::Result<bool> {
     let Ok(file) = own_file::open(data.join(BACKUP_LOCK)) else {
         return Ok(false);

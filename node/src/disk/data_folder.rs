@@ -22,7 +22,7 @@ pub enum DataError {
     /// A system call failed.
     #[error("cannot use the data folder {path}: {error}")]
     Io { path: PathBuf, error: io::Error },
-    /// Another process has it.
+    /// Another process has locked the folder.
     #[error(
         "another process uses the data folder {path}: stop it, or give this node a folder of its own"
     )]
@@ -40,7 +40,7 @@ pub enum DataError {
     },
 }
 
-/// The folder, held until this is dropped.
+/// The data folder, locked until this is dropped.
 #[derive(Debug)]
 pub struct DataFolder {
     path: PathBuf,
@@ -48,12 +48,12 @@ pub struct DataFolder {
 }
 
 impl DataFolder {
-    /// Takes `path` for member `raft_id` of the chain, and makes it if there is none.
+    /// Locks `path` for member `raft_id` of the chain, and creates it if needed.
     pub fn open(path: &Path, chain_id: &Hash, raft_id: u64) -> Result<DataFolder, DataError> {
         Self::open_as(path, format!("member {raft_id} of chain {chain_id}"))
     }
 
-    /// Takes `path` for a replica of the chain, and makes it if there is none.
+    /// Locks `path` for a replica of the chain, and creates it if needed.
     pub fn open_for_replica(path: &Path, chain_id: &Hash) -> Result<DataFolder, DataError> {
         Self::open_as(path, format!("a replica of chain {chain_id}"))
     }
@@ -107,7 +107,7 @@ impl DataFolder {
     }
 }
 
-/// The number of the member that the folder belongs to. `None`: it is unused, or cannot be read.
+/// The `raft_id` of the member that the folder belongs to. `None`: it is unused, or cannot be read.
 pub fn owner(data: &Path) -> Option<u64> {
     let identity = cairn_platform::own_file::read_to_string(data.join("identity")).ok()?;
     identity
@@ -137,8 +137,8 @@ pub fn recorded_members(data: &Path) -> Option<BTreeSet<u64>> {
     line.split_whitespace().map(|id| id.parse().ok()).collect()
 }
 
-/// Makes the folder, for its owner's eyes only: what is in it was restricted by its authors, and
-/// is this member's vote. One that others may enter is closed to them.
+/// Creates the folder with access for its owner only, because it holds restricted bodies and this
+/// member's vote. If it exists, access by others is removed.
 pub fn make_private(path: &Path) -> io::Result<()> {
     let mut builder = fs::DirBuilder::new();
     builder.recursive(true).mode(OWNER_ONLY).create(path)?;
@@ -153,7 +153,7 @@ pub fn make_private(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Replaces a file in a folder by one with this line: whatever happens, it is there whole, old or new.
+/// Atomically and durably replaces a file in a folder with one that contains this line.
 #[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 pub fn write_durably(folder: &Path, path: &Path, line: &str) -> io::Result<()> {
     // Commands write some of these files beside a running node, and share the temporary name.

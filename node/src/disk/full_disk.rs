@@ -1,8 +1,8 @@
-//! A node whose disk was full goes on by itself once there is space again.
+//! Restarts a node automatically when its full disk has space again.
 //!
 //! After a failed write its databases accept no more, because nobody knows what reached the disk. They
-//! have to be opened again, so the program replaces itself by a new run of the same program, in the same
-//! process: whoever supervises it notices nothing.
+//! have to be opened again, so the program re-executes itself. The process id stays the same, so a
+//! supervisor notices nothing.
 
 use std::convert::Infallible;
 use std::os::unix::process::CommandExt as _;
@@ -17,10 +17,10 @@ use tokio::signal::unix::{SignalKind, signal};
 
 use crate::disk;
 
-/// So much has to be free: what the Raft log and snapshots of the databases need from one moment to the
-/// next. With less, the node would soon stop again.
+/// The free space needed to resume: what the Raft log and snapshots may need at short notice. With
+/// less, the node would soon stop again.
 const MIN_FREE_BYTES: u64 = 256 << 20;
-/// The interval at which the free space is looked at.
+/// The interval at which the free space is polled.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Whether a full disk is the reason why a node stopped or did not start.
@@ -36,7 +36,7 @@ pub async fn wait_for_space(data: &Path) {
         "{DISK_FULL}: free some space on the disk of {at}; this node resumes automatically as soon as {enough} are free"
     );
     loop {
-        // Also if there seems to be space: a quota may be used up.
+        // Sleeps even if there seems to be space, because a disk quota may be used up.
         tokio::time::sleep(POLL_INTERVAL).await;
         if disk::free(data).unwrap_or(0) >= MIN_FREE_BYTES {
             break;
@@ -56,10 +56,10 @@ pub async fn wait_for_space_or_signal(data: &Path) -> anyhow::Result<bool> {
     })
 }
 
-/// Runs this program anew, with the same arguments, in this process. Returns only if that fails.
+/// Re-executes this program with the same arguments. Returns only if that fails.
 pub fn restart_process() -> anyhow::Result<Infallible> {
     let mut args = std::env::args_os();
-    // The file itself, also after an upgrade has replaced it.
+    // This is the running executable, even if an upgrade has replaced its file.
     let mut program = Command::new("/proc/self/exe");
     if let Some(name) = args.next() {
         program.arg0(name);

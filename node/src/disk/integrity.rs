@@ -13,10 +13,10 @@ use anyhow::bail;
 use cairn_ledger::apply;
 use cairn_ledger::state::StateRead;
 
-/// Blocks that are looked for, evenly spread; all of them where there are no more.
+/// The number of blocks in the sample. A shorter ledger is checked completely.
 const SAMPLE_SIZE: u64 = 512;
 
-/// Fails where a block is missing.
+/// Fails if a sampled block is missing.
 pub fn check(state: &impl StateRead) -> anyhow::Result<()> {
     let Some(tip) = apply::tip(state)? else {
         return Ok(());

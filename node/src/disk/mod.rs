@@ -22,9 +22,9 @@ use std::time::{Duration, Instant};
 
 use rustix::fs::statvfs;
 
-/// Syncs that are measured.
+/// The number of syncs that are measured.
 const SYNCS: usize = 21;
-/// What each writes: as much as a small proposal.
+/// The bytes written before each sync, as in a small proposal.
 const BYTES: usize = 4096;
 
 /// Bytes that can still be written below `folder`.
@@ -47,7 +47,7 @@ pub fn sync_time(folder: &Path) -> io::Result<Duration> {
     Ok(times[SYNCS / 2])
 }
 
-/// A file that is gone when it is closed, whatever happens.
+/// An unlinked temporary file, which disappears when it is closed.
 fn tempfile_in(folder: &Path) -> io::Result<File> {
     let path = folder.join(format!(".cairn-{}", std::process::id()));
     #[expect(clippy::disallowed_methods, reason = "only creates a new file")]

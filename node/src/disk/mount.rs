@@ -1,7 +1,7 @@
 //! Recognises a data disk that is not mounted.
 //!
 //! The empty folder below a mount looks like that of a new node. A node that starts in it signs nothing,
-//! because the other members know its signatures, but its operator may take the disk for lost.
+//! because the other members know its signatures, but its operator may think that the data are lost.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt as _;
@@ -12,11 +12,11 @@ use cairn_platform::own_file;
 /// The system's list of disks and where they are mounted.
 const FSTAB: &str = "/etc/fstab";
 
-/// Options of disks that may rightly be absent, and of folders that are shown at a second place: these
-/// are on the same disk as what is above them, mounted or not.
+/// Mount options of entries to ignore: disks that may be absent, and bind mounts, which are on the
+/// same device as their parent whether mounted or not.
 const IGNORED_OPTIONS: [&str; 3] = ["noauto", "bind", "rbind"];
 
-/// The folder, `data` or one above it, where the system's list mounts a disk that is not there now.
+/// The mount point at or above `data` that is listed in fstab but not mounted, if there is one.
 pub fn missing(data: &Path) -> Option<PathBuf> {
     missing_in(data, &own_file::read_to_string(FSTAB).unwrap_or_default())
 }
@@ -41,7 +41,7 @@ fn missing_in(data: &Path, fstab: &str) -> Option<PathBuf> {
     above.find(|mount_point| !is_mounted(mount_point))
 }
 
-/// Whether another file system begins here than above.
+/// Whether this folder is on another file system than its parent.
 fn is_mounted(mount_point: &Path) -> bool {
     let device = |path: &Path| fs::metadata(path).map(|found| found.dev()).ok();
     let above = mount_point.parent().and_then(device);
@@ -50,12 +50,12 @@ fn is_mounted(mount_point: &Path) -> bool {
 
 /// Whether no node has ever used this folder, or it is not there.
 pub fn is_unused(data: &Path) -> bool {
-    // Whoever may not look into the folder does not know.
+    // Without permission to read the folder, it does not count as unused.
     let lacks = |name: &str| matches!(data.join(name).try_exists(), Ok(false));
     lacks("identity") && lacks("ledger") && lacks("raft")
 }
 
-/// What to do where an unused folder was expected to hold a node's data.
+/// Advice for an unused folder that was expected to hold a node's data.
 pub fn advice(data: &Path) -> String {
     format!(
         "{} holds no data. If this node has run before, its data disk is not mounted, or data names another \

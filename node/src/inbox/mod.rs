@@ -1,7 +1,8 @@
 //! The inbox: messages between institutions, which nodes keep for some days outside of the ledger.
 //!
-//! Who may send and read a message is decided in `cairn_ledger::inbox_access`, by the node that receives it from
-//! the sender. The other nodes take its word for the readers: its operator can read the message anyway.
+//! Who may send and read a message is decided in `cairn_ledger::inbox_access`, by the node that receives it
+//! from the sender. The other nodes trust its list of readers, because its operator can read the message
+//! anyway.
 //!
 //! - `store`: the messages on disk, and their limits.
 //! - `replication`: copies them between the members' nodes.
@@ -30,7 +31,7 @@ use store::{Kind, Limits, Store, Summary};
 
 use crate::peers::Peers;
 
-/// How often messages are deleted that nobody needs any more.
+/// The interval at which obsolete messages are deleted.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(20);
 
 /// Why a call of the inbox failed.
@@ -49,7 +50,7 @@ pub enum InboxFailure {
 
 /// The inbox of a member's node.
 pub struct Inbox {
-    /// The number of this node's member.
+    /// The member's `raft_id`.
     member: u64,
     core: Core,
     chain: Arc<Chain>,
@@ -163,7 +164,7 @@ impl Inbox {
         self.store.put(summary, stored, is_obsolete)
     }
 
-    /// Deletes the messages that nobody needs any more.
+    /// Deletes obsolete messages.
     pub async fn sweep(self: &Arc<Self>) -> Result<(), InboxFailure> {
         self.blocking(|inbox| {
             let view = inbox.view()?;

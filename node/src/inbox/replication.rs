@@ -22,7 +22,7 @@ use super::Inbox;
 const OFFER_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// How often ids are compared.
 const INTERVAL: Duration = Duration::from_secs(3);
-/// After so many comparisons, messages that were not stored are fetched again: there may be room now.
+/// After this many comparisons, declined messages are fetched again, because there may be room now.
 const ROUNDS: usize = 20;
 /// Requests to one member that may run at the same time.
 const MAX_REQUESTS: usize = 2;

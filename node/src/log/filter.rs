@@ -59,7 +59,7 @@ const MOVED: &[(&str, &str, &str)] = &[
 
 /// Parses a filter. Rejects typing errors that the library would accept.
 pub fn parse(text: &str) -> Result<EnvFilter, String> {
-    // The library takes a word that is no level for the name of a module, and logs nothing else any more.
+    // The library treats a word that is not a level as a module name, and then logs nothing else.
     let is_level =
         |directive: &str| !directive.is_empty() && directive.parse::<LevelFilter>().is_ok();
     let mut directives = text.split(',').map(str::trim);
@@ -70,7 +70,8 @@ pub fn parse(text: &str) -> Result<EnvFilter, String> {
             "\"{directive}\" is not a log level: use error, warn, info, debug, trace or off, or MODULE=LEVEL"
         ));
     }
-    // Nor does it mind a name that no module has, such as all before the first "=" if the comma is full-width.
+    // It also accepts impossible module names, such as everything before the first "=" if the comma is
+    // full-width.
     let is_invalid = |c: char| !c.is_ascii_graphic() || ";.".contains(c);
     let mut modules = text
         .split(',')
@@ -80,7 +81,7 @@ pub fn parse(text: &str) -> Result<EnvFilter, String> {
             "\"{module}\" is not a module name: separate levels by \",\", such as info,openraft=error"
         ));
     }
-    // The library does not accept blanks behind commas.
+    // The library does not accept spaces after commas.
     let directives: Vec<&str> = text.split(',').map(str::trim).collect();
     let levels = EnvFilter::try_new(with_moved_modules(&directives).join(","));
     levels.map_err(|error| {

@@ -29,19 +29,19 @@ use tracing_subscriber::util::SubscriberInitExt as _;
 
 use crate::config::Config;
 
-/// Lines of one place in the source within [`WINDOW`]: what a full set of members gives rise to when all
-/// of them restart, many times over.
+/// The maximum number of lines per call site within [`WINDOW`]. It is many times what a restart of all
+/// members causes.
 const MAX_LINES: u64 = 100;
-/// The time after which the count of lines begins anew.
+/// The length of the rate limit's window.
 const WINDOW: Duration = Duration::from_secs(60);
 
 /// Replaces the filter, and returns the previous one.
 type Setter = Box<dyn Fn(&str) -> Result<String, String> + Send + Sync>;
 
-/// Set once the program logs.
+/// Set when logging is initialised.
 static LEVELS: OnceLock<Setter> = OnceLock::new();
 
-/// From now on the program logs to standard error, as configured.
+/// Initialises logging to standard error, as configured.
 pub fn start(config: &Config) -> anyhow::Result<()> {
     let filter = filter::parse(&config.log).map_err(|error| anyhow!("log: {error}"))?;
     let (filter, handle) = reload::Layer::new(filter);
@@ -110,7 +110,7 @@ impl<F> LimitedFormat<F> {
         }
     }
 
-    /// Whether a place may write one more line now.
+    /// Whether a call site may write another line now.
     fn allows(&self, callsite: Identifier) -> bool {
         let mut callsites = self
             .callsites
@@ -172,7 +172,7 @@ mod tests {
     use super::testing::CapturedLog;
     use super::*;
 
-    /// What is written of what `act` logs, as text and as JSON.
+    /// Captures the log output of `act`, as text and as JSON.
     fn written(act: impl Fn()) -> [String; 2] {
         let outs = [CapturedLog::default(), CapturedLog::default()];
         let text = tracing_subscriber::fmt()

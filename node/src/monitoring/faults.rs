@@ -6,19 +6,19 @@ use indicatif::HumanBytes;
 use super::standing;
 use crate::disk::full_disk;
 
-/// A block that waits for longer misses members: a certificate takes a round trip.
+/// A certificate takes one round trip, so a block that waits longer lacks cosigners.
 const MAX_UNCERTIFIED_MS: u64 = 10_000;
 
-/// At two seconds members stop hearing each other.
+/// At a skew of two seconds, members reject each other's messages.
 const MAX_CLOCK_SKEW_MS: u64 = 1_000;
 
 /// With the default delay, a longer removal of erased bodies ends more than an hour after the erasure.
 const MAX_ERASURE_MS: u64 = 1_800_000;
 
-/// Below so much free space the alert is sent, too (`packaging/monitoring`).
+/// The threshold of low disk space, which is also that of the alert in `packaging/monitoring`.
 const MIN_FREE_BYTES: u64 = 2 << 30;
 
-/// All that is wrong with a node, with its disk, on which so many bytes are free, and with its links.
+/// All faults of a node, of its links, and of its disk with the given free space.
 pub fn all(status: &v1::GetNodeStatusResponse, free: Option<u64>) -> Vec<Fault> {
     let mut faults = of_node(status);
     if !full_disk::is_cause(&status.stopped) {
@@ -34,7 +34,7 @@ pub fn texts(faults: &[Fault]) -> Vec<&str> {
     faults.iter().map(|fault| fault.text.as_str()).collect()
 }
 
-/// What is wrong with a disk on which so many bytes are free.
+/// The fault of a disk with too little free space.
 pub(super) fn low_space(free: u64) -> Option<Fault> {
     let left = HumanBytes(free);
     (free < MIN_FREE_BYTES).then(|| {
@@ -71,7 +71,7 @@ fn absent_peer(peer: &v1::PeerStatus) -> Option<Fault> {
     ))
 }
 
-/// What is wrong with the link to a member that answers too late for the timing settings.
+/// The fault of a link whose round trip is too long for the timing settings.
 fn slow_link(peer: &v1::PeerStatus, status: &v1::GetNodeStatusResponse) -> Option<Fault> {
     let longest = status.longest_round_trip_ms;
     let took = peer
@@ -91,7 +91,7 @@ fn slow_link(peer: &v1::PeerStatus, status: &v1::GetNodeStatusResponse) -> Optio
     ))
 }
 
-/// The sentence that clients get, too, while too few members answer.
+/// The message about a lost quorum. Clients get the same one.
 pub fn lost_quorum(status: &v1::GetNodeStatusResponse) -> Option<String> {
     let (answering, needed) = (status.answering_members, status.needed_members);
     (answering < needed).then(|| {
@@ -104,7 +104,7 @@ pub fn lost_quorum(status: &v1::GetNodeStatusResponse) -> Option<String> {
     })
 }
 
-/// What is wrong with a node that answers, each with what to do.
+/// The faults in a node's status, each with advice.
 pub fn of_node(status: &v1::GetNodeStatusResponse) -> Vec<Fault> {
     let mut faults = Vec::from_iter(standing::fault(status));
     if standing::has_ended(status) {
@@ -243,7 +243,7 @@ fn fault(zh: String, en: String) -> Fault {
     }
 }
 
-/// What to do without a leader. A ledger with blocks was formed, so it is not formed again.
+/// The advice if there is no leader. It suggests `init` only if the ledger has no blocks.
 fn no_leader(status: &v1::GetNodeStatusResponse) -> Fault {
     let (zh, en) = match status.applied_height {
         0 => (

@@ -1,4 +1,4 @@
-//! All that is wrong with a node that runs, also with its machine: disk, backup and certificates.
+//! All faults of a running node, including those of its machine: disk, backup and certificates.
 
 use std::path::Path;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -12,9 +12,9 @@ use crate::config::{Config, TlsFiles};
 use crate::disk::{self, last_runs};
 use crate::tls::{ClientCertificates, Tls};
 
-/// A certificate that ends so soon is to be renewed now.
+/// A certificate that expires within this time should be renewed.
 const RENEW_BEFORE: Duration = Duration::from_secs(21 * 86_400);
-/// A backup is made every day.
+/// The age at which a backup is reported as old. Backups are expected daily.
 const OLD_BACKUP_DAYS: u64 = 2;
 
 /// What is wrong with the node that gave this answer, for its operator.
@@ -62,8 +62,8 @@ pub(super) fn certificate_faults(config: &Config) -> impl Iterator<Item = Fault>
     })
 }
 
-/// What was found about a certificate, and what may keep clients from trusting it: that depends on the
-/// roots that they know.
+/// The result of checking a certificate, and a warning if clients may not trust it, which depends on
+/// their roots.
 type Found = anyhow::Result<(String, Option<String>)>;
 
 /// Checks the certificate of each listener, and that those of its clients can be read.

@@ -26,7 +26,7 @@ use crate::disk::{self, last_runs};
 use crate::replica::Replica;
 use crate::tls::Tls;
 
-/// Scrapes at once; one or two collectors ask every few seconds.
+/// The maximum number of concurrent scrapes. Usually one or two collectors ask every few seconds.
 const MAX_SCRAPES: usize = 8;
 /// A scrape that takes longer is dropped.
 const SCRAPE_DEADLINE: Duration = Duration::from_secs(5);
@@ -49,7 +49,7 @@ struct Version {
     version: &'static str,
 }
 
-/// Seconds: from what a look into memory takes to what nobody waits for.
+/// Histogram buckets in seconds, from an in-memory read to beyond clients' patience.
 const TIMES: [f64; 12] = [
     0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1.0, 2.5, 10.0,
 ];
@@ -89,7 +89,7 @@ struct Part {
     part: &'static str,
 }
 
-/// What is counted.
+/// The node's metrics.
 #[derive(Debug, Default)]
 pub struct Metrics {
     calls: Family<Call, Counter>,
@@ -134,7 +134,7 @@ pub struct Metrics {
 }
 
 impl Metrics {
-    /// One call was answered after so long; a stream began.
+    /// Records the duration of a call or, for a stream, the time until it began.
     pub fn call(&self, method: &str, code: tonic::Code, took: Duration) {
         let method = method.to_owned();
         let of = Method {
@@ -156,7 +156,7 @@ impl Metrics {
         self.connections.get_or_create_owned(&Listener { listener })
     }
 
-    /// How long a call waits for its turn on a listener's thread, in microseconds.
+    /// How long a call waits to be scheduled on a listener's thread, in microseconds.
     pub fn scheduling_delay(&self, listener: &'static str) -> Gauge {
         self.scheduling_delays
             .get_or_create_owned(&Listener { listener })
@@ -449,7 +449,7 @@ pub async fn serve(
         let stream = match listener.accept().await {
             Ok((stream, _)) => stream,
             Err(error) => {
-                // Out of file descriptors, most likely: not worth a busy loop.
+                // Most likely out of file descriptors. The pause avoids a busy loop.
                 tracing::warn!(%error, "metrics: cannot accept a connection");
                 tokio::time::sleep(Duration::from_secs(1)).await;
                 continue;

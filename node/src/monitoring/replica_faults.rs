@@ -14,7 +14,7 @@ pub fn all(config: &Config, status: &GetReplicaStatusResponse) -> Vec<Fault> {
     faults
 }
 
-/// What is wrong with a replica and its sources. A source that is away is no fault while another
+/// What is wrong with a replica and its sources. A source that is down is not a fault while another
 /// one serves.
 pub fn of_replica(status: &GetReplicaStatusResponse) -> Vec<Fault> {
     let mut faults = Vec::new();

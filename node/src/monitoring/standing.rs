@@ -20,12 +20,12 @@ pub fn setting(wrong: WrongSetting) -> &'static str {
     }
 }
 
-/// Whether the node cannot take part again as it is.
+/// Whether the node cannot take part again with its present identity and keys.
 pub fn has_ended(status: &v1::GetNodeStatusResponse) -> bool {
     [REMOVED, KEYS_REPLACED].contains(&&status.standing[..])
 }
 
-/// What to do if the node is no member.
+/// The fault and advice for a node that is not a member.
 pub fn fault(status: &v1::GetNodeStatusResponse) -> Option<Fault> {
     let height = status.standing_height;
     let (wrong, listed) = (&status.wrong_setting, status.listed_raft_id);
@@ -45,7 +45,7 @@ pub fn fault(status: &v1::GetNodeStatusResponse) -> Option<Fault> {
             format!("成员机构已在第 {height} 个区块更换这个节点的密钥。请用新密钥重启它。"),
             format!("the members replaced this node's keys in block {height}: restart it with the new ones"),
         ),
-        // Its reason for stopping says more.
+        // The reason for its stop is more informative.
         JOINING if !status.stopped.is_empty() => return None,
         JOINING if wrong == RAFT_ID => (
             format!("成员机构给这个节点的编号是 {listed}。请设置 raft_id = {listed}，并用空的数据文件夹重启它。"),

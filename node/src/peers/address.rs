@@ -11,7 +11,7 @@ use libp2p::Multiaddr;
 use libp2p::multiaddr::Protocol;
 use serde::{Deserialize, Deserializer};
 
-/// A place to listen on or to dial.
+/// An address to listen on or to dial.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PeerAddress(Address);
 

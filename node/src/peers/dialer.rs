@@ -1,7 +1,7 @@
 //! Dials a member whenever there is no connection to it.
 //!
-//! Every member dials every other, so one of two is enough to reach the other: a member may be behind
-//! a firewall, or have a new address that nobody knows yet. All known addresses are tried in turn.
+//! Every member dials every other, so it is enough if one direction works: a member may be behind a
+//! firewall, or have a new address that nobody knows yet. All known addresses are tried in turn.
 //! Pauses grow and are jittered. They are reset only after a connection that lasted, because a peer
 //! may accept a connection and then close it.
 
@@ -16,27 +16,27 @@ use super::address::{self, PeerAddress};
 use super::link::{Command, DialFailure, Link, LinkState};
 use super::link_problems::{LinkProblem, STABLE_TIME};
 
-/// A dial and its handshake take at most so long.
+/// The timeout of a dial, including its handshake.
 pub(super) const DIAL_DEADLINE: Duration = Duration::from_secs(5);
-/// Pauses between dials grow from the first to the second; a peer that restarts is back within
-/// about a second.
+/// The minimum and maximum backoff between dials. A peer that restarts is reconnected within about
+/// a second.
 pub(super) const MIN_BACKOFF: Duration = Duration::from_millis(50);
 const MAX_BACKOFF: Duration = Duration::from_millis(1_500);
-/// The pause for an address at which dialling cannot help. Another node there takes each dial for a
-/// further connection of this node, and may end the one that it has.
+/// The backoff for an address at which retrying cannot help. Another node there treats each dial as
+/// a new connection from this node, and may close the existing one.
 const LONG_BACKOFF: Duration = Duration::from_secs(30);
 /// The node with the higher peer id dials this much later, so that dials seldom cross. It is well
 /// below the time after which followers replace a leader without a connection.
 const SECOND_DIALER_DELAY: Duration = Duration::from_millis(150);
-/// How often it is looked up where members may call from.
+/// The interval at which members' host names are resolved again.
 const RESOLVE_INTERVAL: Duration = Duration::from_secs(60);
 
-/// Reserves handshakes for callers from the peer's addresses, which are looked up again and again.
+/// Reserves handshake slots for the peer's addresses, which are resolved periodically.
 pub(super) async fn keep_expected(link: Arc<Link>, addresses: Vec<PeerAddress>) {
     let mut known = vec![Vec::new(); addresses.len()];
     loop {
         for (address, known) in addresses.iter().zip(&mut known) {
-            // If a name is not found, what was found before stays.
+            // If resolving fails, the previous addresses are kept.
             if let Ok(found) = address.resolve().await {
                 *known = found.iter().map(|at| at.ip().to_canonical()).collect();
             }
@@ -148,8 +148,8 @@ async fn dial(link: &Link, address: &PeerAddress) -> Option<LinkProblem> {
     }
 }
 
-/// Why there was no handshake. libp2p's error has the system's somewhere inside, as text; asking the
-/// system again is shorter, and right.
+/// Finds out why there was no handshake. libp2p's error contains the OS error only as text, so a
+/// plain TCP connect is simpler and more exact.
 async fn diagnose(addresses: &[SocketAddr]) -> LinkProblem {
     match tokio::time::timeout(DIAL_DEADLINE, TcpStream::connect(addresses)).await {
         Ok(Ok(_)) => LinkProblem::OtherProgram,

@@ -14,11 +14,12 @@ use libp2p_connection_limits::ConnectionLimits;
 
 use super::handshakes;
 
-/// Two, so that both sides can dial at once, and a peer that lost power can come back before its old
-/// connection is found dead. One of them is closed at once.
+/// The maximum number of connections per peer. With two, both sides can dial at once, and a peer
+/// that lost power can reconnect before its old connection times out. One of the two is closed at
+/// once.
 const MAX_CONNECTIONS_PER_PEER: u32 = 2;
 
-/// Members, those that come, those that leave, and former ones that get a notice.
+/// The maximum number of peers: current, joining and leaving members, and former ones that get a notice.
 const MAX_PEERS: u32 = 4 * cairn_ledger::policy::MAX_MEMBERS as u32;
 
 /// Why a member set cannot be used as a gate.
@@ -38,7 +39,7 @@ pub enum GateError {
          point network_key at this member's key"
     )]
     WrongKey {
-        /// The member that this node wants to be.
+        /// This node's configured `raft_id`.
         raft_id: u64,
         /// The peer id in the genesis.
         expected: String,
@@ -69,7 +70,7 @@ impl Gate {
             raft_ids.insert(peer, member.raft_id);
             peer_ids.insert(member.raft_id, peer);
         }
-        // This node's own key counts, whatever an older set says of it.
+        // This node's own key takes precedence over the one in an older member set.
         raft_ids.retain(|_, raft_id| *raft_id != me);
         Ok(Gate {
             raft_ids,
@@ -79,8 +80,8 @@ impl Gate {
         })
     }
 
-    /// Whether the members list this node with its network key, as those of the genesis must where
-    /// a node starts for the first time.
+    /// Checks that the members list this node with its network key, as the genesis must at a node's
+    /// first start.
     pub fn check_own(&self) -> Result<(), GateError> {
         let expected = self.peer_ids.get(&self.me);
         let expected = *expected.ok_or(GateError::NotAMember(self.me))?;
@@ -113,8 +114,8 @@ impl Gate {
         self.identity.to_bytes() < peer.to_bytes()
     }
 
-    /// The swarm's behaviour: handshakes and limits first, then the list, then streams; a rejection by an earlier
-    /// one leaves no trace in a later one.
+    /// The swarm's behaviour: handshake and connection limits first, then the allow list, then streams. A
+    /// connection that one of them rejects does not reach the later ones.
     pub fn behaviour(&self) -> Behaviour {
         let established = MAX_PEERS.saturating_mul(MAX_CONNECTIONS_PER_PEER);
         let limits = ConnectionLimits::default()
@@ -133,7 +134,7 @@ impl Gate {
     }
 }
 
-/// What the swarm runs.
+/// The libp2p behaviours of the swarm.
 #[derive(NetworkBehaviour)]
 pub struct Behaviour {
     pub(super) handshakes: handshakes::Behaviour,

@@ -1,4 +1,4 @@
-//! Limits incoming connections until their handshake has shown who they are.
+//! Limits incoming connections that are not authenticated yet.
 //!
 //! The number of handshakes in progress is limited, and addresses of members have separate limits.
 //! So a member can always connect, however many silent sockets strangers open. Who may stay
@@ -20,13 +20,13 @@ use libp2p::{Multiaddr, PeerId};
 
 use super::address::socket_address;
 
-/// Handshakes under way at once from addresses that are no member's. A thousand dials then cost 64
-/// small buffers.
+/// The maximum number of pending handshakes from addresses of non-members. A thousand dials then
+/// cost 64 small buffers.
 const MAX_FROM_STRANGERS: usize = 64;
-/// And from one member's address: whoever else has it takes places from that member alone.
+/// The same limit for each member's address. An attacker at that address can block only that member.
 const MAX_PER_MEMBER: usize = 16;
 
-/// There is no place for another handshake.
+/// The limit of pending handshakes is reached.
 #[derive(Debug, thiserror::Error)]
 #[error("too many unauthenticated connections are pending")]
 pub struct TooMany;
@@ -39,7 +39,7 @@ pub struct Behaviour {
 }
 
 impl Behaviour {
-    /// From now on `peer` is expected from these addresses; from none when it is no member any more.
+    /// Sets the addresses from which `peer` is expected. They are empty once it is no longer a member.
     pub fn expect(&mut self, peer: PeerId, addresses: Vec<IpAddr>) {
         if addresses.is_empty() {
             self.members.remove(&peer);
@@ -48,7 +48,7 @@ impl Behaviour {
         }
     }
 
-    /// The address, where it is a member's.
+    /// The IP address, if it belongs to a member.
     fn members(&self, address: IpAddr) -> Option<IpAddr> {
         let mut all = self.members.values().flatten();
         all.any(|member| *member == address).then_some(address)
@@ -154,7 +154,7 @@ mod tests {
         assert_eq!(of_one.count(), MAX_PER_MEMBER);
         assert!(enter(&mut handshakes, members[1]));
 
-        // Who left the members is a stranger.
+        // A former member counts as a stranger.
         handshakes.expect(peers[1], Vec::new());
         assert!(!enter(&mut handshakes, members[1]));
     }

@@ -13,13 +13,13 @@ use super::link::Link;
 use super::link_problems::LinkProblem;
 use super::streams::{Outgoing, exchange};
 
-/// Opening a stream on a standing connection takes one round trip; libp2p has no deadline for it.
+/// Opening a stream on an established connection takes one round trip; libp2p has no deadline for it.
 const OPEN_DEADLINE: Duration = Duration::from_secs(2);
-/// Pauses before a stream is opened again, from the first to the longest.
+/// The minimum and maximum backoff before a stream is reopened.
 const MIN_BACKOFF: Duration = Duration::from_millis(10);
 const MAX_BACKOFF: Duration = Duration::from_millis(500);
 
-/// What the near end of a lane needs.
+/// The state of the sending side of a lane.
 pub(super) struct LaneTask {
     pub(super) control: libp2p_stream::Control,
     pub(super) link: Arc<Link>,
@@ -29,7 +29,7 @@ pub(super) struct LaneTask {
     pub(super) queue: mpsc::Receiver<Outgoing>,
 }
 
-/// Keeps one stream open while there is a connection, and turns requests away while there is not.
+/// Keeps one stream open while there is a connection, and fails requests while there is none.
 pub(super) async fn keep_open(mut task: LaneTask) {
     let (raft_id, peer_id) = task.peer;
     let mut state = task.link.watch();

@@ -17,9 +17,9 @@ use super::link_problems::{LinkProblem, LinkProblems};
 
 /// Two connections in opposite directions that begin within this time are two dials that crossed.
 const CROSSING_WINDOW: Duration = Duration::from_secs(5);
-/// A peer that has said nothing for so long, while an answer is due, is gone.
+/// A peer that is silent for this long while a response is due counts as dead.
 const SILENCE_TIMEOUT: Duration = Duration::from_secs(3);
-/// A peer that said something so lately is there, on the connection that it has.
+/// A peer that sent a frame within this time is alive on its current connection.
 const ACTIVE_WINDOW: Duration = Duration::from_secs(2);
 
 /// What the swarm is asked to do.
@@ -28,7 +28,7 @@ pub(super) enum Command {
     Dial(PeerId, Vec<Multiaddr>),
     Disconnect(PeerId),
     Allow(PeerId),
-    /// It may call from these addresses.
+    /// The peer may connect from these addresses.
     Expect(PeerId, Vec<IpAddr>),
     Disallow(PeerId),
     Stop,
@@ -39,9 +39,9 @@ pub(super) enum Command {
 pub struct LinkState {
     /// The connection in use.
     pub(super) connection: Option<Connection>,
-    /// Dials that failed and connections that ended, ever.
+    /// The total number of failed dials and closed connections.
     pub(super) ended: u64,
-    /// What came of the last dial, where it was no connection.
+    /// Why the last dial failed, if it did.
     pub(super) failed: Option<DialFailure>,
 }
 
@@ -54,14 +54,14 @@ pub(super) struct Connection {
     since: Instant,
 }
 
-/// What came of a dial.
+/// Why a dial failed.
 #[derive(Debug, Clone)]
 pub(super) enum DialFailure {
     /// No handshake.
     Unanswered,
     /// The handshake was with another node, which is named.
     Another(String),
-    /// The peer said that this node is no member any more.
+    /// The peer said that this node is no longer a member.
     Dismissed,
 }
 
@@ -79,18 +79,18 @@ pub struct Link {
     name: Mutex<Name>,
     pub(super) state: watch::Sender<LinkState>,
     started: Instant,
-    /// When the peer last said anything or connected, milliseconds since `started`.
+    /// When the peer last sent a frame or connected, in milliseconds since `started`.
     last_activity_ms: AtomicU64,
-    /// Whether it said anything on the connection in use, or else on the last one.
+    /// Whether it sent a frame on the current connection or, without one, on the last.
     has_sent_frames: AtomicBool,
     problems: Mutex<LinkProblems>,
     pub(super) commands: mpsc::Sender<Command>,
 }
 
-/// Who a peer is, for people.
+/// A peer's name in messages.
 #[derive(Debug, Default)]
 struct Name {
-    /// Number and institution. `None`: it is no member, and nothing about it is logged.
+    /// Its `raft_id` and institution. `None`: it is not a member, and nothing about it is logged.
     member: Option<(u64, String)>,
     /// The address that was dialled last.
     address: String,
@@ -115,12 +115,12 @@ impl Link {
         self.state.borrow().connected()
     }
 
-    /// Follows the connection.
+    /// Subscribes to changes of the connection.
     pub fn watch(&self) -> watch::Receiver<LinkState> {
         self.state.subscribe()
     }
 
-    /// Who it is, for people.
+    /// The peer's name in messages.
     pub fn name(&self) -> String {
         let name = self.names();
         match (&name.member, &name.address[..]) {
@@ -168,7 +168,7 @@ impl Link {
         }
     }
 
-    /// What keeps the peer away, or did a moment ago; empty: nothing.
+    /// The current or most recent connection problem, or an empty string.
     pub fn last_problem(&self) -> String {
         self.problems().last_problem().to_owned()
     }
@@ -182,7 +182,7 @@ impl Link {
         self.last_activity_ms.store(ms, Ordering::Relaxed);
     }
 
-    /// How long ago the peer said something, or connected.
+    /// The time since the peer last sent a frame or connected.
     fn silent_for(&self) -> Duration {
         let last_activity = Duration::from_millis(self.last_activity_ms.load(Ordering::Relaxed));
         self.started.elapsed().saturating_sub(last_activity)
@@ -225,7 +225,8 @@ impl Link {
         older.map(|older| older.id)
     }
 
-    /// A connection ended. One that was silent for long was ended here, which is no rejection.
+    /// Handles a closed connection. If it was silent for long, this node closed it, which does not count as a
+    /// rejection by the peer.
     pub(super) fn on_closed(&self, id: ConnectionId) {
         let is_dismissed = {
             let state = self.state.borrow();
@@ -247,8 +248,8 @@ impl Link {
         });
     }
 
-    /// The peer left a request without an answer: if it has been silent altogether, the connection
-    /// is given up.
+    /// Handles an unanswered request. If the peer has sent nothing at all, the connection is
+    /// closed.
     pub fn suspect(&self) {
         if self.connected() && self.silent_for() > SILENCE_TIMEOUT {
             // If the queue of commands is full, the next unanswered request asks again.

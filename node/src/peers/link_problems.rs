@@ -9,53 +9,53 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// So long most things are wrong before the log says so: a node that restarts is back sooner.
+/// Most problems are logged only if they last this long. A node that restarts is back sooner.
 const GRACE_PERIOD: Duration = Duration::from_secs(2);
-/// A member is well once nothing was wrong for so long. Longer than the pauses between dials, or a
-/// connection that never lasts would be well each time.
+/// A link counts as healthy after this time without problems. It is longer than the backoff between
+/// dials, so that a flapping connection never counts as healthy.
 pub const STABLE_TIME: Duration = Duration::from_secs(3);
 
-/// What keeps a member away.
+/// Why a member is not connected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LinkProblem {
-    /// The name service does not know its host.
+    /// DNS does not resolve its host name.
     #[error("its host name is not found ({0}): fix the name, or this machine's DNS")]
     NameNotFound(String),
-    /// The host is there, and the port closed.
+    /// The host refuses the connection.
     #[error("nothing listens there: start its node, or fix host and port")]
     Rejected,
-    /// Neither a connection nor a rejection.
+    /// The connection attempt timed out.
     #[error("no answer from there ({0}): check host, port and firewalls")]
     NoAnswer(String),
-    /// A connection, and no handshake.
+    /// TCP connects, but the handshake fails.
     #[error(
         "the service there does not speak the peer protocol: the port is wrong, or the node hangs"
     )]
     OtherProgram,
-    /// A handshake with another key.
+    /// The handshake succeeds, but with another key.
     #[error("{0} answers there: fix host and port, or the network key of that node")]
     OtherNode(String),
-    /// It has no lane of this ledger.
+    /// It does not support the protocols of this chain id.
     #[error(
         "it belongs to another ledger: compare its genesis file with this node's (cairn genesis show)"
     )]
     OtherLedger,
-    /// It accepts connections and ends them.
+    /// It accepts connections and closes them at once.
     #[error(
         "it closes each connection immediately: it does not know this node's network key yet, or the members \
          removed this node, or another node runs with the same key"
     )]
     ClosesConnection,
-    /// It is connected, and somebody else connects in its name.
+    /// It is connected, and another host connects with the same key.
     #[error("two nodes run with its network key: while it is connected, {0} connects in its name")]
     DuplicateKey(String),
-    /// It sent the certified change after which this node's network key is no member's.
+    /// It sent the certified membership change that removes this node's network key.
     #[error("it no longer accepts this node's network key")]
     Dismissed,
     /// Neither the members nor the settings say where it is.
     #[error("no address is known, and it has not dialled this node: add its address to peers")]
     NoAddress,
-    /// It was well until now. No fault by itself.
+    /// A healthy connection was closed. This alone is not a fault.
     #[error("its connection ended")]
     Ended,
 }
@@ -68,7 +68,7 @@ struct Episode {
     logged: bool,
 }
 
-/// What is wrong with one member since it was last well.
+/// The problems of one member's link since it was last healthy.
 #[derive(Debug, Default)]
 pub struct LinkProblems {
     causes: Vec<Episode>,
@@ -80,12 +80,12 @@ pub struct LinkProblems {
 }
 
 impl LinkProblems {
-    /// The latest thing that was wrong since the member was last well, in words; empty: nothing.
+    /// The message of the newest problem since the link was last healthy, or an empty string.
     pub fn last_problem(&self) -> &str {
         &self.last_problem
     }
 
-    /// Something is wrong, for the first time or still. Returns whether to log it now.
+    /// Records a new or continuing problem. Returns whether to log it now.
     pub fn on_problem(&mut self, cause: &LinkProblem, now: Instant) -> bool {
         self.newest = Some(now);
         self.last_problem = cause.to_string();
@@ -170,7 +170,7 @@ mod tests {
         }
         now += STABLE_TIME;
         assert!(problems.on_success(now));
-        // What was not logged needs no end.
+        // If a problem was not logged, its end is not logged either.
         assert!(!problems.on_problem(&LinkProblem::Rejected, now));
         now += STABLE_TIME;
         assert!(!problems.on_success(now));

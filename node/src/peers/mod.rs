@@ -44,7 +44,7 @@ use transport::Transport;
 pub use transport::connection_task;
 pub use transport::is_connection_task;
 
-/// Why the peers' side did not start.
+/// Why the peer transport did not start.
 #[derive(Debug, thiserror::Error)]
 pub enum PeersError {
     /// The genesis, the key and `raft_id` do not fit together.
@@ -61,7 +61,7 @@ pub enum PeersError {
     NoAddress { raft_id: u64, institution: String },
 }
 
-/// What the peers' side needs to know.
+/// The configuration of the peer transport.
 #[derive(Debug)]
 pub struct PeersConfig {
     /// The chain; its first bytes are in the protocol names.
@@ -86,7 +86,7 @@ impl PeersConfig {
         gate.check_own()?;
         let highest = self.members.members.last().map_or(0, |m| m.raft_id);
         let known = |raft_id: &u64| gate.others().any(|(id, _)| id == *raft_id);
-        // Higher numbers belong to members that came in later, or will.
+        // Higher ids belong to members that joined later, or will join.
         let mut unknown = self.addresses.keys().filter(|id| **id <= highest);
         if let Some(raft_id) = unknown.find(|raft_id| !known(raft_id)) {
             return Err(PeersError::UnknownPeer(*raft_id));
@@ -122,21 +122,21 @@ fn addresses_of(configured: &BTreeMap<u64, PeerAddress>, member: &v1::Member) ->
     addresses
 }
 
-/// What an operator wants to know of the connection to a member.
+/// The status of the connection to a member, for operators.
 #[derive(Debug, Default)]
 pub struct LinkStatus {
-    /// Where it is; empty: nobody has said.
+    /// Its address, or an empty string if none is known.
     pub address: String,
-    /// What keeps it away, or did a moment ago, in words; empty: nothing.
+    /// The current or most recent connection problem, or an empty string.
     pub problem: String,
 }
 
-/// One other member. What keeps its connection and its lanes ends with it.
+/// One other member. The tasks of its connection and its lanes end when this is dropped.
 struct Peer {
     peer: PeerId,
     link: Arc<Link>,
     lanes: HashMap<Lane, LaneQueue>,
-    /// Where it may be, and the tasks that dial it there and expect it from there.
+    /// Its addresses, and the tasks that dial them and reserve handshake slots for them.
     dialled: Option<(Vec<PeerAddress>, [AbortOnDrop; 2])>,
     _lane_tasks: Vec<AbortOnDrop>,
 }
@@ -171,8 +171,8 @@ pub struct Peers {
     transport: Transport,
     control: libp2p_stream::Control,
     chain_prefix: String,
-    /// Lanes that wait for [`Peers::serve`]. They are there from the beginning, for by them peers see
-    /// which ledger this node keeps.
+    /// Lanes that wait for [`Peers::serve`]. They are registered from the start, because their
+    /// protocol names tell peers this node's chain id.
     waiting: Mutex<Vec<(Lane, libp2p_stream::IncomingStreams)>>,
     tasks: Mutex<Vec<JoinHandle<()>>>,
 }
@@ -187,7 +187,7 @@ impl Peers {
             Transport::start(keypair, gate.behaviour(), &config.listen).await?;
         let chain_prefix = hex::encode(&config.chain_id.as_bytes()[..8]);
         let accept = |lane| control.clone().accept(protocol(&chain_prefix, lane));
-        // Nobody else has registered them.
+        // This cannot fail, because each protocol is registered only once.
         let waiting = LANES.map(|lane| accept(lane).map(|incoming| (lane, incoming)));
         let peers = Arc::new(Peers {
             waiting: Mutex::new(waiting.into_iter().flatten().collect()),
@@ -210,12 +210,12 @@ impl Peers {
         Ok(peers)
     }
 
-    /// From now on these may connect, and nobody else. One that stays under its peer id keeps its
-    /// connection; where it moved, it is dialled there next.
+    /// Replaces the set of peers that may connect. A peer whose id is unchanged keeps its
+    /// connection; a new address is used for the next dial.
     pub async fn update(&self, members: &v1::MemberSet) -> Result<(), PeersError> {
         let identity = PeerId::from(self.config.keypair.public());
         let gate = Gate::new(members, self.config.raft_id, identity)?;
-        // A former member's network key may come back under another number.
+        // A former member's network key may be reused under another `raft_id`.
         let former = std::mem::take(&mut write(&self.allow_list).former);
         for peer in former.into_keys() {
             self.transport.remove(&peer).await;
@@ -250,14 +250,14 @@ impl Peers {
         Ok(())
     }
 
-    /// Takes a changed setting `peers`. Connections stay, and the next ones go to the new addresses.
+    /// Applies a changed setting `peers`. Connections stay, and the next ones go to the new addresses.
     pub fn set_addresses(&self, configured: BTreeMap<u64, PeerAddress>) {
         let mut allow_list = write(&self.allow_list);
         allow_list.configured = configured;
         self.dial(&mut allow_list);
     }
 
-    /// Has each member dialled and expected at its addresses.
+    /// Starts the tasks that dial each member, and reserves handshake slots for its addresses.
     fn dial(&self, allow_list: &mut AllowList) {
         let (gate, runtime) = (&allow_list.gate, &self.runtime);
         for member in &allow_list.members.members {
@@ -344,7 +344,7 @@ impl Peers {
         }
     }
 
-    /// From now on what peers ask goes to `inbound`.
+    /// Starts passing the requests of peers to `inbound`.
     pub fn serve(&self, inbound: Arc<dyn Inbound>) {
         let mut waiting = self.waiting.lock().unwrap_or_else(PoisonError::into_inner);
         for (lane, incoming) in waiting.drain(..) {
@@ -368,7 +368,7 @@ impl Peers {
         })
     }
 
-    /// Where peers are listened for.
+    /// The address of the peer listener.
     pub fn listening(&self) -> SocketAddr {
         self.transport.listening()
     }
@@ -448,14 +448,14 @@ async fn accept(
     }
 }
 
-/// The number of the member with this peer id, and the link to it.
+/// The `raft_id` of the member with this peer id, and the link to it.
 fn member_link(allow_list: &SharedAllowList, peer: &PeerId) -> Option<(u64, Arc<Link>)> {
     let allow_list = read(allow_list);
     let raft_id = allow_list.gate.raft_id(peer)?;
     Some((raft_id, allow_list.peers.get(&raft_id)?.link.clone()))
 }
 
-/// A task that ends with its owner.
+/// A task that is aborted when this is dropped.
 struct AbortOnDrop(JoinHandle<()>);
 
 impl Drop for AbortOnDrop {

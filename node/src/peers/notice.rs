@@ -33,7 +33,7 @@ pub(super) fn encode(epochs: &Epochs) -> Bytes {
     v1::EpochsResponse { epoch_changes }.encode_to_vec().into()
 }
 
-/// The network keys that members gave up last. Their number is limited, because each may hold
+/// The most recently retired network keys. Their number is limited, because each may hold
 /// connections.
 pub(super) fn former_peers(epochs: &Epochs) -> Vec<PeerId> {
     let newest = epochs.newest();
@@ -76,7 +76,7 @@ pub(super) async fn send(
             // The other side closes the stream when it has read everything.
             stream.read(&mut [0]).await.ok()
         };
-        // A node of an older version takes no notice. It is disconnected all the same.
+        // A node of an older version does not support notices. It is disconnected anyway.
         let _ = tokio::time::timeout(DEADLINE, deliver).await;
         if link
             .commands

@@ -11,7 +11,7 @@ use futures::{AsyncRead as _, AsyncWrite as _};
 use libp2p::Stream;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-/// More than a frame of Yamux brings at once.
+/// Larger than one Yamux frame.
 const BUFFER_BYTES: usize = 32 << 10;
 
 #[derive(Debug)]

@@ -27,15 +27,15 @@ use tokio_util::codec::{Decoder, FramedRead};
 
 use super::stream_adapter::StreamAdapter;
 
-/// The length, which does not count itself.
+/// The size of the length field, which the length does not include.
 const LENGTH: usize = 4;
-/// Id and mark.
+/// The size of the id and the mark (the frame's type).
 const FRAME_HEAD: usize = 9;
 
-/// How much of a rejection travels: enough for a reason and a number.
+/// The maximum length of a rejection's text: enough for a reason and a number.
 const MAX_REJECTION: usize = 1024;
 
-/// What a lane may use.
+/// The limits of a lane.
 #[derive(Debug, Clone, Copy)]
 pub struct LaneRules {
     /// The last part of its protocol name.
@@ -46,7 +46,7 @@ pub struct LaneRules {
     pub max_queued_bytes: usize,
     /// Requests that wait or are outstanding, per peer and direction.
     pub max_outstanding: usize,
-    /// When a call gives up.
+    /// The timeout of a call.
     pub deadline: Duration,
 }
 
@@ -59,8 +59,8 @@ const MIB: usize = 1 << 20;
 /// The rules of `lane`.
 pub const fn rules(lane: Lane) -> LaneRules {
     match lane {
-        // Votes, heartbeats, cosignatures: hundreds of bytes. The deadline lies below an election
-        // timeout's double, so that a stuck heartbeat is noticed by a vote, not by this.
+        // Votes, heartbeats, cosignatures: hundreds of bytes. The deadline is less than twice an
+        // election timeout; a stuck heartbeat is detected by an election, not by this deadline.
         Lane::Control => LaneRules {
             name: "control",
             max_payload: 256 * KIB,
@@ -76,7 +76,7 @@ pub const fn rules(lane: Lane) -> LaneRules {
             max_outstanding: 64,
             deadline: Duration::from_millis(4_000),
         },
-        // Entries that clients handed in elsewhere; two of the largest batches may wait.
+        // Entries that were submitted to a follower. Two of the largest batches may wait.
         Lane::Forward => LaneRules {
             name: "forward",
             max_payload: MAX_FRAME_BYTES,
@@ -105,7 +105,7 @@ pub fn protocol(chain_prefix: &str, lane: Lane) -> StreamProtocol {
     }
 }
 
-/// What a frame is.
+/// The type of a frame.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
 pub enum FrameKind {
@@ -122,7 +122,7 @@ pub struct Frame {
     payload: Bytes,
 }
 
-/// Frames on bytes, with the lane's bound.
+/// Decodes frames from bytes, within the lane's size limit.
 #[derive(Debug)]
 pub struct FrameDecoder {
     /// The longest payload.
@@ -182,7 +182,7 @@ impl Frame {
         Ok(head)
     }
 
-    /// Writes it. Short frames gather in the buffer; a long payload passes it by and is not copied.
+    /// Writes the frame. Short frames are buffered; a long payload bypasses the buffer and is not copied.
     pub async fn write_to<W: AsyncWrite + Unpin>(
         &self,
         stream: &mut BufWriter<W>,
@@ -203,7 +203,7 @@ fn framed(stream: Stream, lane: Lane) -> (FrameReader, FrameWriter) {
     (frames, BufWriter::new(writing))
 }
 
-/// A request on its way, and what it holds of the lane's bounds until it is answered.
+/// A request in flight, with the lane's permits that it holds until it is answered.
 #[derive(Debug)]
 pub struct Outgoing {
     request: Bytes,
@@ -219,7 +219,7 @@ impl Outgoing {
     }
 }
 
-/// The near end of a lane to one peer.
+/// The sending side of a lane to one peer.
 #[derive(Debug, Clone)]
 pub struct LaneQueue {
     queue: mpsc::Sender<Outgoing>,
@@ -244,10 +244,10 @@ impl LaneQueue {
         (queue, drain)
     }
 
-    /// Sends one request and awaits its answer. The caller brings the deadline. It takes its place
-    /// in the order in its first poll, without awaiting anything before: whatever awaits may be
-    /// made to wait by tokio's budget, and later requests would overtake it. So a lane that is full
-    /// turns requests away.
+    /// Sends one request and awaits its response. The caller sets the deadline. The request is
+    /// queued during the first poll, before any await: tokio's cooperative budget can suspend a
+    /// task at any await, and later requests would then overtake it. A full lane therefore rejects
+    /// requests instead of waiting.
     pub async fn call(&self, request: Bytes) -> Result<Bytes, NetworkError> {
         let answer = self.enqueue(request)?;
         let ended = "the stream ended before the answer";
@@ -275,7 +275,7 @@ impl LaneQueue {
             _bytes: bytes.map_err(full)?,
             _slot: slot,
         };
-        // There are as many places as slots, so only a closed queue rejects.
+        // The channel's capacity equals the number of permits, so sending fails only if it is closed.
         let closed = |_| self.unreachable("this node is shutting down");
         self.queue.try_send(outgoing).map_err(closed)?;
         Ok(answer)
@@ -298,8 +298,9 @@ fn locked<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Sends what `queue` brings over `stream` and hands answers back, until the stream fails. `on_frame`
-/// is called for every frame that comes in. Returns why it ended; `None`: the queue was closed.
+/// Sends the requests from `queue` over `stream` and delivers their responses, until the stream
+/// fails. `on_frame` is called for every frame that comes in. Returns why it ended; `None`: the queue
+/// was closed.
 pub async fn exchange(
     stream: Stream,
     (peer, lane): (u64, Lane),
@@ -314,7 +315,7 @@ pub async fn exchange(
         while let Some(first) = queue.recv().await {
             let mut next = Some(first);
             while let Some(outgoing) = next {
-                // Nobody waits any more: its deadline passed in the queue.
+                // Skips a request whose deadline passed while it was queued.
                 if !outgoing.reply.is_closed() {
                     let payload = outgoing.request.clone();
                     locked(&outstanding).push_back((id, Instant::now(), outgoing));
@@ -375,7 +376,7 @@ pub async fn exchange(
     }
 }
 
-/// An answer to come, and how long its request was.
+/// A pending response, and the length of its request.
 type PendingAnswer = Either<Ready<(Frame, usize)>, BoxFuture<'static, (Frame, usize)>>;
 
 /// Answers what `from` asks over `stream`, until it ends. Each request is begun (polled once)
@@ -390,7 +391,7 @@ pub async fn serve(
     let rules = rules(lane);
     let (mut frames, mut answers) = framed(stream, lane);
     let mut running = FuturesOrdered::<PendingAnswer>::new();
-    // Bytes of requests under way.
+    // The bytes of the requests in progress.
     let mut held = 0;
     loop {
         let room = running.len() < rules.max_outstanding && held < rules.max_queued_bytes;

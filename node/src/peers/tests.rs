@@ -29,7 +29,7 @@ fn members(n: u8) -> v1::MemberSet {
     }
 }
 
-/// A port that was free a moment ago, below those that the system gives to outgoing connections.
+/// A port that was free a moment ago, below the ephemeral range.
 fn free_port() -> PeerAddress {
     loop {
         let mut random = [0; 2];
@@ -162,13 +162,13 @@ async fn calls_on_every_lane_are_answered_and_begun_in_order() {
 async fn a_stranger_is_dropped_before_anything_is_decoded() {
     let at = addresses(2);
     let (node, echo) = start(1, 2, &at).await;
-    // Nine is in its own member set, not in that of member 1.
+    // Node 9 is in its own member set, but not in that of member 1.
     let mut theirs = config(2, 2, &at);
     theirs.keypair = key(9);
     theirs.members.members[1].peer_id = PeerId::from(key(9).public()).to_bytes().into();
     let own = PeerId::from(key(9).public()).to_bytes();
     let dials = own < PeerId::from(key(1).public()).to_bytes();
-    // Whoever dials, the connection must not stand.
+    // The connection must be rejected, whichever side dials.
     let stranger = Peers::start(theirs).await.unwrap();
     stranger.serve(Arc::new(Echo::default()));
     tokio::time::sleep(Duration::from_millis(600)).await;
@@ -199,7 +199,7 @@ async fn whoever_is_rejected_dials_ever_more_seldom() {
     let at = addresses(2);
     let (first, second) = dialler();
     let (_node, echo) = start(second, 2, &at).await;
-    // The member's key was rotated, and the others have not heard of it. Of many keys one dials.
+    // The member's key was rotated, and the others do not know yet. A key is chosen with which it dials first.
     let theirs = PeerId::from(key(second).public()).to_bytes();
     let dials = |n: &u8| PeerId::from(key(*n).public()).to_bytes() < theirs;
     let rotated = (50..).find(dials).unwrap();
@@ -225,7 +225,7 @@ async fn whoever_is_rejected_dials_ever_more_seldom() {
 async fn a_member_is_dialled_at_its_certified_address_if_peers_is_outdated() {
     let (first, second) = dialler();
     let (outdated, mut at) = (addresses(2), addresses(2));
-    // It listens where the other one does not look for it.
+    // It listens at an address that the other node does not know.
     let mut settings = config(first, 2, &outdated);
     settings.members = certified_at(2, &at);
     let node = Peers::start(settings).await.unwrap();
@@ -289,7 +289,7 @@ async fn an_oversized_frame_ends_the_stream_and_only_the_stream() {
     let closed = timeout(TIMEOUT, raw.read_to_end(&mut rest)).await.unwrap();
     assert!(closed.is_err() || rest.is_empty());
     assert_eq!(echo.handled.load(Ordering::Relaxed), before);
-    // The connection stands, and the lane comes back.
+    // The connection stays up, and the lane is reopened.
     connected(&a, 2).await;
     let too_long = Bytes::from(vec![0; rules(Lane::Control).max_payload + 1]);
     let rejected = a.call(2, Lane::Control, too_long).await;
@@ -354,7 +354,7 @@ async fn a_rejection_and_a_silent_handler_are_told_apart() {
         detail: "no 1".to_owned(),
     };
     assert_eq!(answer, Err(no));
-    // A lane of its own: the silence on it delays no other.
+    // A separate lane, so that its stall delays no other.
     let silent = a.call(2, Lane::Control, Bytes::new());
     let spoken = a.call(2, Lane::Forward, Bytes::from_static(b"xy"));
     let (silent, spoken) = futures::join!(silent, spoken);
@@ -376,17 +376,17 @@ async fn a_port_in_use_is_named() {
     assert!(text.contains("another process"), "{text}");
 }
 
-/// Whose lines these are.
+/// The log target of these lines.
 const LINK: &str = "cairn_node::peers::link";
 
-/// Who dials every other one of the members 1 to `n`, and the others.
+/// The member among 1 to `n` that dials all others first, and those others.
 fn who_dials_all(n: u8) -> (u8, Vec<u8>) {
     let id = |n: &u8| PeerId::from(key(*n).public()).to_bytes();
     let first = (1..=n).min_by_key(id).unwrap();
     (first, (1..=n).filter(|id| *id != first).collect())
 }
 
-/// All that nodes on this thread log from now on.
+/// Captures what nodes on this thread log from now on.
 fn logged() -> (CapturedLog, tracing::subscriber::DefaultGuard) {
     let written = CapturedLog::default();
     let log = tracing_subscriber::fmt()
@@ -421,7 +421,7 @@ async fn whatever_keeps_members_away_is_one_line_each_and_so_is_its_end() {
         panic!("{others:?}")
     };
     let mut at = addresses(7);
-    // No name has a part of 64 letters, so nobody is asked for it.
+    // A label of 64 letters is invalid, so no DNS query is sent.
     let unnamed = v1::Member {
         address: format!("{}.invalid:7000", "x".repeat(64)),
         ..Default::default()
@@ -434,7 +434,7 @@ async fn whatever_keeps_members_away_is_one_line_each_and_so_is_its_end() {
             let _ = tokio::io::AsyncWriteExt::write_all(&mut client, b"HTTP/1.1 400\r\n").await;
         }
     });
-    // They know of that node alone, and not where it is, or they would dial and log too.
+    // They know only that node, and not its address. Otherwise they would dial and log too.
     let run = async |id: u8, ledger: u8| {
         let mut config = config(id, 7, &at);
         config.addresses.clear();
@@ -476,7 +476,7 @@ async fn whatever_keeps_members_away_is_one_line_each_and_so_is_its_end() {
     for line in lines.iter().chain([&back]) {
         assert_eq!(text.matches(line).count(), 1, "{line} in:\n{text}");
     }
-    // The others may have something to say about this node, too.
+    // The others may log warnings about this node, too.
     let warned = |id: &u8| text.matches(&format!(" WARN {LINK}: member {id} ")).count();
     assert_eq!(
         others.iter().map(warned).sum::<usize>(),
@@ -553,7 +553,7 @@ async fn whoever_listens_on_all_addresses_hears_ipv4_as_well() {
     }
 }
 
-/// A socket on loopback whose other end sees `from` as its caller.
+/// A loopback socket with `from` as its source address.
 async fn call_from(from: [u8; 4], to: SocketAddr) -> tokio::net::TcpStream {
     let socket = tokio::net::TcpSocket::new_v4().unwrap();
     socket.bind((from, 0).into()).unwrap();
@@ -564,12 +564,12 @@ async fn call_from(from: [u8; 4], to: SocketAddr) -> tokio::net::TcpStream {
 async fn silent_strangers_keep_no_member_from_coming_back() {
     let at = addresses(2);
     let dials = |id: u8| PeerId::from(key(id).public()).to_bytes();
-    // The one that is dialled is besieged before the other comes.
+    // The node that is dialled is flooded with connections before the other one starts.
     let (caller, called) = if dials(1) < dials(2) { (1, 2) } else { (2, 1) };
     let mut mistaken = at.clone();
     mistaken.insert(caller.into(), free_port());
     let (node, _) = start(called, 2, &mistaken).await;
-    // Each says nothing for as long as it is listened to, and calls again at once.
+    // Each connection stays silent until it is closed, and then reconnects at once.
     let besieged = node.listening();
     let siege = (1..=100).map(|number| async move {
         loop {

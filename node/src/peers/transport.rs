@@ -25,26 +25,26 @@ use super::dialer::DIAL_DEADLINE;
 use super::gate::{Behaviour, BehaviourEvent};
 use super::link::{Command, DialFailure, Link};
 
-/// Callers that were turned away and are remembered, so that the log names each of them once.
+/// How many rejected hosts are remembered, so that each is logged only once.
 const MAX_STRANGERS: usize = 64;
 /// Streams of one connection: four lanes each way, twice while they are being reopened, and at most ten for the inbox.
 const MAX_STREAMS: usize = 32;
 /// Queued commands to the swarm: a few per peer.
 const COMMANDS: usize = 64;
-/// Connections stay open without streams: lanes come and go, members stay.
+/// The idle timeout is effectively off: a connection stays open while its lanes are reopened.
 const NEVER_IDLE: Duration = Duration::from_secs(365 * 24 * 3600);
 
 /// Why the swarm did not start.
 #[derive(Debug, thiserror::Error)]
 pub enum TransportError {
-    /// The listening address is taken or not ours.
+    /// The listen address is in use, or does not belong to this machine.
     #[error("cannot listen for peers on {address}: {error}; {}", hint(.error))]
     Listen {
         /// As configured.
         address: PeerAddress,
         error: io::Error,
     },
-    /// libp2p would not be set up.
+    /// libp2p could not be initialised.
     #[error("the peer transport could not be built: {0}")]
     Build(String),
 }
@@ -113,7 +113,7 @@ impl Transport {
         link
     }
 
-    /// Closes the connection to `peer` and lets it in no more.
+    /// Closes the connection to `peer`, and rejects further ones.
     pub async fn remove(&self, peer: &PeerId) {
         let _ = self.commands.send(Command::Disallow(*peer)).await;
         let mut links = self.links.write().unwrap_or_else(PoisonError::into_inner);
@@ -122,7 +122,7 @@ impl Transport {
         }
     }
 
-    /// Where it listens, with the port that the system gave.
+    /// The listen address, with the port that the system assigned.
     pub fn listening(&self) -> SocketAddr {
         self.listening
     }
@@ -177,9 +177,9 @@ pub fn is_connection_task() -> bool {
     CONNECTION_TASK.try_with(|()| ()).is_ok()
 }
 
-/// Listens, and returns the address with its real port. libp2p shares ports with whoever else
-/// allows it, and would split the peers' connections between two processes; so the port is first
-/// taken alone. Nor does it hear IPv4 on `[::]`, as other programs do, so that has a listener too.
+/// Listens, and returns the address with its real port. libp2p sets `SO_REUSEPORT`, so two
+/// processes could share the peers' connections unnoticed; the port is therefore bound exclusively
+/// first. libp2p also does not accept IPv4 on `[::]`, so that gets a second listener.
 async fn listen_on(swarm: &mut Swarm<Behaviour>, listen: &PeerAddress) -> io::Result<SocketAddr> {
     let first = listen.resolve().await?.into_iter().next();
     let address = first.ok_or(io::ErrorKind::AddrNotAvailable)?;
@@ -193,7 +193,7 @@ async fn listen_on(swarm: &mut Swarm<Behaviour>, listen: &PeerAddress) -> io::Re
     }
     loop {
         match swarm.select_next_some().await {
-            // Of all addresses it names one after the other.
+            // For a wildcard address, libp2p reports each interface separately.
             SwarmEvent::NewListenAddr { .. } => return Ok(address),
             SwarmEvent::ListenerError { error, .. } => return Err(error),
             SwarmEvent::ListenerClosed {
@@ -246,8 +246,8 @@ async fn drive(
 }
 
 fn dial(swarm: &mut Swarm<Behaviour>, peer: PeerId, addresses: Vec<Multiaddr>, links: &Links) {
-    // A port of its own: dialling from the listening port collides with what is left of the last
-    // connection between the same two ports.
+    // Dials from a new port: reusing the listening port would collide with the previous connection
+    // in TIME_WAIT.
     let options = DialOpts::peer_id(peer)
         .condition(PeerCondition::DisconnectedAndNotDialing)
         .addresses(addresses)
@@ -278,7 +278,7 @@ fn failed(peer: &PeerId, error: &DialError, links: &Links) {
     }
 }
 
-/// Hosts whose callers were turned away last.
+/// The hosts whose connections were rejected most recently.
 #[derive(Debug, Default)]
 struct Strangers(VecDeque<String>);
 
@@ -294,7 +294,7 @@ impl Strangers {
     }
 }
 
-/// Where somebody called from, without the port, which is another one each time.
+/// The host of a remote address, without its ephemeral port.
 fn host(address: &Multiaddr) -> String {
     let socket = address::socket_address(address);
     socket.map_or_else(|| address.to_string(), |socket| socket.ip().to_string())

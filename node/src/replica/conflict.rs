@@ -1,6 +1,6 @@
-//! The evidence if two certified checkpoints exclude each other.
+//! Stores the evidence if two certified checkpoints conflict.
 //!
-//! That takes institutions that satisfy the policy together, so no program can tell which one is
+//! A conflict needs a quorum of institutions that signed both, so no program can tell which one is
 //! true. The replica keeps both in a file, and answers nothing for as long as the file is there.
 
 use std::path::Path;

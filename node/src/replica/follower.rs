@@ -1,8 +1,8 @@
 //! Follows one source at a time, and goes to the next if it fails, lies, is slow or has nothing new.
 //!
-//! A source cannot hold a replica for long: between steps it has to show recent certificates, and
-//! within a step it has to keep up a rate. A whole copy is the last resort, after each source had
-//! the chance to send only changes.
+//! A source cannot stall a replica for long: between steps it has to show recent certificates, and
+//! within a step it has to maintain a minimum rate. A whole copy is the last resort, after each
+//! source had the chance to send only changes.
 
 use std::time::Duration;
 
@@ -128,7 +128,7 @@ impl Stream<'_> {
                 let earned = Duration::from_secs_f64(next.encoded_len() as f64 / MIN_RATE);
                 let received = self.mirror.receive(next).map_err(End::Step)?;
                 self.mark_in_use();
-                // Lets the connection and a request to stop have their turn.
+                // Yields to the connection's task and to a stop request.
                 tokio::task::yield_now().await;
                 if received != Received::Incomplete {
                     break received;

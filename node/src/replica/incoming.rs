@@ -1,7 +1,8 @@
 //! A step that is arriving: checks the form of its parts, and builds the new map and log.
 //!
-//! Changes are collected in memory, and written only if they give the checkpoint's roots. A whole
-//! copy does not fit there: it goes into a new database part by part, each verified by its proof.
+//! Changes are collected in memory, and written only if the resulting roots match the checkpoint. A
+//! whole copy does not fit there: it goes into a new database part by part, each verified by its
+//! proof.
 
 use std::collections::BTreeMap;
 
@@ -14,13 +15,13 @@ use cairn_ledger::state::{Overlay, StateError, Writes};
 use cairn_proto::v1;
 use cairn_storage::{DiskError, StateStore, StoreError};
 
-/// Why a step was not taken.
+/// Why a step was not applied.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StepError {
-    /// The source sent something wrong. Another one may do better.
+    /// The source sent invalid data. Another source may work.
     #[error("it sent an invalid update: {0}")]
     Invalid(String),
-    /// Only a whole copy leads on.
+    /// Only a full copy can continue from here.
     #[error("the whole map has to be copied, because {0}")]
     NeedsCopy(String),
     /// The replica cannot follow any more.
@@ -53,14 +54,14 @@ pub(super) fn invalid(detail: impl ToString) -> StepError {
     StepError::Invalid(detail.to_string())
 }
 
-/// A map and a log on their way to those of `target`.
+/// A map and a log that are being built up to the checkpoint `target`.
 pub(super) struct Incoming {
     pub target: CertifiedCheckpoint,
     pub store: StateStore,
     map_root: Hash,
     log_root: Hash,
     tree_size: u64,
-    /// What has arrived and is not in the roots yet, and its size.
+    /// Received pairs that are not included in the roots yet, and their size.
     pairs: BTreeMap<Hash, Bytes>,
     leaves: Vec<Hash>,
     pub pending_bytes: usize,
@@ -90,7 +91,7 @@ impl Incoming {
         }
     }
 
-    /// Takes the pairs and the leaves of a part.
+    /// Adds the key-value pairs and the leaves of a part.
     pub fn add(&mut self, pairs: Vec<v1::MapPair>, leaf_hashes: &[u8]) -> Result<(), StepError> {
         for v1::MapPair { key, value } in pairs {
             let key = Hash::from_slice(&key).ok_or_else(|| invalid("a key is not a hash"))?;

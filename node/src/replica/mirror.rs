@@ -1,4 +1,4 @@
-//! A replica's database: takes the parts of steps, and makes a verified result the new view.
+//! A replica's database: receives the parts of steps, and makes a verified result the new view.
 //!
 //! The current database only ever contains verified states. Pairs, tiles, changes of members and
 //! the checkpoint of a step are one batch, so after a crash it has the state of some checkpoint. A
@@ -30,7 +30,7 @@ pub struct MirrorLimits {
     pub step_bytes: usize,
 }
 
-/// What a part has led to.
+/// The result of receiving a part.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Received {
     /// The step has more parts.
@@ -121,7 +121,7 @@ impl Mirror {
         *listed = addresses.iter().map(status).collect();
     }
 
-    /// Takes the next part of the stream. After an error, the stream must end.
+    /// Processes the next part of the stream. After an error, the stream must end.
     pub(super) fn receive(&mut self, part: v1::StreamMapResponse) -> Result<Received, StepError> {
         let mut incoming = match self.incoming.take() {
             Some(incoming) => incoming,
@@ -205,7 +205,7 @@ impl Mirror {
         let certified = epochs.certify_once(&self.replica.chain, checkpoint);
         let certified = certified.map_err(invalid)?;
         let &v1::Header { height, epoch, .. } = certified.header();
-        // Keys of former members must not be able to lead the replica on.
+        // Former members' keys must not be able to certify blocks after the end of their epoch.
         let end = epochs.changes_after(epoch).first();
         let end = end.and_then(|change| epochs.certify(change.checkpoint.as_ref()?).ok());
         if end.is_some_and(|end| end.header().height < height) {

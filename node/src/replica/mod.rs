@@ -26,7 +26,7 @@ use cairn_ledger::edition::NO_CODES_IN_MAP;
 
 pub use state::Replica;
 
-/// What operators must know before they copy a map of this edition of the rules.
+/// A warning for operators if the map of this edition of the rules contains health codes.
 pub fn codes_warning(rules_version: u32) -> Option<String> {
     // A replica that has no block yet reports 0.
     (rules_version != 0 && !NO_CODES_IN_MAP.is_in(rules_version)).then(|| {

@@ -62,7 +62,7 @@ impl RemoteSource {
 
     /// The header of the source's newest checkpoint, unverified, as a test of the connection.
     pub async fn newest_header(&self) -> anyhow::Result<v1::Header> {
-        // From beyond any block, a step has nothing but its checkpoint.
+        // A position beyond every block yields a step that contains only the checkpoint.
         let request = v1::StreamMapRequest {
             after: Some(v1::ReplicaPosition {
                 height: u64::MAX,

@@ -28,7 +28,7 @@ pub struct Replica {
     progress: Mutex<Progress>,
 }
 
-/// What the follower has done.
+/// The follower's progress.
 #[derive(Debug, Default)]
 pub(super) struct Progress {
     pub sources: Vec<v1::SourceStatus>,

@@ -19,7 +19,7 @@ use cairn_storage::{Limit, View};
 
 /// The size of a part. It is read in a few milliseconds, and its proof and batch cost little beside it.
 pub const PART_BYTES: usize = 512 << 10;
-/// Changed values that are read together.
+/// The number of changed values per batched read.
 const READ_BATCH: usize = 256;
 
 /// The changes since a replica's position are not known, so it has to copy the whole map.
@@ -151,7 +151,7 @@ fn read_changed(
         if keys.is_empty() {
             return Ok(false);
         }
-        // A key without a value is of a later block.
+        // A key without a value was added by a later block.
         let pairs = keys.iter().zip(map::get_many(view, &keys)?);
         read.extend(pairs.filter_map(|(key, value)| {
             Some(v1::MapPair {

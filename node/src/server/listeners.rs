@@ -34,8 +34,8 @@ const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long the last threads may take to close the databases.
 pub(super) const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The sockets and their certificates: opened before anything starts, so that a port in use is known
-/// at once.
+/// The sockets and their certificates: opened before anything starts, so that a port conflict is
+/// reported at once.
 pub(super) struct Listeners {
     tls: Option<Tls>,
     grpc: ReadSockets,
@@ -218,7 +218,7 @@ impl Serving {
     }
 }
 
-/// The page for browsers. A node without it does all the rest.
+/// Loads the page for browsers. It is optional.
 fn site(config: &Config, chain: &Chain) -> anyhow::Result<Site> {
     let folder = config.web.display();
     let site = Site::read(&config.web, &chain.id, &config.web_nodes);
@@ -237,15 +237,15 @@ pub(super) fn join(name: &str, thread: JoinHandle<()>) -> anyhow::Result<()> {
         .map_err(|_| anyhow!("the {name} thread panicked"))
 }
 
-/// The operator's socket. Its file goes with it.
+/// The operator's socket. Its file is removed when this is dropped.
 struct Socket {
     listener: UnixListener,
     path: PathBuf,
-    /// Device and number, by which it is told from what another process put in its place.
+    /// Device and inode, which distinguish it from a socket that another process created at the same path.
     file: (u64, u64),
 }
 
-/// Device and number of the socket at `path`; none where there is another file.
+/// Device and inode of the socket at `path`. `None` if the file is not a socket.
 fn socket_at(path: &Path) -> Option<(u64, u64)> {
     let found = fs::symlink_metadata(path).ok()?;
     let is_socket = found.file_type().is_socket();
@@ -289,7 +289,7 @@ fn bind_socket(path: &Path) -> anyhow::Result<Socket> {
     })
 }
 
-/// Listens for what the setting `key` names.
+/// Binds the address of the setting `key`.
 pub fn bind(key: &str, address: SocketAddr) -> anyhow::Result<TcpListener> {
     let listener = TcpListener::bind(address).map_err(|error| {
         let hint = match error.kind() {
@@ -302,7 +302,7 @@ pub fn bind(key: &str, address: SocketAddr) -> anyhow::Result<TcpListener> {
         anyhow!("{key}: cannot listen on {address}: {error}{hint}")
     })?;
     listener.set_nonblocking(true)?;
-    // It listens already; this makes its backlog longer.
+    // The socket is already listening; this only enlarges its backlog.
     socket2::SockRef::from(&listener).listen(BACKLOG)?;
     Ok(listener)
 }

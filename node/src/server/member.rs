@@ -23,7 +23,7 @@ pub fn runtime() -> io::Result<Runtime> {
     Builder::new_current_thread().enable_all().build()
 }
 
-/// The databases.
+/// A runtime that runs on the calling thread only.
 pub(super) struct Disks {
     pub(super) raft: Arc<dyn Disk>,
     pub(super) ledger: Arc<dyn DatabaseVersions>,
@@ -142,7 +142,7 @@ impl Member {
     }
 }
 
-/// Keeps the peers' side in step with the certified members.
+/// Keeps the allowed peers in sync with the certified members.
 async fn follow_members(core: Core, peers: Arc<Peers>, data: PathBuf) {
     let (mut reachable, epochs) = (core.reachable(), core.epochs());
     // The handle must not keep the databases open.

@@ -32,7 +32,7 @@ const MAX_REASON_BYTES: usize = 800;
 
 static MEMBER: OnceLock<StopSignal> = OnceLock::new();
 
-/// From now on, panics are written to the log.
+/// Installs a panic hook that writes panics to the log.
 pub(super) fn log() {
     let print = panic::take_hook();
     panic::set_hook(Box::new(move |info| {
@@ -43,7 +43,7 @@ pub(super) fn log() {
     }));
 }
 
-/// From now on, a panic in consensus stops this member.
+/// Registers the member that a panic in consensus stops.
 pub(super) fn stop(member: StopSignal) {
     // A process runs one member.
     let _ = MEMBER.set(member);

@@ -1,11 +1,10 @@
 //! The running node: its threads, and how it stops.
 //!
-//! Raft with the peers (on a replica, its follower), and each listener, have a thread with its own runtime, so that none delays
-//! another. The main thread waits for a signal. On SIGTERM or SIGINT, the node hands over
-//! leadership, stops accepting calls, lets running ones end, leaves Raft and closes its databases,
-//! in this order. A second signal ends it at once. SIGHUP, which a closing terminal sends, is
-//! ignored. A node that stopped because its disk was full starts anew once there is space
-//! (`full_disk`).
+//! Raft with the peers (on a replica, its follower), and each listener, have a thread with its own runtime, so
+//! that none delays another. The main thread waits for a signal. On SIGTERM or SIGINT, the node hands over
+//! leadership, stops accepting calls, lets running ones end, leaves Raft and closes its databases, in this
+//! order. A second signal ends it at once. SIGHUP, which a closing terminal sends, is ignored. A node that
+//! stopped because its disk was full restarts itself once there is space (`full_disk`).
 
 use std::io;
 use std::path::Path;
@@ -91,7 +90,7 @@ fn run_once(config: &Config) -> anyhow::Result<Exit> {
             let setup = Setup::load(config)?;
             let open = || DataFolder::open(&config.data, &setup.chain.id, member.raft_id);
             let folder = match open() {
-                // A backup works in the folder of a stopped node. At boot, both may start at once.
+                // A backup may hold the folder of a stopped node. At boot, both may start at the same time.
                 Err(DataError::InUse { .. }) if backup_lock::wait(&config.data)? => open()?,
                 opened => opened?,
             };
@@ -171,7 +170,7 @@ fn run_member(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Res
         &config.data,
     );
     let ended = waiting.block_on(ended);
-    // While calls are still taken: what comes in meanwhile is forwarded to the next leader.
+    // This runs while calls are still accepted; new entries are forwarded to the next leader.
     waiting.block_on(raft.core.transfer_leadership(LEADERSHIP_TRANSFER_TIMEOUT));
     serving.stop()?;
     let _ = raft.stop.send(());
@@ -208,8 +207,8 @@ fn run_replica(chain: Arc<Chain>, follow: &FollowConfig, config: &Config) -> any
     ended
 }
 
-/// No core dumps, which would hold keys, and as many files as the system grants: connections and
-/// tables of the databases need some thousands.
+/// Disables core dumps, which would contain keys, and raises the limit of open files: connections
+/// and SST files need a few thousand.
 pub fn set_limits() {
     let no_dumps = Rlimit {
         current: Some(0),
@@ -228,12 +227,12 @@ pub fn set_limits() {
     }
 }
 
-/// From now on SIGHUP ends nothing: a handler that was there once stays.
+/// Ignores SIGHUP from now on. Tokio never removes a signal handler once it is installed.
 fn ignore_sighup() -> io::Result<()> {
     runtime()?.block_on(async { signal(SignalKind::hangup()).map(drop) })
 }
 
-/// Waits for a reason to stop. `Err`: nobody asked for it.
+/// Waits for a reason to stop. `Err`: the node failed.
 async fn wait_for_exit(
     backend: Backend,
     grpc: &mut ListenerErrors,
@@ -276,7 +275,7 @@ async fn wait_for_exit(
         error = grpc.recv() => Err(error.unwrap_or_else(|| anyhow!("the gRPC threads ended"))),
         _ = ended => Err(anyhow!("the {thread} thread ended")),
     };
-    // From now on a signal ends the process at once; the databases survive that.
+    // From now on, a signal ends the process at once. The databases are crash-safe.
     std::thread::spawn(|| {
         let Ok(runtime) = runtime() else { return };
         runtime.block_on(async {

@@ -2,9 +2,8 @@
 //! levels, witnesses, proxies, auditors, replicas, peers and a replica's sources. The log names what needs a
 //! restart.
 //!
-//! The file is looked at every few seconds, like certificates (`tls`). One that cannot be used changes
-//! nothing, and neither does one that changes from one look to the next: somebody is writing it, and what
-//! is there so far may be valid by chance.
+//! The file is polled every few seconds, like certificates (`tls`). An invalid file is ignored. So is one
+//! that changes between two reads: it is being written, and the partial content may be valid by chance.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError};
@@ -18,22 +17,22 @@ use crate::log;
 use crate::peers::Peers;
 use crate::tls::ClientCertificates;
 
-/// How often the file is looked at.
+/// The interval at which the file is polled.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
-/// A file that has changed counts if it is still the same after this time.
+/// A change is applied if the file is still the same after this time.
 const SETTLE_TIME: Duration = Duration::from_secs(1);
 
 /// The parts of the running node that follow the settings file.
 pub struct Reloader {
     /// Addresses of proxies.
     pub proxies: Proxies,
-    /// Those who are asked to sign the log.
+    /// The witnesses that are asked to sign the log.
     pub witnesses: watch::Sender<Vec<Witness>>,
     /// The auditors and the replicas, if they are served, by their keys in the file.
     pub clients: BTreeMap<&'static str, Arc<ClientCertificates>>,
     /// A member's connections to the others.
     pub peers: Option<Arc<Peers>>,
-    /// From where a replica copies.
+    /// A replica's sources.
     pub sources: Option<watch::Sender<FollowConfig>>,
 }
 
@@ -138,7 +137,8 @@ fn warn_of_faults(clients: &ClientCertificates) {
     }
 }
 
-/// The settings that need a restart of a node that `started` with others. `None`: no restart-only setting changed.
+/// The changed settings that need a restart, compared with those with which the node `started`. `None`: no
+/// restart-only setting changed.
 fn needs_restart(
     old: &RestartSettings,
     new: &RestartSettings,

@@ -19,7 +19,7 @@ use crate::replica::source::RemoteSource;
 /// The thread, and the replica that it keeps current.
 pub(super) struct FollowerThread {
     pub(super) replica: Arc<Replica>,
-    /// Takes changed settings.
+    /// Receives changed settings.
     pub(super) settings: watch::Sender<FollowConfig>,
     pub(super) stop: oneshot::Sender<()>,
     pub(super) ended: oneshot::Receiver<()>,

@@ -12,7 +12,7 @@ use std::os::unix::net::{SocketAddr, UnixDatagram};
 /// Names the socket on which systemd listens.
 const SOCKET: &str = "NOTIFY_SOCKET";
 
-/// The node serves; `state` is shown by `systemctl status`.
+/// Reports that the node is ready. `state` is shown by `systemctl status`.
 pub fn ready(state: &str) {
     if let Err(error) = notify(&format!("READY=1\nSTATUS={state}")) {
         tracing::warn!(%error, "cannot notify systemd");
@@ -24,7 +24,7 @@ fn notify(message: &str) -> io::Result<()> {
         return Ok(());
     };
     let to = match socket.as_bytes() {
-        // A name that is no file.
+        // A socket in the abstract namespace.
         [b'@', name @ ..] => SocketAddr::from_abstract_name(name)?,
         _ => SocketAddr::from_pathname(&socket)?,
     };

@@ -1,7 +1,7 @@
-//! Says what a file is that is not the PEM that TLS needs, and which command converts it.
+//! Identifies a file that is not the PEM that TLS needs, and suggests the command that converts it.
 //!
 //! Certificate authorities and Windows send certificates in several formats. Also checks whether a
-//! certificate leads to a root.
+//! certificate chains to a root.
 
 use std::path::Path;
 
@@ -50,7 +50,7 @@ impl Format {
         if X509Certificate::from_der(bytes).is_ok() {
             return Format::CertificateDer;
         }
-        // What stands in the outer sequence of DER tells the others apart.
+        // The other formats are distinguished by the start of the outer DER sequence.
         match inside(bytes) {
             Some([2, 1, 3, ..]) => Format::Pkcs12,
             Some([2, 1, 0 | 1, ..]) => Format::KeyDer,
@@ -86,7 +86,7 @@ fn inside(bytes: &[u8]) -> Option<&[u8]> {
     };
     match length {
         0..=0x7f => Some(rest),
-        // So many bytes have the length.
+        // Long form: the low bits count the bytes of the length.
         _ => rest.get(usize::from(length & 0x7f)..),
     }
 }
@@ -153,8 +153,8 @@ pub fn no_key(path: &Path, bytes: &[u8]) -> String {
     format!("{at} has no private key that can be used: {reason}")
 }
 
-/// Whether clients find a way from the certificate to a root. `Err`: they do not. `Ok(Some)`: only those
-/// who know the issuer that is named.
+/// Checks that the certificate chains to a root. `Err`: it does not. `Ok(Some)`: only clients that trust
+/// the named issuer accept it.
 pub fn check_chain(
     pem: &[u8],
     chain: &[CertificateDer<'_>],
@@ -220,7 +220,7 @@ pub(super) mod tests {
 
     use super::*;
 
-    /// A certificate of `name`, by itself or by the one given.
+    /// A certificate for `name`, self-signed or signed by the given issuer.
     pub fn issue(
         name: &str,
         issuer: Option<&(rcgen::Certificate, KeyPair)>,

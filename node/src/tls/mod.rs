@@ -1,8 +1,8 @@
 //! TLS for clients. Certificate and key are read again whenever the files change.
 //!
 //! So a certificate can be renewed without a restart. If the new files do not match, the old
-//! certificate stays in use and the problem is logged. Members use Noise among themselves. What a file
-//! is that cannot be used is in `files`.
+//! certificate stays in use and the problem is logged. Members use Noise among themselves. `files`
+//! diagnoses unusable files.
 
 mod files;
 
@@ -36,9 +36,9 @@ use x509_parser::prelude::{FromDer as _, X509Certificate};
 
 use crate::config::TlsFiles;
 
-/// How often the files are looked at.
+/// The interval at which the files are polled.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
-/// What may be spoken, in the order of preference.
+/// The ALPN protocols, in order of preference.
 const PROTOCOLS: [&[u8]; 2] = [b"h2", b"http/1.1"];
 
 /// The files' bytes.
@@ -121,7 +121,7 @@ impl ClientCertificates {
         })
     }
 
-    /// Reads the certificates again. Returns whether there are other ones now.
+    /// Reads the certificates again. Returns whether they have changed.
     pub fn reload(&self, files: &BTreeMap<String, PathBuf>) -> anyhow::Result<bool> {
         let new = Self::read(self.key, files)?;
         let mut known = self.known.write().unwrap_or_else(PoisonError::into_inner);
@@ -137,7 +137,8 @@ impl ClientCertificates {
             let fault = |why| format!("{key}: {}", files::unusable(path, &pem, why));
             let certificate = match certificates::read(&pem) {
                 Ok(mut chain) => Ok(chain.swap_remove(0)),
-                // It keeps only its holder out, and must not stop a node that ran with it.
+                // Such a certificate only locks out its holder. It must not stop a node that ran with it
+                // before.
                 Err(why @ Unusable::Version1) => Err(fault(why)),
                 Err(why) => return Err(anyhow!(fault(why))),
             };
@@ -146,7 +147,7 @@ impl ClientCertificates {
         files.iter().map(read).collect()
     }
 
-    /// Why holders who are listed cannot connect.
+    /// The listed certificates with which their holders cannot connect, and why.
     pub fn faults(&self) -> Vec<String> {
         let known = self.known.read().unwrap_or_else(PoisonError::into_inner);
         known
@@ -227,7 +228,7 @@ pub struct Tls {
 }
 
 impl Tls {
-    /// With the certificate that the files have now.
+    /// Loads the current certificate from the files.
     pub fn load(files: TlsFiles) -> anyhow::Result<Tls> {
         let read = files.read()?;
         let current = Arc::new(CurrentCertificate(RwLock::new(Arc::new(
@@ -249,7 +250,7 @@ impl Tls {
         })
     }
 
-    /// Whether clients find a way from the certificate to a root: see [`files::check_chain`].
+    /// Checks that the certificate chains to a root: see [`files::check_chain`].
     pub fn check_chain(&self) -> Result<Option<String>, String> {
         let [certificate, _] = &self.read;
         let chain = certificates::read(certificate).unwrap_or_default();
@@ -267,7 +268,7 @@ impl Tls {
         Ok(Arc::new(server_config(config, &self.current)).into())
     }
 
-    /// When the certificate that clients are shown ends, in seconds since 1970.
+    /// When the server certificate expires, in seconds since 1970.
     pub fn expires_at_s(&self) -> Option<i64> {
         let current = self
             .current
@@ -278,7 +279,7 @@ impl Tls {
         Some(certificate.validity().not_after.timestamp())
     }
 
-    /// Shows clients what the files have, from now on and for ever.
+    /// Reloads the certificate whenever its files change. It never returns.
     pub async fn follow(mut self) {
         loop {
             tokio::time::sleep(POLL_INTERVAL).await;
@@ -286,8 +287,8 @@ impl Tls {
         }
     }
 
-    /// A certificate and its key may be replaced one after the other: what does not fit is looked at
-    /// again once one of them changes.
+    /// A certificate and its key may be replaced one after the other, so a mismatch is retried when
+    /// either file changes again.
     fn reload_if_changed(&mut self) {
         let found = self.files.read().and_then(|read| {
             if read == self.read {

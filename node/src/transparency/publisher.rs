@@ -27,11 +27,11 @@ use tokio::time::{Instant, sleep};
 use super::witness::WitnessClient;
 use crate::config::Witness;
 
-/// Tools look for a new checkpoint every few seconds at most.
+/// The minimum interval between checkpoints. Tools poll every few seconds at most.
 const MIN_INTERVAL: Duration = Duration::from_secs(1);
-/// One of the same size is signed again, so that tools see that the ledger is alive.
+/// The interval at which an unchanged checkpoint is signed again, so that tools see that the ledger is alive.
 const REFRESH: Duration = Duration::from_secs(60);
-/// One that a witness has not signed is signed again sooner.
+/// The shorter interval for a checkpoint that lacks a witness's signature.
 const REFRESH_INCOMPLETE: Duration = Duration::from_secs(10);
 /// The file beside the databases.
 const FILE: &str = "checkpoint";
@@ -62,7 +62,7 @@ pub struct Publisher {
 }
 
 impl Publisher {
-    /// With what was published last, if its file is there.
+    /// Starts from the last published checkpoint, if its file exists.
     pub fn new(
         core: Core,
         chain: Arc<Chain>,
@@ -86,12 +86,12 @@ impl Publisher {
         }
     }
 
-    /// What is published, and every newer one.
+    /// Subscribes to the published checkpoint.
     pub fn newest(&self) -> Newest {
         self.newest.subscribe()
     }
 
-    /// Ends with the node.
+    /// Runs until the node stops.
     pub async fn run(mut self) {
         let mut certified = self.core.certified();
         let mut published = Instant::now();
@@ -130,7 +130,7 @@ impl Publisher {
         let mut lines = String::new();
         let mut signers = Vec::new();
         for member in &members.members {
-            // Whoever names another one's key signs for nobody.
+            // Signatures under another member's key are ignored.
             let named = signed
                 .iter()
                 .filter(|signed| signed.public_key == member.cosign_key);

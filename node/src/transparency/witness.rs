@@ -1,7 +1,7 @@
 //! Asks one witness to sign that the log only grew (tlog-witness, "add-checkpoint").
 //!
-//! The connection stays open between requests. A witness that has too many requests is left alone for
-//! as long as it says. When to ask, and what becomes of the signature, is in `publisher`.
+//! The connection stays open between requests. After "too many requests", the client backs off for as
+//! long as the witness asks. When to ask, and what becomes of the signature, is in `publisher`.
 
 use std::time::{Duration, Instant};
 
@@ -13,11 +13,11 @@ use cairn_storage::View;
 
 use crate::config::Witness;
 
-/// A witness answers in this time, or sees the next checkpoint.
+/// The timeout of a request. A witness that misses it is asked again for the next checkpoint.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
-/// Characters of a witness' complaint that are logged.
+/// The maximum number of characters of a witness's error that are logged.
 const MAX_ERROR_CHARS: usize = 200;
-/// The pause after "too many requests", if the witness names none, and the longest.
+/// The default and the maximum backoff after "too many requests".
 const BACKOFF: (Duration, Duration) = (Duration::from_secs(10), Duration::from_secs(3_600));
 
 /// A witness, and the tree size that it signed last.
@@ -40,8 +40,8 @@ impl WitnessClient {
         }
     }
 
-    /// The witness' line for a checkpoint that members signed, which is `note`. `None`: it wants to be
-    /// left alone. Blocks the thread.
+    /// Requests the witness's signature line for `note`, a checkpoint that members signed. `None`: the
+    /// client is backing off. Blocks the thread.
     pub fn cosign(
         &mut self,
         view: &View,
@@ -56,7 +56,7 @@ impl WitnessClient {
         }
         self.backoff_until = None;
         let url = format!("{}/add-checkpoint", self.witness.url.trim_end_matches('/'));
-        // It says what it knows where that is another size than this node thinks.
+        // If the witness has another tree size than assumed, it returns that size, and the request is repeated.
         for _ in 0..2 {
             let path = log::consistency_proof(view, &TreeId::LEDGER, self.known_size, head.size)?;
             let request = tlog::witness_request(self.known_size, &path, note);

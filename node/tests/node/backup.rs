@@ -1,5 +1,5 @@
-//! Backups of a node that runs and of one that does not, damage in them, and a member that
-//! was lost and comes back from one under a new number.
+//! Backups of a running and of a stopped node, damaged backups, and a lost member that is restored
+//! under a new `raft_id`.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use crate::cluster::{Cluster, INSTALLED};
 
-/// What `cairn-node` says of a member's backups in `place`.
+/// Runs a backup command of `cairn-node` for a member, with `place` as the location.
 async fn tool(
     cluster: &Cluster,
     command: &str,
@@ -91,7 +91,7 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     };
     let times: Vec<_> = before[0].1.iter().map(written).collect();
     let second = cluster.certified(2, cluster.evidence(2)).await;
-    // A new leader's first entry makes no block, so Raft's position lies behind the last one.
+    // A new leader's first entry makes no block, so Raft's position is after the last block.
     let leader = cluster.leader().await;
     cluster.stop(leader).await;
     cluster.start(leader).await;
@@ -127,7 +127,7 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     );
     fs::write(&damaged, whole).unwrap();
 
-    // Nobody goes on under its old number: it would have forgotten what it promised.
+    // A node cannot be restored under its old `raft_id`, because it has lost its votes and its sign guard.
     cluster.kill(4);
     let text = fails(&cluster, "restore", 4, place, &[]).await;
     assert!(text.contains("the folder of a node that has run"), "{text}");
@@ -143,7 +143,7 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     assert!(text.contains("member 4 has taken part"), "{text}");
     assert!(!empty.exists());
 
-    // What was kept is answered before anybody talks to the new node.
+    // The restored data are served before any member connects to the new node.
     let five = cluster.newcomer();
     let text = succeeds(&cluster, "restore", 5, place, &[]).await;
     assert!(text.contains("cairn-node run --joining"), "{text}");
@@ -165,14 +165,15 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
         "only what is newer was sent: {log}"
     );
     cluster.listing_and_blocks_agree(5).await;
-    // And it is needed. Until Raft has followed, the lost member's vote is missed too.
+    // The new node is now needed for certificates. Until Raft's configuration has changed, the lost member's
+    // vote is missed too.
     cluster.wait_for_log(1, "voter set updated epoch=1").await;
     cluster.kill(3);
     cluster.certified(5, cluster.evidence(4)).await;
     let signers = cluster.cosigners(1, 1).await;
     assert!(signers.contains(&5), "{signers:?}");
 
-    // While the node does not run; and of older backups nothing is left that no other one needs.
+    // A backup of the stopped node. Pruning removes all files that the remaining backups do not need.
     cluster.stop(1).await;
     succeeds(&cluster, "backup", 1, place, &["--keep", "1"]).await;
     let kept = manifests(&own);
@@ -207,7 +208,7 @@ async fn how_long_a_backup_takes_beside_a_plain_copy() {
         let text = succeeds(&cluster, "backup", 1, &place, &[]).await;
         println!("{what}: {:?}\n{text}", began.elapsed());
     }
-    // Files are as durable after it as after a backup.
+    // Syncs, so that the copied files are as durable as after a backup.
     let began = Instant::now();
     let copy = "cp -r \"$0/files\" \"$0/copied\" && sync \"$0\"/copied/*";
     let own = own(&cluster, &place);

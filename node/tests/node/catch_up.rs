@@ -22,7 +22,7 @@ async fn a_member_behind_the_purge_gets_a_copy_and_serves_answers_that_verify() 
     // Writes go on meanwhile.
     let last = cluster.certified(writer, cluster.evidence(number)).await;
     cluster.caught_up(away, certified.height).await;
-    // What it serves is there a moment before it says so.
+    // It serves the installed state shortly before it logs the install.
     cluster.wait_for_log(away, INSTALLED).await;
     cluster.receipt_verifies(away, &first.entry_id).await;
     cluster.caught_up(away, last.height).await;
@@ -31,7 +31,7 @@ async fn a_member_behind_the_purge_gets_a_copy_and_serves_answers_that_verify() 
     let status = cluster.certified(away, cluster.evidence(number + 1)).await;
     assert_eq!(status.state(), v1::EntryState::Certified);
 
-    // It starts from what it was given, killed or stopped.
+    // It restarts from the installed snapshot, whether it was killed or stopped.
     cluster.kill(away);
     cluster.start(away).await;
     cluster.caught_up(away, status.height).await;
@@ -40,7 +40,7 @@ async fn a_member_behind_the_purge_gets_a_copy_and_serves_answers_that_verify() 
         cluster.stop(id).await;
     }
 
-    // Without its state it starts from its own copy, and from the log behind that.
+    // Without its state, it starts from its own snapshot and the log after it.
     let ledger = cluster.data(away).join("ledger");
     fs::remove_file(ledger.join("current")).unwrap();
     for entry in fs::read_dir(&ledger).unwrap() {

@@ -14,14 +14,14 @@ use tonic::transport::{Certificate, Channel, ClientTlsConfig};
 
 use crate::cluster::{Cluster, TIMEOUT, authority, eventually};
 
-/// A socket whose other end sees `from` as its caller.
+/// A socket with `from` as its source address.
 async fn socket(from: [u8; 4], to: SocketAddr) -> TcpStream {
     let socket = TcpSocket::new_v4().unwrap();
     socket.bind((from, 0).into()).unwrap();
     socket.connect(to).await.unwrap()
 }
 
-/// HTTP/2 by hand: no library has a client that does such things.
+/// A raw HTTP/2 client, because no library sends such abusive frames.
 struct Raw {
     socket: TcpStream,
     next: u32,
@@ -63,7 +63,7 @@ impl Raw {
         (stream, frame(HEADERS, END_HEADERS, stream, &headers))
     }
 
-    /// The same with its only message.
+    /// The frames of a call, including its only message.
     fn request(&mut self, method: &str, message: &impl prost::Message) -> (u32, Vec<u8>) {
         let (stream, headers) = self.call(method);
         let message = message.encode_to_vec();
@@ -75,7 +75,7 @@ impl Raw {
         )
     }
 
-    /// Reads on to a frame of this kind on this stream; none where the node closes the connection before.
+    /// Reads up to a frame of this kind on this stream. `None` if the node closes the connection first.
     async fn read_to(&mut self, kind: u8, stream: u32) -> Option<()> {
         loop {
             let mut head = [0; 9];
@@ -138,7 +138,7 @@ async fn time_outs_of_honest_clients_end_no_connection_and_rapid_resets_do() {
     cluster.start(1).await;
     let mut honest = Raw::connect([127, 0, 0, 2], cluster.grpc(1)).await;
     for _ in 0..40 {
-        // As many as are allowed at once, of which each waits, and is given up.
+        // Opens the maximum number of concurrent calls, each of which waits and is then cancelled.
         let mut given_up = Vec::new();
         for _ in 0..4 {
             let (stream, call) = honest.call("GetGenesis");
@@ -166,7 +166,7 @@ async fn time_outs_of_honest_clients_end_no_connection_and_rapid_resets_do() {
         calls.extend(frame(RESET, 0, stream, &8_u32.to_be_bytes()));
     }
     calls.extend(frame(PING, 0, 0, &[0; 8]));
-    // It fails where the node has closed the connection meanwhile.
+    // This fails if the node has closed the connection meanwhile.
     let _ = rapid.socket.write_all(&calls).await;
     let end = timeout(TIMEOUT, rapid.read_to(PING, 0)).await.unwrap();
     assert_eq!(end, None, "ten thousand resets in a row");
@@ -196,7 +196,7 @@ async fn answers_that_nobody_reads_hold_little_memory() {
             stranger.socket.write_all(&call).await.unwrap();
             last = stream;
         }
-        // All are answered as far as a client that reads nothing lets them.
+        // The node answers all calls, as far as flow control allows with a client that does not read.
         timeout(TIMEOUT, stranger.read_to(HEADERS, last))
             .await
             .unwrap()
@@ -236,7 +236,7 @@ async fn who_watches_and_who_may_not_write_keep_no_registrar_out() {
                 let watch = ledger.watch_checkpoints(v1::WatchCheckpointsRequest {});
                 watched += usize::from(watch.await.map(|watch| open.push(watch)).is_ok());
             } else {
-                // Streams of entries on which none comes.
+                // Request streams that never send an entry.
                 let stream = ledger.submit_entries(futures::stream::pending());
                 let _ = timeout(TIMEOUT, stream).await.unwrap();
             }
@@ -431,7 +431,7 @@ async fn one_port_speaks_tls_and_both_versions_of_http_and_renews_its_certificat
     ledger.get_genesis(v1::GetGenesisRequest {}).await.unwrap();
     assert!(!cluster.log(1).contains("WARN tls"), "{}", cluster.log(1));
 
-    // Whoever speaks HTTP/2 in the clear gets no answer, and browsers are redirected.
+    // Clear-text HTTP/2 gets no answer, and browsers are redirected.
     let mut clear = Raw::connect([127, 0, 0, 1], cluster.grpc(1)).await;
     assert_eq!(clear.read_to(SETTINGS, 0).await, None);
     let mut browser = socket([127, 0, 0, 1], cluster.grpc(1)).await;

@@ -220,7 +220,7 @@ async fn no_new_backup_and_no_joining_node_gets_the_body_of_a_pending_erasure() 
     secret.assert_gone_from(&cluster.data(5));
     kept.assert_in(&cluster.data(5));
 
-    // An auditor's state has what is not erased, and nothing else.
+    // The state that an auditor receives contains no erased bodies, and everything else.
     let operator = tonic::transport::Endpoint::from_shared(format!(
         "unix:{}",
         cluster.data(leader).join("admin.sock").display()
@@ -238,7 +238,7 @@ async fn no_new_backup_and_no_joining_node_gets_the_body_of_a_pending_erasure() 
     }
     assert!(values.contains(&kept.entry.body) && !values.contains(&secret.entry.body));
 
-    // A prepared node is no member, and still finishes its erasures.
+    // A prepared node is not a member, but still finishes its erasures.
     cluster.certified(leader, kept.erasure(&cluster)).await;
     wait_until_pending(&cluster, 5, 2).await;
     cluster.run_ok("purge-erased", 5, &[]).await;

@@ -41,7 +41,7 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     let text = cluster.run_ok("init", 1, &[]).await;
     assert!(text.contains("nothing to do"), "{text}");
 
-    // What is served is what reflection tells, and the operator's service is not public.
+    // Reflection lists the served services, and the operator's service is not public.
     let public = cluster.reflected(3).await;
     assert!(
         public.contains(&"cairn.v1.CodeStatusService".to_owned()),
@@ -50,7 +50,7 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     assert!(!public.contains(&"cairn.v1.AdminService".to_owned()));
     assert!(cluster.admin_is_not_public(3).await);
 
-    // Entries through every node, each certified; the same again gives the same answer.
+    // Submits entries through every node. Submitting one again gives the same answer.
     let mut ids = Vec::new();
     for number in 1..=12 {
         let entry = cluster.evidence(number);
@@ -64,7 +64,7 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     let before = cluster.verified_checkpoint(1).await;
     assert!(before.tree_size >= 12);
 
-    // What is certified is never asked for again: the chain comes to rest.
+    // No further checkpoint is requested once everything is certified, so the chain stops growing.
     cluster.caught_up(2, before.height).await;
     let tip = cluster.status(2).await.applied_height;
     tokio::time::sleep(Duration::from_millis(1_500)).await;
@@ -83,7 +83,8 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
         "{text}"
     );
 
-    // Many on one stream, answered in order; one that is no entry ends it, behind the others.
+    // Many entries on one stream are answered in order. A request without an entry ends the stream after those
+    // answers.
     let watching = cluster.watch(3, before.height + 1).await;
     let entries: Vec<_> = (1_000..1_600).map(|n| cluster.evidence(n)).collect();
     let (answers, error) = cluster.stream(2, entries.clone()).await;
@@ -115,7 +116,7 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     let leader = cluster.leader().await;
     cluster.kill(leader);
     let other = leader % 4 + 1;
-    // Whatever this disk is like: what it says of the members.
+    // The disk checks depend on the machine, so only the lines about members are compared.
     let (_, text) = cluster.run("doctor", other, &[]).await;
     assert_eq!(text.matches("ok     member").count(), 2, "{text}");
     assert_eq!(text.matches("WRONG  member").count(), 1, "{text}");
@@ -179,7 +180,7 @@ async fn exchanged_key_files_are_named_with_their_owner_also_where_a_node_has_ru
     rejected(&cluster).await;
 }
 
-/// What the others still send must not reach a Raft that has ended.
+/// Messages that the others still send must not reach a Raft that has shut down.
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn whoever_stops_while_others_write_logs_no_error() {
     let mut cluster = Cluster::new();
@@ -240,7 +241,7 @@ async fn a_fifth_member_comes_in_and_certifies_and_one_that_left_is_not_heard() 
     let signers = cluster.cosigners(5, 2).await;
     assert!(!signers.contains(&2), "{signers:?}");
 
-    // It runs on, and nobody lets it in: what it takes goes nowhere.
+    // The removed node still runs, but no member accepts its connections, so its entries are not recorded.
     eventually(
         async || match cluster.connected(2, 1).await || cluster.connected(2, 3).await {
             true => Err("the member that left is still connected".to_owned()),
@@ -252,7 +253,7 @@ async fn a_fifth_member_comes_in_and_certifies_and_one_that_left_is_not_heard() 
     assert!(lost.is_err() || lost.is_ok_and(|status| status.height == 0));
     cluster.certified(4, cluster.evidence(6)).await;
 
-    // What was recorded before is proven by those who are there now, and a restart finds them.
+    // The new members prove what was recorded before the change, also after a restart.
     for id in [1, 4, 5] {
         cluster.stop(id).await;
         cluster.start(id).await;

@@ -47,7 +47,7 @@ async fn a_damaged_state_is_found_and_repaired_from_another_members_backup() {
     cluster.start(2).await;
     cluster.caught_up(2, later.height).await;
     cluster.receipt_verifies(2, &first.entry_id).await;
-    // It keeps its word, and is heard.
+    // The repaired node keeps its votes and its sign guard, and takes part again.
     cluster.kill(4);
     cluster.certified(2, cluster.evidence(3)).await;
 }

@@ -56,7 +56,7 @@ async fn an_invalid_entry_is_rejected_with_its_reason_and_leaves_no_trace() {
     approved
         .signatures
         .sort_by(|a, b| (&a.public_key, a.purpose).cmp(&(&b.public_key, b.purpose)));
-    // A field that no schema has, behind the others.
+    // An unknown field after the known ones.
     let plain = cluster.evidence(5);
     let trailing = Bytes::from([&plain.envelope[..], &[0xf8, 0x07, 1]].concat());
     let not_canonical = client.signed(trailing, plain.body, &author());
@@ -122,16 +122,16 @@ async fn an_invalid_entry_is_rejected_with_its_reason_and_leaves_no_trace() {
         );
     }
 
-    // An entry that is there already is answered with where it is.
+    // An entry that is already recorded is answered with its position.
     let again = cluster.decided(3, entry).await.unwrap();
     assert_eq!(again, good);
-    // One that came too late is recorded as rejected: its author can show that it was handed in.
+    // An expired entry is recorded as rejected, so its author can prove that it was submitted.
     let late = by_author(10, &|envelope| envelope.not_after_ms = 1);
     let late = cluster.decided(2, late).await.unwrap();
     assert_eq!(late.state(), v1::EntryState::Rejected, "{late:?}");
     assert_eq!(late.reason(), v1::RejectReason::Expired);
 
-    // Whatever was on its way is recorded before this one.
+    // Any entries that were in flight are recorded before this one.
     cluster.certified(2, cluster.evidence(11)).await;
     let after = cluster.verified_checkpoint(2).await;
     assert_eq!(
@@ -149,7 +149,7 @@ async fn an_invalid_entry_is_rejected_with_its_reason_and_leaves_no_trace() {
     }
 }
 
-/// An entry that no rule takes, with a text of so many letters.
+/// An entry that the rules reject, with a text of this length.
 fn junk(cluster: &Cluster, number: usize, letters: usize) -> v1::SignedEntry {
     let body = v1::Evidence {
         title: format!("{number:04}{}", "x".repeat(letters)),
@@ -159,14 +159,14 @@ fn junk(cluster: &Cluster, number: usize, letters: usize) -> v1::SignedEntry {
     cluster.compose(kind, shown, &[], &body, &[authority()])
 }
 
-/// The ledger's blocks may have four times what gRPC clients take at once.
+/// A block may be four times as large as gRPC clients' default message limit.
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn the_largest_blocks_are_read_by_a_client_that_nobody_told_of_them() {
     const TAKEN: usize = 4 << 20;
     const ROUND: usize = 12;
     let mut cluster = Cluster::with_blocks(16 << 20);
     cluster.form().await;
-    // What comes while earlier blocks are on their way gathers in the next one.
+    // Entries that arrive while earlier blocks are in flight are batched into the next one.
     for round in 0..5 {
         let numbers = (0..ROUND).map(|n| round * ROUND + n);
         let all = numbers.map(|number| cluster.decided(1, junk(&cluster, number, 1_000_000)));
@@ -195,14 +195,14 @@ async fn the_largest_blocks_are_read_by_a_client_that_nobody_told_of_them() {
     panic!("no block was large");
 }
 
-/// It goes from node to node with a megabyte at a time that no rule takes. What the ledger keeps of it
-/// ends, and it is told until when; others go on.
+/// An author submits rejected entries of a megabyte each to one node after another. Its quota limits
+/// what the ledger stores, and the error says when the quota is reset. Other authors are not affected.
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn an_author_fills_no_disk_at_whatever_node_it_hands_in() {
     let mut cluster = Cluster::new();
     cluster.form().await;
     let junk = |number: usize| junk(&cluster, number, 1_000_000);
-    // One hour may end meanwhile.
+    // The quota's hour may roll over during the test.
     let most = 2 * (allowance::MAX_REJECTED / 1_000_000 + 1) as usize;
     let mut recorded = 0;
     let rejected = loop {
@@ -223,8 +223,8 @@ async fn an_author_fills_no_disk_at_whatever_node_it_hands_in() {
     }
 }
 
-/// Whoever has the last chunk of an order that failed hands it in as often as it likes, and each time
-/// the node reads the whole order to say which code was at fault.
+/// Anybody who has the last chunk of a failed order can submit it repeatedly, and each time the node
+/// reads the whole order to find the code that caused the failure.
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn who_asks_again_and_again_why_an_order_failed_holds_up_nobody() {
     let mut cluster = Cluster::new();
@@ -269,7 +269,7 @@ async fn who_asks_again_and_again_why_an_order_failed_holds_up_nobody() {
         };
         let (again, waited) = tokio::join!(again, others);
         let all = began.elapsed();
-        // A call whose wait ends before its turn is answered without details.
+        // A call that times out in the queue is answered without details.
         let details = again.into_iter().map(|status| status.unwrap().detail);
         let details: HashSet<String> = details.filter(|detail| !detail.is_empty()).collect();
         assert_eq!(details, HashSet::from([first.clone()]));
@@ -281,7 +281,7 @@ async fn who_asks_again_and_again_why_an_order_failed_holds_up_nobody() {
     panic!("somebody else waited {rounds:?}");
 }
 
-/// Gives its bytes and then nothing, for ever.
+/// A body that yields its bytes, and then stalls.
 struct HeldOpen(Option<Bytes>);
 
 impl http_body::Body for HeldOpen {
@@ -438,7 +438,7 @@ async fn a_node_says_beforehand_what_the_rules_would_say() {
     let chunk = cluster.client().evidence_with(3, &author(), |envelope| {
         envelope.kind = v1::EntryKind::RosterChunk.into();
     });
-    // Of what comes in large numbers, the format is checked.
+    // For bulk entries, only the format is checked.
     let answer = check(&chunk).await.unwrap();
     assert_eq!(answer.reason(), v1::RejectReason::BodyMalformed);
     assert!(answer.detail.contains("RosterChunk"), "{answer:?}");

@@ -31,7 +31,7 @@ async fn record(
     cluster.certified(2, signed).await
 }
 
-/// Issues codes; the height of their block.
+/// Issues codes, and returns the height of their block.
 async fn issue(cluster: &Cluster, numbers: std::ops::Range<u32>) -> u64 {
     let mut codes: Vec<_> = numbers.map(code).collect();
     codes.sort_unstable();
@@ -46,7 +46,7 @@ async fn issue(cluster: &Cluster, numbers: std::ops::Range<u32>) -> u64 {
         .height
 }
 
-/// Turns a code yellow; the height of the block that does it.
+/// Turns a code yellow, and returns the height of that block.
 async fn turn_yellow(cluster: &Cluster, code: [u8; 32]) -> u64 {
     let order = order_to_yellow(&[code]);
     let order_id = record(cluster, EntryKind::StatusOrder, &[], &order)
@@ -154,7 +154,7 @@ async fn replicas_answer_like_members_through_writes_kills_and_a_change_of_membe
             .is_empty()
     );
 
-    // The search finds the code where there are bodies, and a value where there is the map.
+    // Checks that the search works: it finds the code in a member's bodies, and a value in a replica's map.
     assert!(contains(&cluster.data(2), &code(7)));
     assert!(contains(&cluster.data(first), &yellow.encode_to_vec()));
     for number in [0, 7, 4_999] {
@@ -213,7 +213,7 @@ async fn a_replica_refuses_what_it_cannot_prove_and_is_run_like_a_member() {
     let path = format!("/api/v1/codes/{}", hex::encode(code(0)));
     assert!(http_get(&cluster, replica, &path).contains("\"green\""));
 
-    // The map is not for the public, nor for who has no certificate.
+    // The map is not served on the public listener, nor to clients without a certificate.
     let public = [cluster.channel(1).await, cluster.channel(replica).await];
     for channel in public.into_iter().chain([cluster.strangers_channel(1)]) {
         let mut client = ReplicaServiceClient::new(channel);

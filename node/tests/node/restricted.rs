@@ -73,7 +73,7 @@ async fn history_of(
     Ok(client.get_history(request).await?.into_inner())
 }
 
-/// The history of the first code, as an auditor checks it, and nobody else is told.
+/// Checks that an auditor can verify the history of the first code, and that nobody else gets it.
 async fn histories_are_for_auditors(cluster: &Cluster, id: u8) {
     let public = history_of(cluster.channel(id).await, CODES[0], 0).await;
     let rejected = public.unwrap_err();
@@ -142,7 +142,7 @@ async fn bodies(channel: Channel, recorded: &Recorded) -> Vec<Bytes> {
     found.into_iter().map(|entry| entry.body).collect()
 }
 
-/// The entry is in the log, whether its body is at hand or not, and the map says who erased it.
+/// The entry is in the log, whether its body is available or not, and the map says who erased it.
 async fn proofs_verify(cluster: &Cluster, channel: Channel, recorded: &Recorded, erasure: u64) {
     let mut ledger = LedgerServiceClient::new(channel);
     let key = v1::get_receipt_request::Key::EntryId(recorded.status.entry_id.clone());
@@ -208,7 +208,7 @@ async fn restricted_is_for_auditors_and_an_erased_body_is_shown_by_nobody_while_
         is_gone(&cluster, id, &recorded, erased.leaf_index).await;
     }
 
-    // The one away gets a copy of the state.
+    // The node that was down receives a snapshot.
     cluster.write_until_purged(writer, away, 1).await;
     let height = cluster.verified_checkpoint(writer).await.height;
     cluster.start(away).await;

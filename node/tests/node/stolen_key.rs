@@ -16,7 +16,7 @@ use libp2p::{Multiaddr, StreamProtocol, SwarmBuilder, noise, tcp, yamux};
 use crate::cluster::{Cluster, network_key, now_ms};
 
 const DAY_MS: u64 = 86_400_000;
-/// Before a payload: its length with what follows, a number, and what it is.
+/// The frame header: length, request id and frame type.
 const HEAD: usize = 4 + 8 + 1;
 const REJECTION: u8 = 2;
 
@@ -27,7 +27,7 @@ struct Thief {
 }
 
 impl Thief {
-    /// With the key of `member`, whose own node is down, connected to the others.
+    /// Connects to the others with the key of `member`, whose own node is down.
     async fn of(cluster: &Cluster, member: u8) -> Thief {
         let mut swarm = SwarmBuilder::with_existing_identity(network_key(member))
             .with_tokio()
@@ -69,7 +69,7 @@ impl Thief {
         }
     }
 
-    /// Sends a request to all others. Why they reject it, if they do.
+    /// Sends a request to all others, and returns their reasons for rejecting it.
     async fn send(&mut self, stream_name: &str, request: &Bytes) -> Vec<Option<String>> {
         let mut answers = Vec::new();
         for other in &self.others {
@@ -113,7 +113,8 @@ async fn frames_under_a_stolen_network_key_neither_end_the_ledger_nor_its_leader
     let (follower, other) = (leader % 4 + 1, (leader + 1) % 4 + 1);
     let term = cluster.status(leader).await.term;
 
-    // A follower's key: terms behind which there is none, and a day ahead in the leader's own term.
+    // With a follower's key: sends the highest possible terms, and a time that is a day ahead in the leader's
+    // own term.
     cluster.kill(follower);
     let (mut thief, me) = (Thief::of(&cluster, follower).await, u64::from(follower));
     for last in [(1 << 62) - 1, u64::MAX] {
@@ -138,12 +139,12 @@ async fn frames_under_a_stolen_network_key_neither_end_the_ledger_nor_its_leader
     cluster.start(follower).await;
     cluster.caught_up(follower, second.height).await;
 
-    // The leader's: it is the only voter from now on, and gone.
+    // With the leader's key: makes itself the only voter, and disappears.
     let newest = cluster.verified_checkpoint(leader).await;
     cluster.kill(leader);
     let (mut thief, me) = (Thief::of(&cluster, leader).await, u64::from(leader));
-    // Wherever their logs end: a block has a place there, and few other entries have one. What is said
-    // of a place that is committed changes nothing.
+    // Tries each index at which their logs may end: one per block, and a few for other entries. An
+    // append at a committed index changes nothing.
     let mut rejected = BTreeSet::new();
     for last in newest.height..newest.height + 8 {
         let nodes = (1..=4).map(|id| (id, ())).collect();
@@ -159,7 +160,7 @@ async fn frames_under_a_stolen_network_key_neither_end_the_ledger_nor_its_leader
     drop(thief);
     let third = cluster.certified(other, cluster.evidence(3)).await;
 
-    // Nothing of it is on any disk.
+    // None of the forged entries was stored.
     cluster.start(leader).await;
     cluster.caught_up(leader, third.height).await;
     for id in 1..=4 {

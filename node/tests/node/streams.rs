@@ -1,4 +1,4 @@
-//! What clients learn from a node that stops, is cut off, or is asked for the impossible.
+//! What clients learn from a node that stops, is cut off, or gets an invalid request.
 
 use cairn_ledger::canonical;
 use cairn_proto::v1;

@@ -25,7 +25,7 @@ async fn get(cluster: &Cluster, path: &str) -> (u16, Bytes) {
     asked.await.unwrap()
 }
 
-/// The published checkpoint, once `holds` says so of its tree head and its signatures.
+/// The published checkpoint, once `holds` accepts its tree head and its signatures.
 async fn checkpoint(
     cluster: &Cluster,
     holds: impl Fn(&TreeHead, &str) -> bool,
@@ -40,7 +40,7 @@ async fn checkpoint(
     .await
 }
 
-/// A witness that believes everybody but knows two leaves already, and signs by its key.
+/// A mock witness that signs every checkpoint, and has already seen a tree of two leaves.
 fn witness(listener: TcpListener, chain_id: Hash, member: v1::Member, key: SigningKey) {
     let answer = |stream: &mut TcpStream, status: &str, body: &str| {
         let len = body.len();
@@ -104,7 +104,7 @@ async fn the_log_is_served_as_tiles_under_a_checkpoint_that_members_and_a_witnes
     let members = &cluster.chain().members;
     assert!(tlog::signers(&head, &lines, members).unwrap().len() >= 3);
 
-    // What a tool reads leads from the entries to the root that was signed.
+    // The tiles that a tool reads lead from the entries to the signed root.
     let with = TreeId::LEDGER.hash();
     let (status, bundle) = get(&cluster, "/tile/entries/000.p/5").await;
     assert_eq!(status, 200);

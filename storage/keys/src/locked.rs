@@ -13,7 +13,7 @@ use super::{Purpose, Secret};
 
 /// Argon2id's cost: 64 MiB, three passes, one lane. A guess takes about 0.2 s on one core.
 const COST: (u32, u32, u32) = (64 * 1024, 3, 1);
-/// Each file has a salt, and so a key, of its own.
+/// A fixed nonce is safe, because each file has its own salt and thus its own key.
 const NONCE: [u8; 12] = [0; 12];
 /// Length of the salt in bytes.
 const SALT: usize = 16;
@@ -56,7 +56,7 @@ impl Locked {
 
     /// The secret. None if the passphrase is wrong, or the file was changed.
     pub fn unlock(&self, passphrase: &str) -> Option<Secret> {
-        // Earlier releases took the byte order mark of a file for a part of the passphrase in it.
+        // Earlier releases treated a file's byte order mark as part of the passphrase.
         let marked = || Zeroizing::new(["\u{feff}", passphrase].concat());
         self.open(passphrase).or_else(|| self.open(&marked()))
     }
@@ -74,7 +74,7 @@ impl Locked {
         Some(Secret::new(secret))
     }
 
-    /// What the seal covers, besides the secret.
+    /// The associated data, which the cipher authenticates together with the secret.
     fn associated_data(&self) -> String {
         format!(
             "cairn-{}-key-v2 {}",
@@ -89,7 +89,7 @@ impl Locked {
         format!("{associated_data} {salt} {}\n", hex::encode(&self.sealed))
     }
 
-    /// Parses a key file. None if it is none with a passphrase.
+    /// Parses a key file. `None` if it is not a key file with a passphrase.
     pub(crate) fn parse(text: &[u8]) -> Option<Locked> {
         let mut fields = std::str::from_utf8(text).ok()?.trim_end().split(' ');
         let name = fields.next()?.strip_prefix("cairn-")?;

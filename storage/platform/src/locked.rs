@@ -17,7 +17,7 @@ pub fn lock_folder(folder: &Path) -> Result<File> {
 /// The right to read a file and then create, replace or remove it.
 ///
 /// The lock is that of its folder, because the file may not exist, and a replaced one is another
-/// file. So a program that holds one waits for itself if it asks for a second in the same folder.
+/// file. So a program deadlocks if it takes a second lock in the same folder.
 #[derive(Debug)]
 pub struct Locked {
     path: PathBuf,
@@ -32,7 +32,7 @@ impl Locked {
         let target = target.flatten().unwrap_or_else(|| path.to_owned());
         let folder = target.parent().filter(|p| !p.as_os_str().is_empty());
         let lock = match lock_folder(folder.unwrap_or(Path::new("."))) {
-            // There the lock is a file, and one may be allowed to change files but not to add one.
+            // On Windows the lock is a file, and a user may be allowed to change files but not to create one.
             Err(error) if cfg!(windows) && error.kind() == ErrorKind::PermissionDenied => None,
             lock => Some(lock?),
         };
@@ -63,7 +63,7 @@ impl Appender {
     /// Creates a file that only its owner can read. Fails if there is one.
     pub fn create(path: &Path) -> Result<Appender> {
         let file = private_file().read(true).open(path)?;
-        // Whoever came between finds it empty, and leaves.
+        // A process that locked the file first finds it empty, and releases it.
         file.lock()?;
         Ok(Appender::of(file))
     }

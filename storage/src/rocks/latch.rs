@@ -1,5 +1,6 @@
-//! The latch of a disk. After the first failed write or sync nothing more is written: nobody knows
-//! which pages are on the medium, and a later successful sync does not cover them.
+//! A latch that makes a disk read-only. After the first failed write or sync nothing more is
+//! written: nobody knows which pages are on the medium, and a later successful sync does not cover
+//! them.
 
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};

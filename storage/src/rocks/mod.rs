@@ -12,7 +12,7 @@
 //! this is right: the system writes pages back in any order, so the unsynced end of the log may
 //! lack a page in its middle, or the end of an older file. RocksDB would skip some of these gaps;
 //! `wal_gaps` makes it stop there. The databases differ in what they may lose:
-//! - [`Purpose::RaftLog`] holds promises (votes, acknowledged entries, the sign guard), so it must not lose
+//! - [`Purpose::RaftLog`] holds votes, acknowledged entries and the sign guard, so it must not lose
 //!   what was synced. `raft_log` compares what is left with the tail marker, which says how far the log was
 //!   synced, and rejects a database that is older. Closed write-ahead logs are also tracked in the manifest, so
 //!   that one that is missing or shorter makes opening fail.
@@ -180,7 +180,7 @@ impl std::fmt::Debug for RocksDisk {
 }
 
 impl RocksDisk {
-    /// Becomes empty when nobody uses the database any more, snapshots included.
+    /// A weak reference that expires when the database and all its snapshots are dropped.
     pub(crate) fn users(&self) -> Weak<OpenDb> {
         Arc::downgrade(&self.db)
     }

@@ -23,7 +23,7 @@ pub(crate) enum Checksums {
 /// How reading ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum End {
-    /// With the file, or with a last record that was not written completely.
+    /// At the end of the file, or at an incomplete last record.
     OfFile,
     Damage,
 }

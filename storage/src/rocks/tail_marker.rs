@@ -247,7 +247,7 @@ fn newest_in_logs(folder: &Path, label: &Label) -> io::Result<Option<(u64, Bytes
     for (_, path) in wal_gaps::logs(folder)? {
         let bytes = fs::read(&path)?;
         search(&bytes);
-        // A write that continues in the next block has a header between.
+        // A record that spans two blocks is interrupted by a fragment header.
         for end in (BLOCK..bytes.len()).step_by(BLOCK) {
             let next = bytes.get(end + HEADER..).unwrap_or_default();
             search(&[&bytes[end - COPY..end], &next[..COPY.min(next.len())]].concat());

@@ -19,7 +19,7 @@ const PAIR_OVERHEAD: usize = 176;
 struct Key([u64; WORDS]);
 
 impl Key {
-    /// A longer key is cut. It then compares right with all keys that a buffer can contain.
+    /// A longer key is truncated. It still compares correctly with all keys that a buffer can contain.
     fn of(key: &[u8]) -> Key {
         let (mut bytes, kept) = ([0; WORDS * 8], key.len().min(MAX_KEY_BYTES));
         bytes[..kept].copy_from_slice(&key[..kept]);
@@ -89,7 +89,7 @@ impl Buffer {
                 let values = place.into_mut();
                 let replaced = std::mem::replace(&mut values.newest, newest);
                 match replaced.0 == self.version {
-                    // No snapshot has seen it.
+                    // No snapshot can read the replaced value, so it is freed.
                     true => self.bytes -= PAIR_OVERHEAD + replaced.1.len(),
                     false => values.earlier.push(replaced),
                 }

@@ -75,7 +75,7 @@ impl<D: DiskRead + ?Sized> DiskRead for Layers<D> {
         }
         let (mut pairs, mut bytes) = (Vec::new(), 0);
         loop {
-            // Only a limit of bytes can end a scan of the disk before this one is full.
+            // Only the byte limit can end a scan of the disk before the merged scan is full.
             let last = stored.last().filter(|_| limit.bytes < usize::MAX);
             let unread = last.map(|(key, _)| Bytes::from([&key[..], &[0]].concat()));
             let later = unread.as_ref().map(|key| buffered.split_off(key));
@@ -101,7 +101,7 @@ impl<D: DiskRead + ?Sized> DiskRead for Layers<D> {
         let buffered =
             buffered.filter_map(|layer| layer.read().range(prefix, &[], layer.version).next_back());
         let all = self.disk.last(prefix)?.into_iter().chain(buffered);
-        // Of equal keys, this is the later one.
+        // For equal keys, `max_by` returns the last one, which is from the newest layer.
         Ok(all.max_by(|(a, _), (b, _)| a.cmp(b)))
     }
 }

@@ -5,8 +5,8 @@
 //! after a crash the state is that after an earlier block, and the Raft log has the rest. Keys and
 //! values on disk are the same as without this layer.
 //!
-//! Only long batches begin a buffer. A ledger with few writes has nothing to save, and so a killed
-//! node has its last block and certificate on disk.
+//! Only large batches start a buffer. A ledger with few writes would gain nothing from one, and
+//! without it a killed node has its last block and certificate on disk.
 //!
 //! `buffer` holds the pairs, and `layers` reads them together with the disk. A snapshot keeps the
 //! buffers of its time in memory.
@@ -67,7 +67,7 @@ impl<D: Disk> std::fmt::Debug for WriteBack<D> {
 }
 
 impl<D: Disk> WriteBack<D> {
-    /// Puts buffers with about `memory_bytes` in all before `disk`.
+    /// Creates buffers of about `memory_bytes` in total in front of `disk`.
     pub fn new(disk: D, memory_bytes: usize) -> Result<Self, DiskError> {
         let layers = Layers {
             buffers: Vec::new(),
@@ -264,7 +264,7 @@ impl<D: Disk> Disk for WriteBack<D> {
     }
 
     fn snapshot(&self) -> Result<Arc<dyn DiskRead>, DiskError> {
-        // Under this lock, the disk gets nothing newer than the buffers that hide it.
+        // While this lock is held, the disk receives no writes that are newer than the buffers above it.
         let state = self.shared.read();
         let (disk, mut buffers) = (state.layers.disk.snapshot()?, Vec::new());
         for (place, layer) in (1..).zip(&state.layers.buffers) {

@@ -1,4 +1,4 @@
-//! Versions on RocksDB: a state that comes from elsewhere beside the one in use.
+//! Tests of database versions on RocksDB: a received state beside the one in use.
 
 use cairn_storage::{
     Batch, DatabaseVersions as _, DiskError, Durability, Memory, RocksDatabaseVersions,
@@ -6,13 +6,13 @@ use cairn_storage::{
 
 const KEY: &[u8] = b"key";
 
-/// RocksDB finds cached blocks by what a table's file says of itself, and a received file may say the same as
+/// RocksDB identifies cached blocks by an id in the table's file, and a received file may have the same id as
 /// one of ours.
 #[test]
 fn blocks_of_the_state_in_use_never_answer_for_a_received_one() {
     let folder = tempfile::tempdir().unwrap();
     let versions = RocksDatabaseVersions::open(folder.path(), &Memory::new()).unwrap();
-    // Nothing that compresses: the flipped bit below has to be in the block of this value.
+    // Incompressible data, so that the bit flipped below is in the block of this value.
     let mut noise = [0; 1_024];
     blake3::Hasher::new().finalize_xof().fill(&mut noise);
     let mut batch = Batch::new();

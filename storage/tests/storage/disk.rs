@@ -424,8 +424,8 @@ fn a_table_is_not_written_again_because_a_snapshot_goes() {
     let tables = || files(&folder.path().join("db"), "sst");
     let before = tables();
     drop(snapshot);
-    // RocksDB looks for work in the background when a snapshot goes; and the last moment of closing
-    // waits for it.
+    // RocksDB schedules background work when a snapshot is released, and closing the database waits
+    // for it.
     std::thread::sleep(std::time::Duration::from_millis(200));
     drop(disk);
     assert_eq!(tables()[..before.len()], before[..]);

@@ -35,9 +35,9 @@ fn unsealed(records: &[(u64, Bytes)]) -> Vec<(u64, Unsealed)> {
 #[derive(Debug, Clone)]
 enum Op {
     Append(u64, u8),
-    /// Cuts off this many.
+    /// Truncates this many records.
     Truncate(u64),
-    /// Purges this many, perhaps more than there are.
+    /// Purges this many records, perhaps more than there are.
     Purge(u64),
     Vote(u8, Durability),
     Sync,
@@ -429,7 +429,7 @@ proptest! {
                     highest = height;
                 }
                 Err(GuardError::Log(_)) => {
-                    // The node stops; whoever starts it finds any part of what was written.
+                    // The node stops. After a restart, any prefix of the unsynced writes may be left.
                     disk = disk.crash(|unsynced| unsynced * u64::from(n % 2));
                     guard = guard_on(&disk);
                 }

@@ -210,7 +210,7 @@ fn a_record_of_evidence_that_cannot_be_read_hides_no_other() {
     for height in 0..4 {
         store.put_equivocation(by(1, height), &evidence(9)).unwrap();
     }
-    // Under the hash of its bytes, as an earlier version kept them; and one that is cut short.
+    // Records keyed by the hash of their bytes, as in an earlier version, and one that is truncated.
     let mut batch = Batch::new();
     batch.put([&[0, b'e'][..], &[0; 32]].concat(), b"".to_vec());
     batch.put([&[0, b'e'][..], &by(1, 2).to_bytes()].concat(), vec![0x0a]);

@@ -107,7 +107,7 @@ fn assert_holds_what_was_synced(store: &LogStore, what: &str) {
             "{what}"
         );
     }
-    // It goes on from there, and the next start finds all.
+    // The log continues from there, and the next start finds all records.
     append(store, found.len() as u64);
     store.sync().unwrap();
 }
@@ -155,7 +155,7 @@ fn a_gap_between_two_whole_records_is_not_passed_over() {
     let beside = len() - before - 9_000;
     let gap = len();
     write(2, 9_000);
-    // Up to the end of the block, to the byte.
+    // Fills the block exactly.
     write(3, BLOCK - len() - beside);
     assert_eq!(len(), BLOCK);
     write(4, 1_000);
@@ -248,7 +248,7 @@ fn whatever_was_not_synced_may_be_gone_and_nothing_else() {
         for index in 10..10 + u64::from(LAST) {
             append(&store, index);
         }
-        // Bit 0 is the oldest of the synced ones that may go, and the upper half was not synced.
+        // Bit 0 is the oldest synced batch that may be lost. The upper half are unsynced batches.
         let gone = |batch: i64| {
             let bit = batch + i64::from(LAST) - 1;
             (0..i64::from(2 * LAST)).contains(&bit) && lost >> bit & 1 == 1
@@ -263,7 +263,7 @@ fn whatever_was_not_synced_may_be_gone_and_nothing_else() {
                 assert!(store.get_meta(Slot::Vote).unwrap().is_some());
             }
             Err(LogError::LostTail { synced: 11, .. }) if synced_gone => {}
-            // Nothing behind the last sync is left to say that there was one.
+            // No write after the last sync survived that would show that the sync happened.
             Ok(_) | Err(LogError::LostTail { .. }) if synced_gone && !later_whole => {}
             other => panic!("{lost:b}: {other:?}"),
         }

@@ -52,7 +52,7 @@ pub async fn power_loss(world: Arc<World>) -> Result<(), Violation> {
     }
     // If the disks are honest, the cluster is already formed.
     let _ = world.core(1).unwrap().initialize().await;
-    // Something new, so that there is something to settle.
+    // Writes a new entry, so that settling has something to certify.
     tokio::time::sleep(Duration::from_secs(5)).await;
     record(&world, 1, 2).await;
     world.settle().await?;

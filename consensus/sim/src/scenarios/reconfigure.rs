@@ -122,7 +122,7 @@ impl Offices<'_> {
         self.retire(left).await
     }
 
-    /// Creates the node that has just got its number. Its operator may not start it yet.
+    /// Creates the node that was just assigned a `raft_id`. Its operator may not start it yet.
     async fn admit(&mut self, new: Option<u64>) {
         let Some(id) = new else { return };
         self.next_raft_id += 1;

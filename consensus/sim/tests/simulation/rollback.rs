@@ -1,5 +1,5 @@
-//! A node never votes or signs on data that are older than its promises, and an honest node is never
-//! kept from going on.
+//! A node never votes or signs with data that are older than its last vote or cosignature, and the
+//! rollback check never blocks an honest node.
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -41,7 +41,8 @@ impl Sent {
     }
 }
 
-/// Counts requests from now on. `delivery` decides over each: from, to, kind.
+/// Counts requests from now on. `delivery` gets the sender, receiver and kind of each, and decides what happens
+/// to it.
 fn watch(
     world: &World,
     delivery: impl Fn(u64, u64, Kind) -> Delivery + Send + Sync + 'static,
@@ -61,7 +62,7 @@ fn watch(
     sent
 }
 
-/// Records so many blocks, each certified; the height of the last.
+/// Records this many certified blocks, and returns the height of the last.
 async fn record(world: &World, blocks: u64) -> u64 {
     let mut height = 0;
     for _ in 0..blocks {
@@ -108,7 +109,7 @@ async fn stopped(world: &World, id: u64) -> String {
     seen.unwrap().clone().unwrap()
 }
 
-/// Waits until the member takes part; how long that took.
+/// Waits until the member takes part, and returns how long that took.
 async fn takes_part(world: &World, id: u64) -> Duration {
     let (core, begun) = (world.core(id).unwrap(), Instant::now());
     while core.status().raft_state == "asking" {
@@ -165,12 +166,12 @@ fn a_member_on_a_copy_from_fifty_blocks_ago_stops_and_signs_nothing() {
         assert_eq!(promises, [0, 0]);
         assert_eq!(world.folders(2).signed(), was);
 
-        // Its own state, where that is newer, says so without asking anybody.
+        // If its own state is newer than its sign guard, it detects the rollback without asking the others.
         crash(&world, 2).await;
         world.put_back(2, old.with_ledger_of(&new));
         let rejected = world.start(2).await.unwrap_err().to_string();
         assert!(rejected.contains(OLDER), "{rejected}");
-        // And with what it really had it goes on.
+        // With its real data, it continues.
         world.put_back(2, new.copied());
         world.start(2).await.unwrap();
         takes_part(&world, 2).await;
@@ -259,7 +260,7 @@ fn a_member_that_may_have_voted_does_not_vote_in_a_term_that_others_know() {
         tokio::time::sleep(Duration::from_millis(10)).await;
         let status = world.core(4).unwrap().status();
         assert!(status.term >= term && status.leader.is_none(), "{status:?}");
-        // It follows the leader of that very term all the same.
+        // It still follows the leader of that term.
         world.network.honest();
         record(&world, 3).await;
     });
@@ -304,7 +305,7 @@ fn an_answer_that_is_worth_nothing_is_not_asked_for_again_at_once() {
     run(8, |world| async move {
         begin(&world).await;
         crash(&world, 1).await;
-        // Of an epoch that nobody can show.
+        // A cosignature from an epoch that no member can prove.
         let unknown = v1::RollbackCheckResponse {
             epoch: 9,
             ..v1::RollbackCheckResponse::default()
@@ -333,7 +334,7 @@ fn no_crash_of_an_honest_node_makes_it_stop() {
                 let through = world.core(*world.rng.pick(&members).unwrap()).unwrap();
                 through.submit(vec![entry], v1::WaitFor::Certified).await;
                 drop(through);
-                // In the middle of everything that this entry brings about.
+                // At a random moment while this entry is being processed.
                 let moment = Duration::from_millis(world.rng.between(0, 60));
                 tokio::time::sleep(moment).await;
                 let down = match world.rng.per_mille(300) {

@@ -58,10 +58,10 @@ impl VoterHistory {
     }
 }
 
-/// Whether all voters are in the list of nodes, without which Raft would panic, and no more nodes
-/// never were members than a prepared change can have. Only their number is checked: a follower may
-/// get the configuration in the same append as the block that prepares the change, and learners
-/// cannot vote or connect by being listed here.
+/// Whether all voters are in the list of nodes (openraft panics otherwise), and the number of nodes
+/// that never were members is at most what a prepared change can add. Only their count is checked:
+/// a follower may get the configuration in the same append as the block that prepares the change,
+/// and being listed here does not let a learner vote or connect.
 pub(crate) fn has_plausible_nodes(membership: &Membership, epochs: &Epochs) -> bool {
     let listed: BTreeSet<u64> = membership.nodes().map(|(id, _)| *id).collect();
     let unknown = listed.iter().filter(|id| !epochs.had(**id));

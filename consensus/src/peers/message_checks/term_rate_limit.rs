@@ -2,10 +2,10 @@
 //!
 //! A message with a later term, request or answer, ends the current leadership or election. Raft
 //! does this for any member that says so. An honest member does it when a leader is lost, again if
-//! votes are split, and when it passes on a term that it received. So each member has two
-//! allowances: a small one for ending leaderships, and one for elections, which grows faster than
-//! an honest member uses it. Messages beyond the allowance are rejected. A malicious member may
-//! thus delay the others, but they keep having leaders.
+//! votes are split, and when it passes on a term that it received. So each member has two token
+//! buckets (allowances): a small one for ending leaderships, and one for elections, which grows
+//! faster than an honest member uses it. Messages beyond the allowance are rejected. A malicious
+//! member may thus delay the others, but they keep having leaders.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -16,11 +16,11 @@ use tokio::time::Instant;
 
 use crate::locked;
 
-/// How often something is allowed.
+/// A rate limit: a token bucket.
 #[derive(Debug, Clone, Copy)]
 struct Allowance {
     burst: u32,
-    /// The time after which one more is allowed.
+    /// The time in which one token is refilled.
     refill_interval: Duration,
 }
 
@@ -44,7 +44,7 @@ const OF_ELECTIONS: Allowance = Allowance {
 struct Used {
     /// The last term that was counted. A member may repeat it without being counted again.
     term: u64,
-    /// When each allowance is complete again: for leaderships, and for elections.
+    /// When each allowance is fully refilled: for leaderships, and for elections.
     until: [Instant; 2],
 }
 

@@ -43,7 +43,7 @@ enum Request {
     Install(Vote, Box<RaftSnapshot>, oneshot::Sender<Result<(), String>>),
 }
 
-/// The way into Raft for a leader's requests. Clones share it.
+/// The handle through which a leader's requests reach Raft. Clones share it.
 #[derive(Clone)]
 pub(crate) struct Follower(mpsc::Sender<Request>);
 
@@ -196,7 +196,7 @@ fn probe(vote: Vote, prev_log_id: Option<LogId>) -> Append {
     }
 }
 
-/// What to do with an append that contradicts nothing.
+/// What to do with an append that passed the comparison with the log.
 enum Verdict {
     /// This node has another vote, which the sender cannot replace.
     Outdated(Vote),

@@ -40,7 +40,7 @@ const MAX_FILES: usize = 65_536;
 /// How long a request waits for the verification. It is less than the lane's deadline.
 const VERIFY_WAIT: Duration = Duration::from_secs(5);
 /// A snapshot may take the free disk space divided by this. The node needs the rest for its growing
-/// Raft log, and for compactions, in which the database writes files anew.
+/// Raft log, and for compactions, which rewrite SST files.
 const FREE_SPACE_DIVISOR: u64 = 2;
 /// A transfer without any request for this time is abandoned. This is a few times the lane's
 /// deadline.

@@ -58,7 +58,7 @@ impl BrowserRequest {
         if is_one_of(headers, &BINARY) || is_one_of(headers, &TEXT) {
             return Some(BrowserRequest::Call);
         }
-        // No page is asked for by POST.
+        // Pages are never requested with POST.
         let other = request.method() == Method::POST && !is_native(headers);
         other.then_some(BrowserRequest::OtherFormat)
     }
@@ -97,7 +97,7 @@ pub fn preflight_response(preflight: &HeaderMap) -> Response<Body> {
     answer
 }
 
-/// Has `call` answer a browser's call as if it were gRPC.
+/// Converts a gRPC-web request to gRPC, runs `call`, and converts the response back.
 pub async fn translated<B, F>(
     mut request: Request<B>,
     call: impl FnMut(Request<Body>) -> F,
@@ -110,7 +110,7 @@ where
     if is_one_of(request.headers(), &TEXT)
         && let Some(kind) = request.headers().get(CONTENT_TYPE).cloned()
     {
-        // Who sends text reads text, also without saying so.
+        // A client that sends Base64 also expects it, even without an `Accept` header.
         request.headers_mut().insert(ACCEPT, kind);
     }
     let mut web = GrpcWebLayer::new().layer(service_fn(call));
@@ -138,7 +138,7 @@ pub fn unsupported_format() -> Response<Body> {
 fn allow_any_origin(headers: &mut HeaderMap) {
     let any = HeaderValue::from_static("*");
     headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, any);
-    // Where there is no message, the status is in the headers.
+    // In a response without a message, the status is in the headers.
     let status = HeaderValue::from_static("grpc-status, grpc-message, grpc-status-details-bin");
     headers.insert(ACCESS_CONTROL_EXPOSE_HEADERS, status);
 }

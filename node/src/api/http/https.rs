@@ -2,7 +2,7 @@
 //!
 //! A TLS server answers such a request with an alert, which no browser shows. The first byte tells a
 //! browser's request from TLS. It also tells it from HTTP/2 without TLS, which still gets the alert:
-//! clients of the ledger recognise it, and say what to write.
+//! clients of the ledger recognise it, and tell the user to use `https://`.
 
 use std::convert::Infallible;
 use std::future::ready;
@@ -20,7 +20,7 @@ use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, ReadBuf};
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::server::TlsStream;
 
-/// For browsers that name no host, and for people who read the answer itself.
+/// The response body, for requests without a `Host` header and for people who read the response.
 const ADVICE: &str = "请在网址开头写 https://\n\
                       This port needs TLS: write https:// at the beginning of the address.\n";
 
@@ -70,7 +70,7 @@ fn to_https<B>(request: &Request<B>) -> Response<String> {
     answer
 }
 
-/// A connection whose first byte was looked at.
+/// A connection whose first byte was peeked.
 pub struct Peeked<I> {
     /// The byte, until it is read again.
     first: Option<u8>,

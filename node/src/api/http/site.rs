@@ -29,11 +29,11 @@ use cairn_platform::own_file;
 
 use crate::api::limits::response_budget::SMALL;
 
-/// What is shown at `/`.
+/// The file that is served at `/`.
 const INDEX: &str = "index.html";
 /// The `#` of a link to the page after a program has encoded it. The page restores the link.
 const ENCODED_HASH: &str = "%23";
-/// Where a page finds this ledger and its other nodes.
+/// The file from which the page reads the chain id and the addresses of nodes.
 const NODES: &str = "nodes.json";
 /// The largest file: the page has some 300 kB.
 const MAX_FILE: u64 = 4 << 20;
@@ -45,10 +45,10 @@ const KINDS: [(&str, &str); 5] = [
     ("webmanifest", "application/manifest+json"),
     ("svg", "image/svg+xml"),
 ];
-/// As a browser names what it can read, and the end of such a file's name; the smallest first.
+/// Values of `Accept-Encoding` and their file suffixes, with the best compression first.
 const ENCODINGS: [(&str, &str); 2] = [("br", ".br"), ("gzip", ".gz")];
 const HEADERS: [(HeaderName, &str); 5] = [
-    // Browsers ask each time, and get a short answer if nothing changed.
+    // Browsers revalidate on each visit, and get 304 if nothing changed.
     (CACHE_CONTROL, "no-cache"),
     (VARY, "accept-encoding"),
     (X_CONTENT_TYPE_OPTIONS, "nosniff"),
@@ -71,8 +71,8 @@ struct File {
 }
 
 impl Site {
-    /// Reads the page in `folder`; empty where there is none. `nodes` are the addresses of others that have this
-    /// ledger.
+    /// Reads the page in `folder`. The site is empty if there is none. `nodes` are the addresses of the
+    /// ledger's other nodes.
     pub fn read(folder: &Path, chain_id: &Hash, nodes: &[String]) -> io::Result<Site> {
         let mut files = BTreeMap::new();
         if !folder.join(INDEX).is_file() {
@@ -97,7 +97,7 @@ impl Site {
                 files.insert(name, File::new(kind, own_file::read(path)?, compressed));
             }
         }
-        // The empty address is wherever the page came from.
+        // The empty address stands for the page's own origin.
         let own = String::new();
         let nodes: Vec<&String> = std::iter::once(&own).chain(nodes).collect();
         let known = serde_json::json!({"chain_id": chain_id.to_string(), "nodes": nodes});
@@ -124,7 +124,8 @@ impl File {
         }
     }
 
-    /// Whether the browser has this version. Proxies that compress a file make its tag a weak one, `W/"…"`.
+    /// Whether the browser's cached copy has this ETag. Proxies that compress a file make its tag a weak one,
+    /// `W/"…"`.
     fn is_known(&self, request_headers: &HeaderMap) -> bool {
         let mut known = listed(request_headers, &IF_NONE_MATCH);
         known.any(|tag| tag == "*" || tag.strip_prefix("W/").unwrap_or(tag) == self.tag)
@@ -155,7 +156,7 @@ fn listed<'a>(request_headers: &'a HeaderMap, name: &HeaderName) -> impl Iterato
     lines.flat_map(|line| line.split(',')).map(str::trim)
 }
 
-/// The bytes, none of them copied.
+/// A body that sends the bytes in chunks, without copying them.
 fn chunked_body(bytes: &Bytes) -> impl IntoResponse + use<> {
     let (bytes, length) = (bytes.clone(), bytes.len());
     let all = (0..length).step_by(SMALL).map(move |from| {

@@ -31,7 +31,7 @@ struct Tiles {
 
 type Answer = (StatusCode, [(HeaderName, &'static str); 2], Bytes);
 
-/// The pages of the log.
+/// The routes of the checkpoint and the tiles.
 pub fn routes(core: Core, newest: Newest) -> Router {
     let tiles = Tiles { core, newest };
     Router::new()
@@ -73,7 +73,7 @@ async fn tile(State(tiles): State<Tiles>, Path(path): Path<String>) -> Answer {
 }
 
 impl Tiles {
-    /// None: the log has not grown so far.
+    /// Reads a tile. `None`: the log is not that large yet.
     fn read(&self, tile: Tile) -> Option<Result<Bytes, StateError>> {
         let view = self.core.view()?;
         let size = view.checkpoint().header().tree_size;
@@ -85,7 +85,7 @@ impl Tiles {
         }
         Some(match tile.level {
             None => apply::leaf_data(&*view, range).and_then(|leaves| {
-                // Envelope and at most 16 signatures: a tenth of what fits.
+                // A leaf is an envelope with at most 16 signatures, about a tenth of the format's limit.
                 let bundle = tlog::bundle(&leaves).map(Bytes::from);
                 bundle.ok_or_else(|| StateError::Corrupt {
                     place: format!("tile/{}", tile.path()),

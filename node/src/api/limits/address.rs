@@ -9,11 +9,11 @@ use tokio::sync::Semaphore;
 /// The most bytes of incomplete requests, and of unread answers, for one address: three of the
 /// largest entries each. That is a quarter of a listener's budget.
 pub const ADDRESS_BYTES: usize = 16 << 20;
-/// The most long reads of one address that run at once, so that those of others run between.
+/// The most long reads of one address that run at once, so that other clients' reads are interleaved.
 const ADDRESS_EXPORTS: usize = 4;
-/// Streams of blocks of one address: a quarter of them all.
+/// The maximum number of block streams per address: a quarter of the listener's limit.
 pub const ADDRESS_REPLAYS: usize = 4;
-/// Streams of certificates of one address: an eighth of them all.
+/// The maximum number of checkpoint streams per address: an eighth of the listener's limit.
 pub const ADDRESS_WATCHES: usize = 128;
 
 /// Addresses and networks of proxies. They may change while the node runs.
@@ -53,7 +53,8 @@ pub fn is_listed(proxies: &Proxies, address: IpAddr) -> bool {
     proxies.iter().any(|network| network.contains(&address))
 }
 
-/// The network prefix of a subscriber: a single one has 2^64 addresses of IPv6.
+/// The address under which a client is counted. For IPv6 it is the /64 prefix, because one subscriber has all
+/// of it.
 pub fn subscriber(address: IpAddr) -> IpAddr {
     match address {
         IpAddr::V4(_) => address,

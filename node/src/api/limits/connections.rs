@@ -22,8 +22,8 @@ use crate::api::errors::overloaded;
 
 /// The most connections on one listener. Each costs a file descriptor and some tens of kilobytes.
 const MAX_CONNECTIONS: i64 = 2_048;
-/// A listener with many threads takes this many for each: a thread makes some thousand TLS
-/// handshakes a second, and a phone needs a few round trips for its call.
+/// The connections per thread of a listener with many threads. A thread completes a few thousand
+/// TLS handshakes a second, and a phone needs a few round trips for its call.
 const CONNECTIONS_PER_THREAD: i64 = 1_024;
 /// The most connections of one address. Many people may share a router's address, each with an
 /// application that keeps its connection open.
@@ -31,9 +31,9 @@ const MAX_PER_ADDRESS: usize = 128;
 /// A connection that was used within this time is in use.
 const IN_USE: Duration = Duration::from_secs(2);
 /// If all connections are in use, the listener waits this long for one to end by itself. During a
-/// surge most do, and a client whose call is interrupted would return.
+/// surge most do, and a client whose call is interrupted would retry.
 const FREE_SLOT_WAIT: Duration = Duration::from_millis(10);
-/// After waiting in vain, the listener does not wait again for this time.
+/// After a wait has timed out, the listener does not wait again for this time.
 const FREE_SLOT_BACKOFF: Duration = Duration::from_millis(500);
 /// The most long-lived streams of one connection. Other calls always remain possible.
 pub const CONNECTION_STREAMS: usize = 3;
@@ -55,7 +55,7 @@ pub struct ConnectionSlots {
 #[derive(Debug, Default)]
 struct Open {
     connections: HashMap<IpAddr, Vec<Connection>>,
-    /// When the listener last waited for a free slot in vain.
+    /// When a wait for a free slot last timed out.
     last_wait_timeout: Option<Instant>,
 }
 
@@ -66,7 +66,7 @@ impl Open {
     }
 }
 
-/// One connection, as a call on it knows it: with that call's client, if a proxy named one.
+/// A call's handle to its connection. It includes the call's client if a proxy named one.
 #[derive(Debug, Clone)]
 pub struct Connection(Arc<State>, Option<Arc<ForwardedCall>>);
 
@@ -92,14 +92,15 @@ impl Connection {
         Self::new([127, 0, 0, 1].into(), AddressLimits::default(), None)
     }
 
-    /// From `address`, with what it shares with others from there.
+    /// A connection from `address`, with the limits that it shares with others from that address.
     fn new(
         address: IpAddr,
         limits: AddressLimits,
         forwarded: Option<Arc<ForwardedClients>>,
     ) -> Self {
         let streams = match forwarded {
-            // A proxy opens another connection if one is full, and would pass a refusal on to some client.
+            // No limit for proxies: they open another connection if one is full, and would pass a rejection on
+            // to an arbitrary client.
             Some(_) => Semaphore::MAX_PERMITS,
             None => CONNECTION_STREAMS,
         };
@@ -143,7 +144,7 @@ impl Connection {
         self.0.caller.get().map_or("somebody", String::as_str)
     }
 
-    /// What it shares with other calls from its client's address.
+    /// The limits shared by all calls from the client's address.
     pub fn limits(&self) -> &AddressLimits {
         self.1.as_ref().map_or(&self.0.limits, |call| call.limits())
     }
@@ -154,7 +155,7 @@ impl Connection {
         slot.map_err(|_| overloaded("this connection has too many streams open; end one first"))
     }
 
-    /// A call was made on it, or a part of an answer is on its way.
+    /// Marks the connection as active, because a call was made or part of a response is being sent.
     pub fn mark_used(&self) {
         let ms = u64::try_from(self.0.began.elapsed().as_millis()).unwrap_or(u64::MAX);
         self.0.used.store(ms.max(1), Ordering::Relaxed);
@@ -175,12 +176,12 @@ impl Connection {
         self.was_used() && self.last_used().elapsed() < IN_USE
     }
 
-    /// Closes it, whatever is under way.
+    /// Closes the connection, even if calls are in progress.
     pub fn end(&self) {
         self.0.end.cancel();
     }
 
-    /// Done once somebody has called [`Connection::end`].
+    /// Resolves when [`Connection::end`] is called.
     pub async fn ended(&self) {
         self.0.end.cancelled().await;
     }
@@ -200,9 +201,9 @@ impl Drop for ConnectionSlot {
 }
 
 impl ConnectionSlots {
-    /// Creates the limits of one listener. `proxies` are addresses with many clients. If they
-    /// name none, each of their connections counts as an address of its own. `taken` is the metric of
-    /// open connections.
+    /// Creates the limits of one listener. `proxies` are addresses with many clients. If a proxy does
+    /// not name its clients, each of their connections counts as an address of its own. `taken` is
+    /// the metric of open connections.
     pub fn new(proxies: Proxies, taken: Gauge) -> Self {
         Self {
             open: Mutex::default(),
@@ -370,7 +371,7 @@ mod tests {
         let newcomer = slots.enter(address(MAX_CONNECTIONS)).await.unwrap();
         assert_eq!(closed(&full), 1);
         assert_eq!(closed(&full[..1]), 0, "it was used last");
-        // Where all are in use, one that ends makes room for the next, and else the first.
+        // If all connections are in use, a new one takes the slot of one that ends, or else evicts the oldest.
         full.iter().for_each(|slot| slot.connection.mark_used());
         newcomer.connection.mark_used();
         let ends = async {
@@ -394,7 +395,7 @@ mod tests {
             (0..MAX_PER_ADDRESS).map(|_| enter(&slots, 1_000)).collect();
         let all = || full.iter().chain(&greedy);
         all().for_each(|slot| slot.connection.mark_used());
-        // Its own address is full: there is nobody to wait for.
+        // Its own address is at its limit, so waiting would not help.
         assert!(!slots.should_wait(address(1_000)));
         assert!(slots.should_wait(address(2_000)));
         let newcomer = slots.enter(address(2_000)).await.unwrap();

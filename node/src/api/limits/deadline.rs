@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tonic::codegen::http::HeaderMap;
 
-/// The longest wait of a submit, and a little.
+/// Slightly longer than the longest wait of a submission.
 const MAX_CALL_TIME: Duration = Duration::from_secs(65);
 
 /// How long the client waits, at most [`MAX_CALL_TIME`].

@@ -65,7 +65,7 @@ impl ForwardedClients {
         }))
     }
 
-    /// The last address that is no listed proxy. The client itself may have written those before it.
+    /// The last address in the header that is not a listed proxy. Earlier ones may be forged by the client.
     fn address_in(&self, headers: &HeaderMap) -> Option<IpAddr> {
         let values = headers.get_all(FORWARDED_FOR).iter().rev();
         let items = values.flat_map(|value| value.as_bytes().rsplit(|byte| *byte == b','));
@@ -82,7 +82,7 @@ impl ForwardedClients {
         if let Some(client) = clients.get(&address).and_then(Weak::upgrade) {
             return client;
         }
-        // Before the table would grow.
+        // Removes unused clients before the table would grow.
         if clients.len() == clients.capacity() {
             clients.retain(|_, client| client.strong_count() > 0);
             let active = clients.len();

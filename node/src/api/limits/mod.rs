@@ -1,5 +1,5 @@
-//! What keeps one client from exhausting the node. Limits of a single method are beside it, in
-//! `services`.
+//! Limits that keep one client from exhausting the node. Limits of a single method are defined with
+//! it, in `services`.
 //!
 //! - `address`: what the calls of one client address share. `forwarded`: the clients behind proxies.
 //! - `connections`: connections of a listener.

@@ -32,7 +32,7 @@ pub enum Work {
 }
 
 impl Work {
-    /// Of a page, such as `/tile/0/000`.
+    /// The kind of work for a page, such as `/tile/0/000`.
     pub fn of_page(path: &str) -> Work {
         match path.starts_with("/tile/") {
             true => Work::Export,
@@ -70,7 +70,7 @@ pub fn thread(name: &str) -> io::Result<Runtime> {
         .build()
 }
 
-/// How long a task on a listener's thread waits for its turn, in microseconds. After a peak, the
+/// How long a task on a listener's thread waits to be scheduled, in microseconds. After a peak, the
 /// value falls slowly enough to be seen, and below a tenth within a second. The number of running
 /// calls would not show the load: most reads end in the poll that begins them, and waiting ones are
 /// still in sockets.
@@ -83,7 +83,7 @@ impl SchedulingDelay {
         Self(gauge, Arc::default())
     }
 
-    /// Measures it on this thread, for ever.
+    /// Measures the delay on this thread. It never returns.
     pub async fn measure(self) {
         let threads = || self.1.lock().unwrap_or_else(PoisonError::into_inner);
         let own = {
@@ -104,10 +104,10 @@ impl SchedulingDelay {
         }
     }
 
-    /// Whether the thread has too much to do for such work.
+    /// Whether this kind of work must be shed at the current load.
     pub fn rejects(&self, work: Work) -> bool {
         let max = match work {
-            // What is recorded has a thread of its own, and bounds of its own.
+            // Writes have their own thread and their own limits.
             Work::Write => return false,
             Work::Export => BUSY,
             Work::Read => FULL,
@@ -139,7 +139,7 @@ mod tests {
         tokio::spawn(delay.clone().measure());
         let busy = async {
             while !delay.rejects(Work::Export) {
-                // Another task's work, right when the turn is measured.
+                // Simulates another task that blocks the thread during the measurement.
                 std::thread::sleep(BUSY + BUSY);
                 tokio::task::yield_now().await;
             }

@@ -29,8 +29,8 @@ pub const SMALL: usize = 8 << 10;
 /// Small answers are sent in parts of this size. HTTP/2 writes shorter parts together with those of
 /// other calls; longer ones are written separately, which costs more than the rest of the call.
 const CHUNK: usize = 1_000;
-/// Large answers that are there completely are sent in parts of this size. HTTP/1.1 copies each part, so a
-/// long one would not count any more before the client has read it.
+/// Large responses that are already complete are sent in parts of this size. HTTP/1.1 copies each part, so
+/// a long one would not count any more before the client has read it.
 const LARGE_CHUNK: usize = 16 << 10;
 /// A large answer has to be read within this time: 4 MiB at 1.1 MBit/s.
 const READ_TIMEOUT: Duration = Duration::from_secs(30);
@@ -76,8 +76,8 @@ impl Budget {
         Body::new(answer)
     }
 
-    /// An answer that is there completely. Other than with [`Budget::count`], it fails before anything is
-    /// sent.
+    /// Counts a response that is already complete. Unlike [`Budget::count`], this fails before anything
+    /// is sent.
     pub fn count_complete(&self, data: Bytes, connection: &Connection) -> Result<Body, Status> {
         let is_small = data.len() <= SMALL;
         let rest = if is_small {
@@ -98,7 +98,7 @@ impl Budget {
 
     /// Counts `data` until it is dropped.
     fn hold(&self, data: Bytes, connection: &Connection) -> Result<Bytes, Status> {
-        // One answer is always possible, however large blocks are.
+        // The charge is capped, so that one response always fits, however large blocks are.
         let bytes = u32::try_from(data.len().min(ADDRESS_BYTES)).unwrap_or(u32::MAX);
         let take = |budget: &Arc<Semaphore>| budget.clone().try_acquire_many_owned(bytes);
         let own = take(&connection.limits().answers);
@@ -138,14 +138,14 @@ impl AsRef<[u8]> for Held {
 /// An answer's body, counted.
 struct CountedBody {
     body: Body,
-    /// What was ready when the answer was made.
+    /// The part that was ready when the response was created.
     first: Option<Ready>,
-    /// What is left of a message.
+    /// The unsent rest of the current message.
     rest: Bytes,
     rejected: bool,
     budget: Budget,
     connection: Connection,
-    /// Until the answer has ended.
+    /// Held until the response ends.
     _permit: Option<OwnedSemaphorePermit>,
 }
 
@@ -211,7 +211,7 @@ impl HttpBody for CountedBody {
 mod tests {
     use super::*;
 
-    /// As much at once as is asked for.
+    /// A body that returns all its bytes in one frame.
     struct SingleFrame(Option<Bytes>);
 
     impl HttpBody for SingleFrame {
@@ -260,7 +260,7 @@ mod tests {
             answer(&budget, &client(), SMALL + 1).await.is_ok(),
             "others have their own"
         );
-        // As long as a part of it is on its way.
+        // The bytes stay counted while any part of them is unsent.
         let part = half.slice(..1);
         drop(half);
         assert!(answer(&budget, &connection, SMALL + 1).await.is_err());

@@ -135,7 +135,7 @@ impl AdminService for AdminApi {
             prepared_nodes: status.prepared.unwrap_or_default(),
         };
         let (config, reported) = (self.config.clone(), answer.clone());
-        // It reads files. It fails where the node stops.
+        // This reads files, so it runs on a blocking thread. That fails only during shutdown.
         let faults = tokio::task::spawn_blocking(move || machine::faults(&config, &reported)).await;
         answer.faults = faults.unwrap_or_default();
         Ok(Response::new(answer))
@@ -193,7 +193,8 @@ impl MaintenanceService for AdminApi {
         &self,
         _: Request<v1::PurgeErasedRequest>,
     ) -> Result<Response<v1::PurgeErasedResponse>, Status> {
-        // The draft of an entry has its body, too. Without a certified state, the inbox does this a moment later.
+        // A draft in the inbox also contains the entry's body. If there is no certified state yet, the periodic
+        // sweep removes it shortly.
         let _ = self.inbox.sweep().await;
         self.core.purge_erased();
         Ok(Response::new(v1::PurgeErasedResponse {}))
@@ -204,7 +205,7 @@ impl MaintenanceService for AdminApi {
         request: Request<v1::TransferLeadershipRequest>,
     ) -> Result<Response<v1::TransferLeadershipResponse>, Status> {
         let target = Some(request.into_inner().raft_id).filter(|id| *id != 0);
-        // In a task of its own: a leader must not be left halfway because the caller has gone.
+        // Spawned, so that a client that disconnects does not cancel the transfer halfway.
         let core = self.core.clone();
         let transfer = tokio::spawn(async move { core.transfer_leadership_to(target).await });
         let not_done =

@@ -12,11 +12,11 @@ use tonic::Status;
 
 use crate::api::errors;
 
-/// Answers that end by themselves, or with an error.
+/// A response stream that ends normally only when it is complete.
 pub struct Answers<T>(BoxStream<'static, Result<T, Status>>);
 
 impl<T: Send + 'static> Answers<T> {
-    /// `answers`, which `stop` ends with `NODE_STOPPING`.
+    /// Wraps `answers`, so that `stop` ends the stream with `NODE_STOPPING`.
     pub fn until(
         stop: &CancellationToken,
         answers: impl Stream<Item = Result<T, Status>> + Send + 'static,

@@ -1,4 +1,5 @@
-//! `AuditService`: streams the certified state to an auditor, whose replay an erased body has ended.
+//! `AuditService`: streams the certified state to an auditor whose replay cannot continue because a body was
+//! erased.
 
 use std::sync::Arc;
 
@@ -18,17 +19,17 @@ use crate::api::errors;
 use crate::api::limits::connections::Connection;
 use crate::backend::Backend;
 
-/// A part ends with the record that makes it longer than this.
+/// The target size of a part. The record that exceeds it is the part's last one.
 const PART_BYTES: usize = 256 << 10;
 /// Records in one read. Each may be the body of the largest entry.
 const READ_RECORDS: usize = 16;
-/// The records of the ledger begin here. Those before are the node's own.
+/// The ledger's keys begin here. Lower keys are node-local.
 const FIRST_KEY: u8 = 1;
 
 /// Implements `AuditService`.
 pub struct AuditApi {
     pub backend: Backend,
-    /// Where each stream is put on record.
+    /// The audit log, which records each stream.
     pub audit: RestrictedAccess,
     pub stop: CancellationToken,
 }

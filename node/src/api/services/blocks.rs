@@ -28,8 +28,8 @@ use crate::backend::Backend;
 /// The largest gap between two heights in which skipped certificates are searched for watchers.
 /// Earlier ones are omitted; the newest certificate covers them.
 const MAX_GAP: u64 = 1_000;
-/// Members renew the newest certificate every 3 s, also on an idle ledger. Clients take one for old after
-/// this time.
+/// Members renew the newest certificate every 3 s, also on an idle ledger. Clients consider a certificate
+/// stale after this time.
 const MAX_SILENCE: Duration = Duration::from_secs(20);
 
 /// A certified block is missing from the view.
@@ -48,13 +48,13 @@ pub struct Blocks {
 }
 
 impl Blocks {
-    /// From the newest view of `core`, with these bodies.
+    /// Reads blocks from the newest view of `core`, with the given access to restricted bodies.
     pub fn new(core: Core, bodies: Bodies) -> Self {
         Self { core, bodies }
     }
 
-    /// The block at `height` in messages that fit, at least one, with its certificate where it is a
-    /// certified checkpoint.
+    /// The block at `height`, split into one or more messages within the size limit, with its
+    /// certificate if it is a certified checkpoint.
     pub fn at(&self, height: u64) -> Result<Vec<v1::StreamBlocksResponse>, Status> {
         let reader = Reader::newest(&self.core)?;
         if height > reader.header().height {
@@ -81,7 +81,7 @@ impl Blocks {
             let blocks = blocks.clone();
             let parts = pool.spawn(async move { blocks.at(height) });
             async move {
-                // It fails where the node stops.
+                // The task fails only during shutdown.
                 let parts = parts.await.unwrap_or_else(|_| Err(errors::stopping()));
                 stream::iter(match parts {
                     Ok(parts) => parts.into_iter().map(Ok).collect(),
@@ -93,8 +93,8 @@ impl Blocks {
     }
 }
 
-/// A block in messages that clients take: the entries and outcomes of all of them, in order, are the
-/// block's.
+/// Splits a block into messages within the clients' size limit. Their entries and outcomes,
+/// concatenated, are the block's.
 fn in_parts(
     mut block: v1::Block,
     checkpoint: Option<&v1::Checkpoint>,
@@ -128,7 +128,7 @@ fn in_parts(
     }
 }
 
-/// Where a watcher of certificates is.
+/// The position of a client that watches certificates.
 struct Watcher {
     backend: Backend,
     certified: watch::Receiver<Option<Arc<CertifiedCheckpoint>>>,
@@ -249,7 +249,8 @@ mod tests {
             for (n, part) in parts.iter().enumerate() {
                 assert!(part.encoded_len() < 4 << 20, "{}", part.encoded_len());
                 assert_eq!(part.more, n + 1 < parts.len());
-                // What protobuf makes of messages behind each other: lists go on, all else stays.
+                // Protobuf merges concatenated messages: repeated fields are appended, and the others keep
+                // their values.
                 let part = part.block.as_ref().unwrap().encode_to_vec();
                 whole.merge(&part[..]).unwrap();
             }

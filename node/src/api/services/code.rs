@@ -27,7 +27,7 @@ pub struct CodeApi {
 }
 
 impl CodeApi {
-    /// Answers from `backend`'s view. `restricted`: who reads histories is put on record there.
+    /// Answers from `backend`'s view. `restricted` controls and logs reads of histories.
     pub fn new(backend: Backend, restricted: RestrictedAccess) -> Self {
         Self {
             backend,
@@ -115,7 +115,7 @@ impl CodeStatusService for CodeApi {
         hash("authority", &authority)?;
         let reader = Reader::newest(&self.backend)?;
         let to_ms = match to_ms {
-            // Its own block's acts too.
+            // One past the block's time, to include the acts of the newest block.
             0 => reader.header().timestamp_ms.saturating_add(1),
             to_ms if to_ms < from_ms => return Err(invalid("to_ms", "is before from_ms")),
             to_ms => to_ms,

@@ -20,7 +20,7 @@ pub fn list(
 ) -> Result<v1::ListEquivocationsResponse, Status> {
     let size = page_size(request.page_size, MAX_PAGE, MAX_PAGE)?;
     let after = after(&request.page_token)?;
-    // One more than the page tells whether there is another.
+    // Reads one extra record to learn whether there is a next page.
     let found = core.equivocations_after(after, size + 1);
     let mut found = found.map_err(errors::state)?;
     let more = found.len() > size;

@@ -535,7 +535,7 @@ impl LedgerService for LedgerApi {
         let newest = Reader::newest(&self.backend)?.header().height;
         let first = request.get_ref().first_height;
         let last = match request.get_ref().last_height {
-            // Whoever follows the chain asks for the block after the newest one.
+            // A client that follows the chain may ask for the block after the newest one.
             0 if first > newest.saturating_add(1) => return Err(height_not_reached(first, newest)),
             0 => newest,
             last if last < first => {

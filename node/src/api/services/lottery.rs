@@ -42,7 +42,7 @@ impl LotteryService for LotteryApi {
         let id = request.into_inner().lottery_id;
         hash("lottery_id", &id)?;
         let receipt = Reader::newest(&self.backend)?.map_receipt(NAMESPACE, id)?;
-        // Unset where there is none, which the receipt proves.
+        // Unset if the lottery does not exist, which the receipt then proves.
         Ok(Response::new(v1::GetLotteryResponse {
             lottery: proven(receipt.proof.as_ref())?,
             receipt: Some(receipt),
@@ -58,7 +58,7 @@ impl LotteryService for LotteryApi {
         let reader = Reader::newest(&self.backend)?;
         let page = Page::from_token(&request.page_token, reader.header().tree_size)?;
         let state = &*reader.view;
-        // One more than the page holds tells where the next one begins.
+        // Reads one extra lottery to learn where the next page begins.
         let mut found = prove::lotteries(state, page.next, size + 1).map_err(errors::state)?;
         found.retain(|(leaf, _)| *leaf < page.tree_size);
         let mut budget = ByteBudget::new(MAX_LIST_BYTES);

@@ -116,7 +116,7 @@ impl Reader {
     }
 }
 
-/// The value in a proof, decoded; none where absence is proven.
+/// Decodes the value in a proof. `None` if the proof shows its absence.
 pub fn proven<M>(proof: Option<&v1::MapProof>) -> Result<Option<M>, Status>
 where
     M: prost::Message + Default + cairn_proto::schema::Described,
@@ -141,7 +141,7 @@ pub fn hash(field: &str, bytes: &[u8]) -> Result<Hash, Status> {
     })
 }
 
-/// A page's size: `requested`, or `default` for 0; above `max` is an error that says so.
+/// The page size: `requested`, or `default` for 0. A size above `max` is an error.
 pub fn page_size(requested: u32, default: u32, max: u32) -> Result<usize, Status> {
     let size = match requested {
         0 => default,
@@ -151,7 +151,7 @@ pub fn page_size(requested: u32, default: u32, max: u32) -> Result<usize, Status
     usize::try_from(size).map_err(|_| invalid("page_size", "is too large for this machine"))
 }
 
-/// Where a listing goes on, and the tree size at which it began.
+/// The cursor of a listing: its next position, and the tree size at its first page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Page {
     /// The listing ends here.
@@ -161,7 +161,7 @@ pub struct Page {
 }
 
 impl Page {
-    /// From a request's token; empty: a listing that begins now.
+    /// Parses a page token. An empty one starts a new listing.
     pub fn from_token(token: &str, tree_size: u64) -> Result<Page, Status> {
         if token.is_empty() {
             return Ok(Page { tree_size, next: 0 });
@@ -178,7 +178,7 @@ impl Page {
             next: u64::from_be_bytes(next),
         };
         if page.tree_size > tree_size {
-            // Another node gave it out, and this one is behind; or nobody did.
+            // Either the token is from a node that is ahead of this one, or it is invalid.
             let message = "page_token refers to a tree larger than this node's certified view";
             return Err(
                 Failure::new(Code::Unavailable, reason::SIZE_NOT_REACHED, message)
@@ -189,7 +189,7 @@ impl Page {
         Ok(page)
     }
 
-    /// The token of the next page of this listing, where there is one.
+    /// The token of the next page, if there is one.
     pub fn token_if(&self, more: bool, next: u64) -> String {
         if more {
             Page::token(self.tree_size, next)

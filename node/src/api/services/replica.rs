@@ -1,6 +1,6 @@
 //! `ReplicaService`: streams the map and its changes to replicas.
 //!
-//! A stream reads only when its replica takes the next part, so a slow one costs no memory and
+//! A stream reads only when its replica asks for the next part, so a slow one costs no memory and
 //! delays nobody. It gets larger steps instead, until the changes that it needs are no longer kept.
 
 use std::time::Duration;
@@ -23,13 +23,13 @@ use crate::replica::codes_warning;
 use crate::replica::step::{ChangesNotKept, Step};
 
 /// The shortest time between two steps. Each costs both sides a certificate and a batch, and a
-/// replica is on average half of this behind.
+/// replica lags by half of this on average.
 const STEP_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Implements `ReplicaService`.
 pub struct ReplicaApi {
     pub backend: Backend,
-    /// Where the beginning of each stream is put on record.
+    /// The audit log, which records the start of each stream.
     pub audit: RestrictedAccess,
     pub stop: CancellationToken,
 }
@@ -42,7 +42,7 @@ impl ReplicaService for ReplicaApi {
         &self,
         request: Request<v1::StreamMapRequest>,
     ) -> Result<Response<Self::StreamMapStream>, Status> {
-        // The replica then goes on to a source that has more.
+        // The replica then switches to a source that is more up to date.
         if let Some(reason) = not_ready_reason(&self.backend) {
             return Err(Failure::new(Code::Unavailable, reason::NODE_BEHIND, reason).into());
         }

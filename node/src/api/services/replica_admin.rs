@@ -1,4 +1,5 @@
-//! The operator's calls on a replica: `ReplicaAdminService`, and what applies of `AdminService`.
+//! The operator's calls on a replica: `ReplicaAdminService`, and the methods of `AdminService` that apply to
+//! replicas.
 
 use std::sync::Arc;
 
@@ -26,7 +27,7 @@ impl ReplicaAdminApi {
     async fn status(&self) -> v1::GetReplicaStatusResponse {
         let mut status = self.replica.status();
         let (config, reported) = (self.config.clone(), status.clone());
-        // It reads files. It fails where the node stops.
+        // This reads files, so it runs on a blocking thread. That fails only during shutdown.
         let faults = tokio::task::spawn_blocking(move || replica_faults::all(&config, &reported));
         status.faults = faults.await.unwrap_or_default();
         status

@@ -1,8 +1,9 @@
 //! Submitting entries: checks, the leader's queue, and waiting for the outcome.
 //!
-//! A rejection by a rule is an answer, and so is "not yet" at the deadline. Errors are for entries
-//! that were never queued. Entries of one stream are queued in order, with a limited number and
-//! size in progress. What makes an entry valid is defined in `cairn_ledger::admission` and `apply`.
+//! A rejection by a rule is a normal response, and so is an entry that is still pending at the
+//! deadline. Errors are for entries that were never queued. Entries of one stream are queued in
+//! order, with a limited number and size in progress. What makes an entry valid is defined in
+//! `cairn_ledger::admission` and `apply`.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -33,7 +34,7 @@ use crate::api::limits::request_budget::IDLE_TIMEOUT;
 const DEFAULT_WAIT: Duration = Duration::from_secs(10);
 /// The longest wait, whatever the client's deadline. The client can ask for the status again.
 const MAX_WAIT: Duration = Duration::from_secs(60);
-/// The answer has to reach the client before its own deadline does.
+/// The margin by which the response precedes the client's deadline.
 const ANSWER_MARGIN: Duration = Duration::from_millis(50);
 /// Entries of one stream that wait for their outcome: enough to admit the next blocks while one is
 /// applied. With 256, a stream is a quarter slower.
@@ -54,7 +55,7 @@ const QUEUE_FULL_DELAY: Duration = Duration::from_millis(20);
 /// Submits the entries of one listener, within its limits.
 #[derive(Clone)]
 pub struct Submission {
-    /// The node's part in the agreement.
+    /// The node's consensus.
     pub core: Core,
     pub chain: Arc<Chain>,
     explain_lock: Arc<Mutex<()>>,
@@ -63,7 +64,7 @@ pub struct Submission {
 }
 
 impl Submission {
-    /// For the clients of one listener.
+    /// Creates the submission path of one listener.
     pub fn new(core: Core, chain: Arc<Chain>) -> Self {
         Self {
             core,
@@ -74,7 +75,7 @@ impl Submission {
         }
     }
 
-    /// One entry from the wire to its status.
+    /// Admits and queues one entry, and waits for its status.
     pub async fn submit(
         &self,
         entry: Bytes,
@@ -89,8 +90,8 @@ impl Submission {
         self.status_at(&entry, wait_for, deadline).await
     }
 
-    /// Checks what the rules would say about an entry now. This may read much, so it runs on
-    /// another thread, with the same limit as waiting for outcomes.
+    /// Dry run: checks an entry against the rules and the current state. This may read much, so it
+    /// runs on another thread, with the same limit as waiting for outcomes.
     pub async fn check(&self, entry: Bytes) -> Result<DryRun, Status> {
         let entry = self.admit(entry)?;
         let permit = self.waiting.try_acquire();
@@ -112,7 +113,7 @@ impl Submission {
     ) -> Result<DryRun, StateError> {
         let (chain, entry, now_ms) = (self.chain.clone(), entry.clone(), self.core.now_ms());
         let run = move || apply::dry_run(&chain, &*state, &entry, now_ms);
-        // It fails where the node stops.
+        // The task fails only during shutdown.
         let dry_run = tokio::task::spawn_blocking(run).await;
         dry_run.unwrap_or_else(|_| Ok(DryRun::default()))
     }
@@ -139,7 +140,7 @@ impl Submission {
         Err(failure.with("entry_id", entry.id.to_string()).into())
     }
 
-    /// How far an entry is, at the latest at `deadline`, and what is wrong with it.
+    /// Waits for the entry's status until `deadline` at the latest, and adds the details of a rejection.
     async fn status_at(
         &self,
         entry: &Admitted,
@@ -149,7 +150,7 @@ impl Submission {
         let wait = || self.wait(&entry.id, wait_for, deadline);
         let (mut status, mut details) = wait().await?;
         if status.state() == v1::EntryState::Unknown {
-            // The block left the entry out without a trace. Submitting it again returns the reason.
+            // The block dropped the entry without recording an outcome. Submitting it again returns the reason.
             self.queue(entry, wait_for).await?;
             (status, details) = wait().await?;
         }
@@ -218,11 +219,11 @@ impl Submission {
         };
         let (state, body) = (self.core.applied_state()?, entry.body().clone());
         let explain = move || {
-            // Kept to the end, also when the client does not wait for it.
+            // The lock is held until the work ends, even if the client disconnects.
             let _guard = guard;
             explainer(&state, &body)
         };
-        // It fails where the node stops.
+        // The task fails only during shutdown.
         let explained = tokio::task::spawn_blocking(explain).await;
         explained.unwrap_or_else(|_| Ok(String::new()))
     }
@@ -262,8 +263,8 @@ impl Submission {
         Ok(entry)
     }
 
-    /// Many entries, in order; answers go to `out` in the same order. Ends with the first entry
-    /// that is rejected, after the answers before it.
+    /// Submits a stream of entries in order, and sends their statuses to `out` in the same order.
+    /// The stream ends at the first rejected entry, after the responses before it.
     pub async fn submit_stream(
         self,
         mut entries: Streaming<v1::SubmitEntriesRequest>,
@@ -281,7 +282,7 @@ impl Submission {
                 biased;
                 Some((bytes, answer)) = waiting.next() => {
                     in_flight_bytes -= bytes;
-                    // The client is gone, or does not listen: its entries go on without it.
+                    // The client has disconnected or does not read. Its queued entries are still processed.
                     if out.send_timeout(answer, IDLE_TIMEOUT).await.is_err() { return }
                 }
                 next = ready_batch(&mut entries, room, STREAM_BYTES.saturating_sub(in_flight_bytes)),
@@ -344,8 +345,8 @@ impl Submission {
         (admitted, None)
     }
 
-    /// Queues entries, in order, and returns what was queued and what ended it. Behind a rejected
-    /// entry nothing is queued.
+    /// Queues entries in order, up to the first rejection. Returns the queued entries and that
+    /// rejection.
     async fn enqueue(
         &self,
         mut admitted: Vec<Admitted>,
@@ -426,8 +427,8 @@ fn is_retryable(rejected: SubmitRejected) -> bool {
     !rejected.is_caused_by_entry() && rejected != SubmitRejected::Stopped
 }
 
-/// The time until the author's quota begins anew, with the next hour of ledger time. If ledger time
-/// is ahead, that time is added.
+/// The time until the author's quota is reset, with the next hour of ledger time. If ledger time is
+/// ahead, that time is added.
 fn next_hour(now_ms: u64, ledger_ms: u64) -> Duration {
     let hour = now_ms.max(ledger_ms) / HOUR_MS;
     Duration::from_millis((hour + 1) * HOUR_MS - now_ms)
@@ -457,8 +458,8 @@ fn rejection(id: &Hash, rejected: SubmitRejected, next_hour: Duration) -> Status
     }
 }
 
-/// The answer for an entry that was taken before too few members answered. Whether it is recorded is
-/// open: it may be in the log of members that are away, and this node submits it again by itself.
+/// The error for an entry that was queued before the quorum was lost. Its outcome is unknown: it may
+/// be in the log of members that are down, and this node resubmits it automatically.
 fn undecided(id: &Hash, lost: Quorum) -> Status {
     let message = format!(
         "{lost} now; this entry was submitted before, and may still be recorded: submit the same entry again \

@@ -34,7 +34,7 @@ const HEADER: usize = 512;
 const ENTRY: usize = MAX_ENTRY_BYTES as usize;
 /// A code's state, with a region of 200 bytes and three hashes.
 const CODE_STATE: usize = 500;
-/// A list that ends by its bytes; a single entry of the largest size stands in it, too.
+/// A list that is limited in bytes. A single entry of the largest size also fits.
 const LIST: usize = if MAX_LIST_BYTES > ENTRY {
     MAX_LIST_BYTES
 } else {
@@ -45,8 +45,8 @@ const SERIAL: usize = 4;
 /// A hash of 32 bytes in a list.
 const HASH: usize = 34;
 const PATH: usize = MAX_PATH * HASH;
-/// The siblings of a key in the map that are not empty. For one more it takes twice the keys, or whoever
-/// looks for such keys has twice the work: nobody gets to eighty.
+/// The non-empty siblings of a key in the map. Each further one needs twice as many keys, or twice the
+/// work of an attacker who searches for such keys, so eighty is out of reach.
 const SIBLINGS: usize = 80 * HASH;
 /// A checkpoint, and the value of a code or of an authority's log.
 const SHORT: usize = 4 << 10;
@@ -54,9 +54,9 @@ const SHORT: usize = 4 << 10;
 /// What bounds a field.
 #[derive(Clone, Copy)]
 enum Bound {
-    /// All of it has at most so many bytes.
+    /// The whole field has at most this many bytes.
     Bytes(usize),
-    /// It is repeated at most so often.
+    /// The field is repeated at most this many times.
     Times(usize),
 }
 use Bound::{Bytes, Times};
@@ -105,7 +105,7 @@ const BOUNDS: &[(&str, Bound)] = &[
     ("Proposal.entries", Bytes(LIST)),
     // Sixteen members, as many signatures.
     ("Proposal.restart", Bytes(32 << 10)),
-    // In the same room as the entries.
+    // They share the size limit of the entries.
     ("Block.outcomes", Bytes(0)),
     ("Block.header", Bytes(HEADER)),
     ("MapReceipt.namespace", Bytes(ledger::MAX_NAMESPACE)),

@@ -1,8 +1,8 @@
-//! Buckets with an S3 interface: how one is opened, and what to set up if it rejects calls.
+//! S3-compatible buckets: opening one, and advice if it rejects requests.
 //!
-//! Stores differ in two ways that only their answers show. Some know a bucket by its host name only,
-//! and buckets with Object Lock want checksums. Neither can be the default, because other stores
-//! reject it.
+//! Stores differ in two ways that only their responses reveal. Some require virtual-hosted-style
+//! addresses, and buckets with Object Lock require checksums. Neither can be the default, because
+//! other stores reject it.
 
 use std::net::Ipv4Addr;
 use std::time::Duration;
@@ -12,12 +12,12 @@ use object_store::aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey, Checksum};
 use object_store::path::Path;
 use object_store::{ClientConfigKey, ObjectStore as _, RetryConfig};
 
-/// A call of a bucket is tried again so often: for some seconds.
+/// The number of retries of a request, which take a few seconds in total.
 const RETRIES: usize = 6;
-/// A call of a bucket may take so long. Eight parts are under way at once, so a line with 1 Mbit/s is
-/// fast enough. The variable `AWS_TIMEOUT` sets another time.
+/// The timeout of one request. Eight parts are in flight at once, so 1 Mbit/s is fast enough. The
+/// variable `AWS_TIMEOUT` overrides it.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(600);
-/// What names a bucket.
+/// The URL scheme of a bucket.
 pub const S3: &str = "s3://";
 
 /// Opens the bucket of `location`, as the usual variables `AWS_…` describe it, and lists `folder` in it.
@@ -38,13 +38,13 @@ pub async fn open(location: &str, folder: &Path, checksums: bool) -> anyhow::Res
     find(builder.with_retry(retry), location, folder).await
 }
 
-/// Finds the bucket in the path of the store's address or, if it is rejected there, by its host name.
+/// Tries path-style addressing first, and virtual-hosted style if the store rejects that.
 async fn find(
     mut builder: AmazonS3Builder,
     location: &str,
     folder: &Path,
 ) -> anyhow::Result<AmazonS3> {
-    // One is there already if this was called before.
+    // This fails harmlessly if an earlier call has installed the provider.
     let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
     builder = builder.with_url(location);
     let endpoints = [AmazonS3ConfigKey::S3Endpoint, AmazonS3ConfigKey::Endpoint];
@@ -62,7 +62,7 @@ async fn find(
         .and_then(|rest| rest.split('/').next());
     let by_host = builder.clone().with_virtual_hosted_style_request(true);
     let by_host = match (endpoint, bucket) {
-        // The library wants the bucket's own address here.
+        // With virtual-hosted style, the library expects the endpoint to include the bucket.
         (Some(endpoint), Some(bucket)) => address_of(&endpoint, bucket)
             .map(|address| by_host.with_config(AmazonS3ConfigKey::S3Endpoint, address)),
         _ => Some(by_host),
@@ -93,8 +93,8 @@ async fn list(builder: AmazonS3Builder, folder: &Path) -> object_store::Result<A
     Ok(bucket)
 }
 
-/// The address of a bucket that is known by its host name, such as `https://bucket.s3.example.com`. None if
-/// the store's address is an IP address: the library panics at a name before it.
+/// The virtual-hosted address of a bucket, such as `https://bucket.s3.example.com`. `None` if the endpoint
+/// is an IP address, because the library panics if a name is prepended to one.
 fn address_of(endpoint: &str, bucket: &str) -> Option<String> {
     let is_ip = |host: &str| {
         let name = host.split([':', '/']).next().unwrap_or_default();
@@ -112,20 +112,20 @@ fn address_of(endpoint: &str, bucket: &str) -> Option<String> {
     }
 }
 
-/// Whether a store rejected a call for its keys, or for the place of the bucket's name. They say so in words
-/// of their own.
+/// Whether a store rejected a request because of the credentials or the addressing style. Each store words
+/// this differently.
 fn rejects(error: &str) -> bool {
     let markers = ["Forbidden", "irtual host", "irtual-host", "irtualHost"];
     markers.iter().any(|marker| error.contains(marker))
 }
 
-/// Whether a store takes what was written only with a checksum, as buckets with Object Lock do.
+/// Whether a store requires checksums on uploads, as buckets with Object Lock do.
 pub fn wants_checksums(error: &str) -> bool {
     let error = error.to_lowercase();
     error.contains("content-md5") || error.contains("x-amz-checksum")
 }
 
-/// What to set up where a store rejects calls that others accept.
+/// Advice on the settings that a store's error suggests.
 pub fn advice(error: &str) -> &'static str {
     if error.contains("timed out") {
         "; if the store or the connection to it is slow, allow more time for one request, such as AWS_TIMEOUT=1h"
@@ -158,7 +158,8 @@ mod tests {
         }
     }
 
-    /// A store on loopback that lists the bucket `localhost` if `knows` its address, and answers `calls` times.
+    /// A mock store on loopback that lists the bucket `localhost` if `knows` accepts its address. It answers
+    /// `calls` requests.
     fn store(calls: usize, knows: fn(&str) -> bool) -> AmazonS3Builder {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let port = listener.local_addr().unwrap().port();
@@ -200,7 +201,7 @@ mod tests {
         assert!(error.contains("has an IP address"), "{error}");
     }
 
-    /// As Alibaba's and Amazon's stores say it.
+    /// The messages are those of Alibaba's and Amazon's stores.
     #[test]
     fn a_store_that_wants_another_setting_is_understood() {
         let path =

@@ -33,7 +33,7 @@ pub fn check(location: &str, ledger: &str, data: &Path) -> anyhow::Result<Option
     }))
 }
 
-/// The part of `path` that is there, without links, and the whole path below it.
+/// The longest existing ancestor of `path` with symbolic links resolved, and the full path based on it.
 fn existing(path: &Path) -> anyhow::Result<(PathBuf, PathBuf)> {
     let path = std::path::absolute(path)?;
     let existing_part = path.ancestors().find(|above| above.exists());

@@ -7,7 +7,7 @@ use cairn_storage::SnapshotFile;
 use prost::Message as _;
 use serde::{Deserialize, Serialize};
 
-/// What this program writes and reads.
+/// The version of the manifest format that this program writes and reads.
 const FORMAT: u32 = 1;
 
 /// One backup.
@@ -16,9 +16,9 @@ const FORMAT: u32 = 1;
 pub struct Manifest {
     /// The version of the manifest's format.
     pub format: u32,
-    /// The ledger, in hex.
+    /// The chain id, in hex.
     pub chain_id: String,
-    /// Whose node made it.
+    /// The `raft_id` of the member that made the backup.
     pub member: u64,
     /// The height of the last block.
     pub height: u64,
@@ -34,13 +34,13 @@ pub struct Manifest {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct StoredFile {
-    /// What the database calls it.
+    /// Its file name in the database.
     pub name: String,
     /// Its length.
     pub bytes: u64,
     /// When it was written, in Unix nanoseconds.
     pub modified_ns: u64,
-    /// Its BLAKE3 hash in hex, by which it is found.
+    /// Its BLAKE3 hash in hex, which is its name in the store.
     pub hash: String,
 }
 
@@ -58,7 +58,7 @@ impl Manifest {
         }
     }
 
-    /// What certifies it, as the manifest has it.
+    /// Decodes the certificate of the backup's last block.
     pub fn certificate(&self) -> anyhow::Result<v1::Checkpoint> {
         Ok(v1::Checkpoint::decode(
             &hex::decode(&self.certificate)?[..],
@@ -70,7 +70,7 @@ impl Manifest {
         self.files.iter().map(|file| file.bytes).sum()
     }
 
-    /// Reads one of `chain_id` from a place that others may write to.
+    /// Parses and validates a manifest of `chain_id`. It is untrusted, because others may write to the store.
     pub fn read(bytes: &[u8], chain_id: &Hash) -> anyhow::Result<Manifest> {
         let manifest: Manifest = serde_json::from_slice(bytes)?;
         ensure!(

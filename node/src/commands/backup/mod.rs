@@ -1,6 +1,6 @@
 //! Backups of this node's ledger, whether the node runs or not.
 //!
-//! A certified snapshot is set aside; its files are copied to the destination, and then a manifest.
+//! A certified snapshot is staged; its files are copied to the destination, and then a manifest.
 //! RocksDB never changes a table, so tables that are already there are neither read nor copied
 //! again. Votes and the sign guard are in no backup. Only one command at a time works in a data
 //! folder.
@@ -48,13 +48,13 @@ use crate::disk::data_folder::{DataError, DataFolder};
 use crate::disk::{backup_lock, integrity, last_runs, mount};
 use crate::log;
 
-/// A node that has its folder and does not answer yet is starting.
+/// How long to wait for a node that has locked its data folder but does not answer yet, because it is starting.
 const START_TIMEOUT: Duration = Duration::from_secs(10);
-/// Files that are copied at once: enough that disk and wire work at the same time.
+/// The number of files copied in parallel, so that disk and network are busy at the same time.
 const PARALLEL_COPIES: usize = 4;
 /// How long the last threads may take to close a database.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(10);
-/// The ending of tables, which the database writes once.
+/// The suffix of SST files, which are immutable.
 const TABLE: &str = ".sst";
 
 /// Where backups go.
@@ -140,7 +140,7 @@ pub async fn backup(config: &Config, destination: &Destination) -> anyhow::Resul
     Ok(())
 }
 
-/// A folder that goes with this value, or, after a crash, with the next one.
+/// A folder that is removed when this is dropped or, after a crash, when the next one is created.
 struct TempFolder(PathBuf);
 
 impl Drop for TempFolder {
@@ -156,7 +156,7 @@ impl Drop for TempFolder {
 /// A backup's certificate, and the status of the node if it runs.
 type Staged = (v1::Checkpoint, Option<v1::GetNodeStatusResponse>);
 
-/// Has a certified snapshot set aside by the running node, or does so where none runs.
+/// Stages a certified snapshot: through the running node, or directly if the node is stopped.
 async fn stage_backup(config: &Config, chain: &Chain) -> anyhow::Result<Staged> {
     match DataFolder::open(&config.data, &chain.id, config.member()?.raft_id) {
         Ok(folder) => Ok((stage_stopped(&folder, chain)?, None)),
@@ -168,7 +168,7 @@ async fn stage_backup(config: &Config, chain: &Chain) -> anyhow::Result<Staged> 
 async fn stage_running(config: &Config) -> anyhow::Result<Staged> {
     let node = AdminClient::connect(&config.admin, START_TIMEOUT).await;
     let mut node = node.context("the data folder is in use by a node that does not answer")?;
-    // Before the snapshot: a node that catches up afterwards has still set an old one aside.
+    // The status is read first: if the node catches up after the snapshot, the snapshot is still old.
     let status = node.status().await?;
     Ok((node.set_snapshot_aside().await?, Some(status)))
 }
@@ -207,10 +207,10 @@ fn raft_disk(folder: &DataFolder, memory: &Memory) -> anyhow::Result<Arc<dyn Dis
     Ok(Arc::new(disk))
 }
 
-/// What tells a table from all others of this node.
+/// Identifies an SST file among all that this node has had.
 type Identity = (String, u64, u64);
 
-/// The files in `folder`: those that earlier backups have and that are `stored`, and the others.
+/// Splits the files in `folder` into those that an earlier backup has already `stored`, and the new ones.
 fn files_in(
     folder: &Path,
     before: impl Iterator<Item = StoredFile>,
@@ -244,7 +244,7 @@ fn files_in(
     Ok((known, new))
 }
 
-/// Copies files of `folder` to the store: the same ones, with their hashes.
+/// Copies files of `folder` to the store, and returns them with their hashes.
 async fn copy(
     store: &Store,
     member: u64,
@@ -274,7 +274,7 @@ async fn hash_of(path: PathBuf) -> anyhow::Result<String> {
     hash.await?
 }
 
-/// Shown on a terminal, and nowhere else.
+/// A progress bar, which is shown only on a terminal.
 fn progress(what: &'static str, bytes: u64) -> ProgressBar {
     const TEMPLATE: &str = "{msg} {bar:30} {bytes}/{total_bytes}  {bytes_per_sec}  {eta}";
     let style = ProgressStyle::with_template(TEMPLATE);
@@ -283,7 +283,7 @@ fn progress(what: &'static str, bytes: u64) -> ProgressBar {
         .with_message(what)
 }
 
-/// A time as people read it, in UTC.
+/// Formats a time for people, in UTC.
 fn date(unix_ms: u64) -> impl std::fmt::Display {
     humantime::format_rfc3339_seconds(SystemTime::UNIX_EPOCH + Duration::from_millis(unix_ms))
 }

@@ -37,7 +37,7 @@ use crate::log;
 /// The folder in the data folder where a state is put together.
 const RESTORE_FOLDER: &str = "restoring";
 
-/// Where backups are, and which one is meant.
+/// The flags that select a backup.
 #[derive(Debug, clap::Args)]
 pub struct Source {
     /// A folder, or s3://bucket/prefix
@@ -52,7 +52,8 @@ pub struct Source {
 }
 
 impl Source {
-    /// The backup from which a restart goes on, whoever made it. One that reaches further would be left behind.
+    /// The backup, of any member, at which a restart continues the ledger. A newer backup is an error, because
+    /// its blocks would be lost.
     fn of_restart(
         &self,
         found: Listing,
@@ -118,7 +119,7 @@ impl Source {
     }
 }
 
-/// Shows what backups there are, or reads one whole and checks it.
+/// Lists the backups, or reads one completely and verifies it.
 pub async fn show(config: &Config, source: &Source, verify: bool) -> anyhow::Result<()> {
     let chain = setup::chain(config)?;
     let store = Store::open(&source.from, &chain.id, false).await?;
@@ -150,7 +151,7 @@ pub async fn show(config: &Config, source: &Source, verify: bool) -> anyhow::Res
     Ok(())
 }
 
-/// What offices signed for a ledger whose members were lost.
+/// The flags for a restart, which the offices sign after the quorum was lost for good.
 #[derive(Debug, clap::Args)]
 pub struct Restart {
     /// After a lost quorum: the signed restart (cairn member recover)
@@ -184,7 +185,7 @@ impl Restart {
     }
 }
 
-/// Fails where the restart does not list this node with its keys: it could never take part.
+/// Fails if the restart does not list this node with its keys, because it could then never take part.
 fn check_listed(setup: &Setup, me: u64, restart: &v1::MembershipRestart) -> anyhow::Result<()> {
     let next = restart.next_members.clone().unwrap_or_default();
     let own = next.members.iter().find(|member| member.raft_id == me);
@@ -209,10 +210,10 @@ fn check_listed(setup: &Setup, me: u64, restart: &v1::MembershipRestart) -> anyh
     Ok(())
 }
 
-/// Makes a backup the ledger of a new node.
+/// Restores a backup into the data folder of a new node.
 #[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 pub async fn restore(mut config: Config, source: &Source, restart: &Restart) -> anyhow::Result<()> {
-    // The genesis does not list it.
+    // The genesis does not list this node.
     if let Role::Member(member) = &mut config.role {
         member.joining = true;
     }
@@ -299,7 +300,7 @@ pub async fn repair(config: &Config, source: &Source) -> anyhow::Result<()> {
     let raft = fsck::read_raft_log(&folder)?;
     let store = Store::open(&source.from, &chain.id, false).await?;
     let mut found = store.backups(None).await?;
-    // The newest one is best, whoever made it.
+    // Uses the newest backup of any member.
     found.backups.sort_by_key(|backup| backup.height);
     let manifest = source.choose(found, 0)?;
     let part = TempFolder(folder.path().join(RESTORE_FOLDER));
@@ -356,7 +357,7 @@ async fn fetch(
     let files = RocksDatabaseVersions::begin_with_files(folder)?;
     let free = disk::free(&files)?;
     let needed = manifest.bytes();
-    // The rest is for this node's own life.
+    // The other half is left for the Raft log and compactions.
     ensure!(
         needed <= free / 2,
         "the backup needs {}, but may use only half of the {} that are free in {}",

@@ -28,19 +28,19 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use super::bucket::{self, S3};
 use super::manifest::{Manifest, StoredFile};
 
-/// Bytes of a file that are read or sent at a time, and parts of one file that are under way.
+/// The size of the parts in which files are read and uploaded, and how many parts of one file are in flight.
 const PART: usize = 8 << 20;
 const PARTS: usize = 2;
 const FILES: &str = "files";
 const MANIFESTS: &str = "backups";
 
-/// The backups of one ledger in a place.
+/// The backups of one ledger at one location.
 #[derive(Clone)]
 pub struct Store {
     objects: Arc<dyn ObjectStore>,
     chain_id: Hash,
     root: Path,
-    /// As the operator calls it.
+    /// The location as the operator wrote it.
     location: String,
 }
 
@@ -77,7 +77,7 @@ impl Store {
         })
     }
 
-    /// The same bucket, written to with checksums, if `error` says that it wants them.
+    /// The same bucket with upload checksums enabled, if `error` says that it requires them.
     pub async fn with_checksums(&self, error: &anyhow::Error) -> anyhow::Result<Option<Store>> {
         if !self.location.starts_with(S3) || !bucket::wants_checksums(&error.to_string()) {
             return Ok(None);
@@ -98,7 +98,7 @@ impl Store {
     }
 
     fn manifest(&self, member: u64, height: u64) -> Path {
-        // So that names are in the order of heights.
+        // Zero-padded, so that names sort by height.
         self.of_member(member, MANIFESTS)
             .join(format!("{height:020}.json"))
     }
@@ -116,7 +116,8 @@ impl Store {
         format!("{}/{}", self.location, below.trim_start_matches('/'))
     }
 
-    /// The backups of one member, or of all. What others may write to the place changes nothing of one's own.
+    /// Lists the backups of one member, or of all. Files that others write to the location do not affect a
+    /// member's own backups.
     pub async fn backups(&self, member: Option<u64>) -> anyhow::Result<Listing> {
         let unreadable = format!("cannot list {}", self.location);
         let members = match member {
@@ -151,7 +152,7 @@ impl Store {
         Ok(Listing { backups, damaged })
     }
 
-    /// The files of a member that are there, by hash, with their lengths.
+    /// The stored files of a member, by hash, with their lengths.
     pub async fn files(&self, member: u64) -> anyhow::Result<BTreeMap<String, u64>> {
         let files = self.of_member(member, FILES);
         let listed = self.objects.list_with_delimiter(Some(&files)).await;
@@ -163,7 +164,7 @@ impl Store {
         Ok(listed.objects.into_iter().filter_map(named).collect())
     }
 
-    /// Copies a file there by its hash, and reads it back.
+    /// Uploads a file under its hash, and reads it back to verify it.
     pub async fn put_file(
         &self,
         member: u64,
@@ -214,7 +215,7 @@ impl Store {
         Ok(writer.shutdown().await?)
     }
 
-    /// Copies a file of a backup into a folder, and fails if it is not what was stored.
+    /// Downloads a file of a backup into a folder, and fails if its hash does not match.
     pub async fn get_file(
         &self,
         member: u64,
@@ -233,7 +234,7 @@ impl Store {
         Ok(())
     }
 
-    /// The hash of what is there, which also goes into a new file, durably.
+    /// Reads a stored file and returns its hash. It can also write a synced copy to a new file.
     async fn read(
         &self,
         from: &Path,
@@ -265,7 +266,7 @@ impl Store {
         }
     }
 
-    /// Makes a backup whose files are there one that counts.
+    /// Writes the manifest, which marks the backup as complete.
     pub async fn put_manifest(&self, manifest: &Manifest) -> anyhow::Result<()> {
         let to = self.manifest(manifest.member, manifest.height);
         let bytes = serde_json::to_vec_pretty(manifest)?;
@@ -277,8 +278,8 @@ impl Store {
         Ok(())
     }
 
-    /// Removes a member's backups but the newest `keep`, and the files that only they needed. How many
-    /// backups, and how many bytes.
+    /// Removes all but the newest `keep` backups of a member, and the files that only they needed.
+    /// Returns the number of backups and bytes removed.
     pub async fn prune(&self, member: u64, keep: usize) -> anyhow::Result<(usize, u64)> {
         let found = self.backups(Some(member)).await?;
         if let Some(damaged) = found.damaged.first() {
@@ -307,7 +308,7 @@ impl Store {
         Ok((old.len(), freed))
     }
 
-    /// Removes what a backup that was killed had half written. A bucket does so by itself, by a rule of its own.
+    /// Removes the partial files of an interrupted backup. In a bucket, that is left to a lifecycle rule.
     fn remove_parts(&self, member: u64) -> anyhow::Result<()> {
         if self.location.starts_with(S3) {
             return Ok(());
@@ -317,7 +318,7 @@ impl Store {
         let failure = || format!("cannot clear {}", files.display());
         for entry in fs::read_dir(&files).with_context(failure)? {
             let entry = entry.with_context(failure)?;
-            // As the library names them until they are whole.
+            // The library's names for incomplete files.
             if entry.file_name().to_string_lossy().contains('#') {
                 fs::remove_file(entry.path()).with_context(failure)?;
             }
@@ -334,12 +335,12 @@ impl Store {
     }
 }
 
-/// The folder of a ledger's backups, in the place that was named.
+/// The name of the folder with a ledger's backups, below the location.
 pub fn folder_name(chain_id: &Hash) -> String {
     format!("cairn-{chain_id}")
 }
 
-/// Adds to an error what could not be done, its causes, and advice.
+/// Adds the failed operation, the causes and advice to an error.
 fn with_advice<T>(
     result: Result<T, impl Into<anyhow::Error>>,
     failure: impl Display,
@@ -350,8 +351,8 @@ fn with_advice<T>(
     })
 }
 
-/// An error and its causes, each once. Those of the library name some causes in their own text, but not
-/// the last ones, such as that a connection was refused.
+/// Formats an error and its causes without repetition. The library's messages include some causes, but
+/// not the innermost ones, such as a refused connection.
 fn with_causes(error: &anyhow::Error) -> String {
     let mut text = String::new();
     for cause in error.chain().map(ToString::to_string) {
@@ -411,9 +412,10 @@ async fn in_bucket(
     Ok(Arc::new(bucket))
 }
 
-/// A folder for its owner's eyes only, as the data folder is: restricted bodies are in it.
+/// Opens a backup folder. It is private to its owner, like the data folder, because it contains restricted
+/// bodies.
 fn folder(location: &str, ledger: &str, written: bool) -> anyhow::Result<LocalFileSystem> {
-    // Made here it would lie on this node's own disk, where the other one was not mounted.
+    // The folder is not created: if its disk is not mounted, the backup would end up on this node's own disk.
     ensure!(
         FilePath::new(location).is_dir(),
         "there is no folder {location}: mount its disk, or create the folder before the first backup"
@@ -525,7 +527,7 @@ mod tests {
         let location = tempfile::tempdir().unwrap();
         let store = Store::open(location.path().to_str().unwrap(), &CHAIN, true);
         let store = store.await.unwrap();
-        // A file where the folder of the files belongs.
+        // A regular file blocks the path of the folder for the backup's files.
         let member = location.path().join(format!("cairn-{CHAIN}/member-1"));
         fs::create_dir_all(&member).unwrap();
         fs::write(member.join(FILES), "").unwrap();

@@ -46,7 +46,7 @@ pub fn uncertified(config: &Config, args: &UncertifiedArgs) -> anyhow::Result<()
     let certified = stopped.newest_certificate()?;
     let certified = certified.map_or(0, |(height, _)| height);
     let above = args.above.unwrap_or(certified);
-    // Authors restricted some of them.
+    // Some entries have restricted bodies.
     make_private(&args.out)?;
     let left = stopped.entries_above(above)?;
     for (number, signed) in (1..).zip(&left) {

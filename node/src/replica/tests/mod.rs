@@ -33,7 +33,7 @@ impl Source for TestSource<'_> {
     }
 }
 
-/// These parts, and then silence.
+/// A source that sends these parts, and then stalls.
 fn sending(parts: Vec<StreamMapResponse>) -> Parts {
     stream::iter(parts).map(Ok).chain(stream::pending()).boxed()
 }
@@ -112,7 +112,7 @@ fn assert_same(replica: &Replica, expected: &cairn_storage::View) {
 
 const LIES: u64 = 10;
 
-/// Tells the lie of this number, at a random place.
+/// Applies the falsification with this number, at a random position.
 fn lie(number: u64, rng: &Rng, parts: &mut [StreamMapResponse]) {
     let with_pairs = parts.iter().filter(|part| !part.pairs.is_empty()).count();
     let (part, last) = (rng.next() as usize % with_pairs, parts.len() - 1);
@@ -328,7 +328,7 @@ async fn certified_checkpoints_that_exclude_each_other_end_all_answers() {
         fork.changes.clear();
         let machine = Machine::new();
         machine.catch_up(&member).await;
-        // The second run is a restart: the replica stays silent, also with a source that fits.
+        // The second run is a restart: the replica stays silent, even with a consistent source.
         for source in [&fork, &member] {
             let replica = machine.run(&member, &[honest(source)], 1_000).await;
             assert!(replica.view().is_none() && replica.not_ready_reason().is_some());

@@ -1,4 +1,4 @@
-//! What a stranger checks of a node's answers, and what tests wait for.
+//! Checks of a node's answers that any client can make, and conditions that tests wait for.
 
 use bytes::Bytes;
 use cairn_ledger::hash::Hash;
@@ -157,11 +157,11 @@ impl Cluster {
         let receipt = answer.into_inner().receipt.unwrap();
         assert_eq!(receipt.envelope, signed.envelope);
         assert_eq!(receipt.signatures, signed.signatures);
-        // From the genesis alone, whatever members have come since.
+        // Verified from the genesis alone, across all membership changes.
         let verified = verify::receipt(&self.chain, &receipt, None).unwrap();
         assert_eq!(verified.id.to_bytes(), entry_id);
         let header = self.verify(&receipt.checkpoint.unwrap());
-        // Under the first certificate that covers it, which says best by when it was there.
+        // The first certificate that covers the entry gives the earliest time by which it existed.
         for height in entry.height..header.height {
             let request = v1::GetBlockRequest { height };
             let block = ledger.get_block(request).await.unwrap().into_inner();

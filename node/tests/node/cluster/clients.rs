@@ -21,7 +21,7 @@ pub fn now_ms() -> u64 {
     u64::try_from(since.as_millis()).unwrap()
 }
 
-/// About codes of [`REGION`] that have their first state.
+/// An order for codes of [`REGION`] that are in their initial state.
 pub fn order_to_yellow(codes: &[[u8; 32]]) -> v1::StatusOrder {
     v1::StatusOrder {
         region: REGION.to_owned(),
@@ -70,7 +70,7 @@ impl Cluster {
         LedgerServiceClient::new(self.channel(id).await)
     }
 
-    /// What a node says of itself to its operator.
+    /// The node's status, as its operator gets it.
     pub async fn status(&self, id: u8) -> v1::GetNodeStatusResponse {
         let mut admin = AdminServiceClient::new(self.operators_channel(id).await);
         let status = admin.get_node_status(v1::GetNodeStatusRequest {}).await;
@@ -211,7 +211,7 @@ impl Client {
         self.signed(canonical::encode(&envelope), body, author)
     }
 
-    /// An envelope's bytes, as they are, signed.
+    /// Signs an envelope's bytes unchanged.
     pub fn signed(&self, envelope: Bytes, body: Bytes, author: &SigningKey) -> v1::SignedEntry {
         let purpose = v1::SignaturePurpose::Author;
         let signature = entry::sign(author, &self.chain_id, purpose, &envelope);

@@ -18,7 +18,7 @@ pub fn author() -> SigningKey {
     SigningKey::from_bytes(&secret(3, 1))
 }
 
-/// May order about codes in [`REGION`].
+/// The authority that may issue orders for codes in [`REGION`].
 pub fn authority() -> SigningKey {
     SigningKey::from_bytes(&secret(6, 1))
 }

@@ -19,7 +19,7 @@ impl Cluster {
         }
     }
 
-    /// The newest members that this test knows, one epoch on.
+    /// The newest member set that this test knows, with the next epoch.
     pub fn next_members(&self) -> v1::MemberSet {
         let mut set = self.epochs.lock().unwrap().newest().clone();
         set.epoch += 1;
@@ -54,7 +54,7 @@ impl Cluster {
         .await;
     }
 
-    /// Waits until the newest checkpoint at `id` is of `epoch`; who cosigned it, by number.
+    /// Waits until the newest checkpoint at `id` belongs to `epoch`, and returns the ids of its cosigners.
     pub async fn cosigners(&self, id: u8, epoch: u64) -> Vec<u64> {
         eventually(async || {
             let request = v1::GetCheckpointRequest::default();

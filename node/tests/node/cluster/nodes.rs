@@ -9,9 +9,9 @@ use rustix::process::Signal;
 
 use super::{Cluster, TIMEOUT, eventually};
 
-/// What a node logs when it took a state from another one,
+/// The log message of a node that installed a snapshot.
 pub const INSTALLED: &str = "a snapshot of the state was installed";
-/// and when others can no longer send it the log from its place on.
+/// The log message of a node that purged its Raft log.
 const PURGED: &str = "the Raft log is purged below the older snapshot";
 
 /// Prints the ends of all logs if the test has failed.
@@ -116,7 +116,7 @@ impl Cluster {
         });
         let found = found.unwrap_or_else(|| panic!("no thread {thread}"));
         let stat = fs::read_to_string(found.join("stat")).unwrap();
-        // Behind the name in brackets, from the third field on; of these the 12th and the 13th.
+        // Fields are counted after the name in brackets; utime and stime are the 12th and the 13th.
         let fields = stat.rsplit_once(") ").unwrap().1.split(' ');
         let times = fields.skip(11).take(2);
         times.map(|ticks| ticks.parse::<u64>().unwrap()).sum()

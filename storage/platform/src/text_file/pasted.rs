@@ -3,7 +3,7 @@
 use super::Flaw;
 use super::encoding::detect;
 
-/// Characters that look like those of TOML, and those.
+/// Characters that look like TOML's punctuation, each with the character that it resembles.
 const LOOKALIKES: [(char, char); 21] = [
     ('，', ','),
     ('、', ','),
@@ -28,7 +28,7 @@ const LOOKALIKES: [(char, char); 21] = [
     ('–', '-'),
 ];
 
-/// Whether a character takes no room, and comes along when text is copied.
+/// Whether a character has zero width, and may be copied along with text.
 fn is_invisible(character: char) -> bool {
     matches!(
         character,
@@ -40,7 +40,7 @@ fn is_invisible(character: char) -> bool {
     )
 }
 
-/// Whether a character looks like a blank, but is none for parsers.
+/// Whether a character looks like a space, but is not one for parsers.
 fn is_other_blank(character: char) -> bool {
     character.is_whitespace() && !character.is_ascii()
 }

@@ -2,7 +2,7 @@
 
 use rocksdb::{Cache, LruCacheOptions};
 
-/// The most memtables of the Raft log and of the state: one takes writes, the others are flushed.
+/// The maximum number of memtables of the Raft log and of the state: one takes writes, the others are flushed.
 pub(super) const LOG_MEMTABLES: u8 = 3;
 pub(super) const STATE_MEMTABLES: u8 = 3;
 /// The write-back buffers of the state take as much memory as this many memtables.

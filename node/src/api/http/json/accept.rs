@@ -3,7 +3,7 @@
 use tonic::codegen::http::HeaderMap;
 use tonic::codegen::http::header::ACCEPT;
 
-/// The weight of a range without one, in thousandths.
+/// The default `q` value of a media range, in thousandths.
 const FULL_WEIGHT: u16 = 1_000;
 
 /// Whether the client prefers plain text to JSON. Of two with the same weight, it prefers the one that
@@ -29,7 +29,7 @@ fn range(text: &str) -> (String, u16) {
     (name, weight.map_or(FULL_WEIGHT, thousandths))
 }
 
-/// The weight of the most exact of these names that is listed, and how exact that is.
+/// The weight of the most specific of these media types that the header lists, and its specificity.
 fn preference(ranges: &[(String, u16)], names: [&str; 3]) -> (u16, usize) {
     let mut names = names.into_iter().enumerate().rev();
     let found = names.find_map(|(exactness, name)| {

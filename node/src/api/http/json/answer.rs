@@ -27,7 +27,7 @@ const TEXT: &str = "text/plain";
 /// The most values of an answer in JSON. Each takes some hundred bytes of memory.
 const MAX_VALUES: usize = 300_000;
 
-/// What answers need besides the message.
+/// The context for converting responses to JSON.
 #[derive(Clone)]
 pub struct HttpApi {
     backend: Backend,
@@ -134,8 +134,8 @@ impl HttpApi {
     }
 }
 
-/// A message as JSON with at most so many values. A page of entries that has more is cut short; in other
-/// answers, and in a page of one entry, bodies become hex digits.
+/// A message as JSON with a limited number of values. A page of entries that has more is shortened; in
+/// other answers, and in a page of one entry, bodies become hex digits.
 fn within(
     most: usize,
     schema: &Schema,

@@ -21,7 +21,7 @@ use super::request::RoutedRequest;
 use crate::api::errors::unreadable;
 use crate::backend::{Backend, Views as _};
 
-/// Works out the facts of this node's own answers, at its time.
+/// Computes the facts of this node's own responses, at the node's current time.
 pub(super) struct Facts<'a> {
     backend: &'a Backend,
     chain: &'a Chain,
@@ -138,7 +138,7 @@ impl<'a> Facts<'a> {
         ))
     }
 
-    /// Whether an empty list of acts is that of an authority at all.
+    /// Adds whether the author is an issuing authority, which an empty list of acts does not show.
     fn authority(&self, log: &VerifiedValue) -> Result<Value, Status> {
         let view = self
             .backend
@@ -154,7 +154,7 @@ impl<'a> Facts<'a> {
     }
 }
 
-/// The message, if the schema is that of an `M`.
+/// Decodes the message if `schema` describes the type `M`.
 fn read<M: Message + Default + Described>(schema: &Schema, message: &[u8]) -> Option<M> {
     std::ptr::eq(schema, M::schema()).then(|| M::decode(message).unwrap_or_default())
 }

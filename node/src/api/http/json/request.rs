@@ -18,13 +18,13 @@ use super::accept;
 use super::response::{DESCRIPTION, error_response, response, unknown};
 use crate::api::errors::{Failure, invalid, reason};
 
-/// All addresses begin so.
+/// The common prefix of all paths.
 const ROOT: &str = "/api/";
 /// A signed entry may come as a file, as `cairn entry draft` writes it.
 const DRAFT: &[u8] = b"-----BEGIN CAIRN DRAFT-----";
 /// The longest body of JSON. Its values take up to a hundred times as much memory as their text.
 const MAX_JSON: usize = 256 << 10;
-/// A flag and the length come before a gRPC message.
+/// The length of gRPC's message prefix: a compression flag and the length.
 pub(super) const FRAME_HEAD: usize = 5;
 
 /// Whether this is a call over HTTP with JSON.
@@ -32,10 +32,10 @@ pub fn is_call<B>(request: &Request<B>) -> bool {
     request.uri().path().starts_with(ROOT) && request.method() != Method::OPTIONS
 }
 
-/// A request whose address is known.
+/// A request whose path matched a route.
 pub struct RoutedRequest {
     pub(super) route: &'static Route,
-    /// The fields in the address.
+    /// The fields in the URL.
     fields: Map<String, Value>,
     /// Whether a proof is wanted as a file, and not within JSON.
     pub(super) wants_file: bool,
@@ -45,7 +45,7 @@ pub struct RoutedRequest {
 }
 
 impl RoutedRequest {
-    /// Finds the method. The error is the answer for an unknown address, or the description of all.
+    /// Finds the route. `Err` is a complete response: "not found", or the OpenAPI description.
     pub fn of<B>(request: &Request<B>) -> Result<RoutedRequest, Box<Response<Bytes>>> {
         let path = request.uri().path();
         let verb = match request.method() {
@@ -55,7 +55,7 @@ impl RoutedRequest {
         if path == DESCRIPTION && verb == "GET" {
             return Err(response(StatusCode::OK, "application/json", OPENAPI.into()).into());
         }
-        // `/entries/check` is an address of its own, and no entry with a malformed id.
+        // `/entries/check` is a route of its own, not an entry with a malformed id.
         let is_literal = ROUTES.iter().any(|route| route.path == path);
         let mut matching = ROUTES
             .iter()
@@ -96,9 +96,9 @@ impl RoutedRequest {
     /// bytes.
     pub async fn request(&self, body: Body, largest_entry: usize) -> Result<Request<Body>, Status> {
         let mut fields = self.fields.clone();
-        // What comes with a GET is not read.
+        // The body of a GET request is ignored.
         if self.route.verb == "POST" {
-            // Base64 and line feeds add a third and a little.
+            // Base64 and line feeds add a little more than a third.
             let body = read_body(body, largest_entry / 2 * 3 + MAX_JSON).await?;
             if !body.is_empty() {
                 fields.extend(body_fields(&body)?);
@@ -136,7 +136,7 @@ fn too_long(max: usize) -> Status {
     Failure::new(Code::OutOfRange, reason::REQUEST_REJECTED, message).into()
 }
 
-/// The fields that stand in `path`, if it is one of `route`.
+/// The path parameters in `path`, if it matches `route`.
 fn fields(route: &Route, path: &str) -> Option<Result<Map<String, Value>, Status>> {
     let mut fields = Map::new();
     let mut invalid_field = None;
@@ -181,7 +181,7 @@ fn field(schema: &'static Schema, name: &str) -> Option<&'static Field> {
     schema.fields.iter().find(|field| field.name == name)
 }
 
-/// `%20` as a blank. A plus sign stays, other than in a query.
+/// Percent-decodes a path segment. A plus sign is kept, unlike in a query.
 fn decoded(segment: &str) -> String {
     let pair = segment
         .replace('+', "%2B")
@@ -199,7 +199,7 @@ fn add_query(
     query: &str,
     to: &mut Map<String, Value>,
 ) -> Result<(), Status> {
-    // What the address names cannot be set again.
+    // A field in the path cannot be set again in the query.
     let open = schema.fields.iter();
     let open = open.filter(|field| !field.choice && !to.contains_key(field.name));
     let open: Vec<&Field> = open.collect();
@@ -226,7 +226,8 @@ fn add_query(
     Ok(())
 }
 
-/// A value that stands in an address. What does not fit stays text, and is rejected with its name.
+/// Parses a parameter of the URL. A value of the wrong type stays a string, and is later rejected with the
+/// field's name.
 fn value(field: &Field, text: &str) -> Value {
     match field.kind {
         Kind::Uint32 | Kind::Uint64 => text

@@ -13,7 +13,7 @@ use tonic_types::StatusExt as _;
 
 use crate::api::errors::{Failure, reason};
 
-/// Where the description of all addresses is.
+/// The path of the OpenAPI description.
 pub(super) const DESCRIPTION: &str = "/api/v1/openapi.json";
 
 pub(super) fn response(code: StatusCode, kind: &'static str, body: Bytes) -> Response<Bytes> {
@@ -21,7 +21,7 @@ pub(super) fn response(code: StatusCode, kind: &'static str, body: Bytes) -> Res
     *answer.status_mut() = code;
     let headers = answer.headers_mut();
     headers.insert(CONTENT_TYPE, HeaderValue::from_static(kind));
-    // A status that a proxy kept would be old.
+    // Proxies must not cache responses, which would become stale.
     headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-cache"));
     headers.insert(VARY, HeaderValue::from_static("accept"));
     // Any page may read what is public.
@@ -75,19 +75,19 @@ pub(super) fn unknown(verb: &str, others: &[&'static str]) -> Response<Bytes> {
     answer
 }
 
-/// The value of `Allow`: what answers GET also answers HEAD.
+/// The value of the `Allow` header. Routes for GET also accept HEAD.
 fn allowed(verbs: &[&str]) -> String {
     let head = verbs.contains(&"GET").then_some(&"HEAD");
     let all: Vec<&str> = verbs.iter().chain(head).copied().collect();
     all.join(", ")
 }
 
-/// The answer to HEAD: that to GET without its content. hyper removes it only in HTTP/1.
+/// The response to HEAD: the GET response without its body. hyper removes the body only in HTTP/1.
 pub fn without_content(answer: Response<Body>) -> Response<Body> {
     answer.map(|_| Body::empty())
 }
 
-/// `NotFound` as `NOT_FOUND`, as other languages write it.
+/// The canonical name of a gRPC code, such as `NOT_FOUND` for `NotFound`.
 fn name(code: Code) -> String {
     let mut name = String::new();
     for letter in format!("{code:?}").chars() {
@@ -99,7 +99,7 @@ fn name(code: Code) -> String {
     name
 }
 
-/// As gRPC's own gateways translate them.
+/// Maps a gRPC code to an HTTP status, as gRPC gateways do.
 pub(super) fn http_code(code: Code) -> StatusCode {
     match code {
         Code::Ok => StatusCode::OK,

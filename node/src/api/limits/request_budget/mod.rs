@@ -26,7 +26,7 @@ const LISTENER_BYTES: usize = 64 << 20;
 /// The part of a request that is not counted. Most requests have a hundred bytes, and connections
 /// and streams limit their number.
 const SMALL: usize = 1 << 10;
-/// A message has to arrive whole within this time: the largest at 3.5 MBit/s.
+/// A message must arrive completely within this time, which needs 3.5 MBit/s for the largest one.
 const MESSAGE_TIMEOUT: Duration = Duration::from_secs(10);
 /// A request stream without new messages is ended after this time. It is longer than any wait for
 /// an outcome.
@@ -43,7 +43,7 @@ impl Default for Budget {
 }
 
 impl Budget {
-    /// `body` of a client with these limits, bounded.
+    /// Wraps a request body so that it counts against this budget and the client's limits.
     pub fn bound(&self, body: Body, limits: &AddressLimits, messages: Messages) -> Bounded {
         Bounded {
             body,
@@ -60,26 +60,26 @@ impl Budget {
     }
 }
 
-/// What a body is made of.
+/// How many messages a request body contains.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Messages {
     /// One message; the call begins when the body has ended.
     One,
-    /// A stream of them, each taken up as it is complete.
+    /// A stream of messages, each processed as soon as it is complete.
     Many,
 }
 
-/// A body within its budget and its time.
+/// A request body with a memory budget and a timeout.
 #[derive(Debug)]
 pub struct Bounded {
     body: Body,
-    /// Bytes of what is not complete.
+    /// The bytes of the incomplete message.
     arrived: usize,
     held: Held,
     messages: Messages,
     frames: Frames,
     due: Instant,
-    /// Only where the body has to be waited for.
+    /// Created only when the body is not ready at once.
     timer: Option<Pin<Box<Sleep>>>,
 }
 
@@ -151,7 +151,7 @@ impl HttpBody for Bounded {
 
 type Share = (Arc<Semaphore>, Option<OwnedSemaphorePermit>);
 
-/// Bytes taken from both budgets, given back when this is dropped.
+/// Bytes reserved in both budgets. They are released when this is dropped.
 #[derive(Debug)]
 struct Held {
     address: Share,
@@ -159,7 +159,7 @@ struct Held {
 }
 
 impl Held {
-    /// From now on as much as `bytes` of a request take.
+    /// Changes the reservation to what a request of `bytes` needs.
     fn set(&mut self, bytes: usize) -> Result<(), Status> {
         let bytes = if bytes > SMALL { bytes } else { 0 };
         set(&mut self.address, bytes)
@@ -184,10 +184,10 @@ fn set((budget, held): &mut Share, bytes: usize) -> Option<()> {
     Some(())
 }
 
-/// A flag for compression and four bytes of length stand before each message.
+/// The length of gRPC's message prefix: a compression flag and a four-byte length.
 const HEAD: usize = 5;
 
-/// Where messages begin and end among the bytes.
+/// Tracks the boundaries of gRPC messages in a byte stream.
 #[derive(Debug, Default)]
 struct Frames {
     head: [u8; HEAD],
@@ -197,8 +197,8 @@ struct Frames {
 }
 
 impl Frames {
-    /// Reads on. Where a message ended or began: how many bytes there are of one that is not
-    /// complete.
+    /// Consumes more bytes. If they contain a message boundary, returns the received bytes of the
+    /// incomplete message.
     fn read(&mut self, data: &[u8]) -> Option<usize> {
         let mut rest = data;
         let mut began = None;
@@ -228,7 +228,7 @@ impl Frames {
         began
     }
 
-    /// Whether no message is under way.
+    /// Whether the stream is at a message boundary.
     fn is_between_messages(&self) -> bool {
         self.head_len == 0
     }

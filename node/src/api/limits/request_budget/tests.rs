@@ -8,7 +8,7 @@ use tonic_types::StatusExt;
 use super::*;
 use crate::api::limits::address::ADDRESS_BYTES;
 
-/// Gives its parts at once, and then nothing for ever.
+/// A body that yields its parts at once, and then stalls.
 struct Parts(VecDeque<Bytes>);
 
 impl HttpBody for Parts {
@@ -136,7 +136,7 @@ async fn who_is_slow_or_silent_is_answered_in_time() {
             "REQUEST_TOO_SLOW",
             MESSAGE_TIMEOUT,
         ),
-        // Whole, but the client never ends its side.
+        // The message is complete, but the client never ends the request.
         (
             Messages::One,
             vec![whole.clone()],
