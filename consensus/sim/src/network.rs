@@ -43,7 +43,7 @@ impl NetworkFaults {
     };
 }
 
-/// Replaces some bytes in the messages of one node to others by as many other bytes.
+/// Replaces a byte sequence in one node's outgoing messages with another of the same length.
 #[derive(Debug, Clone)]
 pub struct Lie {
     pub from: u64,
@@ -52,7 +52,7 @@ pub struct Lie {
     pub lie: Bytes,
 }
 
-/// What becomes of a request on its way, where a member lies or a test wants to.
+/// What happens to a request in transit, if a member lies or a test intervenes.
 pub enum Delivery {
     /// Sends it unchanged.
     Unchanged,
@@ -60,7 +60,7 @@ pub enum Delivery {
     Replaced(Bytes),
     /// Sends nothing, and notices after a while that no answer comes.
     Lost,
-    /// Sends nothing, and takes this for the answer.
+    /// Sends nothing, and returns this as the response.
     Answered(Bytes),
 }
 
@@ -208,7 +208,7 @@ impl SimNetwork {
     /// The answer that a planted bug invents for a lost request.
     pub(crate) fn made_up(&self, frame: &Frame, why: &str) -> Option<Bytes> {
         let left = self.planted == Planted::LeaverIsHeard;
-        if left != why.contains("is no member") {
+        if left != why.contains("is not a member") {
             return None;
         }
         match (self.planted, frame) {

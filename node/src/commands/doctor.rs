@@ -1,8 +1,8 @@
 //! `cairn-node doctor`: finds problems of a node and its machine, and says how to solve them.
 //!
 //! It changes nothing, and works whether the node runs or not. Each line is one check. The state
-//! that a running node reports is in `status`. What is right for some institutions and wrong for
-//! others is shown as `check`, which is no failure.
+//! that a running node reports is in `status`. A finding that may be intended is shown as `check`,
+//! and is not a failure.
 
 use std::cell::RefCell;
 use std::net::{TcpStream, ToSocketAddrs as _};
@@ -26,16 +26,16 @@ use crate::replica::codes_warning;
 use crate::replica::source::RemoteSource;
 use crate::server::process;
 
-/// Below so much a ledger has weeks at best, and snapshots for others find no place.
+/// With less free space, the disk lasts weeks at best, and snapshots for other members may not fit.
 const MIN_FREE_BYTES: u64 = 10 << 30;
-/// From here on people notice the disk at each append.
+/// A slower sync noticeably delays each append.
 const MAX_SYNC_TIME: Duration = Duration::from_millis(20);
-/// Connections and tables of the databases need some thousands.
+/// Connections and SST files need a few thousand file descriptors.
 const MIN_OPEN_FILES: u64 = 8_192;
-/// For connecting to a member's port.
+/// The timeout for connecting to a member's port.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Looks at everything, and fails if something is wrong.
+/// Runs all checks, and fails if one of them fails.
 pub fn run(flags: Flags, output: Output) -> anyhow::Result<()> {
     let checks = RefCell::new(Vec::new());
     let ran = run_checks(flags, &|result, name, detail| {
@@ -54,15 +54,15 @@ pub fn run(flags: Flags, output: Output) -> anyhow::Result<()> {
     ran?;
     match wrong {
         0 => Ok(()),
-        1 => bail!("one thing is wrong"),
-        count => bail!("{count} things are wrong"),
+        1 => bail!("one check failed"),
+        count => bail!("{count} checks failed"),
     }
 }
 
 /// Takes the result, the name and the details of a check.
 type Note<'a> = &'a dyn Fn(&str, &str, &str);
 
-/// Notes what a check has found, or what is wrong.
+/// Returns a function that reports the result of a check.
 fn reporter(note: Note<'_>) -> impl Fn(&str, anyhow::Result<String>) {
     move |what, found| match found {
         Ok(found) => note("ok", what, &found),
@@ -77,7 +77,7 @@ fn run_checks(flags: Flags, note: Note<'_>) -> anyhow::Result<()> {
         Ok(config) => config,
         Err(error) => {
             report("settings", Err(error.into()));
-            bail!("without settings there is nothing more to look at");
+            bail!("the remaining checks need valid settings");
         }
     };
     if let Err(error) = log::check(&config) {
@@ -137,7 +137,7 @@ async fn check_replica(
         }
     }
     let mut warning = None;
-    // If they cannot be used, that was reported with the ledger.
+    // Unusable certificates were already reported by an earlier check.
     for source in RemoteSource::all(follow).unwrap_or_default() {
         let (address, header) = (&source.address, source.newest_header().await);
         let found = header.map(|header| {
@@ -170,7 +170,7 @@ fn check_member(config: &Config, member: &MemberConfig, note: Note<'_>) -> anyho
                 false => Err(anyhow::anyhow!(faults::texts(&faults).join("; "))),
             };
             report("node", found);
-            // A removed node is not meant to reach anybody.
+            // A removed node is not expected to reach its peers.
             for peer in answer
                 .peers
                 .iter()
@@ -194,14 +194,14 @@ fn check_member(config: &Config, member: &MemberConfig, note: Note<'_>) -> anyho
         Err(_) => {
             report(
                 "node",
-                Ok("does not run; what follows was tried in its place".to_owned()),
+                Ok("does not run; this command made the following checks itself".to_owned()),
             );
             report("ports", ports(config));
             let members = recorded_members(&config.data);
             for (raft_id, address) in &member.peers {
                 if members.as_ref().is_some_and(|ids| !ids.contains(raft_id)) {
                     let left = format!(
-                        "{raft_id} was no member when this node last ran: if it has left, remove its line in peers"
+                        "{raft_id} was not a member when this node last ran: if it has left, remove its line in peers"
                     );
                     report("member", Ok(left));
                     continue;
@@ -223,10 +223,10 @@ fn check_member(config: &Config, member: &MemberConfig, note: Note<'_>) -> anyho
 
 fn data_folder(data: &Path) -> anyhow::Result<String> {
     let at = data.display();
-    // Also if there are data: they are an old copy, or those of a node that was started without its disk.
+    // This is an error even if the folder has data: they are an old copy, or from a start without the disk.
     if let Some(mount_point) = mount::missing(data) {
         bail!(
-            "the disk of {} is not mounted, and {at} is to be on it: mount it, and do not replace this node",
+            "the disk of {} is not mounted, and {at} belongs on it: mount it, and do not replace this node",
             mount_point.display()
         );
     }
@@ -239,13 +239,11 @@ fn data_folder(data: &Path) -> anyhow::Result<String> {
     let found = std::fs::metadata(data)?;
     let mode = found.permissions().mode() & 0o7777;
     if mode & 0o077 != 0 {
-        bail!(
-            "{at} has mode {mode:04o}, so others can read what is restricted; run: chmod 700 {at}"
-        );
+        bail!("{at} has mode {mode:04o}, so others can read restricted data; run: chmod 700 {at}");
     }
     let owner = cairn_platform::own_file::read_to_string(data.join("identity")).unwrap_or_default();
     Ok(format!(
-        "{at}, of {}",
+        "{at}, owned by {}",
         match owner.trim() {
             "" => "nobody yet",
             owner => owner,
@@ -254,10 +252,10 @@ fn data_folder(data: &Path) -> anyhow::Result<String> {
 }
 
 fn disk_of(data: &Path) -> anyhow::Result<String> {
-    // Before the first start the folder above tells as much.
+    // Before the first start the data folder does not exist, so its parent is checked.
     let data = std::path::absolute(data)?;
     let existing = data.ancestors().find(|path| path.is_dir());
-    let folder = existing.context("no folder above the data folder is there")?;
+    let folder = existing.context("no parent of the data folder exists")?;
     let free = disk::free(folder)?;
     let gib = free as f64 / f64::from(1 << 30);
     if free < MIN_FREE_BYTES {
@@ -266,8 +264,12 @@ fn disk_of(data: &Path) -> anyhow::Result<String> {
             data.display()
         );
     }
-    let sync = disk::sync_time(folder)
-        .with_context(|| format!("cannot write in {}; who runs this?", folder.display()))?;
+    let sync = disk::sync_time(folder).with_context(|| {
+        format!(
+            "cannot write in {}; run this command as the node's user",
+            folder.display()
+        )
+    })?;
     let ms = sync.as_secs_f64() * 1e3;
     if sync > MAX_SYNC_TIME {
         bail!(
@@ -282,10 +284,10 @@ fn disk_of(data: &Path) -> anyhow::Result<String> {
 fn open_files() -> anyhow::Result<String> {
     match getrlimit(Resource::Nofile).maximum {
         Some(max) if max < MIN_OPEN_FILES => {
-            bail!("at most {max}; allow more: LimitNOFILE=65536 in the service, or ulimit -Hn")
+            bail!("at most {max}; raise the limit: LimitNOFILE=65536 in the service, or ulimit -Hn")
         }
         Some(max) => Ok(format!("up to {max}")),
-        None => Ok("as many as there are".to_owned()),
+        None => Ok("unlimited".to_owned()),
     }
 }
 
@@ -296,7 +298,7 @@ fn ports(config: &Config) -> anyhow::Result<String> {
     Ok("are free".to_owned())
 }
 
-/// How soon a member's port answers: that is one round trip, which may take so `longest`.
+/// Measures the round trip to a member's port, which may be at most `longest`.
 fn round_trip(address: &str, longest: Duration) -> anyhow::Result<Duration> {
     let mut found = address.to_socket_addrs().with_context(|| {
         format!("the name in {address} is not found: fix it, or this machine's DNS")
@@ -304,7 +306,7 @@ fn round_trip(address: &str, longest: Duration) -> anyhow::Result<Duration> {
     let at = found.next().context("the name has no address")?;
     let began = Instant::now();
     TcpStream::connect_timeout(&at, CONNECT_TIMEOUT).context(
-        "not reached: its node does not run, host and port are wrong, or a firewall is on the way",
+        "unreachable: its node is not running, the host or port is wrong, or a firewall blocks it",
     )?;
     let took = began.elapsed();
     if took > longest {

@@ -22,14 +22,14 @@ use crate::config::Config;
 use crate::disk::last_runs;
 use crate::log;
 
-/// Each rate is asked for so long, and is so many times the one before.
+/// The duration of each step, and the factor by which the rate grows between steps.
 const STEP: Duration = Duration::from_secs(3);
 const RATE_FACTOR: f64 = 1.25;
-/// A node answers at once where 99 of 100 have their answer so soon.
+/// A rate is sustained if the 99th percentile of latency is at most this.
 const MAX_LATENCY: Duration = Duration::from_millis(250);
-/// Before a rate is tried again, for the first time may have been somebody else's fault.
+/// The pause before a failed rate is retried, in case another process caused the failure.
 const RETRY_DELAY: Duration = Duration::from_secs(2);
-/// As many connections as a surge brings, each from an address of its own.
+/// The number of connections in a typical load spike. Each has its own source address.
 const CONNECTIONS: usize = 1_000;
 
 /// The range of rates to measure.
@@ -43,7 +43,7 @@ pub struct Range {
     most: u32,
 }
 
-/// Asks the node that runs with this configuration, and notes the highest rate that it held.
+/// Sends load to the running node, and records the highest rate that it sustained.
 pub async fn run(config: &Config, range: &Range) -> anyhow::Result<()> {
     let generator = LoadGenerator {
         address: reachable(config.grpc)?,
@@ -60,7 +60,7 @@ pub async fn run(config: &Config, range: &Range) -> anyhow::Result<()> {
         tls: config.tls.as_ref().map(|_| cairn_load::tls()).transpose()?,
     };
     let (mut rate, mut sustained, mut is_retry) = (f64::from(range.from), None, false);
-    log::print("requests a second, how many of them were answered, and 99 of 100 within");
+    log::print("requests per second, share answered, and 99th percentile of latency");
     loop {
         let generator = LoadGenerator {
             pace: Pace::Steady(rate),
@@ -70,7 +70,7 @@ pub async fn run(config: &Config, range: &Range) -> anyhow::Result<()> {
         print_step(rate, &tally);
         if tally.answered() == 0 {
             bail!(
-                "nobody was answered at {}: start the node first, and ask it: cairn-node status",
+                "no request was answered at {}: start the node first, and check it: cairn-node status",
                 config.grpc
             );
         }
@@ -100,7 +100,7 @@ pub async fn run(config: &Config, range: &Range) -> anyhow::Result<()> {
     };
     last_runs::record_rehearsal(&config.data, sustained)?;
     log::print(format_args!(
-        "this node answers {sustained} questions a second at once; its metrics say so as \
+        "this node sustains {sustained} reads per second without queueing; it reports this in the metric \
          cairn_rehearsed_reads_per_second"
     ));
     Ok(())
@@ -125,14 +125,14 @@ fn any_code(number: u64) -> Bytes {
     v1::GetStatusRequest { code }.encode_to_vec().into()
 }
 
-/// Where this machine's many addresses reach the node.
+/// The address at which the node can be reached from this machine's many IPv4 loopback addresses.
 fn reachable(listens: SocketAddr) -> anyhow::Result<SocketAddr> {
     match listens.ip() {
         ip if ip.is_unspecified() => Ok((Ipv4Addr::LOCALHOST, listens.port()).into()),
         IpAddr::V4(_) => Ok(listens),
         IpAddr::V6(_) => bail!(
-            "grpc is {listens}, and a rehearsal asks over IPv4, where a machine has many addresses: \
-             let the node listen on [::]:{} meanwhile",
+            "grpc is {listens}, and a rehearsal connects over IPv4, where a machine has many loopback \
+             addresses: let the node listen on [::]:{} meanwhile",
             listens.port()
         ),
     }

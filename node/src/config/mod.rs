@@ -60,10 +60,10 @@ pub enum ConfigError {
         path: PathBuf,
         /// Names the line and the key.
         error: Box<toml::de::Error>,
-        /// What it most likely means, or nothing.
+        /// A hint at the likely cause, or an empty string.
         hint: String,
     },
-    /// It has another encoding, or a character that only looks right.
+    /// The file has the wrong encoding, or a lookalike character.
     #[error("{path}: {flaw}")]
     Text {
         path: PathBuf,
@@ -241,7 +241,7 @@ struct FileTiming {
     election_max_ms: Option<u64>,
 }
 
-/// Flags, each with its environment variable; what is given here wins over the file.
+/// Command-line flags and their environment variables. They override the file.
 #[derive(Debug, Clone, Default, clap::Args)]
 pub struct Flags {
     /// The configuration file
@@ -273,7 +273,7 @@ pub struct Flags {
     /// Where to serve gRPC to clients
     #[arg(long, env = "CAIRN_GRPC", value_name = "IP:PORT")]
     grpc: Option<ListenAddress>,
-    /// Where to serve the same to offices and gates alone (not served unless set)
+    /// Where to serve gRPC to offices and gates only (not served unless set)
     #[arg(long, env = "CAIRN_OFFICES", value_name = "IP:PORT")]
     offices: Option<ListenAddress>,
     /// The socket for the operator's commands (default: admin.sock in the data folder)
@@ -282,7 +282,7 @@ pub struct Flags {
     /// Where to serve Prometheus metrics (not served unless set)
     #[arg(long, env = "CAIRN_METRICS", value_name = "IP:PORT")]
     metrics: Option<ListenAddress>,
-    /// The folder of the page for browsers (default: /usr/share/cairn/web, where it is there)
+    /// The folder of the page for browsers (default: /usr/share/cairn/web, if it exists)
     #[arg(long, env = "CAIRN_WEB", value_name = "DIR")]
     web: Option<PathBuf>,
     /// The key file that proves to peers who this node is
@@ -313,7 +313,9 @@ impl std::str::FromStr for PeerFlag {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let (id, address) = text.split_once('=').ok_or("write it as N=host:port")?;
-        let id = id.parse().map_err(|_| format!("\"{id}\" is no raft_id"))?;
+        let id = id
+            .parse()
+            .map_err(|_| format!("\"{id}\" is not a raft_id"))?;
         let address = address
             .parse::<PeerAddress>()
             .map_err(|error| error.to_string())?;
@@ -321,29 +323,29 @@ impl std::str::FromStr for PeerFlag {
     }
 }
 
-/// Somebody outside of the ledger who signs that the log only grows.
+/// An external witness, which signs that the log is append-only.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Witness {
-    /// As its operator publishes it.
+    /// Its public key, in the form that its operator publishes.
     pub key: NamedKey,
-    /// Where its `add-checkpoint` is.
+    /// The URL of its `add-checkpoint` endpoint.
     pub url: String,
 }
 
-/// A listener for auditors or for replicas: where they are served, and who they are.
+/// A listener for auditors or replicas: its address, and their client certificates.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RestrictedListener {
     pub listen: SocketAddr,
-    /// Their certificates in PEM, by the names under which their reads are put on record.
+    /// Their certificates in PEM, by the names that appear in the audit log.
     pub certificates: BTreeMap<String, PathBuf>,
-    /// The certificate that they are shown, if it is not that of the other listeners.
+    /// The server certificate of this listener, if it differs from that of the others.
     pub tls: Option<TlsFiles>,
 }
 
-/// Where certificate and key are.
+/// The paths of a certificate and its key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TlsFiles {
-    /// PEM: the certificate, and behind it those that lead to a root.
+    /// PEM: the certificate, followed by its intermediate certificates.
     pub certificate: PathBuf,
     /// PEM: its private key.
     pub key: PathBuf,
@@ -375,15 +377,15 @@ pub struct Config {
     pub replicas: Option<RestrictedListener>,
     /// Where metrics are served.
     pub metrics: Option<SocketAddr>,
-    /// Addresses and networks behind which many clients are.
+    /// Addresses and networks of proxies.
     pub proxies: Vec<IpNet>,
-    /// Who outside of the ledger signs that its log only grows.
+    /// External witnesses, which sign that the log is append-only.
     pub witnesses: Vec<Witness>,
     /// The folder of the page for browsers; there may be none.
     pub web: PathBuf,
     /// Other nodes that such a page may ask.
     pub web_nodes: Vec<String>,
-    /// Certificate and key that clients are shown; without, they are served in clear text.
+    /// The server certificate and its key. Without them, clients are served in clear text.
     pub tls: Option<TlsFiles>,
     /// How much memory the node may use.
     pub memory: MemoryBudget,
@@ -396,7 +398,7 @@ pub struct Config {
 }
 
 impl Config {
-    /// Reads the file, lays the flags over it and checks the whole.
+    /// Reads the file, applies the flags, and validates the result.
     pub fn load(flags: Flags) -> Result<Config, ConfigError> {
         let path = flags.config.clone();
         let text = text_file::read_toml(&path).map_err(|error| match error {
@@ -450,14 +452,14 @@ impl Config {
             .collect()
     }
 
-    /// What is wrong with settings with which a node can run all the same.
+    /// Problems in the settings that do not prevent a start.
     pub fn warnings(&self) -> Vec<String> {
         let keys = self.witnesses.iter().map(|witness| &witness.key);
         let logs = keys.filter(|key| !key.is_cosigner());
         let warning = |key: &NamedKey| {
             format!(
-                "witnesses: \"{}\" is the key of a log, of type 1, so no signature of a witness fits it: ask for \
-                 the witness's own key, of type 4 or 6",
+                "witnesses: \"{}\" is the key of a log, of type 1, so it cannot verify a witness's signature: \
+                 ask for the witness's own key, of type 4 or 6",
                 key.verifier_key()
             )
         };
@@ -466,7 +468,7 @@ impl Config {
 
     /// The settings that apply only after a restart, by their keys, in a form that can be compared.
     pub fn restart_settings(&self) -> RestartSettings {
-        // Without `..`, so that a new setting has to be placed here.
+        // Destructured without `..`, so that a new setting does not compile until it is handled here.
         let Config {
             flags: _,
             log: _,

@@ -13,10 +13,10 @@ use anyhow::bail;
 use cairn_ledger::apply;
 use cairn_ledger::state::StateRead;
 
-/// Blocks that are looked for, evenly spread; all of them where there are no more.
+/// The number of blocks in the sample. A shorter ledger is checked completely.
 const SAMPLE_SIZE: u64 = 512;
 
-/// Fails where a block is missing.
+/// Fails if a sampled block is missing.
 pub fn check(state: &impl StateRead) -> anyhow::Result<()> {
     let Some(tip) = apply::tip(state)? else {
         return Ok(());
@@ -25,9 +25,9 @@ pub fn check(state: &impl StateRead) -> anyhow::Result<()> {
     for height in sample(newest) {
         if apply::header_at(state, height)?.is_none() {
             bail!(
-                "the ledger's state is damaged: block {height} of {newest} is missing. Delete \
-                 everything but kept/ in the folder ledger/ of the data folder and start again: \
-                 the state is made again from its newest copy and raft/"
+                "the ledger's state is damaged: block {height} of {newest} is missing. Delete everything but \
+                 kept/ in the folder ledger/ of the data folder and start again: the state is rebuilt from \
+                 its newest snapshot and raft/"
             );
         }
     }

@@ -26,7 +26,7 @@ use crate::disk::{self, last_runs};
 use crate::replica::Replica;
 use crate::tls::Tls;
 
-/// Scrapes at once; one or two collectors ask every few seconds.
+/// The maximum number of concurrent scrapes. Usually one or two collectors ask every few seconds.
 const MAX_SCRAPES: usize = 8;
 /// A scrape that takes longer is dropped.
 const SCRAPE_DEADLINE: Duration = Duration::from_secs(5);
@@ -49,7 +49,7 @@ struct Version {
     version: &'static str,
 }
 
-/// Seconds: from what a look into memory takes to what nobody waits for.
+/// Histogram buckets in seconds, from an in-memory read to beyond clients' patience.
 const TIMES: [f64; 12] = [
     0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1.0, 2.5, 10.0,
 ];
@@ -89,7 +89,7 @@ struct Part {
     part: &'static str,
 }
 
-/// What is counted.
+/// The node's metrics.
 #[derive(Debug, Default)]
 pub struct Metrics {
     calls: Family<Call, Counter>,
@@ -137,7 +137,7 @@ pub struct Metrics {
 }
 
 impl Metrics {
-    /// One call was answered after so long; a stream began.
+    /// Records the duration of a call or, for a stream, the time until it began.
     pub fn call(&self, method: &str, code: tonic::Code, took: Duration) {
         let method = method.to_owned();
         let of = Method {
@@ -159,7 +159,7 @@ impl Metrics {
         self.connections.get_or_create_owned(&Listener { listener })
     }
 
-    /// How long a call waits for its turn on a listener's thread, in microseconds.
+    /// How long a call waits to be scheduled on a listener's thread, in microseconds.
     pub fn scheduling_delay(&self, listener: &'static str) -> Gauge {
         self.scheduling_delays
             .get_or_create_owned(&Listener { listener })
@@ -175,17 +175,17 @@ impl Metrics {
         );
         gauge(
             "stopped",
-            "1 where this node stopped taking part; its log says why",
+            "1 if this node stopped taking part; its log says why",
             &self.stopped,
         );
         gauge(
             "rehearsed_reads_per_second",
-            "Reads that this node answered at once when it was last rehearsed; 0 before",
+            "Reads per second that this node sustained in its last rehearsal; 0 if there was none",
             &self.rehearsed,
         );
         gauge(
             "disk_free_bytes",
-            "Left for the data folder",
+            "Free disk space for the data folder",
             &self.disk_free,
         );
         gauge(
@@ -200,25 +200,25 @@ impl Metrics {
         );
         gauge(
             "certificate_expiry_timestamp_seconds",
-            "When the first of the TLS certificates ends; 0 without TLS",
+            "When the first of the TLS certificates expires; 0 without TLS",
             &self.certificate_expiry,
         );
         registry.register(
             "listener_certificate_expiry_timestamp_seconds",
-            "When the TLS certificate of a listener ends",
+            "When the TLS certificate of a listener expires",
             self.listener_certificate_expiry.clone(),
         );
         let help = "Disk space of each part of the data folder";
         registry.register("data_bytes", help, self.data.clone());
-        let help = "This program";
+        let help = "Version of this program";
         registry.register("build_info", help, self.build.clone());
-        let help = "Until a call is answered, by method; of a stream, until it begins";
+        let help = "Call latency, by method; for a stream, the time until it begins";
         registry.register("rpc_duration_seconds", help, self.durations.0.clone());
         let help = "Calls answered, by method and gRPC code";
         registry.register("rpc_calls", help, self.calls.clone());
         let help = "Clients connected, by listener";
         registry.register("client_connections", help, self.connections.clone());
-        let help = "Microseconds that a call waits for its turn, by listener";
+        let help = "Microseconds that a call waits in the queue, by listener";
         registry.register(
             "client_turn_microseconds",
             help,
@@ -234,15 +234,19 @@ impl Metrics {
 
     fn register_member(&self, registry: &mut Registry) {
         let mut gauge = |name, help, gauge: &Gauge| registry.register(name, help, gauge.clone());
-        gauge("applied_height", "Blocks applied here", &self.applied);
+        gauge(
+            "applied_height",
+            "Blocks applied by this node",
+            &self.applied,
+        );
         gauge(
             "queued_entries",
-            "Entries in the leader's queue here",
+            "Entries in this node's queue, if it is the leader",
             &self.queued,
         );
         gauge(
             "pending_entries",
-            "Entries handed in here without outcome",
+            "Entries submitted to this node that have no outcome yet",
             &self.pending,
         );
         gauge(
@@ -263,23 +267,23 @@ impl Metrics {
         );
         gauge(
             "needed_members",
-            "Members that have to answer, so that entries are recorded",
+            "Members that must answer for entries to be recorded (the quorum)",
             &self.needed,
         );
         gauge(
             "equivocations",
-            "Contradicting cosignatures held; above 0, raise the alarm",
+            "Conflicting cosignatures seen; above 0, raise the alarm",
             &self.equivocations,
         );
         gauge(
             "log_fork",
-            "1 where a leader sent this node another log than others; the status names it",
+            "1 if a leader forked the Raft log; the status names the leader",
             &self.log_fork,
         );
         gauge("is_leader", "1 on the leader", &self.leader);
         gauge(
             "unknown_rules",
-            "1 where members agreed on rules that this version does not know; the status says from when on",
+            "1 if the members scheduled an edition that this version does not support; the status shows its first block",
             &self.unknown_rules,
         );
         gauge("members", "Other members", &self.members);
@@ -312,7 +316,7 @@ impl Metrics {
         );
         seconds_gauge(
             "oldest_pending_seconds",
-            "How long the oldest entry without outcome has waited",
+            "How long the oldest pending entry has waited",
             &self.oldest_pending,
         );
         seconds_gauge(
@@ -335,9 +339,9 @@ impl Metrics {
         registry.register("replica_ready", help, self.replica_ready.clone());
         let help = "Time since the replica's checkpoint was known to be the latest; 0 without one";
         registry.register("replica_age_seconds", help, self.replica_age.clone());
-        let help = "Whole copies of the map that were verified since the start";
+        let help = "Full copies of the map that were verified since the start";
         registry.register("replica_copies", help, self.replica_copies.clone());
-        let help = "Steps of sources that failed verification since the start";
+        let help = "Updates from sources that failed verification since the start";
         registry.register(
             "replica_invalid_steps",
             help,
@@ -462,7 +466,7 @@ pub async fn serve(
         let stream = match listener.accept().await {
             Ok((stream, _)) => stream,
             Err(error) => {
-                // Out of file descriptors, most likely: not worth a busy loop.
+                // Most likely out of file descriptors. The pause avoids a busy loop.
                 tracing::warn!(%error, "metrics: cannot accept a connection");
                 tokio::time::sleep(Duration::from_secs(1)).await;
                 continue;

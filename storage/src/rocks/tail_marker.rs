@@ -99,7 +99,7 @@ impl TailMarker {
             newest = newer(newest, decode(&bytes));
         }
         if newest.is_none() && written {
-            return Err(corrupt("neither slot of the tail marker is whole"));
+            return Err(corrupt("neither slot of the tail marker is intact"));
         }
         let label = read_at(&file, LABEL_AT, seal::CHECKSUM_BYTES + LABEL_BYTES);
         let label = Bytes::from(label.map_err(&failed)?);
@@ -247,7 +247,7 @@ fn newest_in_logs(folder: &Path, label: &Label) -> io::Result<Option<(u64, Bytes
     for (_, path) in wal_gaps::logs(folder)? {
         let bytes = fs::read(&path)?;
         search(&bytes);
-        // A write that continues in the next block has a header between.
+        // A record that spans two blocks is interrupted by a fragment header.
         for end in (BLOCK..bytes.len()).step_by(BLOCK) {
             let next = bytes.get(end + HEADER..).unwrap_or_default();
             search(&[&bytes[end - COPY..end], &next[..COPY.min(next.len())]].concat());
@@ -261,7 +261,7 @@ fn encode(count: u64, marker: &[u8]) -> Result<Vec<u8>, DiskError> {
         .ok()
         .filter(|_| marker.len() <= MAX_MARKER_BYTES)
         .ok_or(DiskError::Unsupported {
-            what: "room for a tail marker that long",
+            what: "room for a tail marker of this size",
         })?;
     let mut head = Vec::with_capacity(SLOT_BYTES);
     head.extend_from_slice(&len.to_be_bytes());
