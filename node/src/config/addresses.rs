@@ -55,12 +55,7 @@ pub fn same_port(all: &[(&'static str, SocketAddr)]) -> Option<(&'static str, &'
         .iter()
         .enumerate()
         .flat_map(|(number, one)| all.iter().skip(number + 1).map(move |other| (one, other)));
-    // The members' port does not hear IPv4 at [::], unlike all others.
-    let apart = |key: &str, one: SocketAddr, other: SocketAddr| {
-        key == "listen" && one.is_ipv6() && other.is_ipv4()
-    };
-    let mut taken =
-        pairs.filter(|((key, one), (_, other))| overlap(*one, *other) && !apart(key, *one, *other));
+    let mut taken = pairs.filter(|((_, one), (_, other))| overlap(*one, *other));
     let ((one, at), (other, _)) = taken.next()?;
     Some((*other, *one, at.port()))
 }

@@ -125,10 +125,10 @@ fn addresses_are_checked_and_each_port_is_used_once() {
         let loaded = load(&text, Flags::default());
         assert_eq!(loaded.is_err(), overlaps, "{other}");
     }
-    // The members' port hears only IPv6 there.
-    let apart = COMPLETE.replace("127.0.0.1:7000", "[::]:7000");
-    let apart = format!("metrics = \"0.0.0.0:7000\"\n{apart}");
-    assert!(load(&apart, Flags::default()).is_ok());
+    // The members' port also accepts IPv4 at [::].
+    let both = COMPLETE.replace("127.0.0.1:7000", "[::]:7000");
+    let both = format!("metrics = \"0.0.0.0:7000\"\n{both}");
+    assert!(load(&both, Flags::default()).is_err());
     for invalid in [":7401", "localhost:7401"] {
         let message = invalid.parse::<ListenAddress>().unwrap_err();
         assert!(message.contains("write IP:PORT"), "{message}");
