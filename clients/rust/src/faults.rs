@@ -27,14 +27,18 @@ pub(crate) struct Fault {
     pub message: String,
 }
 
-/// The permanent fault behind an error of the connection to `node`, if there is one.
-pub(crate) async fn permanent_fault(node: &str, status: &Status) -> Option<Fault> {
+/// What is known about an error beyond its status.
+pub(crate) enum Diagnosis {
+    Permanent(Fault),
+    /// A proxy that speaks HTTP/1 reports a trouble that may pass.
+    Passing(NotGrpc),
+}
+
+/// Finds out what is behind an error of the connection to `node`.
+pub(crate) async fn diagnose(node: &str, status: &Status) -> Option<Diagnosis> {
+    let permanent = |cause, message| Diagnosis::Permanent(Fault { cause, message });
     if let Some(answer) = NotGrpc::behind(status) {
-        let message = answer.to_string();
-        return answer.is_permanent().then_some(Fault {
-            cause: None,
-            message,
-        });
+        return (answer.is_permanent()).then(|| permanent(None, answer.to_string()));
     }
     let (cause, message) = find(status.source()?)?;
     let address = node.rsplit("://").next().unwrap_or(node);
@@ -50,10 +54,7 @@ pub(crate) async fn permanent_fault(node: &str, status: &Status) -> Option<Fault
         }
         _ => message,
     };
-    Some(Fault {
-        cause: Some(cause),
-        message,
-    })
+    Some(permanent(Some(cause), message))
 }
 
 /// How the server at `node` answers a client of HTTP/2. Every other protocol looks like a frame that is too long.
@@ -66,14 +67,12 @@ async fn first_bytes(node: &str) -> Option<Vec<u8>> {
     Some(first)
 }
 
-fn other_protocol(address: &str, first: &[u8]) -> Option<Fault> {
+fn other_protocol(address: &str, first: &[u8]) -> Option<Diagnosis> {
     // An alert of TLS 1.0 or later.
     if first.starts_with(&[21, 3]) {
         let message = format!("it uses TLS; write https://{address}");
-        return Some(Fault {
-            cause: Some(Cause::OnlyTls),
-            message,
-        });
+        let cause = Some(Cause::OnlyTls);
+        return Some(Diagnosis::Permanent(Fault { cause, message }));
     }
     let status = StatusCode::from_bytes(first.strip_prefix(b"HTTP/1.")?.get(2..5)?).ok()?;
     let message = format!(
@@ -81,10 +80,12 @@ fn other_protocol(address: &str, first: &[u8]) -> Option<Fault> {
          the proxy"
     );
     // A server that knows no HTTP/2 may also say 501 or 505.
-    let passes = matches!(status.as_u16(), 429 | 502..=504);
-    (!passes).then_some(Fault {
-        cause: None,
-        message,
+    Some(match status.as_u16() {
+        429 | 502..=504 => Diagnosis::Passing(NotGrpc(Some(status))),
+        _ => Diagnosis::Permanent(Fault {
+            cause: None,
+            message,
+        }),
     })
 }
 
@@ -169,7 +170,10 @@ mod tests {
     #[test]
     fn only_what_no_retry_fixes_is_a_permanent_fault() {
         let untrusted = rustls::Error::InvalidCertificate(CertificateError::UnknownIssuer);
-        let fault = |node, status: &Status| permanent_fault(node, status).now_or_never().unwrap();
+        let fault = |node, status: &Status| match diagnose(node, status).now_or_never().unwrap() {
+            Some(Diagnosis::Permanent(fault)) => Some(fault),
+            _ => None,
+        };
         let cause = |node, status: &Status| fault(node, status)?.cause;
         let found = cause("https://a:1", &status(untrusted));
         assert_eq!(found, Some(Cause::Untrusted));

@@ -315,8 +315,12 @@ impl Nodes {
         backoff: &mut Patience,
     ) -> Result<(), Failure> {
         self.role(link).forget();
-        let fault = faults::permanent_fault(self.url(link), status).await;
-        backoff.attempts.note(self.url(link), status, fault);
+        let (url, attempts) = (self.url(link), &mut backoff.attempts);
+        match faults::diagnose(url, status).await {
+            Some(faults::Diagnosis::Permanent(fault)) => attempts.note(url, status, Some(fault)),
+            Some(faults::Diagnosis::Passing(answer)) => attempts.note(url, &answer.into(), None),
+            None => attempts.note(url, status, None),
+        }
         let waited = backoff.failed.get_or_insert_with(Instant::now).elapsed();
         let attempts = &backoff.attempts;
         if let Some(fault) = attempts.permanent_fault(self.count()) {

@@ -26,5 +26,10 @@ pub async fn compact(config: &Config) -> anyhow::Result<()> {
     log::print(format_args!(
         "compacted  the Raft log and the snapshots, from {before} to {after}"
     ));
+    if done.bytes_after > done.bytes_before {
+        log::print(format_args!(
+            "note       entries were recorded meanwhile, and RocksDB reserves space for the next ones"
+        ));
+    }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! The ways in which a proxy answers instead of a node. `packaging/proxies/test` runs real proxies.
+//! The ways in which a proxy answers instead of a node. `clients/tests/test_proxies.py` runs real proxies.
 
 use std::convert::Infallible;
 use std::io::{Read as _, Write as _};
@@ -95,6 +95,11 @@ fn a_server_of_another_protocol_is_not_said_to_use_tls() {
     let (message, is_retryable) = failure_at(&ledger, &sending("HTTP/1.1 400 Bad Request\r\n\r\n"));
     assert!(
         message.contains("400 Bad Request of HTTP/1") && !is_retryable,
+        "{message}"
+    );
+    let (message, is_retryable) = failure_at(&ledger, &sending("HTTP/1.1 503 Busy\r\n\r\n"));
+    assert!(
+        message.contains("HTTP status 503") && is_retryable,
         "{message}"
     );
     failure_at(&ledger, &sending("SSH-2.0-OpenSSH\r\n"));
