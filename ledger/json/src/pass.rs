@@ -231,7 +231,7 @@ pub struct PassFacts<'a> {
     pub height: u64,
     /// The ledger of the code.
     pub chain_id: String,
-    /// Whether the ledger's policy only detects conflicting histories.
+    /// Whether the ledger's policy only detects conflicting histories, or an earlier one did.
     pub detect_only: bool,
     /// Regions that do not recognise the order which set the status.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]

@@ -7,7 +7,7 @@ use serde::Serialize;
 use crate::output::{count, line, timestamp};
 
 /// The meaning of [`CertifiedCheckpoint::detect_only`].
-pub const DETECT_ONLY: &str = "this ledger's policy only detects forks: a single institution could get \
+const DETECT_ONLY: &str = "this ledger's policy only detects forks: a single institution could get \
                            another checkpoint certified at this height";
 
 /// The meaning of [`CertifiedCheckpoint::members_detect_only`].

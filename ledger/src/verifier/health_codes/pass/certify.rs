@@ -73,7 +73,7 @@ pub struct Certified {
     pub(crate) position: Position,
     /// The time until which the block was the latest.
     pub latest_as_of_ms: u64,
-    /// Whether the ledger's policy only detects forks.
+    /// Whether the ledger's policy only detects forks, or an earlier one did.
     pub detect_only: bool,
 }
 
@@ -204,7 +204,7 @@ fn certified(
     Ok(Certified {
         position: Position::of(&certified),
         latest_as_of_ms: certified.latest_as_of_ms(),
-        detect_only: certified.detect_only(),
+        detect_only: certified.detect_only() || certified.members_detect_only(),
     })
 }
 

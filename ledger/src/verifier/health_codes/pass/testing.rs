@@ -162,8 +162,20 @@ impl City {
     /// The member at `place` gets a new key.
     pub fn rotate(&mut self, place: usize, key: u8, at_ms: u64) {
         let mut next = self.members.clone();
-        next.epoch += 1;
         next.members[place].cosign_key = public(key);
+        self.change(next, at_ms);
+        self.keys[place] = key;
+    }
+
+    /// The members set or clear `detect_only` in their policy.
+    pub fn set_detect_only(&mut self, detect_only: bool, at_ms: u64) {
+        let mut next = self.members.clone();
+        next.policy.as_mut().unwrap().detect_only = detect_only;
+        self.change(next, at_ms);
+    }
+
+    fn change(&mut self, mut next: v1::MemberSet, at_ms: u64) {
+        next.epoch += 1;
         let mut header = self.header(at_ms);
         header.next_members_hash = chain::members_hash(&next).to_bytes();
         let signers: Vec<_> = self.keys.iter().map(|key| (*key, at_ms)).collect();
@@ -172,7 +184,6 @@ impl City {
             next_members: Some(next.clone()),
             ..Default::default()
         });
-        self.keys[place] = key;
         self.members = next;
     }
 

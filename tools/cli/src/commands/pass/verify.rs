@@ -177,7 +177,9 @@ fn table(judged: &Judged<'_>) -> Vec<(String, String)> {
         )
     }));
     if facts.detect_only {
-        lines.push(line("detect only", crate::certificate::DETECT_ONLY));
+        let risk = "this ledger's policy only detects forks, or an earlier one did: a single \
+                    institution could have had another history certified";
+        lines.push(line("detect only", risk));
     }
     lines
 }

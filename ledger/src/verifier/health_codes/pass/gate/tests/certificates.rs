@@ -98,6 +98,21 @@ fn a_pass_of_members_that_the_trust_file_does_not_know_asks_for_a_newer_one() {
 }
 
 #[test]
+fn a_gate_reports_a_policy_that_only_detects_forks_also_after_it_was_replaced() {
+    let is_reported = |city: &mut City| {
+        let mut gate = gate(city);
+        let pass = city.pass_of(green(), NOW);
+        passes(&mut gate, &pass, NOW).certified.detect_only
+    };
+    let mut city = City::new("a");
+    assert!(!is_reported(&mut city.clone()));
+    city.set_detect_only(true, NOW - 3 * DAY);
+    assert!(is_reported(&mut city.clone()));
+    city.set_detect_only(false, NOW - 2 * DAY);
+    assert!(is_reported(&mut city));
+}
+
+#[test]
 fn a_fork_is_detected_where_possible() {
     let mut city = City::new("a");
     let mut other = city.clone();
