@@ -11,6 +11,7 @@ use crate::apps::lottery::influence::{Influence, Party, SeedSource};
 use crate::apps::lottery::tests::end_to_end::{BEACON, bls};
 use crate::apps::lottery::{beacon, seed};
 use crate::crypto::hash::Hash;
+use crate::testing::{NOTARY, OFFICES, REGISTRAR, public};
 use crate::verifier::verify;
 
 fn closed(edition: u32, offices: [usize; 3], contributors: &[usize]) -> Scene {
@@ -61,6 +62,32 @@ fn an_old_lottery_says_that_its_registrar_could_choose_alone() {
     let unnamed = [Party::Contributors, Party::Registrar];
     assert_eq!(influence.could_choose, unnamed);
     assert_eq!(influence.is_one_institution(), None);
+}
+
+#[test]
+fn offices_keep_their_lottery_when_their_keys_are_replaced() {
+    let mut scene = Scene::new(6);
+    scene.register();
+    let new_keys = [150, 151];
+    for (office, key) in [REGISTRAR, NOTARY].into_iter().zip(new_keys) {
+        let rekey = v1::AuthorRekey {
+            author: public(office),
+            public_key: public(key),
+        };
+        let kind = v1::EntryKind::AuthorRekey;
+        let draft = scene.ledger.draft(kind, &rekey.author, &rekey);
+        let entry = scene.ledger.compose(draft, OFFICES[0], &OFFICES[1..3]);
+        let outcomes = scene.block(vec![entry]);
+        assert_eq!(outcomes[0].rejected(), RejectReason::Unspecified);
+    }
+    let state = scene.state();
+    let freeze = v1::RosterFreeze {
+        lottery_id: scene.id.to_bytes(),
+        roster_root: state.roster_root,
+        count: state.rows,
+    };
+    let frozen = scene.submit(v1::EntryKind::RosterFreeze, &new_keys, &freeze);
+    assert_eq!(frozen, Ok(()));
 }
 
 #[test]
