@@ -1,7 +1,8 @@
 //! An auditor's folder, with the command that follows a ledger into it.
 
 use std::fs;
-use std::io::{BufRead as _, BufReader};
+use std::io::{BufRead as _, BufReader, Read as _, Write as _};
+use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{Receiver, channel};
@@ -124,6 +125,17 @@ impl Auditor {
 
     pub fn read(&self, name: &str) -> String {
         fs::read_to_string(self.path(name)).unwrap_or_default()
+    }
+
+    /// The metrics of the monitor that runs with `--metrics`.
+    pub fn metrics(&self) -> String {
+        let stderr = self.read("stderr");
+        let (_, url) = stderr.split_once("metrics are at http://").unwrap();
+        let address = url.split('/').next().unwrap();
+        let (mut stream, mut page) = (TcpStream::connect(address).unwrap(), String::new());
+        stream.write_all(b"GET /metrics HTTP/1.0\r\n\r\n").unwrap();
+        stream.read_to_string(&mut page).unwrap();
+        page
     }
 
     pub fn db(&self) -> Connection {

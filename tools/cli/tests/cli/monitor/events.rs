@@ -347,18 +347,9 @@ fn an_output_that_fails_gets_its_events_later_and_holds_back_no_other() {
             .0
             .contains("Bearer open sesame\r\n")
     );
-    let stderr = auditor.read("stderr");
-    let address = stderr
-        .split("metrics are at http://")
-        .nth(1)
-        .unwrap()
-        .split('/')
-        .next()
-        .unwrap();
     wait_until(|| {
-        let (mut stream, mut page) = (TcpStream::connect(address).unwrap(), String::new());
-        stream.write_all(b"GET /metrics HTTP/1.0\r\n\r\n").unwrap();
-        stream.read_to_string(&mut page).unwrap();
+        let page = auditor.metrics();
+        assert!(page.contains("event_timestamp_seconds 0\n"), "{page}");
         assert!(page.contains("cairn_monitor_height 5\n"), "{page}");
         assert!(
             page.contains("{type=\"order\",severity=\"warning\"} 1\n"),

@@ -13,7 +13,7 @@ use cairn_proto::v1::Visibility::Public;
 use cairn_proto::v1::{self, CodeStatus};
 use serde_json::Value;
 
-use super::auditor::{Auditor, changeable};
+use super::auditor::{Auditor, changeable, wait_until};
 use super::stories::{
     altering, city, document, forge, order, order_outside_mandate, proposal, restarted,
 };
@@ -194,7 +194,17 @@ fn a_quorum_that_accepts_an_order_outside_its_mandate_is_reported() {
     });
     let nodes = [Node::for_auditors(&ledger), Node::for_auditors(&ledger)];
     let (auditor, urls) = (Auditor::of(&ledger), [&nodes[0].url[..], &nodes[1].url]);
-    let event = auditor.start(&urls, &[]).event("rules-violated");
+    let began = now_ms() / 1_000;
+    let running = auditor.start(&urls, &["--metrics", "127.0.0.1:0"]);
+    let event = running.event("rules-violated");
+    // The alert needs the time at which it was noticed, and not that of the old block.
+    wait_until(|| {
+        let page = auditor.metrics();
+        let name = "cairn_monitor_critical_event_timestamp_seconds ";
+        let noticed = page.lines().find_map(|line| line.strip_prefix(name));
+        noticed.unwrap().parse::<u64>().unwrap() >= began
+    });
+    drop(running);
     assert_eq!(event["height"], 5);
     assert_eq!(event["details"]["nodes"], serde_json::json!(urls));
     assert_eq!(
@@ -251,6 +261,23 @@ fn a_draw_that_does_not_follow_from_its_entries_is_found_without_a_replay() {
         honest.query("SELECT checked_leaf = last_leaf FROM lotteries"),
         ["1"]
     );
+    // The copy stays without a replay, also if it could have one.
+    let later = with_documents(&drawn.ledger, "later", 1);
+    honest.once(&[&Node::for_auditors(&later).url], &[], 0);
+    assert_eq!(honest.query("SELECT replayed_height FROM copy"), ["0"]);
+}
+
+#[test]
+fn a_lottery_with_a_restricted_entry_is_reported_as_unchecked() {
+    let mut ledger = Ledger::in_edition(5);
+    ledger.restricted = Some(v1::EntryKind::RosterChunk);
+    let Lottery { ledger, id, .. } = Lottery::whole(ledger);
+    let run = Auditor::of(&ledger).once(&[&Node::start(&ledger).url], &[], 0);
+    assert_eq!(
+        run.one("draw-unchecked")["details"]["lottery"],
+        id.to_string()
+    );
+    assert!(!run.all("rule-not-enforced").is_empty());
 }
 
 #[test]
@@ -294,6 +321,14 @@ fn it_outlasts_its_nodes() {
     order(&mut ledger, CodeStatus::Red, [1]);
     show(Some(&ledger));
     running.event("order");
+
+    // A problem that has ended is reported again when it returns.
+    let resolved = "SELECT id FROM events WHERE type = 'resolved'
+        AND json ->> '$.details.event' LIKE 'node-unreachable:%'";
+    wait_until(|| !auditor.query(resolved).is_empty());
+    show(None);
+    let reported = "SELECT id FROM events WHERE type = 'node-unreachable'";
+    wait_until(|| auditor.query(reported).len() > 1);
 }
 
 #[test]
