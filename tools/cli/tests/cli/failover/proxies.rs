@@ -13,7 +13,8 @@ use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
 
 use super::{Moments, error_of, words};
-use crate::command::json;
+use crate::command::{cairn, json};
+use crate::fake::dead_url;
 
 const PAGE: &str = "<html><body>An error occurred.</body></html>";
 
@@ -98,4 +99,18 @@ fn a_server_of_another_protocol_is_not_said_to_use_tls() {
         "{message}"
     );
     failure_at(&ledger, &sending("SSH-2.0-OpenSSH\r\n"));
+}
+
+#[test]
+fn a_connection_to_a_node_ignores_the_variables_for_proxies() {
+    let ledger = Moments::new();
+    let node = ledger.healthy();
+    // This address leads to the same node, but is not exempt from proxies, as loopback is.
+    let url = node.url.replace("127.0.0.1", "0.0.0.0");
+    cairn(&words(&ledger.line("checkpoint show", &[&url])))
+        .envs(["http_proxy", "https_proxy", "all_proxy"].map(|name| (name, dead_url())))
+        .env_remove("no_proxy")
+        .env_remove("NO_PROXY")
+        .assert()
+        .success();
 }
