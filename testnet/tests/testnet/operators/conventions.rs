@@ -76,6 +76,10 @@ fn status_and_doctor_print_json_whether_the_node_runs_or_not() {
     });
     assert_eq!(site.node_json(2, "status")["healthy"], false);
     assert_eq!(site.node_json(3, "status")["answers"], false);
+    // A container's health check must not end a node that waits for other members.
+    assert!(!site.node_succeeds(2, "status"));
+    assert!(site.node_succeeds(2, "status --alive"));
+    assert!(!site.node_succeeds(3, "status --alive"));
     let doctor = site.node_json(2, "doctor");
     let mut checks = doctor["checks"].as_array().unwrap().iter();
     assert!(

@@ -172,6 +172,11 @@ impl Site {
         printed(&self.node_command(n, line).output().unwrap())
     }
 
+    pub fn node_succeeds(&self, n: usize, line: &str) -> bool {
+        let output = self.node_command(n, line).output().unwrap();
+        output.status.success()
+    }
+
     pub fn node_json(&self, n: usize, line: &str) -> Value {
         let output = self
             .node_command(n, &format!("{line} -o json"))
