@@ -125,7 +125,18 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
         text.contains("is damaged") && text.contains(damaged.to_str().unwrap()),
         "{text}"
     );
-    fs::write(&damaged, whole).unwrap();
+
+    // A backup that fails leaves the earlier ones. The next one replaces a file that was cut short.
+    fs::write(&damaged, &whole[1..]).unwrap();
+    let (files, aside) = (own.join("files"), own.join("aside"));
+    fs::rename(&files, &aside).unwrap();
+    fs::write(&files, "no folder").unwrap();
+    fails(&cluster, "backup", 1, place, &["--keep", "1"]).await;
+    assert_eq!(manifests(&own), both);
+    fs::remove_file(&files).unwrap();
+    fs::rename(&aside, &files).unwrap();
+    succeeds(&cluster, "backup", 1, place, &[]).await;
+    succeeds(&cluster, "backups", 1, place, &["--verify"]).await;
 
     // Nobody goes on under its old number: it would have forgotten what it promised.
     cluster.kill(4);
