@@ -70,6 +70,14 @@ fn status_and_doctor_print_json_whether_the_node_runs_or_not() {
         (&status["raft_id"], &status["standing"]),
         (&2.into(), &"member".into())
     );
+    // The container's variable takes precedence over the settings.
+    let other = program("cairn-node")
+        .env("CAIRN_DATA", site.path("1/node/data"))
+        .args(["status", "-o", "json", "--config"])
+        .arg(site.path("2/node/node.toml"))
+        .output();
+    let other: Value = serde_json::from_slice(&other.unwrap().stdout).unwrap();
+    assert_eq!(other["raft_id"], 1);
     site.kill(3);
     until("Member-3", || {
         site.node_json(2, "status")["faults"].to_string()
