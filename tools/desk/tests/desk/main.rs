@@ -66,7 +66,9 @@ async fn only_this_users_browser_gets_in_and_an_unused_desk_ends() {
         inside.starts_with("HTTP/1.1 303") && inside.contains("/settings"),
         "{inside}"
     );
-    assert!(inside.contains("frame-ancestors 'none'"), "{inside}");
+    for rule in ["frame-ancestors 'none'", "script-src 'self';"] {
+        assert!(inside.contains(rule), "{inside}");
+    }
     for (host, more) in [
         (host.as_str(), ""),
         (&format!("127.0.0.1:{port}"), cookie.as_str()),
