@@ -17,18 +17,30 @@ fn a_term_near_the_last_one_is_believed_on_no_lane_and_in_no_answer() {
     simulate(21, Setup::FOUR, last_terms).0.unwrap();
 }
 
-#[test]
-fn a_member_that_raises_the_term_on_and_on_only_delays() {
+fn raise_terms(members: u64, in_turn: bool) {
     logs();
-    for (members, in_turn) in [(4, false), (4, true), (7, true)] {
-        let scenario = |world| restless(world, in_turn, Duration::from_secs(900));
-        let setup = Setup {
-            members,
-            ..Setup::FOUR
-        };
-        let recorded = simulate(25, setup, scenario).0.unwrap();
-        println!("{members} members, told in turn: {in_turn}; {recorded} entries in 15 minutes");
-    }
+    let scenario = |world| restless(world, in_turn, Duration::from_secs(900));
+    let setup = Setup {
+        members,
+        ..Setup::FOUR
+    };
+    let recorded = simulate(25, setup, scenario).0.unwrap();
+    println!("{recorded} entries in 15 minutes");
+}
+
+#[test]
+fn a_member_that_keeps_raising_the_term_only_delays() {
+    raise_terms(4, false);
+}
+
+#[test]
+fn a_member_that_keeps_raising_the_term_of_each_in_turn_only_delays() {
+    raise_terms(4, true);
+}
+
+#[test]
+fn a_member_that_keeps_raising_the_term_of_six_others_only_delays() {
+    raise_terms(7, true);
 }
 
 #[test]
