@@ -74,11 +74,11 @@ class Situations(LedgerTest):
         cls.govern()
         codes = cls.issue_codes()
         cls.cut_off_a_node(codes["red"])
-        finish_vouchers = cls.begin_vouchers()
+        vouchers, finish_vouchers = cls.begin_vouchers()
         cls.change_codes(codes)
         annulled = cls.draw_what_does_not_count()
         cls.correct_a_roster()
-        cls.allot_flats(annulled)
+        cls.allot_flats(annulled, vouchers)
         finish_vouchers()
         cls.list_entries()
         for question in ("lottery", "document"):
@@ -293,8 +293,8 @@ class Situations(LedgerTest):
         cls.record_in_time("ruling", NOTARY, ["registrar"], **of, **ruling)
 
     @classmethod
-    def begin_vouchers(cls) -> Callable[[], None]:
-        """A lottery with dice and a private beacon. Returns the steps after its period for contributions."""
+    def begin_vouchers(cls) -> tuple[str, Callable[[], None]]:
+        """A lottery with dice and a private beacon. Returns it, and the steps after its period for contributions."""
         beacon = {
             "closed": False,
             "beacon": "testnet",
@@ -317,7 +317,7 @@ class Situations(LedgerTest):
                 )
             cls.expect("redeemed", "applicant", lottery, 0, result__verdict="won", result__prize="redeemed")
 
-        return finish
+        return lottery, finish
 
     @classmethod
     def draw_what_does_not_count(cls) -> list[str]:
@@ -343,7 +343,7 @@ class Situations(LedgerTest):
         cls.expect("removed", "applicant", lottery, 1, result__verdict="removed", result__number=2)
 
     @classmethod
-    def allot_flats(cls, uncertified: list[str]) -> None:
+    def allot_flats(cls, uncertified: list[str], concurrent: str) -> None:
         """Two rounds, a voided attempt, an order of choice, and all that can happen to a winner."""
         tiers = [{"name": "first", "quota": 1, "then": "all"}, {"name": "all", "quota": 5, "waiting_list": 2}]
         flats = [f"1-{number}" for number in range(101, 109)]
@@ -383,8 +383,10 @@ class Situations(LedgerTest):
         }
         # The state alone does not show the organiser's other lotteries, and must not say that there are none.
         cls.expect("closed, second attempt", "lottery", lottery, **whole, other_lotteries__count=None)
-        whole["other_lotteries__lotteries__each__lottery_id"] = uncertified
-        cls.expect("overview with another draw", "overview", lottery, **whole)
+        # Before edition 6, a proof lacks the lotteries that only ran meanwhile. An overview asks a node for them.
+        others_path = "other_lotteries__lotteries__each__lottery_id"
+        cls.expect("overview with other draws", "overview", lottery, **whole, **{others_path: [*uncertified, concurrent]})
+        whole[others_path] = uncertified
 
         def expect(name: str, serial: int, verdict: str, **result: Any) -> None:
             result = {"verdict": verdict, "attempt": 2, "number": serial + 1, **result}

@@ -20,7 +20,7 @@ from front_ends import AUTHOR, Command, Desk, JavaScript, Python
 from servers import Proxy
 from stranger import Seen, attempts, find
 from support import PROGRAMS, LedgerTest
-from test_privacy import in_days, new_value
+from test_privacy import ORDER, ORDER_TEXTS, in_days, new_value
 
 #: The methods whose requests have a body, or give access to an inbox.
 FOR_MEMBERS = r"SubmitEntr|CheckEntry|InboxService"
@@ -58,7 +58,7 @@ class Parties(LedgerTest):
         return proxy
 
     def write_through_every_front_end(self, nodes: list[str], replicas: list[str]) -> list[bytes]:
-        """Issues codes, and sends a draft with another one to the inbox. Returns the codes."""
+        """Issues codes, orders a change of some, and sends a draft with another one to the inbox. Returns the codes."""
         named = (type(self), nodes, replicas)
         python, command = Python(*named), Command(*named)
         python.ledger = cairn.connect(nodes, self.chain_id, replicas=replicas)
@@ -69,6 +69,7 @@ class Parties(LedgerTest):
         command("entry submit entry.draft")
         command(f"code issue --key @{AUTHOR} --region lakeside --valid-days 30 --count 3 --out codes.csv")
         codes += re.findall("^[0-9a-f]{64}", (command.folder / "codes.csv").read_text(), re.MULTILINE)
+        command(f"{ORDER} --approver-key @health --from codes.csv", *ORDER_TEXTS)
         codes.append(new_value())
         issue = {"region": "lakeside", "codes": codes[-1], "valid_until_ms": in_days(30)}
         python.sign({"code-issue": issue})[0].save(command.folder / "shared.draft")
@@ -159,6 +160,8 @@ class Parties(LedgerTest):
         self.assertTrue(places(secret.encode(), nodes[0] / "data/inbox"))
         self.ledger.submit(entry)
         follow()
+        for name in ("older", "newer"):
+            (self.folder / name).mkdir()
         self.node_command(1, "backup", "--to", self.folder / "older")
         self.assertTrue(all(place.endswith("decoded") for place in places(secret.encode(), self.folder / "older")))
         for folder in (nodes[0] / "data/raft", nodes[0] / "data/ledger", self.folder / "auditor"):

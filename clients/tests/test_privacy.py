@@ -308,7 +308,10 @@ class NewestEdition(Scene):
                 told = {name: entry["body"][name] for name in self.public_fields(kind)}
                 for name, value in values_of(told):
                     if isinstance(value, str) and value:
-                        self.assertTrue(any(value.encode() in one.content for one in self.stranger.seen), (kind, name))
+                        # A proof shows the hashes of a path one by one.
+                        for part in re.findall("[0-9a-f]{64}", value) or [value]:
+                            seen = any(part.encode() in one.content for one in self.stranger.seen)
+                            self.assertTrue(seen, (kind, name))
         for kind in (kind for kind in KINDS.values() if kind.name not in compared):
             if self.public_fields(kind) != {field.name for field in MESSAGES[kind.body]}:
                 with self.assertRaisesRegex(cairn.Refused, "MUST_BE_PUBLIC", msg=f"record a restricted {kind.name}"):

@@ -32,7 +32,8 @@ class ProxyTest(LedgerTest):
     @classmethod
     def restart_with(cls, settings):
         cls.stop_node(cls.nodes[1])
-        cls.settings.write_text(f"{cls.settings.read_text()}{settings}\n")
+        others = [line for line in cls.settings.read_text().splitlines() if not line.startswith("auditors.")]
+        cls.settings.write_text("\n".join([*others, settings, ""]))
         cls.cluster("up")
 
     def shell(self, script):

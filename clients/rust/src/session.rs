@@ -236,6 +236,20 @@ impl Session {
         Ok(self.choice.ask(what, self, call).await?.1)
     }
 
+    /// Like [`Session::retry`], but asks no replica. A request that names an office's list of health codes tells
+    /// as much as the restricted body that has them.
+    #[doc(hidden)]
+    pub async fn retry_at_member<T, F>(
+        &self,
+        what: &str,
+        call: impl Fn(Channel) -> F,
+    ) -> Result<T, Failure>
+    where
+        F: Future<Output = Result<T, Status>>,
+    {
+        self.ask_member(what, |_, node| call(node.channel)).await
+    }
+
     /// Whether all nodes are replicas, which answer from the map alone.
     #[doc(hidden)]
     pub async fn has_only_replicas(&self) -> bool {
@@ -515,6 +529,24 @@ impl Session {
         };
         let ask = |link| self.map_receipt_of(link, &request);
         self.choice.ask_newest("asking the map", ask).await
+    }
+
+    /// Like [`Session::map_value`], but asks no replica: see [`Session::retry_at_member`].
+    #[doc(hidden)]
+    pub async fn map_value_at_member(
+        &self,
+        namespace: &str,
+        key: &[u8],
+    ) -> Result<VerifiedValue, Failure> {
+        let request = &v1::GetMapProofRequest {
+            namespace: namespace.to_owned(),
+            key: Bytes::copy_from_slice(key),
+        };
+        let ask = |link| async move {
+            self.choice.nodes.member_channel(link).await?;
+            self.map_receipt_of(link, request).await
+        };
+        Ok(self.choice.ask_newest("asking the map", ask).await?.1)
     }
 
     async fn map_receipt_of(

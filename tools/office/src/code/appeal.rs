@@ -86,7 +86,9 @@ async fn in_turn(
 
 async fn newest(session: &Session, order_id: &[u8], code: &Hash) -> Result<Option<Hash>, Failure> {
     let key = [order_id, code.as_bytes()].concat();
-    let (_, newest) = session.map_receipt(APPEAL_OF_NAMESPACE, &key).await?;
+    let newest = session
+        .map_value_at_member(APPEAL_OF_NAMESPACE, &key)
+        .await?;
     Ok(newest.value.and_then(|id| Hash::from_slice(&id)))
 }
 

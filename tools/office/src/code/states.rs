@@ -20,7 +20,7 @@ const PAGE: usize = 1_000;
 pub(super) const PARALLEL_CALLS: usize = 4;
 
 /// The proven states of `codes`, in their order, as of block `height` or a later one. None for a code
-/// that was not issued. Waits for a node that is behind.
+/// that was not issued. Waits for a node that is behind, and asks no replica.
 pub async fn proven(
     session: &Session,
     codes: &[[u8; 32]],
@@ -130,9 +130,9 @@ async fn proven_page(
             .map(|code| Bytes::copy_from_slice(code))
             .collect(),
     };
-    let answer = session.retry("asking for codes", async |channel| {
-        let mut client = code_client(channel);
-        client.batch_get_status(request.clone()).await
+    let answer = session.retry_at_member("asking for codes", |channel| {
+        let request = request.clone();
+        async move { code_client(channel).batch_get_status(request).await }
     });
     let answer = answer.await?.into_inner();
     let checkpoint = session
