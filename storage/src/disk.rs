@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-/// How the message of [`DiskError::Full`] begins. It is also in the messages of what fails because of it.
+/// The prefix of the message of [`DiskError::Full`]. It also appears in the errors that this one causes.
 pub const DISK_FULL: &str = "the disk is full";
 
 /// Why a disk operation failed.
@@ -47,7 +47,7 @@ pub enum DiskError {
         detail: String,
     },
     /// A write or sync failed before, so nothing more is written. Stop the node.
-    #[error("nothing is written any more, because an earlier write or sync failed: {first}")]
+    #[error("writes are disabled, because an earlier write or sync failed: {first}")]
     Latched {
         /// The first failure.
         first: String,
@@ -92,7 +92,7 @@ impl Limit {
         }
     }
 
-    /// True if, after `pairs` with `bytes` in all, a pair of `next` bytes is too much.
+    /// Whether another pair of `next` bytes would exceed the limit, after `pairs` pairs with `bytes` bytes.
     pub(crate) fn is_reached(&self, pairs: usize, bytes: usize, next: usize) -> bool {
         pairs >= self.pairs || (pairs > 0 && bytes.saturating_add(next) > self.bytes)
     }
@@ -193,6 +193,17 @@ pub trait DiskRead: Send + Sync + 'static {
     fn last(&self, prefix: &[u8]) -> Result<Option<(Bytes, Bytes)>, DiskError>;
 }
 
+/// The work of a database since it was opened. These counts do not depend on the machine's speed.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Activity {
+    /// Keys that were looked up, and scans.
+    pub reads: u64,
+    /// Bytes of the tables that flushes wrote.
+    pub flushed_bytes: u64,
+    /// Bytes of the tables that compactions wrote.
+    pub compacted_bytes: u64,
+}
+
 /// One database.
 pub trait Disk: DiskRead {
     /// Applies `batch`.
@@ -213,6 +224,11 @@ pub trait Disk: DiskRead {
     /// About how many bytes the keys from `first` to `last` take in files.
     fn approximate_bytes_between(&self, _first: &[u8], _last: &[u8]) -> u64 {
         0
+    }
+
+    /// What the database has done. Only RocksDB counts it, and only for the state.
+    fn activity(&self) -> Activity {
+        Activity::default()
     }
 
     /// Removes from all files the overwritten and deleted values of the keys from `first` to `last`,

@@ -43,9 +43,9 @@ use crate::types::{LogId, Membership, Types, VoteMessage, to_bytes};
 /// may have 256 KiB. A member that needs more asks again.
 const MAX_CHANGES: usize = 16;
 
-/// The answer to votes, appends and snapshots while this node still asks the others (`recovery::rollback`).
+/// The response to votes, appends and snapshots until the rollback check has passed (`recovery::rollback`).
 const NOT_READY: &str =
-    "not ready: this node still asks the other members what it voted for and signed before";
+    "not ready: this node is waiting for the other members to answer its rollback check";
 
 /// The answer of a node that has stopped taking part, for `reason`.
 fn stopped_for(reason: Option<String>) -> String {
@@ -61,8 +61,8 @@ pub(crate) async fn handle(
     lane: Lane,
     request: Bytes,
 ) -> Result<Bytes, String> {
-    // A member that left may still have to vote for the configuration without it, and the node of a
-    // prepared change has to get ready. Both may ask what they need for their start.
+    // A removed member may still have to vote for the configuration without it, and the node of a
+    // prepared change has to catch up. Both may send the requests that they need at startup.
     if lane == Lane::Control {
         match RequestKind::split(&request) {
             Some((RequestKind::RollbackCheck, _)) => return rollback_check(shared, from).await,
@@ -73,15 +73,15 @@ pub(crate) async fn handle(
         }
     }
     if !shared.cosigner.epochs().borrow().has(from) {
-        // It left and its node still runs, or it is a new member that this node does not know yet.
-        return Err(format!("{from} is no member, as far as this node knows"));
+        // It was removed and its node still runs, or it is a new member that this node does not know yet.
+        return Err(format!("{from} is not a member, as far as this node knows"));
     }
     match lane {
         Lane::Forward => shared.submitter.forwarded(from, &request).await,
         Lane::Snapshot if !*shared.ready.borrow() => Err(NOT_READY.to_owned()),
         Lane::Snapshot => shared.receiver.handle(from, request).await,
         Lane::Control | Lane::Append => {
-            let (kind, body) = RequestKind::split(&request).ok_or("an unknown kind of request")?;
+            let (kind, body) = RequestKind::split(&request).ok_or("unknown request type")?;
             match kind {
                 RequestKind::Append
                 | RequestKind::Vote
@@ -145,8 +145,9 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
     let Some(unexpected) = unexpected else {
         return answer(shared.follower.append(request).await);
     };
-    // A leader that looks for the end of this node's log sends entries from anywhere in its own, and
-    // these may be several changes ahead. It has to be told that they do not follow.
+    // A leader that probes for the end of this node's log sends entries from anywhere in its own, and
+    // these may be several membership changes ahead. It needs a log conflict as the response, not a
+    // rejection.
     request.entries.clear();
     request.leader_commit = None;
     let probed = shared.follower.append(request).await;
@@ -154,7 +155,7 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
         return answer(probed);
     }
     shared.cosigner.request_epochs_from(from);
-    let why = format!("{unexpected}, to which no change of members known to this node leads");
+    let why = format!("{unexpected}, which matches no membership change that this node knows");
     Err(shared.checks.reject(from, why))
 }
 
@@ -193,7 +194,7 @@ fn proposal_timestamp(shared: &Shared, proposal: &Bytes) -> Result<u64, String> 
     let entries = Proposal::count_entries(proposal);
     if entries > most {
         return Err(format!(
-            "a proposal has {entries} entries, and a block may have {most}"
+            "a proposal has {entries} entries, and the limit for a block is {most}"
         ));
     }
     Ok(timestamp_of(proposal))
@@ -266,10 +267,10 @@ fn cosignature(shared: &Shared, from: u64, body: Bytes) -> Result<Bytes, String>
     // Copied, because a stored notice would otherwise keep the whole message in memory.
     let notice = v1::CosignatureNotice::decode(&body[..]).map_err(|error| error.to_string())?;
     if Hash::from_slice(&notice.header_hash).is_none() {
-        return Err("a header hash has 32 bytes".to_owned());
+        return Err("a header hash must have 32 bytes".to_owned());
     }
     match shared.cosigner.receive(from, &notice) {
-        // Members that answer count as taking part.
+        // A stopped node returns an error, because members that answer are counted as available.
         Ok(_) if shared.stopped.cause().is_some() => Err(stopped_for(shared.stopped.reason())),
         Ok(mut answer) => {
             answer.keys = Some(shared.submitter.presence.own_keys.clone());
@@ -286,7 +287,7 @@ fn cosignature(shared: &Shared, from: u64, body: Bytes) -> Result<Bytes, String>
 /// it reaches.
 fn cosignatures(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
     let request = v1::CosignaturesRequest::decode(body).map_err(|error| error.to_string())?;
-    let hash = Hash::from_slice(&request.header_hash).ok_or("a header hash has 32 bytes")?;
+    let hash = Hash::from_slice(&request.header_hash).ok_or("a header hash must have 32 bytes")?;
     let answer = v1::CosignaturesResponse {
         cosignatures: shared.cosigner.cosignatures_of(request.height, &hash),
         reached: shared.links.reached().into_iter().collect(),
@@ -309,8 +310,8 @@ fn tree_head(shared: &Shared, body: &[u8]) -> Result<Bytes, String> {
     let request = v1::TreeHeadRequest::decode(body).map_err(|error| error.to_string())?;
     let signed = shared.cosigner.sign_tree_head(request.height);
     let signed = signed.map_err(|error| error.to_string())?;
-    let signed =
-        signed.ok_or_else(|| format!("no certificate of block {} here", request.height))?;
+    let signed = signed
+        .ok_or_else(|| format!("this node has no certificate for block {}", request.height))?;
     Ok(signed.encode_to_vec().into())
 }
 

@@ -463,7 +463,7 @@ fn spawn_membership(shared: &Shared) -> [JoinHandle<()>; 3] {
     membership.spawn()
 }
 
-/// Asks the other members what this node voted for and signed, and then lets it take part.
+/// Runs the rollback check, and then lets this node vote and cosign.
 fn spawn_rollback_check(shared: &Shared) -> JoinHandle<()> {
     let check = RollbackCheck {
         checks: shared.checks.clone(),
@@ -547,7 +547,7 @@ fn check_identity(store: &LogStore, raft_id: u64) -> Result<(), StartError> {
             Ok(found) => Err(StartError::OtherNode { found, raft_id }),
             Err(_) => Err(StartError::Log(LogError::Damaged {
                 place: "the node's identity".to_owned(),
-                detail: "not 8 bytes",
+                detail: "the record is not 8 bytes long",
             })),
         },
     }

@@ -7,8 +7,9 @@
 //! so a lying member stops nobody. "No cosignature" and "height 0", the genesis, are different
 //! answers. Whom to ask, and for how long, is in `recovery::rollback`.
 //!
-//! These cosignatures also show how far ledger time and the clocks have come. So a timestamp in the
-//! Raft log that is ahead of real time is accepted if clocks were wrong when it was made.
+//! These cosignatures also show which times the ledger and the members' clocks have reached. So a
+//! timestamp in the Raft log that is ahead of real time is accepted if clocks were wrong when it
+//! was made.
 
 use std::collections::BTreeMap;
 
@@ -34,8 +35,8 @@ impl Observer {
             return Ok(Self::default());
         };
         let kept = v1::Observed::decode(bytes).map_err(|_| LogError::Damaged {
-            place: "what members cosigned".to_owned(),
-            detail: "not such a record",
+            place: "the members' last cosignatures".to_owned(),
+            detail: "the record is malformed",
         })?;
         let members = kept.members.into_iter();
         let members = members.map(|m| (m.raft_id, m.notice.unwrap_or_default()));
@@ -127,7 +128,7 @@ impl Cosigner {
                     tracing::warn!(
                         member,
                         times,
-                        "a member sent an invalid cosignature as this node's"
+                        "a member sent an invalid cosignature and attributed it to this node"
                     );
                 }
                 return Ok(RollbackVerdict::NotYet);

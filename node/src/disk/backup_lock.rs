@@ -9,13 +9,13 @@ use cairn_platform::own_file;
 use cairn_storage::database_versions::BACKUP_LOCK;
 use rustix::process::geteuid;
 
-/// Nobody else works with backups in this data folder while this is held.
+/// Takes the lock. No other backup or restore can run in this data folder while it is held.
 pub fn acquire(data: &Path) -> anyhow::Result<File> {
     let (owner, me) = (fs::metadata(data)?.uid(), geteuid().as_raw());
     if owner != me {
         bail!(
-            "{} is user {owner}'s, and the node could not use what user {me} writes there; run this as its \
-             user: runuser -u cairn-node -- cairn-node …",
+            "{} belongs to user {owner}, and the node could not use what user {me} writes there; run this as \
+             its user: runuser -u cairn-node -- cairn-node …",
             data.display()
         );
     }
@@ -31,14 +31,14 @@ pub fn acquire(data: &Path) -> anyhow::Result<File> {
     match file.try_lock() {
         Ok(()) => Ok(file),
         Err(TryLockError::WouldBlock) => bail!(
-            "another backup or restore works in {}: wait until it has ended",
+            "another backup or restore is running in {}: wait until it has finished",
             data.display()
         ),
         Err(TryLockError::Error(error)) => Err(error).with_context(cannot),
     }
 }
 
-/// Waits for a backup or a restore that works in this data folder; whether there was one.
+/// Waits for a running backup or restore in this data folder. Returns whether there was one.
 pub fn wait(data: &Path) -> anyhow::Result<bool> {
     let Ok(file) = own_file::open(data.join(BACKUP_LOCK)) else {
         return Ok(false);

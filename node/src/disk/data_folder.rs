@@ -10,6 +10,7 @@ use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use cairn_ledger::hash::Hash;
+use cairn_platform::folder_format::{self, FormatError};
 use cairn_platform::own_file;
 use cairn_proto::v1;
 
@@ -22,7 +23,10 @@ pub enum DataError {
     /// A system call failed.
     #[error("cannot use the data folder {path}: {error}")]
     Io { path: PathBuf, error: io::Error },
-    /// Another process has it.
+    /// Its format is newer, or unknown.
+    #[error(transparent)]
+    Format(#[from] FormatError),
+    /// Another process has locked the folder.
     #[error(
         "another process uses the data folder {path}: stop it, or give this node a folder of its own"
     )]
@@ -40,7 +44,7 @@ pub enum DataError {
     },
 }
 
-/// The folder, held until this is dropped.
+/// The data folder, locked until this is dropped.
 #[derive(Debug)]
 pub struct DataFolder {
     path: PathBuf,
@@ -48,12 +52,12 @@ pub struct DataFolder {
 }
 
 impl DataFolder {
-    /// Takes `path` for member `raft_id` of the chain, and makes it if there is none.
+    /// Locks `path` for member `raft_id` of the chain, and creates it if needed.
     pub fn open(path: &Path, chain_id: &Hash, raft_id: u64) -> Result<DataFolder, DataError> {
         Self::open_as(path, format!("member {raft_id} of chain {chain_id}"))
     }
 
-    /// Takes `path` for a replica of the chain, and makes it if there is none.
+    /// Locks `path` for a replica of the chain, and creates it if needed.
     pub fn open_for_replica(path: &Path, chain_id: &Hash) -> Result<DataFolder, DataError> {
         Self::open_as(path, format!("a replica of chain {chain_id}"))
     }
@@ -81,6 +85,7 @@ impl DataFolder {
             }
             Err(TryLockError::Error(error)) => return Err(failed(&lock_path)(error)),
         }
+        folder_format::check_and_record(path)?;
         let identity = path.join("identity");
         match own_file::read_to_string(&identity) {
             Ok(found) if found.trim_end() == wanted => {}
@@ -107,7 +112,7 @@ impl DataFolder {
     }
 }
 
-/// The number of the member that the folder belongs to. `None`: it is unused, or cannot be read.
+/// The `raft_id` of the member that the folder belongs to. `None`: it is unused, or cannot be read.
 pub fn owner(data: &Path) -> Option<u64> {
     let identity = cairn_platform::own_file::read_to_string(data.join("identity")).ok()?;
     identity
@@ -137,8 +142,8 @@ pub fn recorded_members(data: &Path) -> Option<BTreeSet<u64>> {
     line.split_whitespace().map(|id| id.parse().ok()).collect()
 }
 
-/// Makes the folder, for its owner's eyes only: what is in it was restricted by its authors, and
-/// is this member's vote. One that others may enter is closed to them.
+/// Creates the folder with access for its owner only, because it holds restricted bodies and this
+/// member's vote. If it exists, access by others is removed.
 pub fn make_private(path: &Path) -> io::Result<()> {
     let mut builder = fs::DirBuilder::new();
     builder.recursive(true).mode(OWNER_ONLY).create(path)?;
@@ -153,7 +158,7 @@ pub fn make_private(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Replaces a file in a folder by one with this line: whatever happens, it is there whole, old or new.
+/// Atomically and durably replaces a file in a folder with one that contains this line.
 #[expect(clippy::disallowed_methods, reason = "the data folder is locked")]
 pub fn write_durably(folder: &Path, path: &Path, line: &str) -> io::Result<()> {
     // Commands write some of these files beside a running node, and share the temporary name.
@@ -183,6 +188,20 @@ mod tests {
             let mode = fs::metadata(path).unwrap().permissions().mode();
             assert_eq!(mode & 0o7777, OWNER_ONLY, "{}", path.display());
         }
+    }
+
+    #[test]
+    fn a_folder_of_a_newer_version_is_refused_and_one_without_a_format_opens() {
+        let root = tempfile::tempdir().unwrap();
+        let open = || DataFolder::open(root.path(), &Hash([1; 32]), 1).map(drop);
+        open().unwrap();
+        let format = root.path().join("format");
+        fs::write(&format, "99\n").unwrap();
+        let error = open().unwrap_err().to_string();
+        assert!(error.contains("use the newer version"), "{error}");
+        fs::remove_file(&format).unwrap();
+        open().unwrap();
+        assert!(format.exists());
     }
 
     #[test]

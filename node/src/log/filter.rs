@@ -59,7 +59,7 @@ const MOVED: &[(&str, &str, &str)] = &[
 
 /// Parses a filter. Rejects typing errors that the library would accept.
 pub fn parse(text: &str) -> Result<EnvFilter, String> {
-    // The library takes a word that is no level for the name of a module, and logs nothing else any more.
+    // The library treats a word that is not a level as a module name, and then logs nothing else.
     let is_level =
         |directive: &str| !directive.is_empty() && directive.parse::<LevelFilter>().is_ok();
     let mut directives = text.split(',').map(str::trim);
@@ -67,24 +67,25 @@ pub fn parse(text: &str) -> Result<EnvFilter, String> {
         directives.find(|directive| !directive.contains('=') && !is_level(directive))
     {
         return Err(format!(
-            "\"{directive}\" is no level: use error, warn, info, debug, trace or off, or MODULE=LEVEL"
+            "\"{directive}\" is not a log level: use error, warn, info, debug, trace or off, or MODULE=LEVEL"
         ));
     }
-    // Nor does it mind a name that no module has, such as all before the first "=" if the comma is full-width.
+    // It also accepts impossible module names, such as everything before the first "=" if the comma is
+    // full-width.
     let is_invalid = |c: char| !c.is_ascii_graphic() || ";.".contains(c);
     let mut modules = text
         .split(',')
         .filter_map(|directive| directive.trim().split(['=', '[']).next());
     if let Some(module) = modules.find(|module| module.contains(is_invalid)) {
         return Err(format!(
-            "\"{module}\" is no name of a module: separate levels by \",\", such as info,openraft=error"
+            "\"{module}\" is not a module name: separate levels by \",\", such as info,openraft=error"
         ));
     }
-    // The library does not accept blanks behind commas.
+    // The library does not accept spaces after commas.
     let directives: Vec<&str> = text.split(',').map(str::trim).collect();
     let levels = EnvFilter::try_new(with_moved_modules(&directives).join(","));
     levels.map_err(|error| {
-        format!("\"{text}\" is no list of levels, such as info,openraft=error: {error}")
+        format!("\"{text}\" is not a list of levels, such as info,openraft=error: {error}")
     })
 }
 

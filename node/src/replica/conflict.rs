@@ -1,6 +1,6 @@
-//! The evidence if two certified checkpoints exclude each other.
+//! Stores the evidence if two certified checkpoints conflict.
 //!
-//! That takes institutions that satisfy the policy together, so no program can tell which one is
+//! A conflict needs a quorum of institutions that signed both, so no program can tell which one is
 //! true. The replica keeps both in a file, and answers nothing for as long as the file is there.
 
 use std::path::Path;
@@ -49,8 +49,8 @@ pub(super) fn recorded(data: &Path) -> Option<String> {
 
 fn reason(data: &Path) -> String {
     format!(
-        "two certified checkpoints exclude each other, so this replica answers nothing: give {} to \
-         the members; when they have decided, start the replica with an empty data folder",
+        "two certified checkpoints conflict, so this replica answers nothing: give {} to the members; when \
+         they have decided, start the replica with an empty data folder",
         data.join(FILE).display()
     )
 }

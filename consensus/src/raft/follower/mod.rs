@@ -31,7 +31,7 @@ use crate::types::{LogId, Types, Vote};
 const MAX_QUEUED: usize = 1024;
 
 const ENDED: &str = "Raft has stopped";
-const REPLACED: &str = "another member leads now";
+const REPLACED: &str = "another member is now the leader";
 
 type Append = AppendEntriesRequest<Types>;
 type Answer = Result<AppendEntriesResponse<Types>, String>;
@@ -43,7 +43,7 @@ enum Request {
     Install(Vote, Box<RaftSnapshot>, oneshot::Sender<Result<(), String>>),
 }
 
-/// The way into Raft for a leader's requests. Clones share it.
+/// The handle through which a leader's requests reach Raft. Clones share it.
 #[derive(Clone)]
 pub(crate) struct Follower(mpsc::Sender<Request>);
 
@@ -153,7 +153,7 @@ impl<S: RaftStateMachine<Types, SnapshotData = SnapshotData>> Task<S> {
             || configuration.is_some_and(|id| id > last || id.index > last.index)
         {
             let why = format!(
-                "a snapshot up to {last}, which is after its term or before its configuration"
+                "a snapshot up to {last}, which is later than the sender's term or earlier than the snapshot's configuration"
             );
             return Err(self.checks.reject(vote.leader_id.voted_for, why));
         }
@@ -196,7 +196,7 @@ fn probe(vote: Vote, prev_log_id: Option<LogId>) -> Append {
     }
 }
 
-/// What to do with an append that contradicts nothing.
+/// What to do with an append that passed the comparison with the log.
 enum Verdict {
     /// This node has another vote, which the sender cannot replace.
     Outdated(Vote),
@@ -238,7 +238,7 @@ fn compare(state: &RaftState, matched: Option<LogId>, request: &Append) -> Resul
     let mut named = request.prev_log_id.into_iter().chain(entries());
     if let Some(id) = named.find(|id| Some(id.index) <= fixed && !has(*id)) {
         return Err(format!(
-            "log entry {id}, but another one at that index is committed, or is from the same leader"
+            "log entry {id} conflicts with an entry at that index that is committed or came from the same leader"
         ));
     }
     if request.vote != own_vote {

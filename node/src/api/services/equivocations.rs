@@ -20,7 +20,7 @@ pub fn list(
 ) -> Result<v1::ListEquivocationsResponse, Status> {
     let size = page_size(request.page_size, MAX_PAGE, MAX_PAGE)?;
     let after = after(&request.page_token)?;
-    // One more than the page tells whether there is another.
+    // Reads one extra record to learn whether there is a next page.
     let found = core.equivocations_after(after, size + 1);
     let mut found = found.map_err(errors::state)?;
     let more = found.len() > size;
@@ -39,7 +39,7 @@ fn after(token: &str) -> Result<Option<EquivocationKey>, Status> {
     let key = hex::decode(token).ok();
     let key = key.and_then(|bytes| EquivocationKey::from_slice(&bytes));
     key.map(Some).ok_or_else(|| {
-        let message = "page_token is not one that this method gave out";
+        let message = "page_token was not issued by this method";
         Failure::new(Code::InvalidArgument, reason::PAGE_TOKEN_INVALID, message).into()
     })
 }

@@ -70,12 +70,24 @@ fn status_and_doctor_print_json_whether_the_node_runs_or_not() {
         (&status["raft_id"], &status["standing"]),
         (&2.into(), &"member".into())
     );
+    // The container's variable takes precedence over the settings.
+    let other = program("cairn-node")
+        .env("CAIRN_DATA", site.path("1/node/data"))
+        .args(["status", "-o", "json", "--config"])
+        .arg(site.path("2/node/node.toml"))
+        .output();
+    let other: Value = serde_json::from_slice(&other.unwrap().stdout).unwrap();
+    assert_eq!(other["raft_id"], 1);
     site.kill(3);
     until("Member-3", || {
         site.node_json(2, "status")["faults"].to_string()
     });
     assert_eq!(site.node_json(2, "status")["healthy"], false);
     assert_eq!(site.node_json(3, "status")["answers"], false);
+    // A container's health check must not end a node that waits for other members.
+    assert!(!site.node_succeeds(2, "status"));
+    assert!(site.node_succeeds(2, "status --alive"));
+    assert!(!site.node_succeeds(3, "status --alive"));
     let doctor = site.node_json(2, "doctor");
     let mut checks = doctor["checks"].as_array().unwrap().iter();
     assert!(

@@ -1,4 +1,4 @@
-//! The ways in which a proxy answers instead of a node. `packaging/proxies/test` runs real proxies.
+//! The ways in which a proxy answers instead of a node. `clients/tests/test_proxies.py` runs real proxies.
 
 use std::convert::Infallible;
 use std::io::{Read as _, Write as _};
@@ -13,7 +13,8 @@ use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
 
 use super::{Moments, error_of, words};
-use crate::command::json;
+use crate::command::{cairn, json};
+use crate::fake::dead_url;
 
 const PAGE: &str = "<html><body>An error occurred.</body></html>";
 
@@ -97,5 +98,24 @@ fn a_server_of_another_protocol_is_not_said_to_use_tls() {
         message.contains("400 Bad Request of HTTP/1") && !is_retryable,
         "{message}"
     );
+    let (message, is_retryable) = failure_at(&ledger, &sending("HTTP/1.1 503 Busy\r\n\r\n"));
+    assert!(
+        message.contains("HTTP status 503") && is_retryable,
+        "{message}"
+    );
     failure_at(&ledger, &sending("SSH-2.0-OpenSSH\r\n"));
+}
+
+#[test]
+fn a_connection_to_a_node_ignores_the_variables_for_proxies() {
+    let ledger = Moments::new();
+    let node = ledger.healthy();
+    // This address leads to the same node, but is not exempt from proxies, as loopback is.
+    let url = node.url.replace("127.0.0.1", "0.0.0.0");
+    cairn(&words(&ledger.line("checkpoint show", &[&url])))
+        .envs(["http_proxy", "https_proxy", "all_proxy"].map(|name| (name, dead_url())))
+        .env_remove("no_proxy")
+        .env_remove("NO_PROXY")
+        .assert()
+        .success();
 }
