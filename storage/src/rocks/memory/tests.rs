@@ -60,7 +60,10 @@ fn the_filter_of_an_older_table_stays_in_the_cache_of_a_small_node() {
 #[test]
 fn a_read_loads_few_blocks_if_the_filters_are_larger_than_the_cache() {
     let folder = tempfile::tempdir().unwrap();
-    fill(folder.path(), &options(Purpose::Ledger, &Memory::new()));
+    fill(
+        folder.path(),
+        &options(Purpose::Ledger, &Memory::new()).unwrap(),
+    );
 
     let bytes = bytes_per_read(folder.path(), &Memory::within(1 << 20));
     assert!(

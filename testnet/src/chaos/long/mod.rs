@@ -50,7 +50,7 @@ pub(super) async fn run(
     cluster.start(replica).await?;
     let monitor = Monitor::start(&programs, &scene)?;
 
-    let document = scene.document("read.txt", "Clients ask for this document all the time.\n")?;
+    let document = layout.genesis();
     scene.cairn.run(scene.commands.evidence(&document)).await?;
     let mut read = args!["evidence", "show", "--file", document];
     read.extend(args!["--replica", cluster.replica_url(replica)]);
