@@ -113,8 +113,8 @@ impl Rounds {
         init.extend(args!["--role", node.role, "--out", keys]);
         init.extend(args!["--address", node.ports.peers.to_string()]);
         scene.offline.run(init).await?;
-        fs::rename(keys.join("network.key"), layout.network_key(id))?;
-        fs::rename(keys.join("cosign.key"), layout.cosign_key(id))?;
+        fs::rename(keys.join("node/keys/network.key"), layout.network_key(id))?;
+        fs::rename(keys.join("node/keys/cosign.key"), layout.cosign_key(id))?;
         fs::copy(scene.layout.genesis(), layout.genesis())?;
         let peers = members.iter().map(|it| (it.raft_id, it.ports.peers));
         node.write_config(&layout, &peers.collect::<Vec<_>>())?;
