@@ -57,7 +57,9 @@ class LedgerTest(LimitedTest):
     @classmethod
     def cluster(cls, *command: str) -> None:
         command_line = [str(PROGRAMS / "cairn-testnet"), "--data", str(cls.data), *command]
-        subprocess.run(command_line, check=True, capture_output=True, timeout=120)
+        done = subprocess.run(command_line, check=False, capture_output=True, text=True, timeout=120)
+        if done.returncode != 0:
+            raise RuntimeError(f"{command_line} failed:\n{done.stderr}")
 
     @classmethod
     def stop_node(cls, address: str, by: signal.Signals = signal.SIGKILL) -> None:
@@ -69,7 +71,8 @@ class LedgerTest(LimitedTest):
         assert str(cls.data) in command_line.read_text()
         os.kill(process, by)
         with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-            while str(cls.data) in command_line.read_text():
+            # Ports and locks are free only after the last thread has ended.
+            while command_line.read_text() or len(os.listdir(f"/proc/{process}/task")) > 1:
                 time.sleep(0.05)
 
     def setUp(self) -> None:

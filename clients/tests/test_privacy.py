@@ -308,14 +308,13 @@ class NewestEdition(Scene):
                 told = {name: entry["body"][name] for name in self.public_fields(kind)}
                 for name, value in values_of(told):
                     if isinstance(value, str) and value:
-                        # A proof shows the hashes of a path one by one.
-                        for part in re.findall("[0-9a-f]{64}", value) or [value]:
-                            seen = any(part.encode() in one.content for one in self.stranger.seen)
-                            self.assertTrue(seen, (kind, name))
+                        # A path is in proofs only, as bytes.
+                        wanted = bytes.fromhex(value) if name == "path" else value.encode()
+                        self.assertTrue(any(wanted in one.content for one in self.stranger.seen), (kind, name))
         for kind in (kind for kind in KINDS.values() if kind.name not in compared):
             if self.public_fields(kind) != {field.name for field in MESSAGES[kind.body]}:
                 with self.assertRaisesRegex(cairn.Refused, "MUST_BE_PUBLIC", msg=f"record a restricted {kind.name}"):
-                    self.ledger.check(self.python.sign({kind.name: {}}, public=False)[0])
+                    self.ledger.submit(self.python.sign({kind.name: {}}, public=False)[0])
 
     def test_command_packages_and_desk_tell_signers_the_same(self) -> None:
         draft = self.command.folder / "told.draft"

@@ -167,8 +167,8 @@ class Haproxy(ProxyTest):
             said = self.cairn(*show, f"{certificate}.pem", "--client-key", f"{key}.key").stderr
             self.assertIn(expected, said)
             self.assertNotIn("--ca", said)
-        status = [PROGRAMS / "cairn-node", "status", "--config", self.settings]
-        said = subprocess.run(status, capture_output=True, text=True, check=False)
+        doctor = [PROGRAMS / "cairn-node", "doctor", "--config", self.settings]
+        said = subprocess.run(doctor, capture_output=True, text=True, check=False)
         self.assertIn("version 1", said.stdout + said.stderr)
 
 
