@@ -384,9 +384,9 @@ class Situations(LedgerTest):
         # The state alone does not show the organiser's other lotteries, and must not say that there are none.
         cls.expect("closed, second attempt", "lottery", lottery, **whole, other_lotteries__count=None)
         # Before edition 6, a proof lacks the lotteries that only ran meanwhile. An overview asks a node for them.
-        others_path = "other_lotteries__lotteries__each__lottery_id"
-        cls.expect("overview with other draws", "overview", lottery, **whole, **{others_path: [*uncertified, concurrent]})
-        whole[others_path] = uncertified
+        whole["other_lotteries__lotteries__each__lottery_id"] = uncertified
+        beside = {"other_lotteries__concurrent__each__lottery_id": [concurrent]}
+        cls.expect("overview with other draws", "overview", lottery, **whole, **beside)
 
         def expect(name: str, serial: int, verdict: str, **result: Any) -> None:
             result = {"verdict": verdict, "attempt": 2, "number": serial + 1, **result}

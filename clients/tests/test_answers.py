@@ -212,11 +212,13 @@ class Answers(Situations):
             self.assertNotIn("old_since_ms", facts)
             applicant = next(other for other in self.rows("applicant") if other.about[0] == row.about[0])
             self.assertLessEqual(set(facts["caveat"]), caveats(self.reference[applicant.name]))
+            # The desk shows one list, in which the uncertified draw comes first.
+            uncertified, *concurrent = [{"lottery_id": other} for other in facts.get("other_lottery", [])] or [None]
             return {
                 "attempt": int(facts["attempt"][0]),
                 "voided_attempts": [{"attempt": 1 + at} for at in range(int(facts.get("voided_attempts", [0])[0]))],
                 "seed_source": facts["seed_source"][0],
-                "other_lotteries": {"lotteries": [{"lottery_id": other} for other in facts.get("other_lottery", [])]},
+                "other_lotteries": {"lotteries": [uncertified] if uncertified else [], "concurrent": concurrent},
             }
 
         def winner(row: Situation) -> Facts:

@@ -204,7 +204,7 @@ impl Sequencer {
     }
 
     /// Whether some node may wait for a block. To finish an erasure, a node makes a snapshot, which is
-    /// possible only while the Raft log ends with a block, and not after an election or a change of voters.
+    /// not possible after a change of voters, until the next block.
     fn block_for_snapshots(&self) -> bool {
         let Some(view) = self
             .ledger
@@ -213,8 +213,14 @@ impl Sequencer {
         else {
             return false;
         };
-        let last = self.raft.metrics().borrow_watched().last_log_index;
-        last > Some(view.checkpoint().header().raft_index)
+        let voters = self
+            .raft
+            .metrics()
+            .borrow_watched()
+            .membership_config
+            .clone();
+        let changed = voters.log_id().map(|changed| changed.index);
+        changed > Some(view.checkpoint().header().raft_index)
     }
 
     /// When to propose an empty checkpoint: for blocks that no checkpoint covers, or for the rules. Those

@@ -4,6 +4,7 @@
 //! counted from 1, as people do.
 
 use cairn_ledger::facts::PrizeFacts;
+use cairn_ledger::lottery::caveat::Caveat;
 use cairn_ledger::lottery::check::{Checked, Verdict};
 use cairn_ledger::lottery::choices::{ChoiceHistory, Replacement, Source};
 use cairn_ledger::lottery::facts::{ApplicantFacts, LotteryFacts, Voided};
@@ -23,7 +24,12 @@ pub fn facts(facts: &LotteryFacts) -> Value {
         json!({ "lottery_id": id, "title": other.title, "is_drawn": is_drawn })
     };
     let (influence, others) = (&facts.influence, &facts.others);
-    let more = json!({
+    // Before edition 6, `lotteries` has always been the uncertified draws. A node may name further ones.
+    let is_earlier = facts.caveats.contains(&Caveat::ConcurrentDraws);
+    let draws = others.draws().iter();
+    let (concurrent, listed): (Vec<_>, Vec<_>) =
+        draws.partition(|it| is_earlier && !it.is_uncertified);
+    let mut more = json!({
         "seed_source": influence.source.key(),
         "could_know": parties(&influence.could_know),
         "could_choose": parties(&influence.could_choose),
@@ -31,11 +37,14 @@ pub fn facts(facts: &LotteryFacts) -> Value {
         "influence": influence.to_string(),
         "other_lotteries": {
             "count": others.count(),
-            "lotteries": others.draws().iter().map(other).collect::<Value>(),
+            "lotteries": listed.into_iter().map(other).collect::<Value>(),
         },
         "listed_units": facts.listed_units,
         "postponements": facts.postponements,
     });
+    if !concurrent.is_empty() {
+        more["other_lotteries"]["concurrent"] = concurrent.into_iter().map(other).collect();
+    }
     joined(attempt(facts), more)
 }
 

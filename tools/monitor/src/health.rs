@@ -100,7 +100,7 @@ impl Health {
         for peer in &context.peers {
             self.node(context, peer, newest_ms).await?;
         }
-        members(context).await?;
+        members(context, self.is_final).await?;
         outputs(context).await?;
         if !is_silent {
             context
@@ -200,7 +200,7 @@ impl Health {
 }
 
 /// Reports the members whose nodes are not asked. If a node does not say whose it is, that is unknown.
-async fn members(context: &Context<'_>) -> Result<(), Failure> {
+async fn members(context: &Context<'_>, is_final: bool) -> Result<(), Failure> {
     let asked: Option<Vec<u64>> = context.peers.iter().map(|it| it.member.get()).collect();
     let Some(asked) = asked.filter(|_| context.has_caught_up.get()) else {
         return Ok(());
@@ -228,6 +228,11 @@ async fn members(context: &Context<'_>) -> Result<(), Failure> {
         "no node of these members is compared, so a fork there would not show: {}. Add them to --node",
         names.join(", ")
     );
+    // Scripts that run the monitor once, often with one node, expect only events about the ledger.
+    if is_final {
+        context.console.note(&format!("warning: {message}"));
+        return Ok(());
+    }
     let details = json!({ "members": numbers, "institutions": names });
     context
         .raise((MemberNotCompared, &about), None, message, details)

@@ -38,7 +38,7 @@ pub struct Spike {
     pub reason: String,
     /// What the authority did for this reason on that day.
     pub counter: OrderCounter,
-    /// Changes on the median day of the period. Days without changes count.
+    /// Changes on the median of the period's other days, or 0 if it has none. Days without changes count.
     pub median: u64,
 }
 
@@ -68,17 +68,21 @@ fn of_counters(counters: &Counters, days: u64, unusual: Unusual) -> Vec<Spike> {
     for ((_, reason), counter) in counters {
         by_reason.entry(reason).or_default().push(counter.changed);
     }
-    let median = |reason: &str| {
+    // Without the day itself, which in a period of one or two days would be its own median.
+    let median = |reason: &str, own: u64| {
         let mut changed = by_reason.get(reason).cloned().unwrap_or_default();
         changed.resize(changed.len().max(usize::try_from(days).unwrap_or(0)), 0);
         changed.sort_unstable();
+        if let Ok(at) = changed.binary_search(&own) {
+            changed.remove(at);
+        }
         changed.get(changed.len() / 2).copied().unwrap_or(0)
     };
     let all = counters.iter().map(|((day, reason), counter)| Spike {
         day: *day,
         reason: reason.clone(),
         counter: *counter,
-        median: median(reason),
+        median: median(reason, counter.changed),
     });
     let Unusual { times, least } = unusual;
     let is_outlier = |spike: &Spike| {
@@ -119,13 +123,15 @@ mod tests {
         let spikes = found(&[100, 110, 1_317, 120, 130]);
         assert_eq!(spikes.len(), 1);
         assert_eq!((spikes[0].counter.changed, spikes[0].median), (1_317, 120));
+        assert_eq!(found(&[1_317]).len(), 1, "nothing shows that it is usual");
+        assert_eq!(found(&[5, 1_317]).len(), 1);
         assert!(found(&[1, 2, 50, 2, 1]).is_empty(), "few are no spike");
     }
 
     #[test]
     fn days_without_changes_count() {
         assert_eq!(of_counters(&counters(&[1_317]), 30, UNUSUAL).len(), 1);
-        assert!(of_counters(&counters(&[1_317]), 1, UNUSUAL).is_empty());
+        assert!(of_counters(&counters(&[1_317, 1_200]), 2, UNUSUAL).is_empty());
     }
 
     #[test]

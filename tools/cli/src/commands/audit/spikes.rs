@@ -39,7 +39,7 @@ struct SpikeView {
     orders: u64,
     changed: u64,
     rejected: u64,
-    /// Changes on the median day of the period. Days without changes count.
+    /// Changes on the median of the period's other days. Days without changes count.
     middle: u64,
     /// Whose day it is.
     days_of: String,

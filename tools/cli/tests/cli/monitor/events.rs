@@ -238,11 +238,18 @@ fn an_office_stays_watched_after_a_restricted_change_of_its_key() {
 }
 
 #[test]
-fn the_first_day_of_an_authority_is_not_unusual() {
+fn monitor_and_command_agree_about_the_first_day_of_an_authority() {
     let mut ledger = city();
     order(&mut ledger, CodeStatus::Yellow, 1..=150);
-    let run = Auditor::of(&ledger).once(&[&Node::for_auditors(&ledger).url], &[], 0);
-    assert!(run.all("unusual-day").is_empty());
+    let node = Node::for_auditors(&ledger);
+    let run = Auditor::of(&ledger).once(&[&node.url], &[], 0);
+    let event = &run.one("unusual-day")["details"];
+    let authority = event["authority"].as_str().unwrap();
+    let days = crate::command::json(&node.args(&["audit", "spikes", authority]));
+    assert_eq!(
+        [&days[0]["changed"], &days[0]["middle"]],
+        [&event["changed"], &event["median"]]
+    );
 }
 
 #[test]

@@ -192,11 +192,15 @@ pub(super) fn unusual_day(reporter: &Reporter<'_>, day: &Day, header: &v1::Heade
     };
     let (name, date) = (read::name_of(reporter.db, authority)?, date(day * DAY_MS));
     let (changed, median) = (spike.counter.changed, spike.median);
-    let message = format!(
-        "{name} has changed {} on {date} for the reason {reason}; the median of the last {} is {median}",
-        many(changed, "code"),
-        many(compared.days, "day")
-    );
+    let usual = match compared.days - 1 {
+        0 => "it has no earlier day to compare with".to_owned(),
+        earlier => format!(
+            "the median of the {} before is {median}",
+            many(earlier, "day")
+        ),
+    };
+    let codes = many(changed, "code");
+    let message = format!("{name} has changed {codes} on {date} for the reason {reason}; {usual}");
     let details = json!({
         "authority": authority, "day": date, "reason": reason, "changed": changed, "median": median,
     });
