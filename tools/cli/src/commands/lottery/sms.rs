@@ -78,7 +78,7 @@ pub async fn run(global: &Global, args: Sms) -> Result<(), Failure> {
         let named = unreachable.iter().take(MAX_NAMED).map(u64::to_string);
         let more = (unreachable.len() > MAX_NAMED).then(|| "… (-o json lists all)".to_owned());
         output::note(format_args!(
-            "warning: the list has no mobile number for these numbers; tell them in another way: {}",
+            "warning: the list has no valid mobile number for these numbers; tell them in another way: {}",
             named.chain(more).collect::<Vec<_>>().join(", ")
         ));
     }
