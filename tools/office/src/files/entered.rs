@@ -127,7 +127,7 @@ pub(crate) fn spelled<'a>(
         (Ok(identity), instead) => Ok((identity, instead)),
         (Err(_), Some(instead)) => Err(instead.told()),
         (Err(_), None) if spreadsheet::looks_rounded(cell.text) => Err(spreadsheet::ROUNDED.into()),
-        (Err(error), None) => Err(identity_problem::describe(&error)),
+        (Err(error), None) => Err(identity_problem::describe(&error, cell.text)),
     }
 }
 
@@ -143,7 +143,7 @@ pub fn holder(cell: Cell<'_>) -> Result<String, Both> {
     }
     holder_number(cell.text).map_err(|error| match spreadsheet::looks_rounded(cell.text) {
         true => spreadsheet::ROUNDED.into(),
-        false => identity_problem::describe(&error.into()),
+        false => identity_problem::describe(&error.into(), cell.text),
     })
 }
 

@@ -1,19 +1,98 @@
 //! Why a text is no valid identity, for the people who keep the list.
 
 use cairn_ledger::lottery::identity::IdentityError;
-use cairn_ledger::spelling::document::DocumentError;
-use cairn_ledger::spelling::resident_id::ResidentIdError;
+use cairn_ledger::spelling::document::{self, DocumentError};
+use cairn_ledger::spelling::document_number;
+use cairn_ledger::spelling::resident_id::{self, ResidentIdError};
 
-use crate::text::language::Both;
+use crate::text::language::{Both, Text};
+
+const OLD_NUMBER: Text = Text {
+    zh: "这是第一代身份证的 15 位旧号码；请填写本人现在身份证上的 18 位号码",
+    en: "this is an old resident-ID number of 15 digits, as on cards of the first generation; enter the \
+         18 characters on the person's current card",
+};
+const COMPANY: Text = Text {
+    zh: "这是单位的统一社会信用代码，不是个人的证件号码；请填写本人的证件号码",
+    en: "this is the unified social credit code of an organisation; enter the number of the person's own \
+         document",
+};
+/// The characters of a unified social credit code, in the order of their values (GB 32100).
+const CREDIT_CODE: &[u8] = b"0123456789ABCDEFGHJKLMNPQRTUWXY";
 
 /// The error in both languages: what is wrong, and behind a semicolon what to do, if that is not obvious.
-pub(crate) fn describe(error: &IdentityError) -> Both {
+pub(crate) fn describe(error: &IdentityError, written: &str) -> Both {
+    let number = document_number(written);
+    if is_old_number(&number) {
+        return OLD_NUMBER.into();
+    }
+    if is_credit_code(&number) {
+        return COMPANY.into();
+    }
+    if let (IdentityError::ResidentId(_), Some(kind)) = (error, other_document(written)) {
+        return Both::of(
+            format!(
+                "这像是{}的号码，而本次摇号只接受 18 位的身份证号；请填写本人的身份证号。要接受其他证件，须在发起摇号时选用相应的身份规则",
+                kind.zh
+            ),
+            format!(
+                "this looks like the number of {}, and this lottery takes only resident-ID numbers; enter \
+                 that of the person. Other documents need a lottery with the identity rule \"document\"",
+                kind.en
+            ),
+        );
+    }
     let zh = match error {
         IdentityError::Empty => "没有填写身份信息；请补上".to_owned(),
         IdentityError::ResidentId(error) => resident_id(error),
         IdentityError::Document(error) => document(error),
     };
     Both::of(zh, error.to_string())
+}
+
+/// Whether this is a number from before 1999, which has neither a century nor a check character.
+fn is_old_number(number: &str) -> bool {
+    let parts = number.split_at_checked(6).filter(|_| number.len() == 15);
+    let checked = parts.map(|(region, rest)| resident_id::check(&format!("{region}19{rest}0")));
+    matches!(checked, Some(Ok(()) | Err(ResidentIdError::Check)))
+}
+
+/// Codes without letters are left out: one in 31 mistyped resident-ID numbers would pass for one.
+fn is_credit_code(number: &str) -> bool {
+    let value = |byte| CREDIT_CODE.iter().position(|it| *it == byte);
+    let values: Option<Vec<usize>> = number.bytes().map(value).collect();
+    let Some((check, values)) = values.as_deref().and_then(<[_]>::split_last) else {
+        return false;
+    };
+    // The weights are the powers of three.
+    let sum = values
+        .iter()
+        .rev()
+        .fold(0_usize, |sum, value| (3 * sum + value) % 31);
+    values.len() == 17 && values.iter().any(|value| *value > 9) && (sum + check).is_multiple_of(31)
+}
+
+/// The kind of document whose numbers have this form.
+fn other_document(written: &str) -> Option<Text> {
+    let number = document::number(written).ok()?;
+    let letters = number.bytes().take_while(u8::is_ascii_uppercase).count();
+    let (zh, en) = match (letters, number.len()) {
+        (3, 15) => (
+            "旧版外国人永久居留身份证",
+            "a permanent residence card from before 2023",
+        ),
+        (1, 9) if number.starts_with(['H', 'M']) => (
+            "港澳居民来往内地通行证或护照",
+            "a travel permit for Hong Kong and Macao, or of a passport",
+        ),
+        (0, 8) => ("台湾居民来往大陆通行证", "a travel permit for Taiwan"),
+        (_, 7..=9) => (
+            "护照或其他旅行证件",
+            "a passport or another travel document",
+        ),
+        _ => return None,
+    };
+    Some(Text { zh, en })
 }
 
 fn resident_id(error: &ResidentIdError) -> String {
@@ -49,6 +128,41 @@ fn document(error: &DocumentError) -> String {
         DocumentError::Unknown => {
             "这不是身份证、护照、港澳台居民来往内地（大陆）通行证或永久居留身份证的号码；请对照原件"
                 .to_owned()
+        }
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use cairn_ledger::lottery::identity::IdentityRule::{Document, ResidentId};
+
+    use crate::files::entered::{Cell, holder, identity};
+
+    #[test]
+    fn a_number_of_another_kind_is_called_what_it_is() {
+        for (number, what) in [
+            ("690101600102108", "old resident-ID number"),
+            ("91690101MA0000001T", "social credit code"),
+            ("690101601302108", "has 18 characters, this has 15"),
+            ("690202196909171072", "mistyped"),
+        ] {
+            let cell = Cell::typed(number);
+            let errors = [ResidentId, Document].map(|rule| identity(cell, rule).unwrap_err());
+            assert!(errors[0].en.contains(what), "{number}: {errors:?}");
+            assert_eq!(errors[0], errors[1]);
+        }
+        let old = holder(Cell::typed("690101600102108")).unwrap_err();
+        assert!(old.en.contains("old resident-ID number"), "{old:?}");
+        for (number, what) in [
+            ("E00000042", "a passport or"),
+            ("H0000004201", "Hong Kong and Macao"),
+            ("00000042", "Taiwan"),
+            ("UTO690160010210", "permanent residence card"),
+            ("69010119600101107", "has 18 characters, this has 17"),
+        ] {
+            let error = identity(Cell::typed(number), ResidentId).unwrap_err();
+            assert!(error.en.contains(what), "{number}: {error:?}");
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use cairn_ledger::spelling::name::name;
 use csv::StringRecord;
 
 use super::error::TableError;
@@ -23,6 +24,8 @@ pub(super) enum Origin<'a> {
 pub struct Rows<'a> {
     origin: Origin<'a>,
     header: &'a Header,
+    /// For each column, its name and its name without that of its group, both normalised.
+    names: Vec<Vec<String>>,
     /// Whether the header names several columns.
     has_several: bool,
     /// Those of the last row. Empty in a text file.
@@ -36,6 +39,7 @@ impl<'a> Rows<'a> {
         Rows {
             origin,
             header,
+            names: header.names.iter().map(|it| spellings(it)).collect(),
             has_several: header.named() > 1,
             marks: Vec::new(),
             empty: 0,
@@ -72,20 +76,11 @@ impl<'a> Rows<'a> {
     /// A field of the `row` that was read last, for the checks of [`entered`](crate::entered).
     pub fn cell<'r>(&self, row: &'r StringRecord, column: usize) -> Cell<'r> {
         let text = row.get(column).unwrap_or_default();
-        let name = self
-            .header
-            .names
-            .get(column)
-            .filter(|name| !name.is_empty());
-        // The name of a column may begin with that of its group.
-        let is_name = |name: &String| {
-            let own = name.rsplit_once(' ').filter(|(_, own)| !own.is_ascii());
-            name.eq_ignore_ascii_case(text.trim()) || own.is_some_and(|(_, own)| own == text.trim())
-        };
+        let names = self.names.get(column).map_or(&[][..], Vec::as_slice);
         Cell {
             text,
             is_date: self.has(column, Marks::DATE),
-            is_header: name.is_some_and(is_name),
+            is_header: is_among(names, text),
             is_title: self.is_title(row),
         }
     }
@@ -107,4 +102,22 @@ impl<'a> Rows<'a> {
         let is_wide = self.has(at, Marks::WIDE) && self.header.is_wide.get(at) != Some(&true);
         is_wide || totals::is_title(text, self.has_several)
     }
+}
+
+/// The name of a column may begin with that of its group.
+fn spellings(column: &str) -> Vec<String> {
+    let own = column.rsplit_once(' ').map(|(_, own)| own);
+    let all = [column]
+        .into_iter()
+        .chain(own.filter(|own| !own.is_ascii()));
+    all.map(name).filter(|it| !it.is_empty()).collect()
+}
+
+/// Whether a value is one of these names, after the widest normalisation that an identity gets. In joined
+/// files, a header begins with a byte order mark, which also keeps its quotation marks from being removed.
+fn is_among(names: &[String], value: &str) -> bool {
+    // Normalising takes time, and most values have digits, unlike most names.
+    let has_digit = |text: &str| text.bytes().any(|byte| byte.is_ascii_digit());
+    let may_be = |it: &String| has_digit(it) || !has_digit(value);
+    names.iter().any(may_be) && names.contains(&name(value))
 }

@@ -231,3 +231,19 @@ fn the_largest_list_is_read_and_no_larger_one() {
     let error = read(4).unwrap_err().to_string();
     assert!(error.contains("4,000,000 rows"), "{error}");
 }
+
+#[test]
+fn the_header_of_a_joined_file_is_recognised_in_any_spelling() {
+    for (again, is_header) in [
+        ("\u{feff}姓名", true),
+        ("\u{feff}\"姓名\"", true),
+        ("姓\u{3000}名", true),
+        ("姓名甲", false),
+    ] {
+        let list = format!("\u{feff}姓名,tier\n{again},tier\n");
+        let table = Table::from_bytes(list.as_bytes(), None).unwrap();
+        let (mut rows, mut row) = (table.body().unwrap(), StringRecord::new());
+        rows.next_row(&mut row).unwrap();
+        assert_eq!(rows.cell(&row, 0).is_header, is_header, "{again}");
+    }
+}
