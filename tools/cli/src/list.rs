@@ -18,7 +18,7 @@ pub struct Workbook {
     #[arg(long, value_name = "PARTS", value_parser = included)]
     include: Vec<List<Part>>,
     /// What does not count in a workbook: the parts of --include, formulas (without a result),
-    /// unknown-formats, number-formats. This takes precedence over --include
+    /// unknown-formats, number-formats, corrections. This takes precedence over --include
     #[arg(long, value_name = "PARTS", value_parser = left_out)]
     leave_out: Vec<List<Part>>,
 }

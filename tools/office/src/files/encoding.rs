@@ -2,6 +2,8 @@
 
 use cairn_platform::text_file::{self, Charset};
 
+use crate::files::workbook::markup;
+
 /// The character encoding of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Encoding {
@@ -57,13 +59,7 @@ pub(crate) fn decode(bytes: Vec<u8>, named: Option<Encoding>) -> Result<(String,
         (None, Some(Encoding::Gb18030)) => Charset::Gb18030,
         (None, None) => text_file::detect(&bytes),
     };
-    // Markup is ASCII in every encoding.
-    let markup = bytes
-        .iter()
-        .take(1 << 10)
-        .filter(|byte| matches!(byte, 1..0x80));
-    let markup: String = markup.map(|byte| char::from(*byte)).collect();
-    if is_web_page(&markup) {
+    if is_web_page(&markup(&bytes)) {
         return Err(NoText::WebPage);
     }
     let invalid = NoText::Invalid(named.map_or(charset.name(), Encoding::name));
@@ -79,8 +75,7 @@ pub(crate) fn decode(bytes: Vec<u8>, named: Option<Encoding>) -> Result<(String,
     Ok((text, is_guess))
 }
 
-fn is_web_page(beginning: &str) -> bool {
-    let text = beginning.trim_start().to_ascii_lowercase();
+fn is_web_page(text: &str) -> bool {
     let marks = [
         "<html",
         "<!doctype",
@@ -90,5 +85,9 @@ fn is_web_page(beginning: &str) -> bool {
         "<head",
         "mime-version:",
     ];
-    marks.iter().any(|mark| text.starts_with(mark))
+    // Exports are often only a part of a page, which may begin with any element.
+    let is_part = ["</", "<table", "<tr", "<br", "<style"]
+        .iter()
+        .any(|tag| text.contains(tag));
+    marks.iter().any(|mark| text.starts_with(mark)) || text.starts_with('<') && is_part
 }

@@ -38,6 +38,9 @@ pub enum Part {
     /// All number formats. Nobody is asked about them. Leave them out for a list that an earlier release has
     /// registered, which read 000123 as 123.
     NumberFormats,
+    /// The corrections of the reader since release cb65fe7f. Nobody is asked about them. Leave them out for a
+    /// list that this release has registered, which read `A-301` under the format `"A-"General` as `A-`.
+    Corrections,
 }
 
 impl Part {
@@ -50,6 +53,7 @@ impl Part {
         Part::Formulas,
         Part::UnknownFormats,
         Part::NumberFormats,
+        Part::Corrections,
     ];
 
     /// A stable name, such as `hidden-rows`.
@@ -62,6 +66,7 @@ impl Part {
             Part::Formulas => "formulas",
             Part::UnknownFormats => "unknown-formats",
             Part::NumberFormats => "number-formats",
+            Part::Corrections => "corrections",
         }
     }
 

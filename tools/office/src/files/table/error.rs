@@ -82,7 +82,7 @@ impl TableError {
             TableError::NoText(NoText::Invalid(name)) => {
                 format!("这不是有效的 {name} 文本；请另存为“CSV UTF-8”")
             }
-            TableError::Workbook(error) => error.in_chinese().to_owned(),
+            TableError::Workbook(error) => error.in_chinese(),
             TableError::Guessed { column, values } => format!(
                 "文件不是 UTF-8 编码；按 GB18030 读取时，“{column}”一列开头是 {values}。如果不对，请另存为“CSV UTF-8”"
             ),

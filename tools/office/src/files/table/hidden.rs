@@ -58,6 +58,7 @@ fn name_of(part: Part) -> Text {
         Part::Formulas => ("没有保存结果的公式", "formulas without a stored result"),
         Part::UnknownFormats => ("无法按显示读取的格式", "formats that cannot be applied"),
         Part::NumberFormats => ("数字格式", "number formats"),
+        Part::Corrections => ("对读取方式的更正", "corrections of the reader"),
     };
     Text { zh, en }
 }
@@ -143,7 +144,7 @@ fn find(workbook: &Workbook, part: Part) -> Option<Both> {
                 place.map_or_else(String::clone, Cell::name)
             }))
         }
-        Part::NumberFormats => None,
+        Part::NumberFormats | Part::Corrections => None,
     }
 }
 

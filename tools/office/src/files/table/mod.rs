@@ -7,7 +7,9 @@
 //!
 //! - Sources: `text`, and `sheet` with `hidden`, which asks the questions.
 //! - For both: `header`, `rows`, `error`.
+//! - For comparisons with other programs: `cells`.
 
+mod cells;
 mod error;
 mod header;
 mod hidden;
@@ -29,9 +31,11 @@ use self::rows::Origin;
 use self::sheet::Workbook;
 use self::text::{DELIMITERS, Text};
 use crate::files::encoding::Encoding;
-use crate::files::workbook::{self, Numbers, WorkbookError};
+use crate::files::workbook::{self, Mode, Numbers, WorkbookError};
 use crate::text::language::Both;
 
+#[doc(hidden)]
+pub use self::cells::cells_as_json;
 pub use self::error::TableError;
 pub use self::hidden::{Asked, Question};
 pub use self::rows::Rows;
@@ -76,6 +80,9 @@ impl Table {
     }
 
     fn new(bytes: Vec<u8>, named: Option<Encoding>, reading: Reading) -> Result<Table, TableError> {
+        if let Some(other) = workbook::by_beginning(&bytes) {
+            return Err(other.into());
+        }
         let skipped = reading.skipped().clone();
         let source = match workbook::is_workbook(&bytes) {
             true => Source::Sheet(Box::new(open(&bytes, reading)?)),
@@ -338,7 +345,14 @@ fn open(bytes: &[u8], reading: Reading) -> Result<Workbook, TableError> {
         true => Numbers::Stored,
         false => Numbers::Shown,
     };
-    let book = workbook::read(bytes, numbers)?;
+    let is_corrected = !reading.leaves_out(Part::Corrections);
+    let book = workbook::read(
+        bytes,
+        Mode {
+            numbers,
+            is_corrected,
+        },
+    )?;
     let sheets = &book.sheets;
     if sheets.is_empty() {
         return Err(TableError::Empty);

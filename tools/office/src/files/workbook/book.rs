@@ -98,6 +98,19 @@ pub(crate) fn column_name(column: u16) -> String {
 /// Rows or columns.
 pub(super) type Span = RangeInclusive<u32>;
 
+/// The name of a range, such as A2:D9.
+pub(super) fn range_name(rows: &Span, columns: &Span) -> String {
+    let name = |row: &u32, column: &u32| {
+        let column = u16::try_from(*column).unwrap_or(u16::MAX);
+        format!("{}{}", column_name(column), u64::from(*row) + 1)
+    };
+    format!(
+        "{}:{}",
+        name(rows.start(), columns.start()),
+        name(rows.end(), columns.end())
+    )
+}
+
 /// A sheet.
 #[derive(Debug, Default)]
 pub(crate) struct Sheet {

@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use crate::text::language::Both;
+use crate::text::language::{Both, Text};
 
 /// Why a workbook cannot be read.
 #[derive(Debug, thiserror::Error)]
@@ -13,9 +13,26 @@ pub enum WorkbookError {
          save the sheet as \"CSV UTF-8\""
     )]
     Unreadable(String),
-    /// The file is encrypted.
-    #[error("this workbook has a password; remove it, or save the sheet as \"CSV UTF-8\"")]
+    /// The file is encrypted. Excel also does that with a fixed password, to protect a workbook's structure.
+    #[error(
+        "this workbook is encrypted: it has a password or, if it opens without one, it is protected \
+         against changes; remove the password or the protection (Review, Protect Workbook), or save \
+         the sheet as \"CSV UTF-8\""
+    )]
     Password,
+    /// The file is a list in a format that is not read.
+    #[error(
+        "this is {}, whatever the file is called; open it in a spreadsheet program, and save it as .xlsx",
+        .0.en
+    )]
+    OtherFormat(Text),
+    /// The file is something else than a list.
+    #[error(
+        "this is {}, whatever the file is called; take the list out of it, or ask for the list as a \
+         workbook or a CSV file",
+        .0.en
+    )]
+    NoWorkbook(Text),
     /// The file unpacks to more than any list needs.
     #[error(
         "this workbook is too large: it unpacks to more than the largest list, of 4,000,000 rows, needs; \
@@ -29,17 +46,27 @@ pub enum WorkbookError {
 
 impl WorkbookError {
     /// The message in Chinese.
-    pub(crate) fn in_chinese(&self) -> &str {
-        match self {
+    pub(crate) fn in_chinese(&self) -> String {
+        let text = match self {
             WorkbookError::Unreadable(_) => {
                 "无法读取这个工作簿；请用表格软件打开后重新保存，或另存为“CSV UTF-8”"
             }
-            WorkbookError::Password => "这个工作簿设有密码；请取消密码，或另存为“CSV UTF-8”",
+            WorkbookError::Password => {
+                "这个工作簿已加密：设有密码；如果不用密码就能打开，则是设置了“保护工作簿”。请取消密码或保护（审阅、保护工作簿），或另存为“CSV UTF-8”"
+            }
+            WorkbookError::OtherFormat(what) => {
+                &format!("这个文件其实是{}；请用表格软件打开，另存为 .xlsx", what.zh)
+            }
+            WorkbookError::NoWorkbook(what) => &format!(
+                "这个文件其实是{}；请从中取出名单，或索取工作簿或 CSV 格式的名单",
+                what.zh
+            ),
             WorkbookError::TooLarge => {
                 "这个工作簿太大，超过了最大名单（400 万行）所需；请删掉不需要的工作表和列，或另存为“CSV UTF-8”"
             }
             WorkbookError::Undecided(question) => &question.zh,
-        }
+        };
+        text.to_owned()
     }
 }
 

@@ -13,11 +13,15 @@ pub(super) enum Value<'a> {
     Number(f64),
     /// A text, and the marks of its parts.
     Text(&'a str, Marks),
+    /// A date as in ISO 8601.
+    Date(&'a str),
     /// The shared string with this index.
     Shared(usize),
     Truth(bool),
     /// An error, by its number in binary files.
     Error(u8),
+    /// An error, by its name. No format applies to it.
+    NamedError(&'a str),
     /// A formula without a result.
     Uncomputed,
 }
@@ -43,6 +47,11 @@ impl Looks {
             general: (Rc::new(Format::new(built_in(0), calendar)), Marks::NONE),
             strings: Vec::new(),
         }
+    }
+
+    /// See [`Mode::is_corrected`](super::Mode::is_corrected).
+    pub fn is_corrected(&self) -> bool {
+        self.calendar.mode.is_corrected
     }
 
     /// Defines a number format, before the styles that use it.
@@ -92,6 +101,11 @@ impl Looks {
                 let stored = book.store(text)?;
                 formatted(book, (stored, marks))?
             }
+            Value::Date(text) => {
+                let (shown, marks) = format.date(text);
+                (book.store(shown.as_deref().unwrap_or(text))?, marks)
+            }
+            Value::NamedError(name) => (book.store(name)?, Marks::NONE),
             Value::Shared(index) => {
                 let string = self.strings.get(index);
                 formatted(book, *string.ok_or_else(|| damaged("a text is missing"))?)?

@@ -3,9 +3,10 @@
 //!
 //! The file formats are read here, because libraries for them return values without their looks: for most
 //! formats they know neither hidden rows nor number formats, and they allocate a sheet's whole rectangle.
-//! Containers, XML and number formats are left to libraries.
+//! Containers, XML and calendars are left to libraries. `tools/office/libreoffice` compares the result with
+//! what LibreOffice shows.
 //!
-//! - The result: `book`, with `look` (fonts) and `number_format`; `error`.
+//! - The result: `book`, with `look` (fonts) and `number_format`; `error`, with `other_files`.
 //! - Containers: `package` (ZIP and XML), `binary` (fields of records).
 //! - File formats: `xlsx` with `xlsx_styles`, `xlsb`, `xls` with `xls_text`, `ods`.
 
@@ -15,7 +16,11 @@ mod error;
 mod look;
 mod number_format;
 mod ods;
+mod other_files;
 mod package;
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests;
 mod xls;
 mod xls_text;
 mod xlsb;
@@ -24,7 +29,8 @@ mod xlsx_styles;
 
 pub(crate) use book::{Book, Cell, Marks, Sheet, column_name};
 pub use error::WorkbookError;
-pub(crate) use number_format::Numbers;
+pub(crate) use number_format::{Mode, Numbers};
+pub(crate) use other_files::{by_beginning, markup};
 
 use package::Package;
 
@@ -39,17 +45,23 @@ pub(crate) fn is_workbook(bytes: &[u8]) -> bool {
 }
 
 /// Reads all sheets that have content.
-pub(crate) fn read(bytes: &[u8], numbers: Numbers) -> Result<Book, WorkbookError> {
+pub(crate) fn read(bytes: &[u8], mode: Mode) -> Result<Book, WorkbookError> {
     if bytes.starts_with(COMPOUND) {
-        return xls::read(bytes, numbers);
+        return xls::read(bytes, mode);
     }
-    let mut package = Package::open(bytes)?;
-    if package.has(ods::CONTENT) {
-        return ods::read(&mut package, numbers);
+    let mut package = Package::open(bytes, mode.is_corrected)?;
+    if package.has(ods::CONTENT) || package.has(ods::ENCRYPTED) {
+        return ods::read(&mut package, mode);
     }
     let parts = package.parts()?;
+    let is_other = ["word/", "ppt/", "visio/"]
+        .iter()
+        .any(|it| parts.workbook.starts_with(it));
+    if is_other || !package.has(&parts.workbook) && !package.has("xl/styles.xml") {
+        return Err(other_files::by_parts(|name| package.has(name)));
+    }
     match parts.workbook.ends_with(".bin") {
-        true => xlsb::read(&mut package, &parts, numbers),
-        false => xlsx::read(&mut package, &parts, numbers),
+        true => xlsb::read(&mut package, &parts, mode),
+        false => xlsx::read(&mut package, &parts, mode),
     }
 }

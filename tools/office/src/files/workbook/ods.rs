@@ -3,19 +3,22 @@
 use std::collections::HashMap;
 
 use super::book::{Book, ITEM, Marks, Stored};
-use super::error::{Result, WorkbookError, damaged};
-use super::number_format::{Numbers, general, is_rounded};
+use super::error::{Result, WorkbookError};
+use super::number_format::{Mode, Numbers, general, is_rounded};
+use super::other_files;
 use super::package::{MAX_PIECE, Node, Package, Tag, append};
 
 /// The part with the sheets.
 pub(super) const CONTENT: &str = "content.xml";
+/// The only part with content, if the file is encrypted as a whole.
+pub(super) const ENCRYPTED: &str = "encrypted-package";
 /// The part with the styles that have names for people.
 const STYLES: &str = "styles.xml";
 const MANIFEST: &str = "META-INF/manifest.xml";
 /// Maximum number of styles through which one inherits.
 const MAX_PARENTS: usize = 16;
 
-pub(super) fn read(package: &mut Package<'_>, numbers: Numbers) -> Result<Book> {
+pub(super) fn read(package: &mut Package<'_>, mode: Mode) -> Result<Book> {
     if package.has(MANIFEST) {
         package.walk(MANIFEST, |node| match node {
             Node::Open("encryption-data", _) => Err(WorkbookError::Password),
@@ -23,16 +26,17 @@ pub(super) fn read(package: &mut Package<'_>, numbers: Numbers) -> Result<Book> 
         })?;
     }
     let mut reader = Reader {
-        is_as_stored: numbers == Numbers::Stored,
+        is_as_stored: mode.numbers == Numbers::Stored,
+        is_corrected: mode.is_corrected,
         ..Reader::default()
     };
     if package.has(STYLES) {
         package.walk(STYLES, |node| reader.styles.take(node, &mut reader.book))?;
     }
     package.walk(CONTENT, |node| reader.take(node))?;
-    match reader.is_spreadsheet {
-        true => Ok(reader.book),
-        false => Err(damaged("it has no sheet")),
+    match reader.body.as_deref() {
+        Some("spreadsheet") => Ok(reader.book),
+        other => Err(other_files::by_body(other.unwrap_or_default())),
     }
 }
 
@@ -129,7 +133,10 @@ struct OpenCell {
 #[derive(Debug, Default)]
 struct Reader {
     is_as_stored: bool,
-    is_spreadsheet: bool,
+    is_corrected: bool,
+    /// The element that says what kind of document this is.
+    body: Option<String>,
+    is_in_body: bool,
     book: Book,
     styles: Styles,
     /// Name of the current sheet, and whether it is hidden.
@@ -158,8 +165,20 @@ impl Reader {
             Node::Open(..) if self.aside > 0 => self.aside += 1,
             Node::Close(_) if self.aside > 0 => self.aside -= 1,
             Node::Text(_) if self.aside > 0 => {}
+            // A heading is a paragraph, too, and lists consist of paragraphs.
+            Node::Open("h", tag) if self.is_corrected => self.take(Node::Open("p", tag))?,
+            Node::Close("h") if self.is_corrected => self.take(Node::Close("p"))?,
+            Node::Open("list" | "list-item", _) if self.is_corrected => {}
+            Node::Open("annotation" | "ruby-text" | "frame" | "note", _) if self.is_corrected => {
+                self.aside = 1
+            }
             Node::Open(name, _) if is_in_cell && name != "p" || name == "shapes" => self.aside = 1,
-            Node::Open("spreadsheet", _) => self.is_spreadsheet = true,
+            Node::Open("body", _) => self.is_in_body = true,
+            Node::Open(name, _)
+                if self.body.is_none() && (name == "spreadsheet" || self.is_in_body) =>
+            {
+                self.body = Some(name.to_owned());
+            }
             Node::Open("table", tag) => {
                 let style = tag.get("style-name").unwrap_or_default();
                 let name = tag.get("name").unwrap_or_default().into_owned();

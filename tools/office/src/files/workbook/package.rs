@@ -68,6 +68,10 @@ pub(super) struct Parts {
 impl Parts {
     /// The path of the sheet with this id. None if it has no cells, like a chart.
     pub fn sheet(&self, id: &str) -> Result<Option<&str>> {
+        // Old modules of macros are listed as sheets without a part.
+        if id.is_empty() {
+            return Ok(None);
+        }
         let link = self.links.get(id);
         let (kind, path) = link.ok_or_else(|| damaged("a sheet is missing"))?;
         Ok(Some(path.as_str()).filter(|_| kind != "chartsheet" && kind != "dialogsheet"))
@@ -80,10 +84,13 @@ pub(super) struct Package<'a> {
     /// The index of each part, by its name in lower case.
     names: HashMap<String, usize>,
     unpacked: u64,
+    /// Whether extensions are skipped that have a fallback (ECMA-376, part 3). If both are read, a font or a
+    /// style counts twice, and cells get the wrong ones.
+    skips_choices: bool,
 }
 
 impl<'a> Package<'a> {
-    pub fn open(bytes: &'a [u8]) -> Result<Package<'a>> {
+    pub fn open(bytes: &'a [u8], skips_choices: bool) -> Result<Package<'a>> {
         let archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
         let names = archive.file_names().enumerate();
         let names = names.filter_map(|(at, name)| Some((key(&name.ok()?), at)));
@@ -91,6 +98,7 @@ impl<'a> Package<'a> {
             names: names.collect(),
             archive,
             unpacked: 0,
+            skips_choices,
         })
     }
 
@@ -122,6 +130,16 @@ impl<'a> Package<'a> {
         name: &str,
         mut visit: impl FnMut(Node<'_>) -> Result<()>,
     ) -> Result<()> {
+        let (skips_choices, mut choices) = (self.skips_choices, 0_usize);
+        let mut visit = |node: Node<'_>| {
+            match node {
+                Node::Open("Choice", _) if skips_choices => choices += 1,
+                Node::Close("Choice") if choices > 0 => choices -= 1,
+                _ if choices > 0 => {}
+                _ => return visit(node),
+            }
+            Ok(())
+        };
         let mut reader = quick_xml::Reader::from_reader(self.part(name)?);
         let mut buffer = Vec::new();
         let mut depth = 0;

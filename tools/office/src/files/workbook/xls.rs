@@ -2,14 +2,15 @@
 
 use std::io::{Cursor, Read as _};
 
-use encoding_rs::{Encoding, WINDOWS_1252};
+use encoding_rs::WINDOWS_1252;
 
 use super::binary::Fields;
-use super::book::{Book, ITEM, Marks};
+use super::book::{Book, ITEM, Marks, range_name};
 use super::error::{Result, WorkbookError, damaged};
 use super::look::{Formulas, Looks, Value};
-use super::number_format::{Calendar, Numbers};
-use super::xls_text::Record;
+use super::number_format::{Calendar, Mode};
+use super::other_files::{self, OLD_EXCEL};
+use super::xls_text::{CodePage, Record};
 
 const FORMULA: u16 = 0x0006;
 const END: u16 = 0x000a;
@@ -25,6 +26,8 @@ const STYLE: u16 = 0x00e0;
 const MERGED: u16 = 0x00e5;
 const STRINGS: u16 = 0x00fc;
 const SHARED_LABEL: u16 = 0x00fd;
+const CONDITIONAL: u16 = 0x01b0;
+const CONDITION: u16 = 0x01b1;
 const COMPUTED_BY: u16 = 0x01c1;
 const NUMBER: u16 = 0x0203;
 const LABEL: u16 = 0x0204;
@@ -34,6 +37,10 @@ const ROW: u16 = 0x0208;
 const SHORT_NUMBER: u16 = 0x027e;
 const FORMAT: u16 = 0x041e;
 const BEGIN: u16 = 0x0809;
+/// Cells of Excel 4 and earlier, which some programs write into later files.
+const OLD_CELLS: [u16; 6] = [0x0002, 0x0003, 0x0004, 0x0005, 0x0206, 0x0406];
+/// What the first record of a workbook says, unlike that of a single sheet.
+const WORKBOOK: u16 = 0x0005;
 
 /// The version of Excel 97 and later, which have Unicode.
 const UNICODE_VERSION: u16 = 0x0600;
@@ -42,7 +49,7 @@ const MIN_HEIGHT: u16 = 40;
 /// The same for the width of a column, in 256ths of a character.
 const MIN_WIDTH: u16 = 128;
 
-pub(super) fn read(bytes: &[u8], numbers: Numbers) -> Result<Book> {
+pub(super) fn read(bytes: &[u8], mode: Mode) -> Result<Book> {
     let mut file = cfb::CompoundFile::open(Cursor::new(bytes)).map_err(damaged)?;
     if file.exists("/EncryptedPackage") {
         return Err(WorkbookError::Password);
@@ -52,18 +59,24 @@ pub(super) fn read(bytes: &[u8], numbers: Numbers) -> Result<Book> {
     } else {
         "/Book"
     };
+    if !file.exists(name) {
+        return Err(other_files::by_streams(|name| file.exists(name)));
+    }
     let mut stream = Vec::new();
-    let opened = file
-        .open_stream(name)
-        .map_err(|_| damaged("it has no sheet"))?;
+    let opened = file.open_stream(name).map_err(damaged)?;
     let read = opened.take(bytes.len() as u64).read_to_end(&mut stream);
     read.map_err(damaged)?;
     let mut book = Book::default();
-    let globals = Globals::read(Fields(&stream), &mut book, numbers)?;
+    let globals = Globals::read(Fields(&stream), &mut book, mode)?;
     // Sheets do not overlap, so together they have no more records than fit into the file.
     let mut records = stream.len() / 4;
     for (start, name, is_hidden) in &globals.sheets {
         let first = Record::first(Fields(&stream).after(*start)?)?;
+        if first.kind != BEGIN && mode.is_corrected {
+            return Err(damaged(format_args!(
+                "the sheet \"{name}\" is not where the file says"
+            )));
+        }
         globals.read_sheet(first, &mut book, &mut records)?;
         book.end_sheet(name.clone(), *is_hidden)?;
     }
@@ -74,7 +87,7 @@ pub(super) fn read(bytes: &[u8], numbers: Numbers) -> Result<Book> {
 struct Globals {
     looks: Looks,
     /// The encoding of texts, unless they are Unicode.
-    code_page: Option<&'static Encoding>,
+    code_page: Option<CodePage>,
     /// Where each sheet begins, its name, and whether it is hidden.
     sheets: Vec<(usize, String, bool)>,
     /// Whether the file says that a program has computed its formulas.
@@ -90,14 +103,33 @@ fn font(fonts: &[Font], index: u16) -> Font {
     fonts.get(at).copied().unwrap_or((false, u16::MAX))
 }
 
+/// Whether the rule of a conditional format strikes out, hides or changes a text (MS-XLS: CF, DXFN, DXFFntD).
+fn changes_text(rule: Fields<'_>) -> Result<bool> {
+    let parts = rule.after(6)?.u32()?;
+    let has = |bit: u32| parts >> bit & 1 != 0;
+    let (has_number_format, has_font, has_fill) = (has(25), has(26), has(29));
+    if has_number_format || !has_font {
+        return Ok(has_number_format);
+    }
+    let font = rule.after(12)?;
+    let is_struck = font.after(68)?.u8()? & !font.after(88)?.u8()? & 0x80 != 0;
+    let is_white = matches!(font.after(80)?.u32()?, 1 | 9);
+    Ok(is_struck || is_white && !has_fill)
+}
+
 impl Globals {
-    fn read(stream: Fields<'_>, book: &mut Book, numbers: Numbers) -> Result<Globals> {
+    fn read(stream: Fields<'_>, book: &mut Book, mode: Mode) -> Result<Globals> {
         let mut record = Record::first(stream)?;
-        if record.kind != BEGIN {
-            return Err(damaged("it has an unknown format"));
+        match record.kind {
+            BEGIN if record.fields.after(2)?.u16()? == WORKBOOK || !mode.is_corrected => {}
+            BEGIN | 0x0009 | 0x0209 | 0x0409 => return Err(OLD_EXCEL),
+            _ => return Err(damaged("it has an unknown format")),
         }
         let is_old = record.fields.u16()? < UNICODE_VERSION;
-        let mut code_page = is_old.then_some(WINDOWS_1252);
+        let mut code_page = is_old.then_some(CodePage {
+            encoding: WINDOWS_1252,
+            is_doubted: mode.is_corrected,
+        });
         let (mut fonts, mut formats, mut styles) = (Vec::new(), Vec::new(), Vec::new());
         let (mut sheets, mut strings) = (Vec::new(), None);
         let (mut is_from_1904, mut is_computed) = (false, false);
@@ -112,11 +144,21 @@ impl Globals {
                 DATE_1904 => is_from_1904 = fields.u16()? == 1,
                 COMPUTED_BY => is_computed = true,
                 CODE_PAGE if is_old => {
-                    code_page = codepage::to_encoding(fields.u16()?).or(code_page)
+                    let stated = codepage::to_encoding(fields.u16()?).map(|encoding| CodePage {
+                        encoding,
+                        is_doubted: false,
+                    });
+                    code_page = stated.or(code_page);
                 }
                 FONT => {
                     let mut fields = fields.after(2)?;
                     fonts.push((fields.u16()? & 8 != 0, fields.u16()?));
+                    // The character set of a font, such as a Chinese one, overrides a western code page.
+                    let is_eastern = matches!(fields.0.get(6), Some(128..=238));
+                    if let Some(page) = code_page.as_mut().filter(|it| it.encoding == WINDOWS_1252)
+                    {
+                        page.is_doubted |= is_eastern && mode.is_corrected;
+                    }
                 }
                 FORMAT => {
                     let id = record.fields.u16()?;
@@ -146,10 +188,7 @@ impl Globals {
                 _ => {}
             }
         }
-        let mut looks = Looks::new(Calendar {
-            numbers,
-            is_from_1904,
-        });
+        let mut looks = Looks::new(Calendar { mode, is_from_1904 });
         for (id, code) in formats {
             looks.add_format(book, id.into(), &code)?;
         }
@@ -188,6 +227,9 @@ impl Globals {
         let mut awaited = None;
         // Charts in a sheet begin and end like sheets.
         let mut depth = 1;
+        // The range of the conditional format whose rules follow.
+        let mut range = None;
+        let is_corrected = self.looks.is_corrected();
         while depth > 0 {
             record = record.next()?;
             *records = records.checked_sub(1).ok_or(WorkbookError::TooLarge)?;
@@ -216,6 +258,17 @@ impl Globals {
                         book.merge(next()?..=next()?, next()?..=next()?)?;
                     }
                 }
+                CONDITIONAL if is_corrected => {
+                    let mut fields = fields.after(4)?;
+                    let mut next = || fields.u16().map(u32::from);
+                    range = Some(range_name(&(next()?..=next()?), &(next()?..=next()?)));
+                }
+                CONDITION if changes_text(fields).unwrap_or(true) => {
+                    range
+                        .take()
+                        .map_or(Ok(()), |range| book.add_conditional(range))?;
+                }
+                kind if is_corrected && OLD_CELLS.contains(&kind) => return Err(OLD_EXCEL),
                 FORMULA_TEXT => {
                     let len = record.fields.u16()?;
                     let (text, _) = record.text(len, self.code_page)?;
@@ -231,7 +284,16 @@ impl Globals {
                 _ => {}
             }
         }
+        self.give_up(&mut awaited, book)?;
         formulas.end(book, &self.looks, self.is_computed)
+    }
+
+    /// Adds a formula whose text has not followed it.
+    fn give_up(&self, awaited: &mut Option<((u32, u32), usize)>, book: &mut Book) -> Result<()> {
+        match awaited.take_if(|_| self.looks.is_corrected()) {
+            Some((at, style)) => self.looks.put(book, at, style, Value::Uncomputed),
+            None => Ok(()),
+        }
     }
 
     fn read_cell(
@@ -241,6 +303,7 @@ impl Globals {
         formulas: &mut Formulas,
         awaited: &mut Option<((u32, u32), usize)>,
     ) -> Result<()> {
+        self.give_up(awaited, book)?;
         let fields = &mut record.fields;
         let mut at = (u32::from(fields.u16()?), u32::from(fields.u16()?));
         let mut style = usize::from(fields.u16()?);

@@ -4,9 +4,18 @@ use encoding_rs::Encoding;
 
 use super::binary::{Fields, units};
 use super::error::Result;
+use super::other_files::NO_CODE_PAGE;
 
 /// The kind of record that continues the one before it.
 const CONTINUE: u16 = 0x003c;
+
+/// The encoding of a file before Excel 97.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct CodePage {
+    pub encoding: &'static Encoding,
+    /// Whether it is a guess, so that only ASCII can be read.
+    pub is_doubted: bool,
+}
 
 /// A record.
 #[derive(Debug, Clone, Copy)]
@@ -57,14 +66,14 @@ impl<'a> Record<'a> {
 
     /// A text of `len` characters, and the fonts of its parts (MS-XLS, 2.5.293). Files before Excel 97
     /// have one `code_page` instead of Unicode.
-    pub fn text(
-        &mut self,
-        len: u16,
-        code_page: Option<&'static Encoding>,
-    ) -> Result<(String, Vec<u16>)> {
+    pub fn text(&mut self, len: u16, code_page: Option<CodePage>) -> Result<(String, Vec<u16>)> {
         let len = usize::from(len);
-        if let Some(encoding) = code_page {
-            let (text, _) = encoding.decode_without_bom_handling(self.fields.bytes(len)?);
+        if let Some(page) = code_page {
+            let bytes = self.fields.bytes(len)?;
+            if page.is_doubted && !bytes.is_ascii() {
+                return Err(NO_CODE_PAGE);
+            }
+            let (text, _) = page.encoding.decode_without_bom_handling(bytes);
             return Ok((text.into_owned(), Vec::new()));
         }
         // Some programs write an empty text without its flags.

@@ -3,10 +3,10 @@
 use std::io::{BufRead as _, Read};
 
 use super::binary::{Fields, units};
-use super::book::{Book, ITEM, Marks};
+use super::book::{Book, ITEM, Marks, range_name};
 use super::error::{Result, WorkbookError};
 use super::look::{Looks, Value};
-use super::number_format::{Calendar, Numbers};
+use super::number_format::{Calendar, Mode};
 use super::package::{MAX_PIECE, Package, Parts, unreadable};
 
 const ROW: usize = 0;
@@ -33,6 +33,7 @@ const RICH_TEXT: usize = 62;
 const PROPERTIES: usize = 153;
 const SHEET: usize = 156;
 const MERGED: usize = 176;
+const CONDITIONAL: usize = 461;
 const BEGIN_STYLES: usize = 617;
 const END_STYLES: usize = 618;
 
@@ -41,7 +42,7 @@ const MIN_HEIGHT: u16 = 40;
 /// The same for the width of a column, in 256ths of a character.
 const MIN_WIDTH: u32 = 128;
 
-pub(super) fn read(package: &mut Package<'_>, parts: &Parts, numbers: Numbers) -> Result<Book> {
+pub(super) fn read(package: &mut Package<'_>, parts: &Parts, mode: Mode) -> Result<Book> {
     let mut book = Book::default();
     let (mut sheets, mut is_from_1904) = (Vec::new(), false);
     walk(package, &parts.workbook, |kind, mut fields| {
@@ -57,10 +58,7 @@ pub(super) fn read(package: &mut Package<'_>, parts: &Parts, numbers: Numbers) -
         }
         Ok(())
     })?;
-    let mut looks = Looks::new(Calendar {
-        numbers,
-        is_from_1904,
-    });
+    let mut looks = Looks::new(Calendar { mode, is_from_1904 });
     let mut fonts: Vec<Marks> = Vec::new();
     if let Some(path) = &parts.styles {
         let mut is_in_styles = false;
@@ -133,6 +131,12 @@ fn read_sheet(
             }
             MERGED => {
                 return book.merge(fields.u32()?..=fields.u32()?, fields.u32()?..=fields.u32()?);
+            }
+            // What its rules change is not read, so each is named.
+            CONDITIONAL if looks.is_corrected() => {
+                let mut first = fields.after(12)?;
+                let (rows, columns) = (first.u32()?..=first.u32()?, first.u32()?..=first.u32()?);
+                return book.add_conditional(range_name(&rows, &columns));
             }
             BLANK..=FORMULA_ERROR | RICH_TEXT => (kind, fields.u32()?),
             NEXT_BLANK..=NEXT_SHARED => (kind - NEXT_BLANK + BLANK, next_column),

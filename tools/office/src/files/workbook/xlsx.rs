@@ -5,16 +5,16 @@ use std::borrow::Cow;
 use super::book::{Book, ITEM, Marks};
 use super::error::{Result, damaged};
 use super::look::{Formulas, Looks, Value};
-use super::number_format::{Calendar, Numbers};
+use super::number_format::{Calendar, Mode};
 use super::package::{Node, Package, Parts, Tag, append};
-use super::xlsx_styles::{self, strikes};
+use super::xlsx_styles::{self, Overlay, strikes};
 
 /// A row that is lower, in points, shows nothing that can be read.
 const MIN_HEIGHT: f64 = 2.0;
 /// The same for the width of a column, in characters.
 const MIN_WIDTH: f64 = 0.5;
 
-pub(super) fn read(package: &mut Package<'_>, parts: &Parts, numbers: Numbers) -> Result<Book> {
+pub(super) fn read(package: &mut Package<'_>, parts: &Parts, mode: Mode) -> Result<Book> {
     let mut book = Book::default();
     let (mut sheets, mut is_from_1904, mut is_uncomputed) = (Vec::new(), false, false);
     package.walk(&parts.workbook, |node| {
@@ -34,10 +34,7 @@ pub(super) fn read(package: &mut Package<'_>, parts: &Parts, numbers: Numbers) -
     if sheets.is_empty() {
         return Err(damaged("it has no sheet"));
     }
-    let mut looks = Looks::new(Calendar {
-        numbers,
-        is_from_1904,
-    });
+    let mut looks = Looks::new(Calendar { mode, is_from_1904 });
     let overlays = match &parts.styles {
         Some(path) => xlsx_styles::read(package, path, &mut book, &mut looks)?,
         None => Vec::new(),
@@ -49,9 +46,11 @@ pub(super) fn read(package: &mut Package<'_>, parts: &Parts, numbers: Numbers) -
                 string.clear();
                 Ok(())
             }
-            Node::Close("si") => {
-                looks.add_string(&mut book, &unescaped(&string.text), string.marks)
-            }
+            Node::Close("si") => looks.add_string(
+                &mut book,
+                &unescaped(&string.text, mode.is_corrected),
+                string.marks,
+            ),
             other => string.take(other),
         })?;
     }
@@ -97,29 +96,30 @@ impl RichText {
     }
 }
 
-/// Decodes `_xHHHH_`, which stands for characters that XML cannot contain.
-fn unescaped(text: &str) -> Cow<'_, str> {
+/// Decodes `_xHHHH_`, a unit of UTF-16, which stands for characters that XML cannot contain. Half a
+/// character becomes U+FFFD, which no identity may have. Unless `is_corrected`, halves are not decoded.
+fn unescaped(text: &str, is_corrected: bool) -> Cow<'_, str> {
     if !text.contains("_x") {
         return Cow::Borrowed(text);
     }
-    let (mut plain, mut rest) = (String::new(), text);
+    let (mut units, mut rest) = (Vec::new(), text);
     while let Some((before, after)) = rest.split_once("_x") {
-        plain.push_str(before);
+        units.extend(before.encode_utf16());
         let digits = after.get(..4).filter(|_| after[4..].starts_with('_'));
         let digits = digits.filter(|digits| digits.bytes().all(|it| it.is_ascii_hexdigit()));
-        let code = digits.and_then(|digits| u32::from_str_radix(digits, 16).ok());
-        match code.and_then(char::from_u32) {
-            Some(character) => {
-                plain.push(character);
+        let unit = digits.and_then(|digits| u16::from_str_radix(digits, 16).ok());
+        match unit.filter(|unit| is_corrected || char::from_u32((*unit).into()).is_some()) {
+            Some(unit) => {
+                units.push(unit);
                 rest = &after[5..];
             }
             None => {
-                plain.push_str("_x");
+                units.extend("_x".encode_utf16());
                 rest = after;
             }
         }
     }
-    Cow::Owned(plain + rest)
+    Cow::Owned(String::from_utf16_lossy(&units) + rest)
 }
 
 /// How the value of a cell is written.
@@ -131,6 +131,7 @@ enum Kind {
     Text,
     Truth,
     Date,
+    Error,
 }
 
 #[derive(Debug, Default)]
@@ -148,6 +149,10 @@ struct SheetReader {
     value: RichText,
     /// The range of the current conditional format.
     range: String,
+    /// The style of a conditional format in an extension, whether one matters, and whether its range follows.
+    overlay: Option<Overlay>,
+    extension_matters: bool,
+    is_in_range: bool,
 }
 
 impl SheetReader {
@@ -162,9 +167,9 @@ impl SheetReader {
             tag.flag("hidden") == Some(true) || tag.number(size).is_some_and(|it: f64| it < least)
         };
         match node {
-            Node::Open("c", tag) => self.begin_cell(tag)?,
+            Node::Open("c", tag) => self.begin_cell(tag, looks.is_corrected())?,
             Node::Close("c") => {
-                let text = unescaped(&self.value.text);
+                let text = unescaped(&self.value.text, looks.is_corrected());
                 let value = self.value_of(&text)?;
                 match self.has_formula {
                     true => self.formulas.put(book, looks, self.at, self.style, value)?,
@@ -209,12 +214,27 @@ impl SheetReader {
                     book.add_conditional(std::mem::take(&mut self.range))?;
                 }
             }
-            other => self.value.take(other)?,
+            // Rules that refer to other sheets are in an extension, with their styles, and the range last.
+            Node::Open("dxf", _) => self.overlay = Some(Overlay::default()),
+            Node::Close("dxf") => {
+                self.extension_matters |= self.overlay.take().is_some_and(|it| it.matters());
+            }
+            Node::Open("sqref", _) => {
+                self.is_in_range = std::mem::take(&mut self.extension_matters)
+            }
+            Node::Text(range) if self.is_in_range => {
+                self.is_in_range = false;
+                book.add_conditional(range.to_owned())?;
+            }
+            other => match &mut self.overlay {
+                Some(overlay) => overlay.take(other),
+                None => self.value.take(other)?,
+            },
         }
         Ok(())
     }
 
-    fn begin_cell(&mut self, tag: Tag<'_>) -> Result<()> {
+    fn begin_cell(&mut self, tag: Tag<'_>, is_corrected: bool) -> Result<()> {
         self.at = match tag.get("r") {
             Some(name) => place(&name).ok_or_else(|| damaged("a cell has no valid name"))?,
             None => (self.row, self.next_column),
@@ -226,6 +246,7 @@ impl SheetReader {
             Some("s") => Kind::Shared,
             Some("b") => Kind::Truth,
             Some("d") => Kind::Date,
+            Some("e") if is_corrected => Kind::Error,
             Some(_) => Kind::Text,
         };
         (self.has_formula, self.has_value) = (false, false);
@@ -246,7 +267,8 @@ impl SheetReader {
             Kind::Number => text.trim().parse().map_or(as_text, Value::Number),
             Kind::Shared => Value::Shared(text.trim().parse().map_err(damaged)?),
             Kind::Truth => Value::Truth(matches!(text, "1" | "true")),
-            Kind::Date => Value::Text(text, Marks::DATE),
+            Kind::Date => Value::Date(text),
+            Kind::Error => Value::NamedError(text),
         })
     }
 }
@@ -276,8 +298,11 @@ mod tests {
         }
         assert_eq!(place("A0").or(place("7")).or(place("ZZZZZZZZ1")), None);
         assert_eq!(
-            unescaped("a_x000D__x005F_x0041_ _x甲乙_x1"),
+            unescaped("a_x000D__x005F_x0041_ _x甲乙_x1", true),
             "a\r_x0041_ _x甲乙_x1"
         );
+        let halves = "_xD842__xDFB7_ _xD842_";
+        assert_eq!(unescaped(halves, true), "𠮷 \u{fffd}");
+        assert_eq!(unescaped(halves, false), halves);
     }
 }

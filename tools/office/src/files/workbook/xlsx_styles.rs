@@ -41,10 +41,27 @@ struct Font {
 
 /// A style that a conditional format lays over cells.
 #[derive(Debug, Default)]
-struct Overlay {
+pub(super) struct Overlay {
     changes_text: bool,
     is_white: bool,
     is_filled: bool,
+}
+
+impl Overlay {
+    pub fn take(&mut self, node: Node<'_>) {
+        match node {
+            Node::Open("strike", tag) => self.changes_text |= strikes(tag),
+            Node::Open("numFmt", tag) => self.changes_text |= tag.number("numFmtId") != Some(0),
+            Node::Open("color", tag) => self.is_white |= Colour::of(tag) == Colour::White,
+            Node::Open("bgColor" | "border", _) => self.is_filled = true,
+            _ => {}
+        }
+    }
+
+    /// Whether it strikes out, hides or changes a text.
+    pub fn matters(&self) -> bool {
+        self.changes_text || self.is_white && !self.is_filled
+    }
 }
 
 /// The list that is being read.
@@ -110,15 +127,8 @@ pub(super) fn read(
                 let ids = ["numFmtId", "fontId", "fillId"];
                 styles.push(ids.map(|id| tag.number::<u32>(id).unwrap_or(0)));
             }
-            (List::Overlays, Node::Open("strike", tag)) => overlay.changes_text |= strikes(tag),
-            (List::Overlays, Node::Open("numFmt", tag)) => {
-                overlay.changes_text |= tag.number("numFmtId") != Some(0);
-            }
-            (List::Overlays, Node::Open("color", tag)) => {
-                overlay.is_white |= Colour::of(tag) == Colour::White;
-            }
-            (List::Overlays, Node::Open("bgColor" | "border", _)) => overlay.is_filled = true,
             (List::Overlays, Node::Close("dxf")) => overlays.push(std::mem::take(&mut overlay)),
+            (List::Overlays, other) => overlay.take(other),
             _ => {}
         }
         Ok(())
@@ -130,6 +140,5 @@ pub(super) fn read(
         let marks = Marks::STRUCK.when(font.is_struck) | Marks::UNSEEN.when(is_unseen);
         looks.add_style(book, format, marks)?;
     }
-    let matters = |it: Overlay| it.changes_text || it.is_white && !it.is_filled;
-    Ok(overlays.into_iter().map(matters).collect())
+    Ok(overlays.iter().map(Overlay::matters).collect())
 }

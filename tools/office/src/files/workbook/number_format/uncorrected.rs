@@ -1,53 +1,11 @@
-//! Applies number formats (ECMA-376, 18.8.30 and 18.8.31), which decide what a cell shows of its value.
+//! Number formats as release cb65fe7f applied them, mistakes included, and numbers as they are stored.
 //!
-//! `ssfmt` formats. It skips what it does not know, so such formats are recognised here first.
+//! Do not correct this file. Lists were registered with its results, and have to be audited with them.
 
 use ssfmt::ast::FormatPart;
 use ssfmt::{DateSystem, FormatOptions, NumberFormat};
 
-use super::book::Marks;
-
-/// Numbers from here on have more digits than spreadsheet programs keep.
-const ROUNDED_FROM: f64 = 1e15;
-/// Spreadsheet programs allow no longer format.
-const MAX_CODE: usize = 255;
-/// The last day that is a date: 31 December 9999.
-const LAST_DAY: f64 = 2_958_465.0;
-
-/// How numbers are read.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Numbers {
-    /// As the sheet shows them.
-    Shown,
-    /// As they are stored, and dates as in ISO 8601.
-    Stored,
-}
-
-/// What a workbook says about all of its numbers.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Calendar {
-    pub numbers: Numbers,
-    /// Whether days are counted from 1904 instead of 1900.
-    pub is_from_1904: bool,
-}
-
-/// The code of a format that files name by its number only. Where it depends on the system's language,
-/// it is the Chinese one, or ISO 8601.
-pub(super) fn built_in(id: u32) -> Option<&'static str> {
-    match id {
-        14 => Some("yyyy-mm-dd"),
-        22 => Some("yyyy-mm-dd h:mm"),
-        27 | 36 | 50 | 52 | 57 => Some("yyyy\"年\"m\"月\""),
-        28 | 29 | 51 | 53 | 54 | 58 => Some("m\"月\"d\"日\""),
-        30 => Some("m-d-yy"),
-        31 => Some("yyyy\"年\"m\"月\"d\"日\""),
-        32 => Some("h\"时\"mm\"分\""),
-        33 => Some("h\"时\"mm\"分\"ss\"秒\""),
-        34 | 35 | 55 | 56 => Some("上午/下午h\"时\"mm\"分\""),
-        47 => Some("mm:ss.0"),
-        _ => ssfmt::format_code_from_id(id),
-    }
-}
+use super::{Calendar, LAST_DAY, MAX_CODE, Marks, Numbers, ROUNDED_FROM, general};
 
 /// The library takes any text before `]General` for a colour in brackets, and panics if it is none.
 fn has_stray_bracket_before_general(code: &str) -> bool {
@@ -87,7 +45,7 @@ impl Format {
         let code = code.replace("G/通用格式", "General");
         let outline = Outline::of(&code);
         format.is_date = outline.is_date;
-        if calendar.numbers == Numbers::Stored
+        if calendar.mode.numbers == Numbers::Stored
             || ["", "general", "@"].contains(&&*code.to_lowercase())
         {
             format.kind = Kind::General;
@@ -181,24 +139,6 @@ impl Format {
     }
 }
 
-/// A number without a format, with all digits that spreadsheet programs keep, because a sheet shows as many
-/// as the column has room for. One with more digits gets an exponent, which reveals that it was rounded.
-pub(super) fn general(number: f64) -> String {
-    if number.fract() == 0.0 && number.abs() < ROUNDED_FROM {
-        return (number as i64).to_string();
-    }
-    let kept = format!("{number:.14E}");
-    match number.abs() < ROUNDED_FROM {
-        true => kept.parse().unwrap_or(number).to_string(),
-        false => kept.replace('E', "E+"),
-    }
-}
-
-/// Whether a number has lost digits, so that no format may show it as if it were complete.
-pub(super) fn is_rounded(number: f64) -> bool {
-    number.abs() >= ROUNDED_FROM
-}
-
 /// What the code of a format consists of.
 struct Outline {
     /// For each section, whether it shows nothing.
@@ -268,83 +208,5 @@ impl Outline {
         let is_elapsed = !content.is_empty() && content.chars().all(|c| "hms".contains(c));
         self.is_date |= is_elapsed;
         is_elapsed
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use proptest::prelude::*;
-
-    use super::*;
-
-    fn format(code: &str) -> Format {
-        let calendar = Calendar {
-            numbers: Numbers::Shown,
-            is_from_1904: false,
-        };
-        Format::new(Some(code), calendar)
-    }
-
-    #[test]
-    fn numbers_are_read_as_they_are_shown() {
-        let (none, date) = (Marks::NONE, Marks::DATE);
-        for (code, number, shown, marks) in [
-            ("General", 0.1 + 0.2, "0.3", none),
-            ("General", 123_456_789_012_345.0, "123456789012345", none),
-            ("0", 123_456_789_012_345.0, "123456789012345", none),
-            ("0", 110_105_194_912_310_000.0, "1.10105194912310E+17", none),
-            ("@", 12.0, "12", none),
-            ("000000", 123.0, "000123", none),
-            ("0_);[Red]\\(0\\)", 7.0, "7", none),
-            ("0.00", 12.1, "12.10", none),
-            ("0%", 0.5, "50%", none),
-            ("#,##0", -1234.0, "-1,234", none),
-            ("000\\-0000", 1_234_567.0, "123-4567", none),
-            ("0\"-\"0000", 31_201.0, "3-1201", none),
-            ("\"M\"000", 7.0, "M007", none),
-            ("General\"室\"", 301.0, "301室", none),
-            ("0;-0;;@", 0.0, "", none),
-            (";;;", 5.0, "5", Marks::UNSEEN),
-            ("h:mm", 9.5 / 24.0, "9:30", date),
-            ("m-d", 46_093.0, "3-12", date),
-            ("m\"月\"d\"日\";@", 46_093.0, "3月12日", date),
-            ("[$-409]d\\-mmm;@", 46_093.0, "12-Mar", date),
-            ("yyyy-mm-dd", -1.0, "-1", date | Marks::UNFORMATTED),
-            ("aaaa", 46_093.0, "2026-03-12", date | Marks::UNFORMATTED),
-            ("[DBNum1][$-804]General", 12.0, "12", Marks::UNFORMATTED),
-            ("[=1]\"yes\";;", 2.0, "2", Marks::UNFORMATTED),
-            ("*00", 2.0, "2", Marks::UNFORMATTED),
-        ] {
-            let found = format(code).number(number);
-            assert_eq!(found, (shown.to_owned(), marks), "{code}");
-        }
-    }
-
-    #[test]
-    fn a_format_may_change_a_text() {
-        let shown = |code: &str| format(code).text("301");
-        assert_eq!(shown("\"A-\"@"), (Some("A-301".to_owned()), Marks::NONE));
-        assert_eq!(shown(";;;"), (None, Marks::UNSEEN));
-        for code in ["@", "0000", "m-d;@", "_(0_);_(0_);_(0_);_(@_)"] {
-            assert_eq!(shown(code), (None, Marks::NONE), "{code}");
-        }
-    }
-
-    #[test]
-    fn a_stray_bracket_makes_a_format_unknown() {
-        for code in ["]General", "年]General"] {
-            assert!(matches!(format(code).kind, Kind::Unknown), "{code}");
-        }
-    }
-
-    proptest! {
-        #[test]
-        fn no_format_makes_it_panic(
-            code in r#"([0#?.,%/;@_*"\\ymdhs:Ee+<=1年-]|\[|\]|AM/PM|General|\[h\]|\[\$-804\]){0,12}"#,
-            number in prop_oneof![-1e6..1e6, any::<f64>()],
-        ) {
-            format(&code).number(number);
-            format(&code).text("a");
-        }
     }
 }

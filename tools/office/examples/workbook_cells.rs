@@ -1,0 +1,16 @@
+//! Prints one line of JSON for each file that is named: its sheets and cells, or why it is refused.
+//! `tools/office/libreoffice` runs it.
+
+use cairn_office::table::{Reading, cells_as_json};
+use serde_json::json;
+
+fn main() -> std::io::Result<()> {
+    for file in std::env::args_os().skip(1) {
+        let (file, reading) = Reading::split(file.as_ref());
+        match cells_as_json(&std::fs::read(file)?, reading) {
+            Ok(sheets) => println!("{}", json!({ "sheets": sheets })),
+            Err(error) => println!("{}", json!({ "refusal": error.to_string() })),
+        }
+    }
+    Ok(())
+}
