@@ -133,6 +133,10 @@ fn scaled(number: f64, places: i32) -> Option<u128> {
     if is_rounded(number) {
         return None;
     }
+    // Most numbers are whole, and printing a float takes long.
+    if number.fract() == 0.0 {
+        return (number as u128).checked_mul(10_u128.checked_pow(places.unsigned_abs())?);
+    }
     let kept = format!("{number:.14e}").replace('.', "");
     let (digits, exponent) = kept.split_once('e')?;
     let (digits, exponent): (u128, i32) = (digits.parse().ok()?, exponent.parse().ok()?);
