@@ -55,6 +55,8 @@ pub use admin::{genesis, members, rules};
 pub use files::{encoding, entered, holders, private_file, problems, scanner, table, totals};
 pub use gate::{gate_policy, trust};
 pub use keys::{card, key_file, public_part, token};
+#[doc(hidden)]
+pub use print::mask::mask;
 pub use print::{paper, qr};
 pub use text::{beacon, language, missing, terms};
 pub use transparency::{equivocations, tlog};

@@ -127,7 +127,8 @@ fn compact_number(text: &str) -> Option<String> {
 
 /// Masks a value. A number keeps some characters at its ends, and any other text its first and last one at
 /// most.
-pub(crate) fn mask(value: &str) -> String {
+#[doc(hidden)]
+pub fn mask(value: &str) -> String {
     let value = plain(value);
     if let Some(number) = compact_number(&value) {
         let (start, end) = match number.len() {

@@ -76,12 +76,7 @@ pub async fn propose(
     let document_hash = document_hash(&what.document)?;
     let next = next_choices(session, &lottery, &what.choices, progress).await?;
     let choices = next.made.len();
-    let body = canonical::encode(&v1::UnitChoices {
-        lottery_id: what.lottery_id.to_bytes(),
-        attempt: lottery.state.attempt,
-        choices: next.made,
-        document_hash: document_hash.to_bytes(),
-    });
+    let body = canonical::encode(&body_of(&lottery, next.made, document_hash));
     let draft = entries::propose(session, EntryKind::UnitChoices, body, notary).await?;
     evidence::before_hash(session, &draft, &document_hash, notary).await?;
     let written = entries::write_draft(session, &draft, out).await?;
@@ -96,6 +91,28 @@ pub async fn propose(
             Approvals::Unchecked => Vec::new(),
         },
     })
+}
+
+/// What [`propose`] would sign, and the number of choices that need another draft.
+#[doc(hidden)]
+pub async fn proposal(
+    session: &Session,
+    lottery: &Proven,
+    choices: &[Choice],
+    document_hash: Hash,
+) -> Result<(v1::UnitChoices, usize), Failure> {
+    lottery.expect_stage(LotteryStage::Certified)?;
+    let next = next_choices(session, lottery, choices, &()).await?;
+    Ok((body_of(lottery, next.made, document_hash), next.left))
+}
+
+fn body_of(lottery: &Proven, choices: Vec<v1::UnitChoice>, document_hash: Hash) -> v1::UnitChoices {
+    v1::UnitChoices {
+        lottery_id: lottery.id.to_bytes(),
+        attempt: lottery.state.attempt,
+        choices,
+        document_hash: document_hash.to_bytes(),
+    }
 }
 
 /// The choices for one entry.

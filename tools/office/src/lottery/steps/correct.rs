@@ -50,21 +50,31 @@ pub async fn propose(
     out: &Path,
 ) -> Result<Drafted, Failure> {
     let lottery = Proven::read(session, &what.lottery_id).await?;
-    let removed = distinct(&lottery.state, serials_in(&lottery, &what.rows)?)?;
     let document_hash = document_hash(&what.document)?;
-    let body = canonical::encode(&v1::RosterCorrection {
-        lottery_id: what.lottery_id.to_bytes(),
-        attempt: lottery.state.attempt,
-        removed: removed.clone(),
-        document_hash: document_hash.to_bytes(),
-    });
+    let correction = proposal(&lottery, &what.rows, document_hash)?;
+    let body = canonical::encode(&correction);
     let draft = entries::propose(session, EntryKind::RosterCorrection, body, notary).await?;
     evidence::before_hash(session, &draft, &document_hash, notary).await?;
     drafts::write_new(out, &draft)?;
     Ok(Drafted {
         lottery,
-        removed,
+        removed: correction.removed,
         document_hash,
+    })
+}
+
+/// What [`propose`] would sign.
+#[doc(hidden)]
+pub fn proposal(
+    lottery: &Proven,
+    rows: &[RowName],
+    document_hash: Hash,
+) -> Result<v1::RosterCorrection, Failure> {
+    Ok(v1::RosterCorrection {
+        lottery_id: lottery.id.to_bytes(),
+        attempt: lottery.state.attempt,
+        removed: distinct(&lottery.state, serials_in(lottery, rows)?)?,
+        document_hash: document_hash.to_bytes(),
     })
 }
 

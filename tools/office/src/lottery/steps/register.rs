@@ -32,6 +32,9 @@ use crate::lottery::files::tag_files::{self, Of};
 use crate::lottery::files::tag_key::{self, Office};
 use crate::lottery::state::Proven;
 
+#[doc(hidden)]
+pub use super::reregister::{Differences, differences};
+
 /// The offset of China's time from UTC.
 const BEIJING_MS: u64 = 8 * 3_600_000;
 

@@ -71,6 +71,45 @@ pub async fn match_lines(
     Ok(matched.arranged(list, &earlier))
 }
 
+/// What keeps a corrected list from being registered.
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct Differences {
+    /// Rows that take part and that the list contradicts: the line, if it has one, the serial, and what differs.
+    pub contradicted: Vec<(Option<u64>, u64, Both)>,
+    /// Lines of people who were removed, which have to be deleted or confirmed.
+    pub unchanged: Problems,
+}
+
+/// Compares a list with the registered rows as the registration will. That needs neither a key nor the notary's tags.
+#[doc(hidden)]
+pub async fn differences(
+    session: &Session,
+    lottery_id: &Hash,
+    applicants: &Applicants,
+    people: &Cohort,
+    receipts: &Path,
+) -> Result<Differences, Failure> {
+    let list = Corrected {
+        applicants,
+        people,
+        tags: &[],
+        receipts,
+    };
+    let ledger = LedgerRows::fetch(session, lottery_id, &()).await?;
+    let roster = ledger.roster();
+    let earlier = Earlier {
+        lottery_id,
+        roster,
+        receipts: &read_receipts(receipts, lottery_id, roster.rows.len())?,
+    };
+    let matched = Matched::by_identity(&list, &earlier);
+    Ok(Differences {
+        contradicted: matched.contradictions(&list, &earlier),
+        unchanged: matched.unchanged(&list, &earlier),
+    })
+}
+
 /// Reads the receipts, by serial. There must be one for each of the registered `rows`.
 fn read_receipts(path: &Path, lottery_id: &Hash, rows: usize) -> Result<Vec<Receipt>, Failure> {
     let failed = ReceiptsError::failure;
@@ -123,6 +162,23 @@ struct Matched {
 impl Matched {
     /// Fails if the list contradicts what is registered.
     fn of(list: &Corrected<'_>, earlier: &Earlier<'_>) -> Result<Matched, Failure> {
+        let matched = Matched::by_identity(list, earlier);
+        let mut findings = Findings::of(earlier.roster.lottery);
+        for (line, serial, what) in matched.contradictions(list, earlier) {
+            findings.tell(line, Some(serial), what);
+        }
+        if findings.count > 0 {
+            return Err(contradicted(list, earlier, &findings));
+        }
+        matched.expect_no_stray_receipts(list, earlier)?;
+        let unchanged = matched.unchanged(list, earlier);
+        match unchanged.is_empty() {
+            true => Ok(matched),
+            false => Err(unchanged.into_failure(&list.applicants.csv)),
+        }
+    }
+
+    fn by_identity(list: &Corrected<'_>, earlier: &Earlier<'_>) -> Matched {
         let known = serials(earlier.roster.lottery, earlier.receipts);
         let mut matched = Matched {
             people: vec![None; earlier.receipts.len()],
@@ -134,28 +190,25 @@ impl Matched {
                 None => matched.new.push(person),
             }
         }
-        matched.expect_same(list, earlier)?;
-        matched.expect_no_stray_receipts(list, earlier)?;
-        matched.expect_changes(list, earlier)?;
-        Ok(matched)
+        matched
     }
 
-    /// Checks that every row that takes part is in the list as it was registered.
-    fn expect_same(&self, list: &Corrected<'_>, earlier: &Earlier<'_>) -> Result<(), Failure> {
+    /// The rows that take part, and are not in the list as they were registered.
+    fn contradictions(
+        &self,
+        list: &Corrected<'_>,
+        earlier: &Earlier<'_>,
+    ) -> Vec<(Option<u64>, u64, Both)> {
         let (roster, people) = (earlier.roster, list.people);
         let tiers = roster.tiers();
-        let mut findings = Findings::of(roster.lottery);
+        let mut found = Vec::new();
         for (serial, row) in roster.taking_part() {
-            let at = Some(serial as u64);
             let Some(person) = self.people[serial] else {
-                findings.tell(
-                    None,
-                    at,
-                    Both::of(
-                        "此人仍在参加，但名单里没有",
-                        "this person takes part, but is not in the list",
-                    ),
+                let what = Both::of(
+                    "此人仍在参加，但名单里没有",
+                    "this person takes part, but is not in the list",
                 );
+                found.push((None, serial as u64, what));
                 continue;
             };
             let receipt = &earlier.receipts[serial];
@@ -169,14 +222,9 @@ impl Matched {
                 )),
                 what => what,
             };
-            if let Some(what) = what {
-                findings.tell(Some(people.line(person)), at, what);
-            }
+            found.extend(what.map(|what| (Some(people.line(person)), serial as u64, what)));
         }
-        match findings.count {
-            0 => Ok(()),
-            _ => Err(contradicted(list, earlier, &findings)),
-        }
+        found
     }
 
     /// Checks that the receipts behind the last row are of people in the list.
@@ -199,9 +247,9 @@ impl Matched {
         )).in_chinese("上次登记中途停止，其中有人不在这份名单上。请先用上次的名单完成登记。"))
     }
 
-    /// Checks that the list does not say the same about people whose rows were removed: perhaps nobody has
+    /// The lines that still say the same about people whose rows were removed: perhaps nobody has
     /// deleted their lines, and they would take part again.
-    fn expect_changes(&self, list: &Corrected<'_>, earlier: &Earlier<'_>) -> Result<(), Failure> {
+    fn unchanged(&self, list: &Corrected<'_>, earlier: &Earlier<'_>) -> Problems {
         let (roster, receipts) = (earlier.roster, earlier.receipts);
         let removed = roster.removed();
         let removed: HashMap<&str, (usize, &Row)> = removed
@@ -232,12 +280,11 @@ impl Matched {
                 unchanged.push(line);
             }
         }
-        if unchanged.is_empty() {
-            return Ok(());
+        if !unchanged.is_empty() {
+            unchanged.truncate(MAX_SHOWN);
+            problems.because(Cause::Doubtful(unchanged));
         }
-        unchanged.truncate(MAX_SHOWN);
-        problems.because(Cause::Doubtful(unchanged));
-        Err(problems.into_failure(&list.applicants.csv))
+        problems
     }
 
     /// Everybody by serial.
