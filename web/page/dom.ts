@@ -55,5 +55,19 @@ function set(element: Element, props: Props | null): void {
 function nodes(children: Child[]): (Node | string)[] {
   return children
     .filter((child): child is Node | string | number => child !== null && child !== undefined && child !== false)
-    .map((child) => (typeof child === "number" ? String(child) : child));
+    .flatMap((child) => (typeof child === "object" ? [child] : withDates(String(child))));
+}
+
+/** A Chinese date, which a line must not break. */
+const DATE = /(\d{4}年\d{1,2}月\d{1,2}日)/;
+
+function withDates(text: string): (Node | string)[] {
+  if (!text.includes("年")) return [text];
+  const date = (part: string) => Object.assign(document.createElement("time"), { textContent: part });
+  const parts = text.split(DATE).map((part, at) => (at % 2 ? date(part) : part));
+  if (parts.length === 1) return parts;
+  // One element, because the text may be an item of a flexible box.
+  const whole = document.createElement("bdi");
+  whole.append(...parts);
+  return [whole];
 }

@@ -57,6 +57,7 @@ const PARTS: { [name: string]: (place: Place) => Child | Promise<Child> } = {
 type Visit = { kept: Kept; scroll: number; fields: [string, string][] };
 
 const [head, main, foot] = [h("header", null), h("main", { id: "main" }), h("footer", null)];
+const ledgerName = h("bdi", null, "Cairn");
 const visits = new Map<number, Visit>();
 let session: Promise<Answer<Session>> = Promise.resolve(new Unknown("offline", "the page is starting"));
 let shown = new AbortController();
@@ -147,7 +148,7 @@ function frame(): void {
     },
     other === "zh" ? "中文" : "English",
   );
-  fill(head, h("a", { class: "brand", href: "#/" }, shape("cairn"), "Cairn"), turn);
+  fill(head, h("a", { class: "brand", href: "#/" }, shape("cairn"), ledgerName), turn);
   const skip = h("a", { class: "skip", href: "#main", on: { click: skipped } }, t("跳到正文", "Skip to the content"));
   const place = document.getElementById("page");
   if (place && !main.isConnected) fill(place, skip, head, main, foot);
@@ -161,6 +162,7 @@ function footer(found: Answer<Session>): void {
     return;
   }
   const { ledger, pinned } = found;
+  fill(ledgerName, ledger.overview.name);
   fill(
     foot,
     h(

@@ -10,6 +10,9 @@ import { t } from "./words.js";
 /** How long the audience reads one page. */
 const PAGE_MS = 10_000;
 
+/** A list that is no longer gets large cells. */
+const FEW = 12;
+
 /** A list. */
 export type Sheet = {
   title: string;
@@ -62,6 +65,7 @@ export class Pager {
   show(sheets: Sheet[], isDense = false): void {
     this.element.classList.toggle("dense", isDense);
     this.sheets = sheets.filter(({ length }) => length > 0);
+    this.element.classList.toggle("few", !isDense && this.sheets.every(({ length }) => length <= FEW));
     this.element.hidden = this.sheets.length === 0;
     this.element.style.setProperty("--digits", String(Math.max(0, ...this.sheets.map(({ width }) => width))));
     this.measure();

@@ -57,10 +57,11 @@ export class Prizes {
   }
 }
 
-/** A number in a list, with its position from 1. */
-export function cell(state: Lottery, serial: number, position: number, prize?: Prize): HTMLElement {
+/** A number in the list of a tier, with its position from 1. Only the order of choice shows that: any other would pass for it. */
+export function cell(state: Lottery, tier: number, serial: number, position: number, prize?: Prize): HTMLElement {
   const number = String(state.numberOf(serial));
-  const element = h("li", { "data-at": t(`第 ${count(position)} 位`, `#${count(position)}`) }, number);
+  const isRound = Boolean(state.tiers[tier]?.name) && state.tiers.some(({ name }) => !name);
+  const element = h("li", { "data-at": !isRound && t(`第 ${count(position)} 位`, `#${count(position)}`) }, number);
   if (prize) mark(element, prize);
   return element;
 }

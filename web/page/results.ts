@@ -22,6 +22,8 @@ const HALL = "(min-width: 75rem)";
 const [ROWS_IN_HALL, ROWS_ON_PHONE] = [5_000, 150];
 /** A line beside the calling board has room for so many numbers. */
 const NAMED_IN_HALL = 5;
+/** So many winners fit on one page of a hall's screen. */
+const ON_ONE_PAGE = 30;
 /** If the state does not show every choice, the prizes are asked for again after this time. */
 const AGAIN_MS = 15_000;
 
@@ -61,7 +63,7 @@ export class Results {
     const all = state.tiers;
     this.tiers = all.map((tier, at) => {
       const wanted = keep(place, `wanted ${state.attempt} ${at}`, () => ({ count: 0 }));
-      const [bar, winners] = [progress(tierName(tier.name)), new Winners(this.ranking(at), this.prizes, wanted)];
+      const [bar, winners] = [progress(tierName(tier.name)), new Winners(at, this.ranking(at), this.prizes, wanted)];
       this.lists.append(h("section", { class: "tier" }, ...(all.length > 1 ? heading(tier) : []), bar.element, winners.element));
       return { bar, winners };
     });
@@ -87,7 +89,7 @@ export class Results {
     this.prizes = prizes;
     // The call is asked for before the lists.
     if (isChoosing(state)) void this.choose(prizes);
-    else this.pager.show(this.sheets());
+    else this.pager.show(this.together() ?? this.sheets());
     state.tiers.forEach(({ published, winners }, at) => {
       const shown = share(published, winners);
       this.tiers[at]?.bar.show(published, winners, t(`已公布 ${shown} 名中签者`, `${shown} winners are published`));
@@ -117,10 +119,37 @@ export class Results {
         const serials = await this.ranking(tier).slice(from, to);
         if (serials instanceof Unknown) return serials;
         const states = state.hasPrizeChanges ? await prizes.of(serials) : [];
-        return states instanceof Unknown ? states : serials.map((serial, at) => cell(state, serial, from + at + 1, states[at]));
+        return states instanceof Unknown ? states : serials.map((serial, at) => cell(state, tier, serial, from + at + 1, states[at]));
       };
       return { title: called + (part || t(`（${count(winners)} 个）`, ` (${count(winners)})`)), length: published, width, cells };
     });
+  }
+
+  /** Few winners on one page, each with their tier: in the order of choice once that is published, and else as drawn. */
+  private together(): Sheet[] | undefined {
+    const { tiers } = this.prizes.state;
+    const sheets = this.sheets();
+    const rounds = [...tiers.entries()].filter(([, { name }]) => name);
+    const sum = (count: "winners" | "published") => rounds.reduce((all, [, tier]) => all + tier[count], 0);
+    const [winners, length] = [sum("winners"), sum("published")];
+    if (tiers.length < 2 || winners > ON_ONE_PAGE) return undefined;
+    const order = sheets.find((sheet, at) => !tiers[at]?.name && sheet.length === winners);
+    const cells = async (from: number, to: number): Promise<Answer<HTMLElement[]>> => {
+      const drawn: HTMLElement[] = [];
+      for (const [at, { name, published }] of rounds) {
+        const round = (await sheets[at]?.cells(0, published)) ?? [];
+        if (round instanceof Unknown) return round;
+        for (const one of round) one.dataset["tier"] = rounds.length > 1 ? name : "";
+        drawn.push(...round);
+      }
+      const ordered = await order?.cells(from, to);
+      if (!ordered || ordered instanceof Unknown) return ordered ?? drawn.slice(from, to);
+      const tierOf = new Map(drawn.map((one) => [one.firstChild?.textContent, one.dataset["tier"]]));
+      for (const one of ordered) one.dataset["tier"] = tierOf.get(one.firstChild?.textContent) ?? "";
+      return ordered;
+    };
+    const title = order?.title ?? t(`中签编号（已公布 ${share(length, winners)}）`, `Winning numbers (${share(length, winners)} are published)`);
+    return [{ title, length, width: sheets[0]?.width ?? 0, cells }];
   }
 
   private async choose(prizes: Prizes): Promise<void> {

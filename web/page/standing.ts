@@ -258,7 +258,7 @@ function follows(standing: Standing, state: Lottery | undefined): string {
         return position
           ? t(
               `您排在第 ${count(position)} 位选房。请询问时间和地点。`,
-              `You are number ${count(position)} to choose. Ask when and where.`,
+              `You choose at position ${count(position)}. Ask when and where.`,
             )
           : t("您在其他中签者之后选房。请询问时间和地点。", "You choose after the other winners. Ask when and where.");
       return t("请向主办方询问如何领取。保留好您的凭证。", "Ask the organiser how you get your prize. Keep your receipt.");

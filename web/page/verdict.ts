@@ -36,7 +36,8 @@ function said(standing: Standing): [Shape, string, string] {
     return ["wait", t("目前没有摇中，尚未确认", "Not drawn so far; it is not final yet"), ranked];
   if (standing.prize === "lapsed")
     return ["care", t(`${zh}中签了，但领取期限已过`, `${en} won, but the time to fetch it is over`), ranked];
-  switch (standing.verdict) {
+  // A prize that was given up and then passed on is vacated, and only its history has the reason.
+  switch (standing.verdict === "vacated" && standing.history.renunciation ? "renounced" : standing.verdict) {
     case "won":
       return ["yes", t(`${zh}中签了`, `${en} won`), ranked];
     case "promoted":
@@ -56,14 +57,7 @@ function said(standing: Standing): [Shape, string, string] {
         t("对这项登记提出的异议成立。理由请向公证处询问。", "An objection to this registration was upheld. Ask the notary for the reasons."),
       ];
     case "vacated":
-      return [
-        "no",
-        t("名额已失效", "The place is lost"),
-        t(
-          `${zh}曾有名额，但没有按时领取、记录为已放弃，或资格已取消。`,
-          `${en} had a place. It was not used in time, recorded as given up, or taken after an objection.`,
-        ),
-      ];
+      return ["no", t("名额已失效", "The place is lost"), t(`${zh}曾有名额，但`, `${en} had a place. `) + whyVacated(standing)];
     case "renounced":
       return [
         "none",
@@ -98,4 +92,13 @@ function said(standing: Standing): [Shape, string, string] {
     default:
       return ["wait", t("还没有摇号", "The draw is still to come"), t(`${zh}已在名单上。`, `${en} ${opened ? "are" : "is"} on the list.`)];
   }
+}
+
+/** The reasons that the proof leaves possible. */
+function whyVacated({ hasRedemption, history }: Standing): string {
+  if (!history.isComplete)
+    return t("没有按时领取、记录为已放弃，或资格已取消。", "It was not used in time, recorded as given up, or taken after an objection.");
+  return hasRedemption
+    ? t("没有按时领取，或异议成立后被取消。", "It was not used in time, or was taken after an objection.")
+    : t("异议成立后被取消。理由请向公证处询问。", "It was taken after an objection. Ask the notary for the reasons.");
 }

@@ -75,12 +75,12 @@ export function way({ preparation, rounds, choice, position, history, certificat
   if (until) add(t("公示期", "Notice period"), until, isPublic ? "here" : "done");
   if (preparation.digits.length > 0) add(...digits(preparation));
   for (const { name, winners, rank } of rounds) {
-    const drawn = rank ? t(`摇中，第 ${count(rank)} 位`, `drawn as number ${count(rank)}`) : t("没有摇中", "not drawn");
+    const drawn = rank ? t(`摇中，第 ${count(rank)} 个摇出`, `drawn at position ${count(rank)}`) : t("没有摇中", "not drawn");
     add(name, `${places(winners)} · ${drawn}`, rank ? "done" : "later");
   }
   if (position) {
     const of = choice ? t(`，共 ${count(choice.choosers)} 位`, ` of ${count(choice.choosers)}`) : "";
-    add(tierName(""), t(`第 ${count(position)} 位`, `number ${count(position)}`) + of);
+    add(tierName(""), t(`第 ${count(position)} 位`, `position ${count(position)}`) + of);
   }
   all.push(...recorded(history));
   return all;
@@ -92,7 +92,7 @@ function recorded({ absence, firstUnit, unit, choseAs, replacements, renunciatio
   const add = (name: string, ...more: (string | false)[]) =>
     all.push({ name, more: more.filter(Boolean).join(" · "), state: "done" });
   if (absence) add(t("两家单位记录：没有到场", "Two institutions recorded an absence"), ...entry(absence));
-  const turn = choseAs !== undefined && t(`第 ${count(choseAs)} 户选定`, `as number ${count(choseAs)}`);
+  const turn = choseAs !== undefined && t(`第 ${count(choseAs)} 户选定`, `choice ${count(choseAs)}`);
   if (firstUnit) add(t("已选定", "Chosen"), firstUnit, turn);
   else if (unit && !isComplete) add(t("记录的房号", "Recorded flat"), unit);
   for (const { from, to, hearingMs, source } of replacements) {

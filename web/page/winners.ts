@@ -25,6 +25,7 @@ export class Winners {
   private loading = false;
 
   constructor(
+    private readonly tier: number,
     private readonly ranking: Ranking,
     private prizes: Prizes,
     /** How many the reader has asked for; it stays in another language. */
@@ -50,7 +51,7 @@ export class Winners {
       }
       const label = t(`从第 ${shown + 1} 位起`, `From rank ${shown + 1}`);
       const list = h("ol", { class: "winners", start: shown + 1, "aria-label": label });
-      serials.forEach((serial, at) => list.append(cell(this.prizes.state, serial, shown + at + 1)));
+      serials.forEach((serial, at) => list.append(cell(this.prizes.state, this.tier, serial, shown + at + 1)));
       this.list.append(list);
       this.serials = this.serials.concat(serials);
     }

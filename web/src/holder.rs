@@ -11,7 +11,7 @@ use cairn_ledger::chain::Chain;
 use cairn_ledger::code::{
     APPEAL_NAMESPACE, APPEAL_OF_NAMESPACE, NAMESPACE, ORDER_NAMESPACE, REGION_RULE_NAMESPACE,
 };
-use cairn_ledger::facts::{CodeFacts, EffectiveStatus, ReleaseFacts};
+use cairn_ledger::facts::{CodeFacts, EffectiveStatus, ReleaseFacts, SetBy};
 use cairn_ledger::pass::Pass;
 use cairn_ledger::pass::gate::GatePolicy;
 use cairn_ledger::pass::link::HolderLink;
@@ -66,7 +66,7 @@ pub struct CodeView {
     /// The status from then on.
     #[wasm_bindgen(readonly, js_name = nextStatus)]
     pub next_status: String,
-    /// The order that restricts the code, if it is yellow or red and the order is known.
+    /// The order that restricts the code, or that made it green, if it is known.
     #[wasm_bindgen(readonly)]
     pub order: Option<Order>,
     /// The name of that order's authority; empty if it is not known.
@@ -88,6 +88,13 @@ pub struct CodeView {
     /// The leaf of that appeal, by which offices refer to it.
     #[wasm_bindgen(readonly, js_name = appealNumber)]
     pub appeal_number: f64,
+    /// What has made the code green after an order: "check-ins", "lapse", "order", or "appeal" for the correction
+    /// after the granted appeal with the number above. Empty if it is not green, or no order has changed it.
+    #[wasm_bindgen(readonly, js_name = releasedBy)]
+    pub released_by: String,
+    /// When that was.
+    #[wasm_bindgen(readonly, js_name = releasedAtMs)]
+    pub released_at_ms: f64,
 }
 
 /// `cairn_ledger::facts::ReleaseFacts`, for the page.
@@ -182,7 +189,7 @@ impl HeldCode {
     }
 
     /// The request of this step of a renewal, counted from 0; none after the last step. Each
-    /// depends on the answers before it. A green code needs only the first.
+    /// depends on the answers before it. A green code needs only the first, unless an order made it green.
     pub fn request(&self, step: usize, now_ms: f64) -> Option<Vec<u8>> {
         let (namespace, key) = self.keys(now_ms).into_iter().nth(step)?;
         let namespace = namespace.to_owned();
@@ -244,7 +251,15 @@ impl HeldCode {
             .as_str_name()
             .trim_start_matches("ROLE_");
         let role = Some(role).filter(|_| rule.appeals_role != 0);
-        let (appeal, appeal_number) = self.appeal(state).unwrap_or_default();
+        let (appeal, appeal_number) = self.appeal(&facts).unwrap_or_default();
+        let (released_by, released_at_ms) = match facts.set_by {
+            _ if !is_green(&facts) => ("", 0),
+            SetBy::Issue => ("", 0),
+            SetBy::CheckIns { .. } => ("check-ins", state.valid_from_ms),
+            SetBy::Lapse { at_ms, .. } => ("lapse", at_ms),
+            SetBy::Order(_) if appeal == "granted" => ("appeal", state.valid_from_ms),
+            SetBy::Order(_) => ("order", state.valid_from_ms),
+        };
         Some(CodeView {
             status: facts.status.key().to_owned(),
             region: escape(&state.region),
@@ -266,6 +281,8 @@ impl HeldCode {
             appeals_role: role.unwrap_or_default().to_lowercase().replace('_', "-"),
             appeal: appeal.to_owned(),
             appeal_number: appeal_number as f64,
+            released_by: released_by.to_owned(),
+            released_at_ms: released_at_ms as f64,
         })
     }
 }
@@ -278,29 +295,46 @@ impl HeldCode {
     /// The keys that explain the code's status, as far as the known proofs name them.
     fn keys(&self, now_ms: f64) -> Vec<Key> {
         let mut keys = vec![self.code()];
-        let is_restricted = |facts: &CodeFacts| matches!(facts.status, EffectiveStatus::Valid(status) if status != CodeStatus::Green);
-        let Some(CodeFacts { state, .. }) = self.facts(now_ms).filter(is_restricted) else {
+        let Some(facts) = self.facts(now_ms) else {
             return keys;
         };
-        keys.extend([order_key(&state), rule_key(&state), self.appeal_key(&state)]);
-        let order: Option<v1::OrderState> = self.message(&order_key(&state));
-        let authority = order.map(|order| order.authority);
-        let later = authority.filter(|id| self.first_author(id).is_none());
-        keys.extend(later.map(|id| (signers::NAMESPACE, id)));
-        let appeal = self.proof(&self.appeal_key(&state));
-        let appeal = appeal.and_then(|proof| proof.value.value.clone());
-        keys.extend(appeal.map(|id| (APPEAL_NAMESPACE, id)));
+        let state = &facts.state;
+        match (facts.status, &facts.set_by) {
+            (_, SetBy::Order(_)) if is_green(&facts) => keys.push(order_key(state)),
+            (EffectiveStatus::Valid(_), _) if !is_green(&facts) => {
+                keys.extend([order_key(state), rule_key(state)]);
+                let order: Option<v1::OrderState> = self.message(&order_key(state));
+                let authority = order.map(|order| order.authority);
+                let later = authority.filter(|id| self.first_author(id).is_none());
+                keys.extend(later.map(|id| (signers::NAMESPACE, id)));
+            }
+            _ => return keys,
+        }
+        if let Some(key) = self.appeal_key(&facts) {
+            let appeal = self.proof(&key).and_then(|proof| proof.value.value.clone());
+            keys.push(key);
+            keys.extend(appeal.map(|id| (APPEAL_NAMESPACE, id)));
+        }
         keys
     }
 
-    fn appeal_key(&self, state: &v1::CodeState) -> Key {
-        let key = [&state.order_id[..], self.link.code.as_bytes()].concat();
-        (APPEAL_OF_NAMESPACE, key.into())
+    /// The key of the appeal against the code's order or, for a green code, against the order that this one corrects.
+    fn appeal_key(&self, facts: &CodeFacts) -> Option<Key> {
+        let order = match is_green(facts) {
+            true => {
+                self.message::<v1::OrderState>(&order_key(&facts.state))?
+                    .order?
+                    .corrects
+            }
+            false => facts.state.order_id.clone(),
+        };
+        let key = [&order[..], self.link.code.as_bytes()].concat();
+        (!order.is_empty()).then(|| (APPEAL_OF_NAMESPACE, key.into()))
     }
 
     /// How the newest appeal stands, and its leaf. None if that is not known.
-    fn appeal(&self, state: &v1::CodeState) -> Option<(&'static str, u64)> {
-        let Some(id) = self.proof(&self.appeal_key(state))?.value.value.clone() else {
+    fn appeal(&self, facts: &CodeFacts) -> Option<(&'static str, u64)> {
+        let Some(id) = self.proof(&self.appeal_key(facts)?)?.value.value.clone() else {
             return Some(("none", 0));
         };
         let appeal: v1::AppealState = self.message(&(APPEAL_NAMESPACE, id))?;
@@ -341,6 +375,10 @@ impl CodeProof {
     fn is_about(&self, namespace: &str, key: &[u8]) -> bool {
         self.value.namespace == namespace && self.value.key == key
     }
+}
+
+fn is_green(facts: &CodeFacts) -> bool {
+    facts.status == EffectiveStatus::Valid(CodeStatus::Green)
 }
 
 fn order_key(state: &v1::CodeState) -> Key {

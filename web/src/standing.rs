@@ -182,6 +182,9 @@ pub struct Standing {
     /// Whether an objection against the row is open.
     #[wasm_bindgen(readonly, js_name = isContested)]
     pub is_contested: bool,
+    /// Whether prizes are redeemed at counters, so that one can lapse.
+    #[wasm_bindgen(readonly, js_name = hasRedemption)]
+    pub has_redemption: bool,
     /// The earliest time at which it can take the prize; none while results are missing.
     #[wasm_bindgen(readonly, js_name = contestedUntilMs)]
     pub contested_until_ms: Option<f64>,
@@ -361,6 +364,7 @@ impl Standing {
             winners: result.winners as f64,
             prize: prize.map(|prize| prize.key().to_owned()),
             prize_ms: prize_ms.map(|at| at as f64),
+            has_redemption: rules.redemption_window_ms > 0,
             is_contested: checked.is_contested(),
             contested_until_ms: checked.contested_until().map(|at| at as f64),
             opened,

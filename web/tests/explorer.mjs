@@ -42,11 +42,19 @@ export function explorer(world) {
     assert.match(overview, new RegExp(`${newest + 1}条记录.*Lakeside Notary Office公证处.*至少 3 家成员机构签名，且至少有 2 种不同角色`));
     await shot(page, "log-hall-zh", true);
 
+    assert.ok((await page.locator(".entries tbody tr").first().boundingBox()).y < 768, "the entries begin on the first screen");
+    await page.selectOption("#kind", "batch-result");
+    await page.fill("#words", "masks FOR");
+    await page.press("#words", "Enter");
+    await page.getByText("条符合").waitFor();
+    const lines = await page.locator(".entries tbody tr").allTextContents();
+    assert.ok(lines.length > 0 && lines.every((line) => /公布结果.*\d+ 号.*Masks for/.test(line)), lines.join("\n"));
+
     const kinds = new Map();
     for (let last = newest; last >= 0; last -= 20) {
       await page.goto(`${first()}/#/log/${last}`);
-      await page.waitForSelector(`.entries li:first-child a[href="#/entry/${last}"]`);
-      const rows = await page.locator(".entries a").evaluateAll((all) => all.map((one) => [one.querySelector("strong").textContent, one.href]));
+      await page.waitForSelector(`.entries tbody tr:first-child a[href="#/entry/${last}"]`);
+      const rows = await page.locator(".entries a").evaluateAll((all) => all.map((one) => [one.textContent, one.href]));
       for (const [kind, href] of rows) kinds.set(kind, href);
     }
     assert.ok(kinds.size >= 12, [...kinds.keys()].join());

@@ -61,7 +61,7 @@ before(async () => {
 
   browser = await launch();
   authority = await Office.open(net, browser, "authority", ["authority"]);
-  await authority.go("/settings");
+  await authority.go("/settings/connection");
   await authority.page.locator("[name=page]").evaluate((input, page) => {
     input.value = page;
     input.form.requestSubmit();
@@ -71,7 +71,7 @@ before(async () => {
   await authority.page.getByText("发放健康码", { exact: true }).first().click();
   await authority.page.setInputFiles("[name=people]", net.write("名单.csv", PEOPLE));
   await authority.page.fill("[name=days]", "30");
-  await authority.press("发放健康码");
+  await authority.sign("继续", authority.page.locator("form[action='/codes/issue']"));
   await authority.page.getByText("已发放 4 个健康码").waitFor();
   const [, ...rows] = readFileSync(await authority.save("保存健康码"), "utf8").trim().split("\n");
   holders = rows.map((row) => row.trim().split(",")).map(([name, card, code, salt, , , link]) => ({ name, card, code, salt, link }));
@@ -376,7 +376,7 @@ test("an office files an appeal by scanning the pass, and the phone follows it u
   await appeal.locator("[name=pass]").fill(pass);
   await appeal.locator("[name=document]").setInputFiles(net.write("申诉书.txt", "检测结果为阴性"));
   assert.deepEqual(await barriers(authority.page), []);
-  await authority.press("提交申诉");
+  await authority.sign("继续", appeal);
   const [, number] = (await authority.page.getByText("申诉已记入账本").textContent()).match(/申诉编号 (\d+)/);
   await renewUntil(page, '[data-appeal="open"]');
   assert.match(await text(page, "[data-appeal]"), new RegExp(`编号 ${number}）`));
@@ -388,7 +388,7 @@ test("an office files an appeal by scanning the pass, and the phone follows it u
     await health.page.selectOption("[name=granted]", "yes");
     await health.page.setInputFiles("[name=document]", net.write("理由.txt", "阴性"));
     await shot(health.page, "holder-desk-appeal", true);
-    await health.press("记入账本");
+    await health.sign("继续");
     await health.page.getByText("处理结果已记入账本。").waitFor();
     await renewUntil(page, '[data-appeal="granted"]');
     await isUsable(page, "holder-granted");
@@ -399,16 +399,22 @@ test("an office files an appeal by scanning the pass, and the phone follows it u
     await correction.locator("[name=operator]").fill("7");
     assert.deepEqual(await barriers(authority.page), []);
     await shot(authority.page, "holder-desk-correction", true);
-    await authority.press("起草赋码决定", correction);
+    await authority.sign("继续", correction);
     await authority.page.waitForSelector('[data-fact="approval"][data-value="awaited"]');
 
-    await health.go("/");
+    await health.openDraft();
+    const review = await text(health.page, "main");
+    assert.match(review, new RegExp(`更正的原因申诉 ${number} 成立.*所更正的赋码决定\\d{4}年.*黄码 · ${REASON}`));
+    assert.doesNotMatch(review, /[0-9a-f]{64}/);
+    await shot(health.page, "holder-desk-review", true);
     await health.press("签名并提交");
     await authority.page.waitForSelector('[data-fact="approval"][data-value="given"]');
     await shot(authority.page, "holder-desk-approved", true);
-    await authority.press("继续");
+    await authority.press("继续", authority.page.locator("form[action='/codes/continue']"));
     await authority.page.getByText("改变了 1 个健康码").waitFor();
-    await renewUntil(page, '.held[data-status="green"]');
+    await renewUntil(page, '[data-released="appeal"]');
+    assert.match(await text(page, "[data-released]"), new RegExp(`申诉 ${number} 成立`));
+    await isUsable(page, "holder-corrected");
   } finally {
     await health.close();
   }

@@ -100,15 +100,11 @@ export function housingDay(world) {
     const results = async (tier) => (await net.cairn("lottery", "results", id, "--tier", String(tier), "--ranks", "30")).numbers;
     const [order, waiting] = [await results(2), (await results(1)).slice(20)];
 
-    // The pages turn by themselves, or by a click. The order of choice has every position.
+    // One page has all winners in the order of choice, which alone has positions.
     await sees("published", ".winners li");
-    await hall.locator(".pager h3", { hasText: "全部家庭" }).waitFor();
-    await hall.getByText("暂停").click();
-    while (!(await hall.locator(".pager h3").textContent()).includes("选房顺序")) {
-      const page = await hall.locator(".turning .hint").textContent();
-      await hall.getByText("下一页").click();
-      await hall.locator(".turning .hint", { hasNotText: page }).waitFor();
-    }
+    await hall.locator(".pager h3", { hasText: "选房顺序" }).waitFor();
+    assert.equal(await hall.locator('.pager [data-tier="全部家庭"]').count(), 20);
+    assert.equal(await hall.locator(".below .tier:not(:last-of-type) [data-at]").count(), 0);
     const cells = await hall.locator(".pager li").evaluateAll((all) => all.map((one) => [one.dataset.at, one.textContent]));
     assert.deepEqual(
       cells.map(([at, number]) => [at, Number(number)]),

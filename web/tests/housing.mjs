@@ -52,8 +52,8 @@ export function housing(world, people) {
     assert.match(await family.locator(".verdict").textContent(), /This number was drawn; it is not final yet/);
     const steps = await family.locator(".steps li").allTextContents();
     assert.match(steps.at(-3), /No home yet3 places · not drawn/);
-    assert.match(steps.at(-2), /Everybody4 places · drawn as number 2/);
-    assert.match(steps.at(-1), new RegExp(`Order of choicenumber ${order.indexOf(late[1]) + 1} of 7`));
+    assert.match(steps.at(-2), /Everybody4 places · drawn at position 2/);
+    assert.match(steps.at(-1), new RegExp(`Order of choiceposition ${order.indexOf(late[1]) + 1} of 7`));
     assert.deepEqual(await barriers(page), []);
     await shot(page, "phone-homes");
     // The list goes from 1 to the number of people.

@@ -10,7 +10,7 @@ import { type Shape, shape } from "../shapes.js";
 import { status } from "../terms.js";
 import { age, language, moment, t, titled } from "../words.js";
 import type { Renewal } from "./renewal.js";
-import { restriction } from "./restriction.js";
+import { released, restriction } from "./restriction.js";
 
 /** A pass that is older is shown with its age, also while the first renewal runs. */
 const FRESH_MS = 60_000;
@@ -80,6 +80,7 @@ export class Card {
     const isRestricted = view.status === "yellow" || view.status === "red";
     this.below.show(
       isRestricted && restriction(view, isRunning),
+      released(view),
       view.status === "expired" && h("p", null, t("请向发码部门重新申领。", "Ask the issuing authority for a new code.")),
     );
     this.proof.show(cautions(this.session), signed(certificate));

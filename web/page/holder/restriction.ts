@@ -1,4 +1,4 @@
-// Why a code is yellow or red, how its holder is released, and whom to ask.
+// Why a code is yellow or red, how its holder is released, and whom to ask; and what has made it green again.
 
 import type { CodeRelease, CodeView, Order } from "../../generated/cairn.js";
 import { type Child, h } from "../dom.js";
@@ -21,6 +21,18 @@ export function restriction(view: CodeView, isLoading: boolean): Child {
     h("section", null, h("h2", null, t("怎样解除？", "How am I released?")), release(view), !view.knowsRule && missing()),
     order && h("section", null, h("h2", null, t("有疑问或异议？", "Questions or objections?")), contact(order), appeal(view)),
   );
+}
+
+/** What has made the code green, if an order had restricted it. */
+export function released({ releasedBy, releasedAtMs, appealNumber }: CodeView): Child {
+  const when = moment(releasedAtMs);
+  const words = {
+    "check-ins": t(`${when} 签到完成，已解除。`, `Released on ${when}, after your check-ins.`),
+    lapse: t(`${when} 期满，已自动解除。`, `Released on ${when}, when the order lapsed.`),
+    order: t(`${when} 由发码部门改为绿码。`, `Set to green by the authority on ${when}.`),
+    appeal: t(`申诉 ${appealNumber} 成立，${when} 已更正。`, `Appeal ${appealNumber} was granted, and the code was corrected on ${when}.`),
+  }[releasedBy];
+  return words && h("p", { "data-released": releasedBy }, words);
 }
 
 function reasons({ authority, status: present }: CodeView, order: Order): HTMLElement {
