@@ -35,6 +35,8 @@ export class Clerk {
     for (const words of foreign ?? []) this.tally.unusable.add(words);
     if (!name) return;
     await shot(this.page, `desk-${name}`, true);
+    const longest = await this.page.locator("form").evaluateAll((all) => Math.max(0, ...all.map((form) => form.offsetHeight)));
+    if (longest > 2 * this.page.viewportSize().height) this.tally.unusable.add(`${name}: a form of ${longest} pixels`);
     for (const barrier of await barriers(this.page)) this.tally.unusable.add(`${name}: ${barrier}`);
   }
 
@@ -84,7 +86,22 @@ export class Clerk {
     return file;
   }
 
-  /** Signs the draft with this title, which has come by itself, and waits until it has left the page. */
+  /** Reads the review of the form that was just sent, which has to say this, and confirms it. */
+  async confirms(words, picture) {
+    await this.sees(this.page.locator("[data-check]", { hasText: words }));
+    await this.reads(picture && `check-${picture}`);
+    await this.press("确认并签名");
+    await this.page.waitForURL((url) => !url.pathname.startsWith("/check/"));
+  }
+
+  /** Opens the draft with this title in the inbox, which has to say these words, and signs it. */
+  async signsFromInbox(title, words, button = "签名并提交") {
+    await this.open(title);
+    await this.sees(words);
+    await this.press(button);
+  }
+
+  /** Signs the draft with this title, which has come to the lottery's page by itself, and waits until it has left the page. */
   async signs(title, button = "签名并提交") {
     const card = this.page.locator("section.draft", { has: this.page.getByRole("heading", { name: `您将签名：${title}` }) });
     await this.press(button, card);

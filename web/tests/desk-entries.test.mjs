@@ -48,7 +48,7 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   await page.getByText("发放健康码", { exact: true }).first().click();
   await page.locator("form[action='/codes/issue'] [name=count]").fill("30");
   await page.fill("[name=days]", "30");
-  await authority.press("发放健康码");
+  await authority.sign("继续", page.locator("form[action='/codes/issue']"));
   await page.getByText("已发放 30 个健康码").waitFor();
   const codes = readFileSync(await authority.save("保存健康码"), "utf8").trim().split("\n");
   const some = join(world.net.data, "some.csv");
@@ -63,7 +63,7 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
     await order.locator(`[name=${name}]`).fill(value);
   await shot(page, "desk-codes");
   assert.deepEqual(await barriers(page), []);
-  await authority.press("起草赋码决定");
+  await authority.sign("继续", order);
   await page.getByRole("link", { name: "打开草稿" }).click();
   const draft = await authority.save("保存草稿");
 
@@ -76,7 +76,7 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   await health.page.getByText("健康码还没有改变").waitFor();
   await authority.go("/codes");
   await page.getByText("已批准，但健康码还没有改变").waitFor();
-  await authority.press("继续");
+  await authority.press("继续", page.locator("form[action='/codes/continue']"));
   await page.getByText("赋码决定已生效，改变了 10 个健康码。").waitFor();
   const code = codes[1].split(",")[0];
   assert.equal((await world.net.cairn("code", "status", code)).status, "red");
@@ -86,8 +86,12 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   await granter.go("/entry/region-rule");
   const rule = granter.page;
   await rule.fill("[name='body.region']", await page.locator("form[action='/codes/issue'] [name=region]").inputValue());
+  assert.ok((await rule.locator("#regions option").count()) > 0);
+  assert.equal(await rule.getByLabel(/^时区/).locator("option[value='480']").textContent(), "北京时间");
+  await shot(rule, "desk-region-rule", true);
+  await granter.press("继续");
   await rule.selectOption("[name='body.appeals_role']", "health");
-  await granter.press("起草");
+  await granter.sign("继续");
   await signedBy(await granter.save("保存草稿"), members.slice(1));
 
   // Anybody appeals for the holder; here the authority itself.
@@ -97,9 +101,9 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   await page.fill("[name='body.code']", code);
   await page.setInputFiles("[name='body.statement_commitment']", world.net.write("申诉.txt", "the test was negative"));
   assert.deepEqual(await barriers(page), []);
-  await authority.press("起草");
-  await page.locator(".follows").getByText("内容不公开").waitFor();
-  await authority.press("提交");
+  await authority.press("继续");
+  await page.locator(".follows").getByText("只有成员机构和审计人员能看到").waitFor();
+  await authority.press("确认并签名");
   await page.getByText("已记入账本，第").waitFor();
 
   await health.go("/codes");
@@ -107,7 +111,7 @@ test("two offices order a status, a mandate lets a third decide an appeal, and t
   await health.page.selectOption("[name=granted]", "yes");
   await health.page.setInputFiles("[name=document]", world.net.write("理由.txt", "a negative test"));
   assert.deepEqual(await barriers(health.page), []);
-  await health.press("记入账本");
+  await health.sign("继续", health.page.locator("section.next"));
   await health.page.getByText("处理结果已记入账本。").waitFor();
   await health.page.getByText("没有待处理的申诉。").waitFor();
 
@@ -129,7 +133,7 @@ test("three members sign a mandate, and replace one of them", async () => {
   await form.fill("[name='body.max_duration_ms']", "14");
   await form.selectOption("[name='body.max_duration_ms-unit']", { label: "天" });
   await form.selectOption("[name='body.approver_role']", "health");
-  await first.press("起草");
+  await first.sign("继续");
   await form.getByText("14 天").waitFor();
   await signedBy(await first.save("保存草稿"), others);
 
@@ -145,7 +149,7 @@ test("three members sign a mandate, and replace one of them", async () => {
   await form.setInputFiles("[name=card]", card);
   await form.selectOption("[name=leaves]", { label: "Institute of Information Security" });
   assert.deepEqual(await barriers(form), []);
-  await first.press("起草");
+  await first.sign("继续");
   assert.match(await form.textContent("h1"), /Institute of Information Security（4）退出、Hillside Notary加入/);
   await shot(form, "desk-members");
   await signedBy(await first.save("保存草稿"), others);
@@ -190,7 +194,7 @@ test("an office signs with a key in a token, and reads what is wrong with the to
   await first.page.fill("[name='body.region']", "城南");
   await first.page.fill("[name='body.reasons']", "travel");
   await first.page.getByRole("checkbox", { name: "绿码" }).check();
-  await first.press("起草");
+  await first.sign("继续");
   const third = world.members[2];
   await third.receive(await first.save("保存草稿"));
   await third.press("签名");
@@ -211,7 +215,7 @@ test("an office signs with a key in a token, and reads what is wrong with the to
 test("every kind of entry has a form in both languages", async () => {
   const office = world.members[0];
   await office.go("/entries");
-  const kinds = await office.page.locator("ul.list a").evaluateAll((links) => links.map((link) => link.getAttribute("href")));
+  const kinds = await office.page.locator("ul.lines a").evaluateAll((links) => links.map((link) => link.getAttribute("href")));
   assert.ok(kinds.length > 25, kinds.join(" "));
   for (const language of ["zh", "en"]) {
     for (const kind of kinds) {
@@ -222,12 +226,20 @@ test("every kind of entry has a form in both languages", async () => {
       const chinese = /[\u4e00-\u9fff]/;
       for (const label of labels) assert.equal(chinese.test(label), language === "zh", `${kind}: ${label}`);
       if (language === "en") continue;
+      const longest = await form.evaluate((all) => {
+        const parts = [...all.querySelectorAll(":scope > .part")];
+        for (const part of parts) part.classList.add("current");
+        return Math.max(...(parts.length ? parts : [all]).map((part) => part.offsetHeight));
+      });
+      assert.ok(longest <= 2 * 768, `${kind} has a step of ${longest} pixels`);
+      await form.evaluate((all) => all.querySelectorAll(".part").forEach((part) => part.classList.remove("part")));
       for (const input of await inputs.all()) await input.fill((await input.getAttribute("type")) === "number" ? "1" : "ab".repeat(32));
       for (const select of await form.locator("select:not([name$=unit])").all()) await select.selectOption({ index: -1 + (await select.locator("option").count()) });
       // A node answers to what the form says: it is read completely.
-      await form.getByRole("button", { name: "起草", exact: true }).click();
+      await form.locator("button:not([type])").click();
       await office.settled();
-      const answer = form.locator(":scope > .notice");
+      if (await office.page.locator("[data-check]").count()) await office.press("确认并签名");
+      const answer = office.page.locator("form > .notice[data-refusal]");
       const told = (await answer.count()) ? await answer.textContent() : "";
       assert.doesNotMatch(told, /is not a field|must be (hex|a list|a number|text|one of)/, `${kind}: ${told}`);
     }

@@ -7,11 +7,11 @@ import { test } from "./time-limit.mjs";
 
 const TITLE = "湖滨家园选房摇号";
 const FLATS = Array.from({ length: 30 }, (_, at) => `${1 + (at % 3)}-${1 + Math.floor(at / 3)}01`);
-const MAX_ACTIONS = 150;
+const MAX_ACTIONS = 160;
 
 /** `world` has the testnet, the four desks, and `workbook` and `resident` to make lists. */
 export function housingDraw(world) {
-  test("four desks hold a housing draw in Chinese, in at most 150 actions and without mail", async (t) => {
+  test("four desks hold a housing draw in Chinese, in at most 160 actions and without mail", async (t) => {
     const tally = { actions: 0, mailed: [], unusable: new Set() };
     const offices = [world.organiser, world.notary, world.registrar, world.institute];
     const [organiser, notary, registrar, institute] = offices.map((office) => new Clerk(office, tally));
@@ -42,38 +42,45 @@ const paper = ({ world }, name) => world.net.write(name, `the content of ${name}
 
 async function rules({ world, organiser, notary }) {
   await organiser.open("摇号");
-  await organiser.open("开设摇号");
-  await organiser.tick("正式摇号");
+  await organiser.reads("lotteries");
+  await organiser.open("开设正式摇号");
   await organiser.type("名称", TITLE);
   for (const [at, name, prizes] of [[1, "无房家庭", 12], [2, "其他家庭", 18]]) {
     await organiser.type(new RegExp(`^组别 ${at}$`), name);
     await organiser.type(`组别 ${at} 的名额`, prizes);
   }
   await organiser.tick("分轮");
-  await organiser.type("候补名额", 10);
   await organiser.attach("房源清单", world.workbook("房源.xlsx", [["房号"], ...FLATS.map((flat) => [flat])]));
+  await organiser.reads("rules-1");
+  await organiser.press("继续");
   await organiser.type("当众报数字的申请人数", 3);
-  // Periods of seconds, in the units that the form begins with: days, minutes, minutes.
+  // Periods of seconds, in the units that the form begins with: days, minutes, days.
   await organiser.type(/^公示期/, 2 / 86_400);
   await organiser.type(/^提交随机数的时间/, 0.2);
-  await organiser.type(/^异议期/, 0.05);
+  await organiser.type(/^异议期/, 3 / 86_400);
+  await organiser.reads("rules-2");
+  await organiser.press("继续");
   for (const other of ["市商务局", "市民政局"]) await organiser.tick(new RegExp(`^\\s*${other}$`));
   await organiser.act(organiser.page.getByLabel(/^随机数来源/), (field) => field.selectOption("testnet"));
-  await organiser.reads("rules");
+  await organiser.reads("rules-3");
   await organiser.press("起草规则");
+  await organiser.confirms("候补名额 30 个", "rules");
   await organiser.sees("已通过节点送到");
+  await organiser.reads("sent");
 
-  await notary.sees(`您将签名：开设摇号“${TITLE}”`);
+  await notary.sees(notary.page.locator("#to-sign", { hasText: "1" }));
+  await notary.reads("inbox");
+  await notary.open(`开设摇号“${TITLE}”`);
   await notary.reads("sign");
   if (process.env.CAIRN_TEST_PICTURES) await notary.page.screenshot({ path: "../docs/pictures/desk.png" });
-  await notary.signs("开设摇号");
+  await notary.press("签名并提交");
+  await notary.open("打开这次摇号");
 }
 
 /** From the registrar's checked list to its lock. */
 async function register({ notary, registrar }, file, round) {
   await registrar.press("生成并发送");
   await registrar.sees("已通过节点发给");
-  if (round === 1) await notary.open("处理登记单位的文件");
   await notary.press("处理并发回");
   await registrar.press("登记 300 户");
   await registrar.press("起草锁定");
@@ -116,6 +123,7 @@ async function correction(draw) {
   await notary.type("要移除的编号", 18, form);
   await notary.attach("写明原因的记录", paper(draw, "更正记录.pdf"), form);
   await notary.press("起草更正");
+  await notary.confirms("更正名单，移除 1 户", "correction");
   await registrar.sees(draw.world.resident(18));
   await registrar.reads("correction");
   await registrar.signs("更正名单，移除 1 户");
@@ -147,6 +155,7 @@ async function objection(draw) {
   await notary.reads("refused");
   await notary.type("异议针对的编号", 107, form);
   await notary.press("记录异议");
+  await notary.confirms("记录针对 107 号的异议", "objection");
   await registrar.sees("针对 107 号的异议");
 }
 
@@ -157,17 +166,17 @@ async function voidAttempt(draw) {
   await notary.attach(/^依据/, paper(draw, "停电记录.pdf"), form);
   await notary.reads("void");
   await notary.press("起草作废");
+  await notary.confirms("还可以再摇", "void");
   // This office has a member's key beside that of the organiser.
   await organiser.open("收件箱");
-  await organiser.signs("宣布第 1 次摇号作废", "签名");
-  await institute.signs("宣布第 1 次摇号作废");
+  await organiser.signsFromInbox("宣布第 1 次摇号作废", "不能撤销", "签名");
+  await institute.signsFromInbox("宣布第 1 次摇号作废", "不能撤销");
   await notary.sees("第 2 次");
 }
 
 async function digitsAndDraw(draw) {
   const { notary, institute } = draw;
-  await institute.open("摇号");
-  await institute.open(TITLE);
+  await institute.open("打开这次摇号");
   await notary.type(/^数字/, "3 1 4");
   await notary.type("报数字的申请人", "25，4，7");
   await notary.attach("现场录像", paper(draw, "录像.mp4"));
@@ -191,9 +200,11 @@ async function certificate(draw) {
   await notary.reads("ruling");
   await notary.attach(/^依据/, paper(draw, "处理决定.pdf"), notary.page.locator("section.next"));
   await notary.press("驳回异议");
+  await notary.confirms("名额不变", "ruling");
   await registrar.signs("驳回异议");
   await notary.attach("公证书", paper(draw, "公证书.pdf"));
   await notary.press("确认结果");
+  await notary.confirms("确认结果：中签者 30 户", "certificate");
 }
 
 /** The third family does not come in time, and the fifth renounces. */
@@ -207,6 +218,7 @@ async function dayOfChoice(draw) {
     await notary.press(flat);
     if (draw.chosen.size === 5) {
       await registrar.sees(`选定 ${flat}`);
+      await registrar.sees(new RegExp(`${number} 号（张.明 1101\\*{4}\\w{4}）`));
       await registrar.reads("confirm");
     }
     await registrar.signs(`${number} 号 选定 ${flat}`);
@@ -221,15 +233,18 @@ async function dayOfChoice(draw) {
       await notary.press("未到场");
       await registrar.signs(`选房记录：${number} 号`);
     } else if (position === 5) {
-      await notary.press("书面放弃");
+      const form = await notary.unfold("书面放弃");
+      await notary.attach("本人签字的放弃书", paper(draw, "放弃书.pdf"), form);
+      await notary.press("继续", form);
+      await notary.confirms(`${number} 号永久失去名额`, "renunciation");
+      await registrar.sees(new RegExp(`${number} 号（张.明 .*）永久失去名额`));
+      await registrar.reads("renunciation");
       await registrar.signs(`选房记录：${number} 号`);
       await notary.sees(`${number} 号的名额已空出`);
       await notary.reads("promotion");
       draw.promoted = Number(await notary.page.locator("[data-fact=waiting]").first().getAttribute("data-value"));
       await notary.press("递补");
       await notary.sees(`${draw.promoted} 号已递补`);
-      // The prize that was passed on no longer counts as a turn.
-      done -= 1;
     } else {
       await choose(number);
     }
@@ -245,7 +260,10 @@ async function end({ world, notary, registrar, chosen, promoted }) {
   await notary.press("生成报告");
   await notary.sees(notary.page.getByRole("link", { name: "摇号事实报告" }));
   await notary.reads("over");
+  assert.equal(await notary.page.locator("[data-fact=winner]").count(), 31);
+  assert.match(await notary.page.locator("#rules").innerText(), /12 个名额.*公示期\s2 秒/s);
   const id = new URL(notary.page.url()).pathname.split("/").pop();
+  assert.equal(await notary.page.getByRole("link", { name: "打开大屏" }).getAttribute("href"), `${world.net.nodes()[0]}/#/lottery/${id}`);
   await notary.open("全部选房情况");
   await notary.reads("choices");
 

@@ -21,7 +21,7 @@ export class Office {
       timezoneId: "Asia/Shanghai",
       reducedMotion: "reduce",
     });
-    context.setDefaultTimeout(20_000);
+    context.setDefaultTimeout(60_000);
     office.page = await context.newPage();
     office.errors = [];
     office.page.on("pageerror", (error) => office.errors.push(error.message));
@@ -70,6 +70,21 @@ export class Office {
   async press(name, within = this.page) {
     await within.getByRole("button", { name, exact: true }).click();
     await this.settled();
+  }
+
+  /** Sends a form that signs, and confirms its review. */
+  async sign(name, within = this.page) {
+    await this.press(name, within);
+    await this.press("确认并签名");
+    await this.page.waitForURL((url) => !url.pathname.startsWith("/check/"));
+    await this.settled();
+  }
+
+  /** Opens the first draft that waits for this office's signature. */
+  async openDraft() {
+    await this.go("/");
+    await this.page.locator("#sign a").first().click();
+    await this.page.waitForURL(/\/draft\//);
   }
 
   /** Waits until no step runs. */

@@ -9,6 +9,7 @@ import { after, before, test } from "./time-limit.mjs";
 import { barriers, closeAll, launch, shot } from "./browser.mjs";
 import { Office } from "./desk.mjs";
 import { housingDraw } from "./desk-housing.mjs";
+import { mistakesAndMasks } from "./desk-mistakes.mjs";
 import { Testnet } from "./testnet.mjs";
 
 const world = { resident, workbook };
@@ -27,7 +28,7 @@ before(async () => {
 });
 
 after(async () => {
-  for (const office of [world.organiser, world.notary, world.registrar, world.institute]) await office?.close();
+  for (const office of [world.organiser, world.notary, world.registrar, world.institute, world.shop]) await office?.close();
   await closeAll();
   await world.net?.stop();
 });
@@ -62,21 +63,22 @@ async function protectTagKey() {
 async function open(title, tiers, minutes, more = async () => undefined) {
   const { organiser, notary } = world;
   await protectTagKey();
-  await organiser.go("/lotteries/new");
+  await organiser.go("/lotteries/new?real");
   const form = organiser.page;
-  await form.getByLabel("正式摇号").click();
   await form.fill("[name=title]", title);
   for (const [at, [name, prizes]] of tiers.entries()) {
     await form.locator("[name=tier]").nth(at).fill(name);
     await form.locator("[name=prizes]").nth(at).fill(String(prizes));
   }
+  await organiser.press("继续");
   for (const [name, value] of Object.entries(minutes)) {
     await form.fill(`[name=${name}]`, String(value));
     await form.selectOption(`[name=${name}-unit]`, "60000");
   }
-  await form.selectOption("[name=beacon]", "testnet");
   await more(form);
-  await organiser.press("起草规则");
+  await organiser.press("继续");
+  await form.selectOption("[name=beacon]", "testnet");
+  await organiser.sign("起草规则");
   await form.waitForURL(/\/draft\//);
   await notary.receive(await saveDraft(organiser));
   assert.equal(await notary.page.textContent("h1"), `您将签名：开设摇号“${title}”`);
@@ -108,12 +110,13 @@ async function exchangeTags() {
 async function lock(people, button = "起草锁定") {
   const { notary, registrar } = world;
   await registrar.press(button);
-  await notary.go("/");
+  await notary.openDraft();
   await notary.page.getByRole("heading", { name: `您将签名：锁定名单，共 ${people} 人` }).waitFor();
   await notary.press("签名并提交");
 }
 
 housingDraw(world);
+mistakesAndMasks(world);
 
 const HEADER = ["姓名", "身份证号"];
 const person = (at) => [`摊主${at}`, resident(at)];
@@ -151,7 +154,7 @@ test("a list with mistakes is corrected before and after its lock, and a draft b
   await correction.getByText("更正名单").click();
   await correction.locator("[name=remove]").fill("5");
   await correction.locator("[name=document]").setInputFiles(world.net.write("记录.txt", "number 5 lives elsewhere"));
-  await notary.press("起草更正");
+  await notary.sign("起草更正");
   await notary.page.getByRole("link", { name: "打开草稿" }).click();
   await notary.page.waitForURL(/\/draft\//);
   const draft = await saveDraft(notary);

@@ -35,6 +35,8 @@ let shown = main.innerHTML;
 
 /** Shows another version of the page. Forms that it still has keep what was typed into them. */
 function show(next) {
+  const count = next.getElementById("to-sign");
+  if (count) document.getElementById("to-sign").textContent = count.textContent;
   const fresh = next.getElementById("main");
   if (!fresh || fresh.innerHTML === shown) return;
   const html = fresh.innerHTML;
@@ -64,7 +66,84 @@ function show(next) {
   for (const details of main.querySelectorAll("details")) details.open ||= open.includes(name(details));
   if (main.contains(focused)) focused.focus({ preventScroll: true });
   document.title = next.title;
+  main.querySelector("[data-scan]")?.focus();
 }
+
+/** The page below a check, whose form keeps its answers and files for "Go back and change them". */
+let parked = null;
+/** The address of the page that is shown, without its fragment. */
+const here = () => location.pathname + location.search;
+let address = here();
+
+/** Shows the check of a form's answers in place of its page. */
+function showCheck(next, url) {
+  parked ??= { nodes: [...main.childNodes], shown, address, title: document.title, top: scrollY };
+  history[address.startsWith("/check/") ? "replaceState" : "pushState"](null, "", url);
+  address = here();
+  main.replaceChildren();
+  shown = "";
+  show(next);
+  scrollTo(0, 0);
+  focusOn(main.querySelector("h1"));
+}
+
+function leaveCheck() {
+  if (here() === address) return;
+  if (here() !== parked?.address) return location.reload();
+  main.replaceChildren(...parked.nodes);
+  ({ shown, address } = parked);
+  document.title = parked.title;
+  scrollTo(0, parked.top);
+  parked = null;
+  // An update that is on its way belongs to the check.
+  sent += 1;
+}
+
+function focusOn(heading) {
+  heading.tabIndex = -1;
+  heading.focus({ preventScroll: true });
+}
+
+/** Shows this step of a long form. */
+function turnTo(part) {
+  for (const one of part.parentElement.querySelectorAll(":scope > .part")) one.classList.toggle("current", one === part);
+}
+
+/** Goes to the next or the previous step. The next one only if this one is filled in. */
+function turn(part, by) {
+  const fields = [...part.querySelectorAll("input, select, textarea")];
+  if (by > 0 && !fields.every((field) => field.reportValidity())) return;
+  const next = by > 0 ? part.nextElementSibling : part.previousElementSibling;
+  touched.add(part.closest("form"));
+  turnTo(next);
+  scrollTo(0, 0);
+  focusOn(next.querySelector("h2"));
+}
+
+/** Puts the answers of a draft that is being edited back into their form. Files have to be chosen again. */
+async function restoreAnswers(draft) {
+  const { address: action, fields } = await (await fetch(`/draft/${encodeURIComponent(draft)}/answers`)).json();
+  // Of several forms for one step, the hidden fields tell which it was.
+  const isSame = ({ name, value }) => fields[name]?.includes(value);
+  const forms = [...main.querySelectorAll("form")].filter((form) => form.getAttribute("action") === action);
+  const form = forms.find((one) => [...one.querySelectorAll("[type=hidden]")].every(isSame));
+  if (!form) return;
+  for (const items of form.querySelectorAll("[data-items]")) {
+    while (Object.keys(fields).some((name) => name.startsWith(`${items.dataset.items}.${items.children.length}.`))) addItem(items);
+  }
+  for (const field of form.querySelectorAll("input:not([type=hidden], [type=file], [type=submit]), select, textarea")) {
+    const values = fields[field.name] ?? [];
+    if (field.type === "checkbox") field.checked = values.includes(field.value);
+    else if (field.multiple) for (const option of field.options) option.selected = values.includes(option.value);
+    else if (field.type === "datetime-local" && values[0]) field.valueAsNumber = asLocal(new Date(values[0]));
+    else field.value = values.shift() ?? "";
+  }
+  touched.add(form);
+  form.closest("details")?.setAttribute("open", "");
+  form.scrollIntoView({ block: "center" });
+}
+
+const asLocal = (moment) => moment.getTime() - moment.getTimezoneOffset() * 60_000;
 
 /** How many forms were sent, and how many of them wait for an answer. */
 let [sent, waiting] = [0, 0];
@@ -83,7 +162,8 @@ async function follow() {
       const next = read(await answer.text());
       if (answer.status === 403) throw new Error("the desk was started anew");
       // A form that is being sent stays, so that its answer finds it.
-      if (answer.ok && !waiting && before === sent) show(next);
+      if (waiting || before !== sent) continue;
+      if (answer.ok) show(next);
       // A page that cannot be updated must not look current.
       gone(answer.ok ? "" : (next.querySelector("#main .notice strong")?.textContent ?? ""));
     } catch {
@@ -117,17 +197,23 @@ async function send(form, clicked) {
   try {
     const answer = await fetch(form.action, { method: "POST", body: data });
     const next = read(await answer.text());
+    if (answer.redirected && next.querySelector("[data-check]")) {
+      touched.add(form);
+      return showCheck(next, answer.url);
+    }
     if (answer.redirected && answer.ok) {
       touched.delete(form);
       lastSent = form;
       if (!form.closest("#outputs") && !next.querySelector("[data-failed]")) form.closest("details")?.removeAttribute("open");
       const to = new URL(answer.url);
       if (to.pathname !== location.pathname || to.search !== location.search) {
-        location.assign(answer.url);
+        // A check that is confirmed is gone, so "Back" must not lead to it.
+        location[address.startsWith("/check/") ? "replace" : "assign"](answer.url);
         // Until the next page is there, a second click would send the form again. "Back" can return here.
         return await new Promise((back) => addEventListener("pageshow", back, { once: true }));
       }
       document.activeElement?.blur();
+      if (form.querySelector("[data-scan]")) form.reset();
       // Files appear beside their form, and all else at the top.
       const stays = form.closest("#outputs");
       show(next);
@@ -141,6 +227,7 @@ async function send(form, clicked) {
     touched.add(form);
     why?.setAttribute("data-refusal", "");
     if (why) form.prepend(why);
+    form.querySelector("[data-scan]")?.select();
     why?.scrollIntoView({ block: "center" });
   } catch {
     gone(document.body.dataset.gone);
@@ -180,15 +267,28 @@ function filesChosen(field) {
 document.addEventListener("input", (event) => {
   if (event.target.form) touched.add(event.target.form);
 });
+// A field that is missing may be in another step.
+document.addEventListener("invalid", (event) => {
+  const part = event.target.form.querySelector("input:invalid, select:invalid, textarea:invalid")?.closest(".part");
+  if (part) turnTo(part);
+}, true);
+addEventListener("popstate", leaveCheck);
 addEventListener("focus", () => wake());
 document.addEventListener("submit", (event) => {
   if (!event.target.matches("form.step")) return;
   event.preventDefault();
+  // The Enter key, in a step that is not the last one.
+  const part = event.target.querySelector(":scope > .part.current:not(:last-child)");
+  if (part) return turn(part, 1);
+  // The answer to the last scan must not pass for that of this one.
+  if (event.target.querySelector("[data-scan]")) document.getElementById("answer").replaceChildren();
   void send(event.target, event.submitter);
 });
 document.addEventListener("click", (event) => {
   const more = event.target.closest("[data-more]");
   if (more) addItem(more.previousElementSibling);
+  const turning = event.target.closest("[data-turn-by]");
+  if (turning) turn(turning.closest(".part"), Number(turning.dataset.turnBy));
   if (event.target.closest("[data-back]")) {
     event.preventDefault();
     history.back();
@@ -216,4 +316,6 @@ document.addEventListener("change", (event) => {
 
 document.body.classList.add("scripted");
 adopt(main);
+const edited = new URLSearchParams(location.search).get("answers");
+if (edited) void restoreAnswers(edited);
 void follow();

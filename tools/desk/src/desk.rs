@@ -1,6 +1,7 @@
 //! What all pages share: the office's folder and settings, the connection to the ledger, and running jobs.
 
 use std::future::Future;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -21,6 +22,7 @@ use crate::job_runner::JobRunner;
 use crate::options::Options;
 use crate::store::folder::{self, Folder, Settings, file_error};
 use crate::store::keys::{self, Keys};
+use crate::ui::checks::Checks;
 use crate::ui::form::{Form, Sent};
 use crate::ui::messages::Messages;
 use crate::ui::questions::Questions;
@@ -38,6 +40,10 @@ pub struct Desk {
     pub jobs: JobRunner,
     /// Forms that wait for a decision about a workbook.
     pub questions: Questions,
+    /// Forms that wait while the person checks their answers.
+    pub checks: Checks,
+    /// The number of drafts that waited for the office's signature at the last round with the nodes.
+    pub to_sign: AtomicUsize,
     /// The appeals in the log, so that a refresh reads only new entries.
     pub appeals: tokio::sync::Mutex<KindSearch>,
     settings: Mutex<Settings>,
@@ -77,6 +83,8 @@ impl Desk {
             folder,
             jobs: JobRunner::default(),
             questions: Questions::default(),
+            checks: Checks::default(),
+            to_sign: AtomicUsize::new(0),
             appeals: KindSearch::new(EntryKind::Appeal).into(),
             settings: Mutex::new(settings),
             session: tokio::sync::Mutex::default(),
@@ -167,10 +175,11 @@ impl Desk {
         }
     }
 
-    /// Reads a form. If a workbook in it hides something, the person is asked first.
+    /// Reads a form, or finds the one that it confirms. If a workbook in it hides something, the person is asked
+    /// first.
     pub async fn form(&self, sent: Sent) -> Result<Form, DeskError> {
-        let form = Form::read(&self.folder, sent.parts).await?;
-        self.questions.settle(sent.address, form).await
+        let form = self.checks.settle(Form::read(&self.folder, sent).await?)?;
+        self.questions.settle(form).await
     }
 
     /// The office's keys.
@@ -191,6 +200,16 @@ impl Desk {
         lock(&self.last_use).elapsed() < within
     }
 
+    /// Answers a request that only reads. Without a node, nothing is in doubt, and the page says just that.
+    pub async fn show(
+        &self,
+        tab: Tab,
+        handler: impl Future<Output = Result<Reply, DeskError>>,
+    ) -> Response {
+        let read = async { handler.await.map_err(DeskError::of_reading) };
+        self.respond(tab, read).await
+    }
+
     /// Answers a request. A failure becomes a page that says what to do.
     pub async fn respond(
         &self,
@@ -205,11 +224,14 @@ impl Desk {
             Ok(Reply::Page(title, body)) => (StatusCode::OK, title, body),
             Ok(Reply::Redirect(address)) => return redirect(&address),
             Ok(Reply::File(name, kind, content)) => return file(&name, kind, content),
-            Err(DeskError::Question(id)) => return redirect(&format!("/question/{id}")),
+            Err(DeskError::Ask(address)) => return redirect(&address),
             Err(error) => {
                 // Perhaps the nodes were restarted with another address.
                 *self.session.lock().await = None;
-                let title = msg.not_done();
+                let title = match error {
+                    DeskError::Unreachable(_) => msg.node_is_unreachable(),
+                    _ => msg.not_done(),
+                };
                 let body = html! {
                     div.page {
                         h1 { (title) }
@@ -227,7 +249,14 @@ impl Desk {
         let office = self.name().await;
         (
             status,
-            Html(widgets::page(msg, tab, &office, &title, &body)),
+            Html(widgets::page(
+                msg,
+                tab,
+                &office,
+                self.to_sign.load(Ordering::Relaxed),
+                &title,
+                &body,
+            )),
         )
             .into_response()
     }

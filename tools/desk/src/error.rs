@@ -14,8 +14,10 @@ pub enum DeskError {
     Message(Both),
     /// A step of the office failed, or a node refused something; with its reason in Chinese, if it has its own.
     Failed(Failure, Option<String>),
-    /// The person has to answer the question with this id first.
-    Question(String),
+    /// No node has answered for a page. Nothing was submitted.
+    Unreachable(Failure),
+    /// The person first has to answer a question, or check the answers, on the page with this address.
+    Ask(String),
 }
 
 impl From<Failure> for DeskError {
@@ -71,11 +73,25 @@ impl DeskError {
         })
     }
 
+    /// The same error for a request that only reads, whose outcome cannot be in doubt.
+    pub fn of_reading(self) -> DeskError {
+        match self {
+            DeskError::Failed(failure, _) if matches!(failure.kind(), Failure::Unknown(_)) => {
+                DeskError::Unreachable(failure)
+            }
+            error => error,
+        }
+    }
+
     /// What happened. Its first line says it in a sentence or two.
     pub fn headline(&self) -> Both {
         match self {
             DeskError::Message(message) => message.clone(),
-            DeskError::Question(_) => Both::of("请先回答问题。", "Answer the question first."),
+            DeskError::Unreachable(_) => Both::of(
+                "节点没有回答，所以现在看不到账本。没有提交任何内容。\n请检查网络，或联系运维人员。也可以改用其他节点。",
+                "No node answers, so nothing is known about the ledger now. Nothing was submitted.\nCheck the network, ask your operator, or use another node.",
+            ),
+            DeskError::Ask(_) => Both::of("请先回答问题。", "Answer the question first."),
             DeskError::Failed(failure, chinese) => {
                 let key = failure.cause_key();
                 let known = REJECT_REASON.get(key).or_else(|| CAUSE.get(key));
@@ -96,7 +112,7 @@ impl DeskError {
 
     /// Whether it is not known what happened, which is never a "no".
     pub fn is_unknown(&self) -> bool {
-        let DeskError::Failed(failure, _) = self else {
+        let (DeskError::Failed(failure, _) | DeskError::Unreachable(failure)) = self else {
             return false;
         };
         matches!(failure.kind(), Failure::Unknown(_))
@@ -108,7 +124,7 @@ impl DeskError {
 
     /// Whether the nodes in the settings are down or behind.
     pub fn needs_another_node(&self) -> bool {
-        let DeskError::Failed(failure, _) = self else {
+        let (DeskError::Failed(failure, _) | DeskError::Unreachable(failure)) = self else {
             return false;
         };
         matches!(failure.kind(), Failure::Unknown(_))
@@ -118,8 +134,10 @@ impl DeskError {
     /// The complete message, in English, if it says more than the headline.
     pub fn details(&self) -> Option<String> {
         match self {
-            DeskError::Failed(failure, _) => Some(failure.to_string()),
-            DeskError::Message(_) | DeskError::Question(_) => None,
+            DeskError::Failed(failure, _) | DeskError::Unreachable(failure) => {
+                Some(failure.to_string())
+            }
+            DeskError::Message(_) | DeskError::Ask(_) => None,
         }
     }
 }

@@ -13,10 +13,10 @@
 //!
 //! - `server`: the routes, and who may use them.
 //! - `pages`: a handler for each address: inbox, entries, lotteries, health codes and settings. The forms of a
-//!   lottery, and when they are offered, are in `pages::lottery`.
+//!   lottery, and when they are offered, are in `pages::lottery`. Every signature passes `pages::review`.
 //! - `exchange`: drafts, tags and cards that travel through the nodes, and the status of a draft.
 //! - `desk`: the state that handlers share, and how their replies become responses.
-//! - `ui`: texts in both languages, pieces of HTML, submitted forms, and questions about their workbooks.
+//! - `ui`: texts in both languages, pieces of HTML, submitted forms, and forms that wait for the person.
 //! - `job_runner`: threads for work that outlasts a request.
 //! - `store`: the office's folder, with its settings, keys, drafts, documents and cards.
 //! - `error`, `options`: `DeskError`, and the [`Options`] of [`run`].

@@ -12,7 +12,7 @@ use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::store::draft_store::StoredDraft;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, notice, passphrase, untrusted};
+use crate::ui::widgets::{self, passphrase, untrusted};
 
 /// What the office can do about a draft with one click. The forms lead to the page `back`. `confirmation` has
 /// fields that a signature needs.
@@ -35,12 +35,8 @@ pub fn draft_actions(
         false => form("remove", html! { button.second { (msg.remove_draft()) } }),
     };
     html! {
-        @if !draft.status.is_final() {
-            @for refusal in &draft.meta.refusals {
-                (notice("no", &html! {
-                    p { strong { (untrusted(&refusal.name)) " " (msg.has_refused()) } " " (untrusted(&refusal.reason)) }
-                }))
-            }
+        @if draft.can_be_edited() {
+            (form("edit", html! { button.second[draft.can_be_signed()] { (msg.edit_draft()) } }))
         }
         @match (&draft.status, &draft.own_key) {
             (DraftStatus::AwaitsUs(author, others), _) => {

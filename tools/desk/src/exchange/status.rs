@@ -58,6 +58,28 @@ impl OpenDraft {
         })
     }
 
+    /// Whether a button would sign, renew or submit it.
+    pub fn can_be_signed(&self) -> bool {
+        use DraftStatus::{AwaitsUs, Complete, Expired};
+        self.is_open() && matches!(self.status, AwaitsUs(..) | Complete | Expired)
+    }
+
+    /// Whether it only lacks signatures, so that its step must not be drafted again.
+    pub fn is_pending(&self) -> bool {
+        use DraftStatus::{AwaitsOthers, AwaitsUs, Complete};
+        matches!(self.status, AwaitsUs(..) | AwaitsOthers(..) | Complete)
+    }
+
+    /// Whether it is the office's own, has met an obstacle, and its form can be filled in again.
+    pub fn can_be_edited(&self) -> bool {
+        let has_form = self.meta.answers.is_some() || self.kind == EntryKind::LotteryOpen;
+        let is_stuck = match self.status {
+            DraftStatus::Recorded(_) => false,
+            _ => !self.is_pending() || !self.meta.refusals.is_empty(),
+        };
+        self.own_key.is_some() && has_form && is_stuck && self.meta.renewed_as.is_empty()
+    }
+
     /// Whether somebody still has to act. For a week, an expired draft waits for its author to renew it.
     pub fn is_open(&self) -> bool {
         let is_recent = system::now_ms() < self.meta.at_ms.saturating_add(LIFETIME_MS);
@@ -90,6 +112,29 @@ pub async fn open_drafts(
     }
     open.retain(OpenDraft::is_open);
     Ok(open)
+}
+
+/// The number of drafts that wait for the office's signature.
+pub async fn count_to_sign(
+    desk: &Desk,
+    session: &Session,
+    own: &[Author],
+) -> Result<usize, DeskError> {
+    let mut found = 0;
+    for item in draft_store::all(&desk.folder) {
+        // No node is asked about the others.
+        let is_over = item.meta.is_recorded || cairn_client::inbox::is_expired(&item.entry)?;
+        if is_over
+            || own
+                .iter()
+                .all(|author| item.is_signed_with(&author.key.public))
+        {
+            continue;
+        }
+        let status = DraftStatus::of(desk, session, own, &item).await?;
+        found += usize::from(matches!(status, DraftStatus::AwaitsUs(..)));
+    }
+    Ok(found)
 }
 
 /// The status of a draft.

@@ -14,7 +14,6 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::inbox_access::tags_sender;
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::tag_files::{self, Announced};
-use cairn_office::table::Reading;
 use cairn_platform::own_file;
 use cairn_proto::v1;
 
@@ -43,11 +42,7 @@ pub fn tags_are_sent(path: &Path) -> bool {
 /// Tags that have arrived for this lottery. They are gone once the file is moved.
 pub fn arrived_tags(desk: &Desk, lottery: &Hash) -> Option<(Announced, Upload)> {
     let lottery = desk.folder.lotteries().join(lottery.to_string());
-    let upload = Upload {
-        name: ARRIVED.to_owned(),
-        path: lottery.join(ARRIVED),
-        reading: Reading::default(),
-    };
+    let upload = Upload::new(ARRIVED.to_owned(), lottery.join(ARRIVED));
     Some((tag_files::announced(&upload.path)?, upload))
 }
 

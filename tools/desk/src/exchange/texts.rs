@@ -5,6 +5,7 @@ use crate::ui::messages::messages;
 messages! {
     withdraw_draft() "撤回草稿" "Withdraw the draft";
     send_draft_again() "重新发送" "Send it again";
+    edit_draft() "修改后重新起草" "Edit it, and draft it again";
     renew_draft() "重新起草" "Renew the draft";
     renew_on_codes_page() "到“健康码”重新起草" "Renew it under \"Health codes\"";
     has_refused() "没有签，原因：" "refused to sign:";
@@ -22,7 +23,7 @@ messages! {
     refusal_is_not_delivered() "原因还没有通过节点送出。请保存说明，发给起草单位。" "Your reason was not sent through the nodes. Save it, and send it to the office that drafted this.";
     draft_details() "查看草稿，或不签" "Open the draft, or refuse it";
     drafted_by_office(name) "起草单位：{name}" "Drafted by {name}";
-    you_have_signed() "您已签名。" "You have signed.";
+    inbox_for_us() "需要您处理的草稿" "Your drafts that need you";
     inbox_tasks() "待办事项" "Tasks";
     inbox_others() "等待其他单位" "Waiting for others";
     inbox_is_empty() "没有待处理的草稿，也没有待办事项。" "No drafts and no tasks are waiting.";

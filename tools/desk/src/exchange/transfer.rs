@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::Ordering;
 
 use cairn_client::failure::Failure;
 use cairn_client::inbox::{self, Credential};
@@ -12,7 +13,7 @@ use cairn_ledger::hash::Hash;
 use cairn_platform::own_file;
 use tokio::sync::Mutex;
 
-use super::{credentials, incoming, outgoing, tags};
+use super::{credentials, incoming, outgoing, status, tags};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::store::draft_store::{DraftMeta, update_meta};
@@ -72,6 +73,8 @@ pub async fn try_refresh(desk: &Desk, session: &Session) -> Result<(), DeskError
             result = result.and(round(desk, session, author, &credential).await);
         }
     }
+    let to_sign = status::count_to_sign(desk, session, &own).await?;
+    desk.to_sign.store(to_sign, Ordering::Relaxed);
     result
 }
 

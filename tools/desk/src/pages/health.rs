@@ -52,7 +52,7 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
         };
         Ok(Reply::Page(msg.node_health(), body))
     };
-    desk.respond(Tab::Settings, reply).await
+    desk.show(Tab::Settings, reply).await
 }
 
 async fn fetch_status(desk: &Desk, socket: &str) -> Result<GetNodeStatusResponse, DeskError> {

@@ -31,7 +31,7 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
             }
         }
     };
-    desk.respond(Tab::Lotteries, reply).await
+    desk.show(Tab::Lotteries, reply).await
 }
 
 async fn render(desk: &Desk, session: &Session, id: &Hash) -> Result<Reply, DeskError> {

@@ -4,42 +4,22 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::response::Response;
-use cairn_client::failure::Failure;
 use cairn_client::session::connect;
 use cairn_keys::Purpose;
 use cairn_office::entries;
-use cairn_office::members::review::{self, Review};
 use cairn_office::members::{self, Change, Edits};
 use cairn_proto::v1;
-use maud::{Markup, html};
+use maud::html;
 use serde::Serialize;
 
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
-use crate::exchange;
+use crate::pages::content::members::table;
+use crate::pages::review::{Proposal, confirmed, send_draft};
+use crate::store::folder;
 use crate::store::keys::{self, Author};
-use crate::store::{draft_store, folder};
 use crate::ui::form::Sent;
-use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, Need, Tab, field, passphrase, untrusted};
-
-/// The members in a table: names, roles and addresses.
-pub fn table(msg: Messages, set: &v1::MemberSet) -> Markup {
-    html! {
-        div.wide tabindex="0" {
-            table {
-                thead { tr { th { (msg.institution()) } th { (msg.role()) } th { (msg.node_address()) } } }
-                tbody { @for member in &set.members { tr {
-                    td { (untrusted(&member.institution)) }
-                    td { (msg.role_of(member.role())) }
-                    td { (untrusted(&member.address)) }
-                } } }
-            }
-        }
-        @let policy = set.policy.unwrap_or_default();
-        p { (msg.certified_by(policy.threshold, set.members.len(), policy.min_roles)) }
-    }
-}
+use crate::ui::widgets::{self, Need, Tab, field, untrusted};
 
 /// The author key of this office that is a member's governance key.
 fn governance<'a>(own: &'a [Author], set: &v1::MemberSet) -> Option<&'a Author> {
@@ -62,7 +42,7 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
             div.page {
                 h1 { (msg.members()) }
                 (table(msg, &set))
-                @if let Some(author) = governance(&own, &set) {
+                @if governance(&own, &set).is_some() {
                     section.next {
                         h2 { (msg.change_members()) }
                         p { (msg.change_members_hint()) }
@@ -77,8 +57,7 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
                             (field(&msg.threshold(), &msg.threshold_hint(), &html! {
                                 input name="threshold" type="number" min="1" value=(policy.threshold) required;
                             }))
-                            (passphrase(msg, &[&author.key]))
-                            button { (msg.draft_entry()) }
+                            button { (msg.go_on()) }
                         }))
                     }
                 } @else { p.hint { (msg.only_members_change()) } }
@@ -86,7 +65,7 @@ pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
         };
         Ok(Reply::Page(msg.members(), body))
     };
-    desk.respond(Tab::Settings, reply).await
+    desk.show(Tab::Settings, reply).await
 }
 
 /// A plan as `cairn member propose` reads it.
@@ -109,7 +88,6 @@ pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
         let set = members::in_force(&session).await?;
         let own = keys::authors(&session, &desk.keys()).await?;
         let author = governance(&own, &set).ok_or_else(|| keys::no_key(Purpose::Author))?;
-        let signer = author.key.signer(&form.passphrases())?;
         let path = desk.folder.uploads().join("plan.toml");
         let plan = Plan {
             remove: form.number("leaves").into_iter().collect(),
@@ -132,31 +110,15 @@ pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
             ));
         }
         let (kind, body) = members::proposal(&session, &change, &Edits::default(), false).await?;
+        let proposal = Proposal::new(kind, body.clone(), author);
+        let signer = author
+            .key
+            .signer(&confirmed(&desk, &session, &form, proposal).await?)?;
         let entry = entries::propose(&session, kind, body, &signer).await?;
         entries::approvals(&session, &entry).await?;
-        let draft = draft_store::save(
-            &desk.folder,
-            &session.chain.id,
-            entry,
-            &format!("{}.draft", desk.messages().change_members()),
-        )?;
-        exchange::send(&desk, &session, &*signer).await;
+        let name = format!("{}.draft", desk.messages().change_members());
+        let draft = send_draft(&desk, &session, &form, entry, &name, &*signer).await?;
         Ok::<_, DeskError>(Reply::Redirect(format!("/draft/{draft}")))
     };
     desk.respond(Tab::Settings, reply).await
-}
-
-/// The members before and after a change, and what differs.
-pub async fn explain_change(
-    msg: Messages,
-    session: &cairn_client::session::Session,
-    entry: &v1::SignedEntry,
-) -> Result<(Vec<(String, Markup)>, Review), Failure> {
-    let before = members::in_force(session).await?;
-    let after = members::proposed(entry, &before)?;
-    let facts = vec![
-        (msg.before(), table(msg, &before)),
-        (msg.after(), table(msg, &after)),
-    ];
-    Ok((facts, review::review(session, entry).await?))
 }

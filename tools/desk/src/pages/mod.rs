@@ -2,6 +2,8 @@
 //! renders a page.
 //!
 //! - `inbox`: drafts that wait for signatures, and files from other offices.
+//! - `review`: what a signature does, before it is given.
+//! - `content`, `lottery_files`: records in words, and what the office keeps about a lottery. Reviews need both.
 //! - `entry`: a form for every kind of entry.
 //! - `lottery`: the steps of a lottery, and the jobs that take them.
 //! - `lottery_page`: a lottery together with the drafts about it.
@@ -10,11 +12,14 @@
 //! - `settings`, `members`, `health`: nodes and keys, the ledger's members, and the office's own node.
 
 pub mod codes;
+pub mod content;
 pub mod entry;
 pub mod health;
 pub mod inbox;
 pub mod lottery;
+pub mod lottery_files;
 pub mod lottery_page;
 pub mod members;
 pub mod question;
+pub mod review;
 pub mod settings;

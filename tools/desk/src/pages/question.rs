@@ -22,5 +22,5 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Resp
         };
         Ok(Reply::Page(msg.workbook_question(), body))
     };
-    desk.respond(Tab::Inbox, reply).await
+    desk.show(Tab::Inbox, reply).await
 }

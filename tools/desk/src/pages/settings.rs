@@ -21,68 +21,97 @@ use crate::ui::form::Sent;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, Need, Tab, facts, field, form, notice, untrusted};
 
-/// The settings.
+/// The ledger and the office's keys, with links to the other settings. At the first start, the connection.
 pub async fn show(State(desk): State<Arc<Desk>>) -> Response {
+    if !desk.is_set_up() {
+        return connection(State(desk)).await;
+    }
     let reply = async {
         let msg = desk.messages();
-        let settings = desk.settings();
-        // Once, so that a node that is down costs one timeout.
-        let session = match desk.is_set_up() {
-            true => Some(desk.session().await),
-            false => None,
-        };
-        let offices = offices(&desk, session.iter().flatten().next().map(Arc::as_ref));
-        let ledger = match session {
-            Some(session) => Some(ledger(&desk, msg, session).await),
-            None => None,
-        };
-        let genesis = match desk.folder.genesis().exists() {
-            true => Need::Optional,
-            false => Need::Required,
-        };
+        let pages = [
+            (
+                "/settings/connection",
+                msg.connection(),
+                msg.connection_hint(),
+            ),
+            (
+                "/settings/telephones",
+                msg.telephones(),
+                msg.telephones_hint(),
+            ),
+            ("/members", msg.members(), msg.members_hint()),
+            ("/health", msg.node_health(), msg.node_health_hint()),
+        ];
         let body = html! {
             div.page {
                 h1 { (msg.settings()) }
-                @match &ledger {
-                    None => { (notice("care", &html! { p { strong { (msg.welcome()) } } })) }
-                    Some(ledger) => { (ledger) }
-                }
-                section {
-                    h2 { (msg.connection()) }
-                    (form("/settings", &html! {
-                        (field(&msg.nodes(), &msg.nodes_hint(), &html! {
-                            input name="nodes" value=(settings.nodes.join(", ")) required;
-                        }))
-                        (field(&msg.replicas(), &msg.replicas_hint(), &html! {
-                            input name="replicas" value=(settings.replicas.join(", "));
-                        }))
-                        (widgets::file(msg, "genesis", &msg.genesis(), &msg.genesis_hint(), genesis))
-                        (field(&msg.page_address(), &msg.page_address_hint(), &html! {
-                            input name="page" type="url" value=(settings.page) placeholder="https://notary.example:7401";
-                        }))
-                        button { (msg.save()) }
-                    }))
-                }
-                @if ledger.is_some() { (widgets::other_nodes(msg, &desk.other_nodes())) }
-                section #telephones {
-                    h2 { (msg.telephones()) }
-                    (form("/settings", &html! {
-                        input type="hidden" name="telephones" value="yes";
-                        @for name in offices {
-                            label.field {
-                                span { (untrusted(&name)) }
-                                input type="hidden" name="office" value=(name);
-                                input name="telephone" type="tel" value=(settings.telephones.get(&name).map_or("", String::as_str));
-                            }
-                        }
-                        button.second { (msg.save()) }
-                    }))
-                }
+                ul.lines { @for (address, name, hint) in &pages { li { a href=(address) { (name) } small { (hint) } } } }
+                (ledger(&desk, msg, desk.session().await).await)
             }
         };
         Ok(Reply::Page(msg.settings(), body))
     };
-    desk.respond(Tab::Settings, reply).await
+    desk.show(Tab::Settings, reply).await
+}
+
+/// The nodes, the ledger to trust, and the public page.
+pub async fn connection(State(desk): State<Arc<Desk>>) -> Response {
+    let reply = async {
+        let (msg, settings) = (desk.messages(), desk.settings());
+        let genesis = match desk.folder.genesis().exists() {
+            true => Need::Optional,
+            false => Need::Required,
+        };
+        let (own, spare) = settings.nodes.split_at(settings.nodes.len().min(1));
+        let guesses = desk.other_nodes();
+        let body = html! {
+            div.page {
+                h1 { small { (msg.settings()) } (msg.connection()) }
+                @if !desk.is_set_up() { (widgets::warning(&msg.welcome())) }
+                (form("/settings", &html! {
+                    (field(&msg.nodes(), &msg.nodes_hint(), &html! { input name="nodes" value=(own.join("")) required; }))
+                    (field(&msg.spare_nodes(), &msg.spare_nodes_hint(), &html! { input name="nodes" value=(spare.join(", ")); }))
+                    (widgets::file(msg, "genesis", &msg.genesis(), &msg.genesis_hint(), genesis))
+                    (field(&msg.page_address(), &msg.page_address_hint(), &html! {
+                        input name="page" type="url" value=(settings.page) placeholder="https://notary.example:7401";
+                    }))
+                    (field(&msg.replicas(), &msg.replicas_hint(), &html! {
+                        input name="replicas" value=(settings.replicas.join(", "));
+                    }))
+                    button { (msg.save()) }
+                }))
+                @if !guesses.is_empty() { (widgets::other_nodes(msg, &guesses)) }
+            }
+        };
+        Ok(Reply::Page(msg.connection(), body))
+    };
+    desk.show(Tab::Settings, reply).await
+}
+
+/// The telephone numbers of other offices.
+pub async fn telephones(State(desk): State<Arc<Desk>>) -> Response {
+    let reply = async {
+        let (msg, settings) = (desk.messages(), desk.settings());
+        let session = desk.session().await.ok();
+        let body = html! {
+            div.page {
+                h1 { small { (msg.settings()) } (msg.telephones()) }
+                (form("/settings", &html! {
+                    input type="hidden" name="telephones" value="yes";
+                    div.columns { @for name in offices(&desk, session.as_deref()) {
+                        label.field {
+                            span { (untrusted(&name)) }
+                            input type="hidden" name="office" value=(name);
+                            input name="telephone" type="tel" value=(settings.telephones.get(&name).map_or("", String::as_str));
+                        }
+                    } }
+                    button { (msg.save()) }
+                }))
+            }
+        };
+        Ok(Reply::Page(msg.telephones(), body))
+    };
+    desk.show(Tab::Settings, reply).await
 }
 
 /// The names of the offices that one may have to call.
@@ -116,7 +145,7 @@ async fn ledger(desk: &Desk, msg: Messages, session: Result<Arc<Session>, Failur
     };
     let (session, authors) = match found.await {
         Ok(found) => found,
-        Err(failure) => return widgets::error_notice(msg, &failure.into()),
+        Err(failure) => return widgets::error_notice(msg, &DeskError::from(failure).of_reading()),
     };
     let members = session.chain.members.members.iter();
     let members: Vec<&str> = members.map(|member| member.institution.as_str()).collect();
@@ -182,10 +211,6 @@ async fn ledger(desk: &Desk, msg: Messages, session: Result<Arc<Session>, Failur
                 }
             }
         }
-        p.actions {
-            a.button.second href="/members" { (msg.members()) }
-            a.button.second href="/health" { (msg.node_health()) }
-        }
         section #offices {
             h2 { (msg.cards()) }
             @if own_card(&own_keys, &authors).is_some() {
@@ -220,7 +245,11 @@ pub async fn save(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
                 let numbers = form.all("office").iter().zip(form.all("telephone"));
                 settings.telephones = numbers.map(|(a, b)| (a.clone(), b.clone())).collect();
             } else {
-                settings.nodes = addresses(form.text("nodes")).collect();
+                settings.nodes = form
+                    .all("nodes")
+                    .iter()
+                    .flat_map(|typed| addresses(typed))
+                    .collect();
                 settings.replicas = addresses(form.text("replicas")).collect();
                 form.text("page").clone_into(&mut settings.page);
             }
@@ -337,7 +366,7 @@ pub async fn card(State(desk): State<Arc<Desk>>) -> Response {
         let text = text.map_err(|error| folder::file_error(Path::new(&name), &error))?;
         Ok(Reply::File(name, "application/octet-stream", text.into()))
     };
-    desk.respond(Tab::Settings, reply).await
+    desk.show(Tab::Settings, reply).await
 }
 
 /// Changes to the other language.

@@ -16,7 +16,7 @@ use axum::routing::{get, post};
 
 use crate::desk::Desk;
 use crate::pages::{
-    codes, entry, health, inbox, lottery, lottery_page, members, question, settings,
+    codes, entry, health, inbox, lottery, lottery_page, members, question, review, settings,
 };
 use access::{Access, Refused};
 
@@ -37,14 +37,21 @@ pub fn router(desk: Arc<Desk>, access: Arc<Access>) -> Router {
         )
         .route("/lottery/{id}", get(lottery_page::show))
         .route("/lottery/{id}/choices", get(lottery::choices::show))
+        .route(
+            "/lottery/{id}/counter",
+            get(lottery::counter::show).post(lottery::counter::scan),
+        )
         .route("/lottery/{id}/file/{name}", get(lottery::overview::file))
         .merge(lottery::outputs::routes())
         .route("/lottery/{id}/{step}", post(lottery::steps::handle_step))
         .merge(codes::routes())
+        .route("/check/{id}", get(review::show))
         .route("/question/{id}", get(question::show))
         .route("/members", get(members::show).post(members::draft))
         .route("/health", get(health::show).post(health::save))
         .route("/settings", get(settings::show).post(settings::save))
+        .route("/settings/connection", get(settings::connection))
+        .route("/settings/telephones", get(settings::telephones))
         .route("/settings/nodes", post(settings::add_nodes))
         .route("/settings/key", post(settings::new_key))
         .route("/settings/token", post(settings::tokens))

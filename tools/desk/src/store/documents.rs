@@ -46,11 +46,15 @@ pub fn hash_of(own_file: &Path) -> Result<Hash, Failure> {
 
 /// Keeps a document under its name.
 pub fn save(folder: &Folder, upload: &Upload) -> Result<Document, Failure> {
-    let hash = document_hash(&upload.path)?;
+    let saved = upload.document.get().copied();
+    let hash = saved.map_or_else(|| document_hash(&upload.path), Ok)?;
     let dir = folder.documents().join(hash.to_string());
-    folder::create(&dir)?;
     let path = dir.join(&upload.name);
-    upload.move_to(&path)?;
+    if saved.is_none() {
+        folder::create(&dir)?;
+        upload.move_to(&path)?;
+        upload.document.get_or_init(|| hash);
+    }
     Ok(Document { path, hash })
 }
 

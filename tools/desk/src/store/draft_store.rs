@@ -3,6 +3,7 @@
 //! A draft is filed under its entry's id, which covers all that it says. If it comes again with more
 //! signatures, they are added. Requests run at the same time, so each change locks the file before it reads it.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -62,6 +63,17 @@ pub struct DraftMeta {
     pub is_withdrawn: bool,
     /// The id of the draft that has replaced it after it expired, in hex.
     pub renewed_as: String,
+    /// The form from which this desk has made it.
+    pub answers: Option<Answers>,
+}
+
+/// What somebody entered into a form, so that a draft can be edited.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Answers {
+    /// Where the form was sent.
+    pub address: String,
+    /// The values of its fields, by name.
+    pub fields: BTreeMap<String, Vec<String>>,
 }
 
 /// A draft in plain words, as a page has shown it.

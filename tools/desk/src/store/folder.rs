@@ -15,6 +15,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
+use std::sync::{Arc, OnceLock};
 
 use cairn_client::failure::Failure;
 use cairn_client::file::{read_toml, sync_folder};
@@ -134,9 +135,21 @@ pub struct Upload {
     pub path: PathBuf,
     /// What was decided about its hidden parts, if it is a workbook.
     pub reading: Reading,
+    /// Its hash, once it has moved to the documents. A form is read again when it is confirmed.
+    pub document: Arc<OnceLock<Hash>>,
 }
 
 impl Upload {
+    /// A file about which nothing is decided.
+    pub fn new(name: String, path: PathBuf) -> Upload {
+        Upload {
+            name,
+            path,
+            reading: Reading::default(),
+            document: Arc::default(),
+        }
+    }
+
     /// The path under which the office's steps read it as a list.
     pub fn as_decided(&self) -> PathBuf {
         self.reading.of(&self.path)

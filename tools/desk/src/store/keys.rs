@@ -87,8 +87,9 @@ impl Key {
         }
     }
 
-    /// The author key.
+    /// The author key. Fails for the passphrases of a form whose review the person has not seen.
     pub fn signer(&self, passphrases: &Passphrases) -> Result<Box<dyn Signer>, DeskError> {
+        passphrases.expect_reviewed()?;
         let KeyFile::Token(key) = key_file::open(&self.path)? else {
             let secret = self.secret(passphrases)?;
             return Ok(Box::new(SigningKey::from_bytes(&secret)));
@@ -118,6 +119,7 @@ pub struct Passphrases {
     /// By what the keys are for.
     typed: Vec<(Purpose, Zeroizing<String>)>,
     is_from_form: bool,
+    is_reviewed: bool,
 }
 
 impl Passphrases {
@@ -130,6 +132,26 @@ impl Passphrases {
         Passphrases {
             typed: passphrases.filter(|(_, value)| !value.is_empty()).collect(),
             is_from_form: true,
+            is_reviewed: false,
+        }
+    }
+
+    /// The same passphrases, after the person has read what the signature does.
+    pub fn reviewed(self) -> Passphrases {
+        Passphrases {
+            is_reviewed: true,
+            ..self
+        }
+    }
+
+    /// Fails if they are from a form whose review the person has not seen.
+    pub fn expect_reviewed(&self) -> Result<(), DeskError> {
+        match self.is_from_form && !self.is_reviewed {
+            false => Ok(()),
+            true => Err(DeskError::message(
+                "没有签名：页面还没有说明这次签名的后果。请刷新页面，再试一次。",
+                "Nothing was signed: the page has not shown what this signature does. Reload it, and try again.",
+            )),
         }
     }
 

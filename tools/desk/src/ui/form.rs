@@ -8,11 +8,13 @@ use axum::extract::multipart::{MultipartError, MultipartRejection};
 use axum::extract::{FromRequest, Multipart, Request};
 use cairn_client::failure::Failure;
 use cairn_client::system;
+use cairn_ledger::hash::Hash;
 use cairn_office::table::Reading;
 use tokio::fs::File;
 use tokio::io::AsyncWriteExt as _;
 
 use crate::error::DeskError;
+use crate::store::draft_store::Answers;
 use crate::store::folder::{Folder, Upload, file_error};
 use crate::store::keys::Passphrases;
 
@@ -26,9 +28,9 @@ const MAX_NAME: usize = 200;
 /// A form that is not read yet. [`Desk::form`](crate::desk::Desk::form) reads it.
 pub struct Sent {
     /// Where it was sent.
-    pub address: String,
+    address: String,
     /// Its content.
-    pub parts: Multipart,
+    parts: Multipart,
 }
 
 impl<S: Send + Sync> FromRequest<S> for Sent {
@@ -79,20 +81,31 @@ impl ListField {
 }
 
 /// A filled form.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct Form {
+    /// Where it was sent.
+    pub address: String,
+    /// When it was filled in. Times in an entry count from here, so that what is signed is what was checked.
+    pub at_ms: u64,
+    /// The id of the check with which the person has confirmed it, and the digest of what that has shown.
+    pub confirmed: Option<(String, Hash)>,
     fields: BTreeMap<String, Vec<String>>,
     files: BTreeMap<String, Vec<Upload>>,
 }
 
 impl Form {
     /// Reads a form. Empty files are those that nobody chose.
-    pub async fn read(folder: &Folder, mut parts: Multipart) -> Result<Form, Failure> {
+    pub async fn read(folder: &Folder, sent: Sent) -> Result<Form, Failure> {
+        let Sent { address, mut parts } = sent;
         let incomplete = |error: MultipartError| {
             Failure::Failed(format!("the form did not arrive completely: {error}"))
                 .in_chinese("表格没有完整送达。请再试一次。")
         };
-        let mut form = Form::default();
+        let mut form = Form {
+            address,
+            at_ms: system::now_ms(),
+            ..Form::default()
+        };
         while let Some(mut part) = parts.next_field().await.map_err(incomplete)? {
             let name = part.name().unwrap_or_default().to_owned();
             let Some(file) = part.file_name().map(sanitize_name) else {
@@ -105,7 +118,7 @@ impl Form {
                     }
                 }
                 let value = String::from_utf8_lossy(&value);
-                let value = match name.contains("passphrase") {
+                let value = match is_secret(&name) {
                     true => value.into_owned(),
                     false => value.trim().to_owned(),
                 };
@@ -120,11 +133,7 @@ impl Form {
             let path = dir.join(&file);
             let written = write(&dir, &path, &mut part).await;
             written.map_err(|error| file_error(Path::new(&file), &error))?;
-            let upload = Upload {
-                name: file,
-                path,
-                reading: Reading::default(),
-            };
+            let upload = Upload::new(file, path);
             form.files.entry(name).or_default().push(upload);
         }
         Ok(form)
@@ -170,7 +179,25 @@ impl Form {
         names.any(|name| name.starts_with(prefix))
     }
 
-    /// The passphrases that were typed.
+    /// What was typed and chosen, without secrets and files.
+    pub fn answers(&self) -> Answers {
+        let mut fields = self.fields.clone();
+        fields.retain(|name, _| !is_secret(name));
+        Answers {
+            address: self.address.clone(),
+            fields,
+        }
+    }
+
+    /// Replaces its passphrases by those of another form.
+    pub fn take_secrets(&mut self, from: &Form) {
+        self.fields.retain(|name, _| !is_secret(name));
+        let secrets = from.fields.iter().filter(|(name, _)| is_secret(name));
+        self.fields
+            .extend(secrets.map(|(name, value)| (name.clone(), value.clone())));
+    }
+
+    /// The passphrases that were typed. They sign no entry: `pages::review` gives those that do.
     pub fn passphrases(&self) -> Passphrases {
         Passphrases::from_fields(|name| self.text(name))
     }
@@ -203,6 +230,10 @@ impl Form {
             list.reading = reading;
         }
     }
+}
+
+fn is_secret(field: &str) -> bool {
+    field.contains("passphrase")
 }
 
 async fn write(

@@ -112,6 +112,10 @@ messages! {
     details() "详细说明" "Details";
     working() "请稍候……" "Please wait…";
     may_close() "可以关闭页面，这一步会继续。" "You can close the page. This goes on.";
+    node_is_unreachable() "连不上节点" "Cannot reach the node";
+    step_of(step, all) "第 {step} 步，共 {all} 步" "Step {step} of {all}";
+    go_on() "继续" "Continue";
+    previous_step() "上一步" "Previous step";
     not_done() "没有完成" "Not done";
     desk_has_ended() "办事台已关闭。请从菜单重新打开。" "The desk has ended. Open it again from the menu.";
     comma() "、" ", ";
@@ -146,7 +150,7 @@ messages! {
 
     // A draft.
     you_will_sign(what) "您将签名：{what}" "You will sign: {what}";
-    consequences() "签名后" "What follows";
+    consequences() "签名后" "After you sign";
     submit_until() "最晚提交时间：" "To be submitted until";
     signatures() "签名" "Signatures";
     you() "（您）" "(you)";
@@ -243,7 +247,12 @@ messages! {
     not_chosen() "（未选择）" "(not chosen)";
     item_count(number) "共 {number} 项" "{number} in all";
     any_entry() "起草其他记录" "Draft any other entry";
-    any_entry_hint() "每种记录都有表格。填好后先成为草稿，读过以后再签名和提交。" "There is a form for each kind. It becomes a draft first, which you read again before it is submitted.";
+    any_entry_hint() "每种记录都有表格。填好后先核对，再签名。" "There is a form for each kind. You check your answers before you sign.";
+    time_zone() "时区" "Time zone";
+    time_zone_hint() "用来确定签到算在哪一天。不用签到的，不必选择。" "It decides on which day a check-in counts. Without check-ins, choose none.";
+    beijing_time() "北京时间" "Beijing time";
+    ahead_of_utc(hours) "比世界时早 {hours}" "UTC+{hours}";
+    behind_utc(hours) "比世界时晚 {hours}" "UTC-{hours}";
     one_more() "再加一项" "One more";
     restricted() "内容只给审计人员看" "Show the content only to auditors";
     all_fields_public() "记入账本后，任何人都能看到这条记录的全部内容。" "Once it is recorded, anybody can read all fields of this entry.";
@@ -254,13 +263,11 @@ messages! {
     publish_instead() "改为公开" "Publish it instead";
     publish_content() "我知道后果，仍要公开内容" "I know what follows, and publish the content";
     becomes_public() "注意：任何人都能看到内容，而且无法收回。这种记录可能含有健康码或个人信息；知道健康码的人可以跟踪持码人的状态，并生成通行码。" "Warning: anybody can read the content, and that cannot be undone. Such entries can contain health codes or personal data. Whoever knows a code can follow its holder's status, and make a pass.";
-    draft_entry() "起草" "Draft it";
     same_document() "本机有这份文件，内容一致" "you have this document, and it is the same";
     ask_for_document() "文件在起草单位。需要核对时，请向它索取，再拖到收件箱" "ask for the document, and drop it into the inbox to compare it";
     recorded_by(name) "文件的指纹由{name}记入账本：" "Its fingerprint was recorded by {name},";
 
     // Lotteries.
-    new_lottery() "开设摇号" "New lottery";
     no_lottery() "本单位还没有参加摇号。" "Your office takes part in no lottery yet.";
     other_lotteries() "其他单位的摇号" "Lotteries of other offices";
     people_count(number) "{number} 人" "{number} people";
@@ -346,7 +353,6 @@ messages! {
     recording() "现场录像" "Recording of the event";
     record_digits() "记入账本" "Record the digits";
     contributions_until() "提交随机数的截止时间：" "Contributions close at";
-    contribute_hint() "本单位提供一部分随机数。" "Your office adds its part of the random number.";
     seed_key_missing() "规则规定本单位参与，但参与摇号的密钥不在本机。请把它放到密钥文件夹。" "Your office has to contribute, but its key for contributions is not here. Put it into the folder with the keys.";
     contribute() "提交随机数" "Contribute";
     stop_waiting() "停止等待" "Stop waiting";
@@ -409,9 +415,6 @@ messages! {
     takes_unit(number, old) "注意：这会收回 {number} 号已选的 {old}。" "Warning: this takes {old} from number {number}, who has chosen it.";
 
     // The rules of a new lottery.
-    test_first() "先做一次测试" "A test draw comes first";
-    a_test_draw() "测试摇号：步骤相同，结果无效" "a test draw: the same steps, and no prizes";
-    the_real_draw() "正式摇号" "the real draw";
     contact_hint() "申请人向谁咨询：电话、地址或网址。" "Who answers applicants' questions: telephone, address or web page.";
     tiers_and_prizes() "组别和名额" "Tiers and prizes";
     tier_name(number) "组别 {number}" "Tier {number}";
@@ -502,7 +505,6 @@ messages! {
     operator() "经办人代号" "Who gives the order";
     operator_hint() "编号或代称，不要写姓名：所有人都能看到。" "A number or a pseudonym, not a name: everybody can see it.";
     rule_version() "本单位规定的版本" "Version of your own rules";
-    draft_order() "起草赋码决定" "Draft the order";
     my_tasks() "发放和赋码决定" "Issued and ordered";
     resume_task() "继续" "Go on";
     remove_task() "不再办理" "Drop it";
@@ -515,7 +517,6 @@ messages! {
     grant_appeal() "申诉成立" "Grant it";
     reject_appeal() "驳回申诉" "Reject it";
     decision() "处理结果" "Decision";
-    decide() "记入账本" "Record the decision";
     decision_hint() "成立后，健康码要用新赋码决定更正。" "If you grant it, correct the code with a new order.";
     own_acts() "本单位的全部行为" "All acts of your office";
     own_acts_hint(height) "截至第 {height} 个区块，已证明没有遗漏。" "As of block {height}, it is proven that none is missing.";
@@ -533,12 +534,19 @@ messages! {
     // Settings.
     welcome() "第一次使用：请填写节点地址，并选择账本的创世文件。两者由您的运维人员提供。" "To begin, enter the address of a node, and choose the ledger's genesis file. Your operator has both.";
     connection() "连接" "Connection";
-    nodes() "节点地址" "Addresses of nodes";
-    nodes_hint() "例如 https://notary.example:7401，可以填几个。" "For example https://notary.example:7401. You can enter several.";
+    connection_hint() "节点、创世文件、查询网址" "Nodes, genesis file, page for applicants";
+    telephones_hint() "等待其他单位时，显示在它的名称旁边" "Shown beside an office that you wait for";
+    members_hint() "账本由谁共同保管" "Who keeps the ledger";
+    node_health_hint() "只有运行节点的单位需要" "Only for offices that run one";
+    nodes() "节点地址" "Address of your node";
+    nodes_hint() "例如 https://notary.example:7401。" "For example https://notary.example:7401.";
+    spare_nodes() "备用节点" "Spare nodes";
+    spare_nodes_hint() "请向运维人员索取其他成员机构的节点地址，用逗号分开。上面的节点停机时，办事台自动改用它们。" "Ask your operator for the nodes of other members, and separate them with commas. If the node above is down, the desk uses them.";
+    other_nodes_hint() "本单位的节点不能使用时，办事台改问其他节点，并同样核对它们的回答。地址请向运维人员索取。" "When your node cannot be used, the desk asks other ones, and verifies their answers in the same way. Your operator has their addresses.";
+    addresses_are_guesses() "预先填好的地址是推测的：请确认，不用的请清空。" "The addresses that are filled in are guesses: confirm them, and empty those that you do not want.";
     replicas() "只读副本地址" "Addresses of read replicas";
     replicas_hint() "可以不填。副本只用于查询，不会收到记录的内容和收件箱的请求。" "Optional. Replicas only answer questions, and get no content of entries and no requests of the inbox.";
     use_other_nodes() "使用其他成员机构的节点" "Use the nodes of other members";
-    other_nodes_hint() "本单位的节点不能使用时，办事台改问这些节点，并同样核对它们的回答。预先填好的地址是推测的：请向运维人员确认，不用的请清空。" "When your node cannot be used, the desk asks these, and verifies their answers in the same way. Addresses that are filled in are guesses: ask your operator, and empty those that you do not want.";
     another_node() "其他节点的地址" "Address of another node";
     use_these_nodes() "使用这些节点" "Use these nodes";
     genesis() "创世文件" "Genesis file";
@@ -578,7 +586,10 @@ messages! {
 #[cfg(test)]
 pub fn check(name: &str, zh: &str, en: &str) {
     // Names of languages and punctuation.
-    if matches!(name, "other_language" | "comma" | "colon" | "full_stop") {
+    if matches!(
+        name,
+        "other_language" | "comma" | "colon" | "full_stop" | "with_name"
+    ) {
         return;
     }
     let is_chinese = |c: char| ('\u{4e00}'..='\u{9fff}').contains(&c);

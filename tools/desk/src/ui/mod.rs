@@ -5,7 +5,9 @@
 //! - `task`: a step that the inbox lists.
 //! - `form`: the fields and files of a submitted form.
 //! - `questions`: forms that wait for a decision about a workbook.
+//! - `checks`: forms that wait while the person checks their answers.
 
+pub mod checks;
 pub mod form;
 pub mod messages;
 pub mod questions;

@@ -16,7 +16,7 @@ use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, notice, untrusted};
 
 /// How long a form can be continued. It may contain a passphrase.
-const PATIENCE: Duration = Duration::from_secs(30 * 60);
+pub const PATIENCE: Duration = Duration::from_secs(30 * 60);
 /// The fields of a button: the question's id, and the index of the answer.
 const QUESTION: &str = "question";
 const ANSWER: &str = "answer";
@@ -24,8 +24,6 @@ const ANSWER: &str = "answer";
 /// A form, and what has to be decided about one of its lists.
 #[derive(Debug)]
 struct Waiting {
-    /// Where the form was sent.
-    address: String,
     form: Form,
     field: ListField,
     question: Question,
@@ -37,11 +35,11 @@ struct Waiting {
 pub struct Questions(Mutex<BTreeMap<String, Waiting>>);
 
 impl Questions {
-    /// The form that was sent to `address`, or the one that it continues, once nothing in its lists is
+    /// The form that was sent, or the one that it continues, once nothing in its lists is
     /// undecided. Otherwise the error leads to the next question.
-    pub async fn settle(&self, address: String, sent: Form) -> Result<Form, DeskError> {
+    pub async fn settle(&self, sent: Form) -> Result<Form, DeskError> {
         let form = match sent.is_set(QUESTION) {
-            true => self.answer(&address, &sent)?,
+            true => self.answer(&sent)?,
             false => sent,
         };
         for field in ListField::ALL {
@@ -55,22 +53,21 @@ impl Questions {
             };
             let id = hex::encode(system::random::<8>());
             let waiting = Waiting {
-                address,
                 form,
                 field,
                 question,
                 since: Instant::now(),
             };
             self.open().insert(id.clone(), waiting);
-            return Err(DeskError::Question(id));
+            return Err(DeskError::Ask(format!("/question/{id}")));
         }
         Ok(form)
     }
 
     /// The waiting form with the answer that a button has sent.
-    fn answer(&self, address: &str, button: &Form) -> Result<Form, DeskError> {
+    fn answer(&self, button: &Form) -> Result<Form, DeskError> {
         let waiting = self.open().remove(button.text(QUESTION));
-        let waiting = waiting.filter(|waiting| waiting.address == address);
+        let waiting = waiting.filter(|waiting| waiting.form.address == button.address);
         let mut waiting = waiting.ok_or_else(closed)?;
         let answer = button.number::<usize>(ANSWER);
         let answer = answer.and_then(|at| waiting.question.answers.get(at));
@@ -92,7 +89,7 @@ impl Questions {
             p { (msg.decide_hidden()) }
             div.actions {
                 @for (at, (label, _)) in waiting.question.answers.iter().enumerate() {
-                    (widgets::form(&waiting.address, &html! {
+                    (widgets::form(&waiting.form.address, &html! {
                         input type="hidden" name=(QUESTION) value=(id);
                         input type="hidden" name=(ANSWER) value=(at);
                         button.second { (untrusted(label.told(msg.0))) }

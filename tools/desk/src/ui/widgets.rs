@@ -37,8 +37,15 @@ pub enum Tab {
     Settings,
 }
 
-/// A complete page. `office` names the user's office, as far as it is known.
-pub fn page(msg: Messages, tab: Tab, office: &str, title: &str, body: &Markup) -> String {
+/// A complete page. `office` names the user's office, as far as it is known, for which `to_sign` drafts wait.
+pub fn page(
+    msg: Messages,
+    tab: Tab,
+    office: &str,
+    to_sign: usize,
+    title: &str,
+    body: &Markup,
+) -> String {
     let (lang, other) = match msg.0 {
         Language::Chinese => ("zh-Hans", "en"),
         Language::English => ("en", "zh-Hans"),
@@ -71,7 +78,10 @@ pub fn page(msg: Messages, tab: Tab, office: &str, title: &str, body: &Markup) -
                 }
                 nav aria-label=(msg.desk()) {
                     @for (this, address, name) in &tabs {
-                        a href=(address) aria-current=[(*this == tab).then_some("page")] { (name) }
+                        a href=(address) aria-current=[(*this == tab).then_some("page")] {
+                            (name)
+                            @if *this == Tab::Inbox { span #to-sign title=(msg.waits_for_you()) { @if to_sign > 0 { (to_sign) } } }
+                        }
                     }
                 }
                 main #main { (body) }
@@ -130,6 +140,11 @@ pub fn notice(kind: &str, body: &Markup) -> Markup {
     }
 }
 
+/// Something that people must not overlook.
+pub fn warning(text: &str) -> Markup {
+    notice("care", &html! { p { strong { (text) } } })
+}
+
 /// Why a step was not taken.
 pub fn error_notice(msg: Messages, error: &DeskError) -> Markup {
     let kind = if error.is_unknown() { "unknown" } else { "no" };
@@ -137,14 +152,15 @@ pub fn error_notice(msg: Messages, error: &DeskError) -> Markup {
     let mut lines = headline.told(msg.0).lines();
     let first = lines.next().unwrap_or_default();
     let is_english_only = !error.has_chinese_reason();
-    let is_open = msg.0 == Language::English || is_english_only;
+    // They are in English, and may name paths and commands.
+    let has_details = msg.0 == Language::English || is_english_only;
     notice(
         kind,
         &html! {
             p { strong { (untrusted_str(first)) } }
             @for line in lines { p { (untrusted_str(line.trim())) } }
-            @if let Some(details) = error.details() {
-                details open[is_open] data-english-only[is_english_only] { summary { (msg.details()) } pre lang="en" { (visible::escape_lines(&details)) } }
+            @if let Some(details) = error.details().filter(|_| has_details) {
+                details open data-english-only[is_english_only] { summary { (msg.details()) } pre lang="en" { (visible::escape_lines(&details)) } }
             }
         },
     )
@@ -158,7 +174,7 @@ pub fn old_answer(msg: Messages, since_ms: Option<u64>) -> Markup {
                 div data-fact="old_since_ms" data-value=(since_ms) {
                     (notice("unknown", &html! {
                         p { strong { (msg.old_answer()) } " " (time(since_ms)) }
-                        p { a href="/settings#other-nodes" { (msg.use_other_nodes()) } }
+                        p { a href="/settings/connection#other-nodes" { (msg.use_other_nodes()) } }
                     }))
                 }
             }
@@ -171,7 +187,7 @@ pub fn other_nodes(msg: Messages, members: &[(String, String)]) -> Markup {
     html! {
         section #other-nodes {
             h2 { (msg.use_other_nodes()) }
-            p { (msg.other_nodes_hint()) }
+            p { (msg.other_nodes_hint()) @if !members.is_empty() { " " (msg.addresses_are_guesses()) } }
             (form("/settings/nodes", &html! {
                 @for (institution, address) in members {
                     label.field { span { (untrusted(institution)) } input name="node" value=(address); }
@@ -193,13 +209,33 @@ pub fn auto_form(action: &str, body: &Markup) -> Markup {
     html! { form.step data-auto method="post" enctype="multipart/form-data" action=(action) { (body) } }
 }
 
+/// The parts of a long form, each with its heading. The script shows one at a time; `last` has the button.
+pub fn in_steps(msg: Messages, steps: &[(String, Markup)], last: &Markup) -> Markup {
+    if let [(_, only)] = steps {
+        return html! { (only) (last) };
+    }
+    html! {
+        @for (at, (title, fields)) in (1..).zip(steps) {
+            section.part.current[at == 1] {
+                h2 tabindex="-1" { small { (msg.step_of(at, steps.len())) } (title) }
+                (fields)
+                @if at == steps.len() { (last) }
+                div.turning {
+                    @if at < steps.len() { button type="button" data-turn-by="1" { (msg.go_on()) } }
+                    @if at > 1 { button.link type="button" data-turn-by="-1" { (msg.previous_step()) } }
+                }
+            }
+        }
+    }
+}
+
 /// A labelled field with a hint.
 pub fn field(label: &str, hint: &str, input: &Markup) -> Markup {
     html! {
         label.field {
             span { (label) }
-            (input)
             @if !hint.is_empty() { small { (hint) } }
+            (input)
         }
     }
 }
@@ -308,8 +344,9 @@ pub fn job(msg: Messages, id: &str, job: Option<&Job>) -> Markup {
                     p { (msg.may_close()) }
                 }))
             }
+            // They are written for the command line, in English.
             @let notes = job.notes();
-            @if !notes.is_empty() {
+            @if msg.0 == Language::English && !notes.is_empty() {
                 details { summary { (msg.details()) }
                     @for note in &notes { pre lang="en" { (visible::escape_lines(note)) } }
                 }
@@ -336,6 +373,6 @@ pub fn contact(msg: Messages, settings: &Settings, name: &str) -> Markup {
     html! {
         strong { (untrusted(name)) }
         @if let Some(number) = telephone { " " (msg.telephone()) " " (untrusted(number)) }
-        @else { " " a href="/settings#telephones" { (msg.add_telephone()) } }
+        @else { " " a href="/settings/telephones" { (msg.add_telephone()) } }
     }
 }

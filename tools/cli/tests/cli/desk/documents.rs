@@ -1,7 +1,6 @@
 //! What is certified is the document that the notary chose, at the desk and with the command.
 
 use std::fs;
-use std::net::TcpListener;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 
@@ -42,14 +41,17 @@ fn the_desk_certifies_the_deed_that_was_chosen_though_a_power_loss_emptied_it() 
     let (id, live) = published();
     let folder = folder(&live, &[&live.key("notary")]);
     let (page, chosen) = (format!("/lottery/{id}"), hash::plain(b"a deed"));
-    // The step waits for a node that never answers.
-    let silent = TcpListener::bind("127.0.0.1:0").unwrap();
-    let desk = Desk::start(&live, &format!("http://{}", silent.local_addr().unwrap()));
+    // The step waits for a node that takes no entry.
+    live.node
+        .hook(|_, _: v1::SubmitEntryRequest| Err(tonic::Status::unavailable("busy")));
+    let desk = Desk::start(&live, &live.node.url);
     let deed = [("document", "deed.pdf", "a deed")];
     desk.post(&format!("{page}/certify"), &[], &deed).unwrap();
     let running = folder.join(format!("lotteries/{id}/waiting.json"));
     wait_until("the step's file", || running.exists());
     drop(desk);
+    live.node
+        .hook(|backend, request: v1::SubmitEntryRequest| backend.submit_entry(request));
     fs::write(folder.join(format!("documents/{chosen}/deed.pdf")), "").unwrap();
 
     let shown = Desk::start(&live, &live.node.url).settled(&page);

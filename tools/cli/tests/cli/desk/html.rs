@@ -16,6 +16,14 @@ pub struct Form {
 }
 
 impl Form {
+    /// Its fields, as `Desk::post` takes them.
+    pub fn values(&self) -> Vec<(&str, &str)> {
+        let fields = self.fields.iter();
+        fields
+            .map(|(name, value)| (&name[..], &value[..]))
+            .collect()
+    }
+
     /// The last part of its address.
     pub fn step(&self) -> &str {
         self.action.rsplit('/').next().unwrap()
@@ -52,6 +60,19 @@ pub fn forms(page: &str) -> Vec<Form> {
         }
     };
     starts.map(form).collect()
+}
+
+/// The addresses of the inbox's lines in the group with this id.
+pub fn lines(page: &str, group: &str) -> Vec<String> {
+    let section = page.split(&format!("<section id=\"{group}\"")).nth(1);
+    let section = section
+        .unwrap_or_default()
+        .split("</section>")
+        .next()
+        .unwrap();
+    tags(section, "a")
+        .filter_map(|link| attribute(link, "href"))
+        .collect()
 }
 
 /// What people read on a page.

@@ -12,7 +12,7 @@ use cairn_ledger::lottery::rows::taking_part;
 use cairn_proto::v1::{self, EntryKind};
 use tonic::Code;
 
-use super::html::{forms, text};
+use super::html::{forms, lines, text};
 use super::{Desk, facts, folder};
 use crate::fake::genesis::{OFFICES, ORGANISER, REGISTRAR, public};
 use crate::fake::{Ledger, error};
@@ -54,23 +54,28 @@ impl Office {
         assert!(page.contains(words), "{words} is not in {page}");
     }
 
+    /// A page; for the inbox, the draft in its first line, if that needs this office.
+    fn open(&self, address: &str) -> String {
+        let page = self.desk.get(address);
+        let first = [lines(&page, "sign"), lines(&page, "own")]
+            .concat()
+            .into_iter()
+            .next();
+        first.map_or(page, |draft| self.desk.get(&draft))
+    }
+
     fn offers(&self, address: &str, step: &str) -> bool {
-        forms(&self.desk.get(address))
+        forms(&self.open(address))
             .iter()
             .any(|form| form.step() == step)
     }
 
     /// Clicks the button of a step on a page. Returns where that leads.
     fn click(&self, address: &str, step: &str) -> String {
-        let page = self.desk.get(address);
+        let page = self.open(address);
         let form = forms(&page).into_iter().find(|form| form.step() == step);
         let form = form.unwrap_or_else(|| panic!("no {step} in {}", text(&page)));
-        let fields: Vec<_> = form
-            .fields
-            .iter()
-            .map(|(name, value)| (&name[..], &value[..]))
-            .collect();
-        self.desk.post(&form.action, &fields, &[]).unwrap()
+        self.desk.post(&form.action, &form.values(), &[]).unwrap()
     }
 }
 
@@ -82,7 +87,7 @@ fn signatures_and_a_refusal_come_back_and_the_last_click_records() {
     assert_eq!(facts(&first.desk.get(&page), "delivery"), ["sent"]);
     Office::of(&live, ORGANISER, &[]).sees("/", "No drafts and no tasks");
 
-    second.sees(&second.click("/", "sign"), "You have signed. Waits for");
+    second.sees(&second.click("/", "sign"), "Waits for");
     for office in [&third, &fourth] {
         assert!(office.offers("/", "sign"));
         let reason = [("reason", "too <strict>")];
@@ -92,7 +97,7 @@ fn signatures_and_a_refusal_come_back_and_the_last_click_records() {
             .unwrap();
     }
     first.sees("/", "Refused by Institution 3, Institution 4");
-    assert!(first.desk.get("/").contains("too &lt;strict&gt;"));
+    assert!(first.open("/").contains("too &lt;strict&gt;"));
 
     fourth.click(&page, "reconsider");
     first.sees("/", "Institution 4 · Refused by Institution 3");
@@ -178,7 +183,7 @@ fn what_the_nodes_refuse_is_offered_as_a_file_and_what_they_lose_is_sent_again()
     first.desk.get("/");
     assert!(!second.offers("/", "sign"));
     first.desk.get("/");
-    second.sees("/", "You will sign");
+    assert!(second.offers("/", "sign"));
     assert!(second.desk.get("/").contains(&entry_id(&entry).to_string()));
 
     live.node
@@ -249,7 +254,7 @@ fn tags_travel_by_themselves_and_a_lock_with_differences_needs_a_confirmation() 
     step(&notary, "blind", &[]);
     step(&registrar, "register", &[]);
     step(&registrar, "freeze", &[]);
-    notary.sees("/", "Not compared yet");
+    notary.sees(&page, "Not compared yet");
 
     let receipts = registrar
         .scene
@@ -267,8 +272,8 @@ fn tags_travel_by_themselves_and_a_lock_with_differences_needs_a_confirmation() 
         ],
     );
     step(&notary, "compare", &[]);
-    notary.sees("/", "Differences found: 1");
-    let sign = forms(&notary.desk.get("/"))
+    notary.sees(&page, "Differences found: 1");
+    let sign = forms(&notary.open("/"))
         .into_iter()
         .find(|form| form.step() == "sign");
     let (sign, key) = (sign.unwrap().action, hex::encode(public(OFFICES[0])));
@@ -360,4 +365,30 @@ fn a_desk_follows_what_its_office_decides_with_the_command() {
         live.run(&["inbox", "list", "--key", &signer])[0]["state"],
         "withdrawn"
     );
+}
+
+#[test]
+fn the_inbox_has_a_line_for_each_draft_and_every_page_counts_those_to_sign() {
+    let live = Live::start();
+    let [first, second] = [0, 1].map(|at| Office::of(&live, OFFICES[at], &[]));
+    let drafts = [1, 2].map(|hours| first.add(&grant(&live, now_ms() + hours * HOUR_MS)));
+    let expired = second.add(&grant(&live, now_ms() - 1));
+    first.desk.get("/");
+    let count = |address: &str| {
+        let page = second.desk.get(address);
+        let badge = page.split_once("id=\"to-sign\"").unwrap().1;
+        badge.split(['>', '<']).nth(1).unwrap().to_owned()
+    };
+    let inbox = second.desk.get("/");
+    let mut to_sign = lines(&inbox, "sign");
+    to_sign.sort_by_key(|line| *line != drafts[0]);
+    assert_eq!(to_sign, drafts);
+    assert!(inbox.find(&drafts[0]) < inbox.find(&expired));
+    assert!(forms(&inbox).iter().all(|form| form.step() != "sign"));
+    assert_eq!(["/", "/lotteries", "/codes"].map(count), ["2"; 3]);
+    second
+        .desk
+        .post(&format!("{}/refuse", drafts[0]), &[("reason", "no")], &[])
+        .unwrap();
+    assert_eq!(count("/lotteries"), "1");
 }

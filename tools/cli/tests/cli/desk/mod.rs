@@ -2,6 +2,7 @@
 
 mod beacons;
 mod codes;
+mod counter;
 mod documents;
 mod html;
 mod inbox;
@@ -10,6 +11,7 @@ mod model;
 mod nodes;
 mod outputs;
 mod refusals;
+mod review;
 mod uploads;
 mod visibility;
 
@@ -27,6 +29,18 @@ use crate::scene::live::Live;
 
 /// After so long, a test gives up waiting.
 const TIME_LIMIT: Duration = Duration::from_secs(120);
+
+/// The steps that are one click. Their forms say that the review was above the button.
+const ONE_CLICK: [&str; 8] = [
+    "freeze",
+    "register",
+    "dice",
+    "contribute",
+    "draw",
+    "publish",
+    "promote",
+    "continue",
+];
 
 /// A running desk. It is killed when dropped.
 pub struct Desk {
@@ -120,8 +134,8 @@ impl Desk {
         page
     }
 
-    /// Sends a form with fields, and with files by field, name and content. Returns the address to which it
-    /// leads, or the page that refuses it.
+    /// Sends a form with fields, and with files by field, name and content, and confirms its review. Returns
+    /// the address to which it leads, or the page that refuses it.
     pub fn post(
         &self,
         path: &str,
@@ -135,6 +149,34 @@ impl Desk {
 
     /// Like [`Desk::post`], with files that are no text.
     fn post_bytes(
+        &self,
+        path: &str,
+        fields: &[(&str, &str)],
+        files: &[(&str, &str, &[u8])],
+    ) -> Result<String, String> {
+        let is_one_click = ONE_CLICK
+            .iter()
+            .any(|step| path.ends_with(&format!("/{step}")));
+        let mut all = fields.to_vec();
+        all.extend(is_one_click.then_some(("seen", "yes")));
+        let next = self.submit(path, &all, files)?;
+        let Some(id) = next.strip_prefix("/check/") else {
+            return Ok(next);
+        };
+        all.retain(|(name, _)| name.starts_with("passphrase"));
+        all.push(("check", id));
+        self.submit(path, &all, &[])
+    }
+
+    /// Clicks the button on the page of a review.
+    fn confirm(&self, check: &str) -> Result<String, String> {
+        let page = self.get(check);
+        let form = html::forms(&page).pop().expect(&page);
+        self.submit(&form.action, &form.values(), &[])
+    }
+
+    /// Sends a form as it is, and confirms nothing.
+    fn submit(
         &self,
         path: &str,
         fields: &[(&str, &str)],

@@ -2,25 +2,27 @@
 //! final, one of them offers a step that leads on, or the lottery waits for a time.
 //!
 //! The model is the ledger in memory: whether a lottery is over is decided from its state, not by the desk's code.
+//! Some lists leave out a person whom nobody has removed, and each choice is clicked again in a second tab.
 //! The ledger's clock is ahead, and moves only when the test moves it, so a seed always takes the same path.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use cairn_client::system::now_ms;
 use cairn_keys::{Purpose, Secret};
 use cairn_ledger::chain::NEWEST_RULES;
 use cairn_ledger::hash::Hash;
-use cairn_ledger::lottery::{PLACE_NAMESPACE, place_key};
+use cairn_ledger::lottery::{PLACE_NAMESPACE, beacon, place_key};
 use cairn_ledger::map;
-use cairn_proto::v1::{self, LotteryStage, PlaceStatus};
+use cairn_proto::v1::{self, EntryKind, LotteryStage, PlaceStatus};
 use prost::Message as _;
 
 use super::html::{Form, forms, text};
-use super::{Desk, folder_in};
-use crate::fake::genesis::{MEMBERS, OFFICES, REGISTRAR, chain, seed_key};
+use super::review::said;
+use super::{Desk, facts, folder_in};
+use crate::fake::genesis::{BEACON, MEMBERS, OFFICES, REGISTRAR, chain, private_beacon, seed_key};
 use crate::fake::{Ledger, Node};
 use crate::scene::Scene;
 use crate::scene::lottery::{Lottery, TAG_KEYS};
@@ -68,7 +70,7 @@ fn housing(rules: &mut v1::LotteryOpen) {
     ) = (true, 1, 3);
 }
 
-const RULES: [fn(&mut v1::LotteryOpen); 3] = [
+const RULES: [fn(&mut v1::LotteryOpen); 4] = [
     housing,
     |rules| {
         housing(rules);
@@ -78,6 +80,12 @@ const RULES: [fn(&mut v1::LotteryOpen); 3] = [
         housing(rules);
         (rules.order_of_choice, rules.units, rules.max_attempts) = (false, Vec::new(), 1);
     },
+    |rules| {
+        housing(rules);
+        rules.seed_profile = 0;
+        rules.beacon = beacon::chain_hash(&private_beacon()).to_vec().into();
+        (rules.contribution_window_ms, rules.beacon_margin_ms) = (2 * PERIOD_MS, 5 * PERIOD_MS);
+    },
 ];
 
 struct Walk {
@@ -86,6 +94,10 @@ struct Walk {
     node: Node,
     /// By how much the node is to move the ledger's clock.
     jump_ms: Arc<AtomicU64>,
+    /// The beacon's round, which the node is to record.
+    round: Arc<Mutex<Option<v1::BeaconRound>>>,
+    /// The form of the last choice, which a second tab still shows.
+    old_tab: Option<Form>,
     /// Notary, registrar, institute, and another member.
     desks: Vec<(Desk, Scene)>,
     /// Who is on the registrar's list; each had the number of their place in `ever`, from 1.
@@ -99,15 +111,24 @@ impl Walk {
     fn start(seed: u64) -> Walk {
         let mut ledger = Ledger::of(chain("model", NEWEST_RULES, now_ms()));
         ledger.block_at(now_ms() + AHEAD_MS, Vec::new());
-        let lottery = Lottery::opened(ledger, RULES[usize::try_from(seed % 3).unwrap()]);
+        let lottery = Lottery::opened(ledger, RULES[usize::try_from(seed % 4).unwrap()]);
         let (node, jump_ms) = (Node::start(&lottery.ledger), Arc::new(AtomicU64::new(0)));
-        let jump = jump_ms.clone();
+        let round = Arc::new(Mutex::new(None::<v1::BeaconRound>));
+        let (jump, published) = (jump_ms.clone(), round.clone());
         node.hook(move |backend, request: v1::GetMapProofRequest| {
             let (ledger, by_ms) = (&mut backend.ledger, jump.swap(0, Ordering::SeqCst));
             if by_ms > 0 {
                 // A period counts once a later block has the certificate of its first one.
                 ledger.block(Vec::new());
                 ledger.block_at(ledger.now + by_ms, Vec::new());
+            }
+            if let Some(round) = published.lock().unwrap().take() {
+                ledger.submit(
+                    EntryKind::BeaconRound,
+                    &[REGISTRAR],
+                    &round.lottery_id,
+                    &round,
+                );
             }
             backend.get_map_proof(request)
         });
@@ -127,6 +148,8 @@ impl Walk {
         let desks = keys.map(|keys| {
             let scene = Scene::of(lottery.ledger.clone());
             let folder = folder_in("zh", &scene, &[]);
+            // Without a relay, no desk waits for the round, which is minutes away by this machine's clock.
+            std::fs::write(folder.join("desk.toml"), "language = \"zh\"\n").unwrap();
             for (purpose, secret) in keys {
                 let path = folder.join(format!("keys/{purpose}.key"));
                 cairn_keys::create(&path, purpose, &Secret::new(secret.into())).unwrap();
@@ -138,6 +161,8 @@ impl Walk {
             id: lottery.id,
             node,
             jump_ms,
+            round,
+            old_tab: None,
             desks: desks.into(),
             people: (1..=7).collect(),
             ever: 7,
@@ -205,6 +230,7 @@ impl Walk {
             .map(|(desk, _)| desk.settled(&address))
             .collect();
         let (mut due, mut branches) = (Vec::new(), Vec::new());
+        let contradicted = facts(&pages[1], "contradicted").join(", ");
         for (office, page) in pages.iter().enumerate() {
             let words = text(page);
             let context = format!("desk {office} after {:?}: {words}", self.taken);
@@ -215,8 +241,23 @@ impl Walk {
             let mut runs = words.split(|c: char| !c.is_ascii_hexdigit());
             assert!(runs.all(|run| run.len() < 16), "hex on {context}");
             assert_eq!(page.contains("data-final"), self.is_over(), "{context}");
-            for form in forms(page) {
+            for mut form in forms(page) {
+                if form.step() == "sign" {
+                    assert!(
+                        !said(page, "effect").is_empty() && !said(page, "undo").is_empty(),
+                        "{context}"
+                    );
+                }
                 match form.step() {
+                    // The registrar insists on its list, and asks the notary.
+                    "list" if !contradicted.is_empty() => {}
+                    "correct" if !contradicted.is_empty() => {
+                        form.fields
+                            .push(("remove".to_owned(), contradicted.clone()));
+                        due.push((office, form));
+                    }
+                    // Somebody who was removed would get a second number.
+                    "confirm" => {}
                     // Comparing changes nothing, and the browser's test does it.
                     "compared" | "compare" | "" => {}
                     "sign" | "submit" => due.push((office, form)),
@@ -271,8 +312,24 @@ impl Walk {
     /// Fills in a form as a clerk would, and sends it. No form that a page offers may be refused.
     fn send(&mut self, office: usize, form: &Form) {
         let (mut fields, mut name) = (form.fields.clone(), form.step().to_owned());
+        if form.step() == "draw" {
+            return self.publish_round();
+        }
+        // The first objection that has a ruling after the results is upheld, which takes a hearing.
+        let upholds = form.step() == "rule"
+            && self.lottery().state().completed_at_ms > 0
+            && !self.taken.iter().any(|step| step == "rule upheld");
+        if upholds && form.buttons.len() == 1 {
+            self.taken.push("time".to_owned());
+            return self.move_clock(2 * PERIOD_MS);
+        }
         if !form.buttons.is_empty() {
-            let button = self.dice.pick(&form.buttons);
+            let offered = if upholds {
+                &form.buttons[..1]
+            } else {
+                &form.buttons
+            };
+            let button = self.dice.pick(offered);
             name = format!(
                 "{name} {}",
                 if button.0 == "unit" {
@@ -288,6 +345,7 @@ impl Walk {
         let taking_part: Vec<u64> = (1..=state.rows)
             .filter(|n| !state.removed.contains(&(n - 1)))
             .collect();
+        let is_unseen = state.seen_rows == 0 && !state.seen;
         let mut set = |name: &str, value: String| fields.push((name.to_owned(), value));
         match form.step() {
             "digits" => {
@@ -295,9 +353,12 @@ impl Walk {
                 set("callers", taking_part[0].to_string());
             }
             // Once a ranking could be computed, nobody can be removed.
-            "correct" if state.seen_rows == 0 && !state.seen => {
-                set("remove", self.dice.pick(&taking_part).to_string())
-            }
+            "correct" if !form.fields.is_empty() => name.push_str(" again"),
+            "correct" if is_unseen => set("remove", self.dice.pick(&taking_part).to_string()),
+            "correct" if state.stage() == LotteryStage::Open => match taking_part.last() {
+                Some(last) if *last > state.seen_rows => set("remove", last.to_string()),
+                _ => return,
+            },
             "object" if state.stage() != LotteryStage::Certified && self.dice.below(4) == 0 => {
                 name.push_str(" whole");
                 set("whole", "on".to_owned());
@@ -319,6 +380,9 @@ impl Walk {
                     .filter(stays)
                     .chain([self.ever])
                     .collect();
+                if is_unseen && self.dice.below(2) == 0 {
+                    self.people.remove(0);
+                }
             }
             _ => {}
         }
@@ -329,15 +393,19 @@ impl Walk {
         let list: String = ["证件号\n".to_owned()].into_iter().chain(lines).collect();
         let document = format!("document {}", self.taken.len());
         let files = form.files.iter().map(|field| match field.as_str() {
-            "list" => ("list", "名单.csv", list.as_str()),
-            field => (field, "材料.pdf", document.as_str()),
+            "list" => ("list", "名单.csv", list.as_bytes()),
+            field => (field, "材料.pdf", document.as_bytes()),
         });
         let fields: Vec<(&str, &str)> = fields
             .iter()
             .map(|(name, value)| (&**name, &**value))
             .collect();
         let (desk, _) = &self.desks[office];
-        let sent = desk.post(&form.action, &fields, &files.collect::<Vec<_>>());
+        let mut sent = desk.submit(&form.action, &fields, &files.collect::<Vec<_>>());
+        if let Some(check) = sent.as_ref().ok().filter(|to| to.starts_with("/check/")) {
+            sent = desk.confirm(check);
+        }
+        let is_unit = name == "choice unit";
         self.taken.push(name);
         let next =
             sent.unwrap_or_else(|page| panic!("{:?} was refused: {}", self.taken, text(&page)));
@@ -345,6 +413,39 @@ impl Walk {
         if let Some(draft) = form.action.strip_suffix("/sign") {
             desk.settled(draft);
         }
+        self.old_tab = match form.step() {
+            _ if is_unit => Some(form.clone()),
+            "sign" => self.old_tab.take(),
+            _ => None,
+        };
+        if let Some(old) = &self.old_tab {
+            let mut click = old.values();
+            click.extend(
+                old.buttons
+                    .iter()
+                    .map(|(name, value)| (&name[..], &value[..]))
+                    .rfind(|it| it.0 == "unit"),
+            );
+            let again = self.desks[0].0.submit(&old.action, &click, &[]);
+            assert!(
+                again.is_err(),
+                "a second tab has drafted after {:?}",
+                self.taken
+            );
+        }
+    }
+
+    /// Records the round that a desk offers to fetch. That desk would wait for this machine's clock.
+    fn publish_round(&mut self) {
+        let state = self.lottery().state();
+        let signature = beacon::sign_round(&seed_key(BEACON), state.beacon_round);
+        *self.round.lock().unwrap() = Some(v1::BeaconRound {
+            lottery_id: self.id.to_bytes(),
+            attempt: state.attempt,
+            round: state.beacon_round,
+            signature: signature.to_vec().into(),
+        });
+        self.taken.push("draw".to_owned());
     }
 }
 
@@ -372,9 +473,13 @@ fn in_every_state_that_is_not_final_a_desk_offers_a_step_that_leads_on() {
     }
     let walks = SEEDS.map(|seed| std::thread::spawn(move || walk(seed)));
     let walks = walks.map(std::thread::JoinHandle::join);
-    let taken: BTreeSet<String> = walks.into_iter().flat_map(Result::unwrap).collect();
+    let walks = walks.map(Result::unwrap);
+    let taken: BTreeSet<&str> = walks.iter().flatten().map(String::as_str).collect();
     let branches = [
         "correct",
+        "correct again",
+        "recheck",
+        "draw",
         "object",
         "object whole",
         "rule upheld",
@@ -390,5 +495,5 @@ fn in_every_state_that_is_not_final_a_desk_offers_a_step_that_leads_on() {
         .into_iter()
         .filter(|it| !taken.contains(*it))
         .collect();
-    assert!(missed.is_empty(), "no seed takes {missed:?}");
+    assert!(missed.is_empty(), "no seed takes {missed:?}: {walks:?}");
 }

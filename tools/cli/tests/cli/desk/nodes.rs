@@ -13,7 +13,10 @@ fn when_its_node_is_down_the_desk_offers_others_and_goes_on_with_them() {
     let own = dead_url();
     let desk = Desk::start(&live, &own);
     let page = desk.get("/lotteries");
-    assert!(page.contains("nothing is known"), "{page}");
+    assert!(
+        page.contains("<h1>Cannot reach the node") && page.contains("Nothing was submitted"),
+        "{page}"
+    );
     assert!(page.contains("action=\"/settings/nodes\""), "{page}");
 
     let other = [("node", ""), ("node", live.node.url.as_str())];

@@ -231,6 +231,10 @@ fn choices_and_drafts() {
         let page = desk.get(draft);
         shows(&page, "Record the choices of 2 winners", how);
         shows(&page, ">2-202<", how);
+        let withdraw = forms(&page)
+            .into_iter()
+            .find(|form| form.step() == "remove");
+        desk.post(&withdraw.unwrap().action, &[], &[]).unwrap();
     });
 
     choose(&desk, &page, (order[0], ChoiceResult::Chosen, FLATS[1])).unwrap();

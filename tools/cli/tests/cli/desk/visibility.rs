@@ -46,21 +46,22 @@ fn an_appeal_from_the_desk_is_restricted_unless_somebody_publishes_it() {
     };
     ledger.submit(EntryKind::RegionRule, &GRANTERS, &[], &rule);
     let order = Order::of(CodeStatus::Yellow, &[(1, 1)]).give(&mut ledger);
-    let live = Live::of(ledger);
-    let folder = folder(&live, &[&live.key("notary")]);
-    let desk = Desk::start(&live, &live.node.url);
     let (order, code) = (order.to_string(), code(1).to_string());
     for (publish, expected) in [("", Visibility::Restricted), ("yes", Visibility::Public)] {
+        let live = Live::of(ledger.clone());
+        let folder = folder(&live, &[&live.key("notary")]);
+        let desk = Desk::start(&live, &live.node.url);
         let fields = [
             ("body.order_id", order.as_str()),
             ("body.code", code.as_str()),
             ("publish", publish),
         ];
-        let statement = [("body.statement_commitment", "appeal.txt", "not me")];
-        let page = desk.post("/entry/appeal", &fields, &statement).unwrap();
+        let statement = [("body.statement_commitment", "appeal.txt", &b"not me"[..])];
+        let check = desk.submit("/entry/appeal", &fields, &statement).unwrap();
+        assert_eq!(desk.get(&check).contains(WARNING), publish == "yes");
+        let page = desk.confirm(&check).unwrap();
         let id = page.strip_prefix("/draft/").unwrap();
         let draft = drafts::read(&folder.join(format!("inbox/{id}.draft"))).unwrap();
         assert_eq!(drafts::envelope(&draft).unwrap().visibility(), expected);
-        assert_eq!(desk.get(&page).contains(WARNING), publish == "yes");
     }
 }

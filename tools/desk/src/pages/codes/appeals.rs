@@ -13,6 +13,7 @@ use cairn_client::authors::{self, Names};
 use cairn_client::entries;
 use cairn_client::session::{Session, connect};
 use cairn_keys::Purpose;
+use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds::default_visibility;
 use cairn_office::code::appeal::{self, Filed};
@@ -26,12 +27,12 @@ use maud::{Markup, html};
 use super::appellants;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
-use crate::pages::entry::visibility;
+use crate::pages::review::{Proposal, confirmed};
 use crate::store::documents;
 use crate::store::keys::{self, Author};
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, Need, Tab, fact, facts, field, file, passphrase, time, untrusted};
+use crate::ui::widgets::{self, Need, Tab, fact, facts, field, file, time, untrusted};
 
 /// The key of the job that records an appeal or a decision.
 const JOB: &str = "codes/appeals";
@@ -48,20 +49,20 @@ pub async fn section(
     own: &[Author],
     filed: &[Filed],
 ) -> Result<Markup, DeskError> {
-    let Some(author) = own.first() else {
+    if own.is_empty() {
         return Ok(html! {});
-    };
+    }
     let msg = desk.messages();
     let open = to_decide(session, own, filed).await?;
     Ok(html! {
         section {
             h2 { (msg.appeals()) }
             @if open.is_empty() { p.hint { (msg.no_appeals()) } }
-            @for (appeal, decider) in open {
+            @for (appeal, _) in open {
                 section.next {
                     h3 { (heading(msg, appeal)) }
                     (described(desk, session, appeal).await?)
-                    (decision_form(msg, appeal, decider))
+                    (decision_form(msg, appeal))
                 }
             }
             details {
@@ -69,9 +70,7 @@ pub async fn section(
                 (widgets::form("/codes/appeal", &html! {
                     (pass_field(msg))
                     (file(msg, "document", &msg.holder_statement(), &msg.only_hash(), Need::Required))
-                    (visibility::hint(msg, EntryKind::Appeal))
-                    (passphrase(msg, &[&author.key]))
-                    button { (msg.record_appeal()) }
+                    button { (msg.go_on()) }
                 }))
             }
             details {
@@ -93,14 +92,14 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Resp
             div.page {
                 h1 { (title) }
                 (described(&desk, &session, &appeal[0]).await?)
-                @for (appeal, decider) in to_decide(&session, &own, &appeal).await? {
-                    (decision_form(msg, appeal, decider))
+                @for (appeal, _) in to_decide(&session, &own, &appeal).await? {
+                    (decision_form(msg, appeal))
                 }
             }
         };
         Ok(Reply::Page(title, body))
     };
-    desk.respond(Tab::Codes, reply).await
+    desk.show(Tab::Codes, reply).await
 }
 
 /// The appeal with this id in hex.
@@ -185,7 +184,7 @@ pub async fn described(
     Ok(facts(&rows))
 }
 
-fn decision_form(msg: Messages, appeal: &Filed, decider: &Author) -> Markup {
+fn decision_form(msg: Messages, appeal: &Filed) -> Markup {
     let fields = html! {
         input type="hidden" name="appeal" value=(appeal.id);
         (field(&msg.decision(), &msg.decision_hint(), &html! {
@@ -196,8 +195,7 @@ fn decision_form(msg: Messages, appeal: &Filed, decider: &Author) -> Markup {
             }
         }))
         (file(msg, "document", &msg.reasons(), &msg.only_hash(), Need::Required))
-        (passphrase(msg, &[&decider.key]))
-        button { (msg.decide()) }
+        button { (msg.go_on()) }
     };
     widgets::form("/codes/decide", &fields)
 }
@@ -238,15 +236,22 @@ pub async fn file_by_pass(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError
     let own = keys::authors(&session, &desk.keys()).await?;
     let author = own.into_iter().next();
     let author = author.ok_or_else(|| keys::no_key(Purpose::Author))?;
-    let (connection, passphrases) = (desk.connection()?, form.passphrases());
+    // The review leaves the code out: whoever reads it on the screen could make the holder's pass.
+    let shown = v1::Appeal {
+        order_id: order.to_bytes(),
+        statement_commitment: statement.to_bytes(),
+        ..Default::default()
+    };
+    let proposal = Proposal::new(EntryKind::Appeal, canonical::encode(&shown), &author);
+    let passphrases = confirmed(desk, &session, form, proposal).await?;
+    let connection = desk.connection()?;
     let folder = desk.folder.clone();
     let title = Both::of("正在记录申诉", "Recording the appeal");
     let job = desk.jobs.start(JOB, title, async move |_| {
         let session = connect(&connection).await?;
         let body = v1::Appeal {
-            order_id: order.to_bytes(),
             code: code.to_bytes(),
-            statement_commitment: statement.to_bytes(),
+            ..shown
         };
         let signer = author.key.signer(&passphrases)?;
         let visibility = default_visibility(EntryKind::Appeal);
@@ -292,7 +297,18 @@ pub async fn decide(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
             .to_bytes(),
         ..Default::default()
     };
-    let (connection, passphrases) = (desk.connection()?, form.passphrases());
+    let msg = desk.messages();
+    let outcome = if granted {
+        msg.grant_appeal()
+    } else {
+        msg.reject_appeal()
+    };
+    let proposal = Proposal {
+        facts: vec![(msg.decision(), html! { strong { (outcome) } })],
+        ..Proposal::new(EntryKind::Decision, canonical::encode(&decision), &decider)
+    };
+    let passphrases = confirmed(desk, &session, form, proposal).await?;
+    let connection = desk.connection()?;
     let title = Both::of("正在记录处理结果", "Recording the decision");
     let job = desk.jobs.start(JOB, title, async move |_| {
         let session = connect(&connection).await?;

@@ -84,7 +84,7 @@ pub async fn section(
             Some(_) => widgets::form(
                 "/codes/correct",
                 &html! {
-                    (id) (forms::order_fields(msg, authority, mandate, &preset))
+                    (id) (forms::order_fields(msg, mandate, &preset))
                 },
             ),
             None => widgets::form(
@@ -135,8 +135,7 @@ pub async fn start(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
     // The page may be old: a correction must not overwrite a later order.
     match code.filter(|_| needs_order(&appeal) && !is_drafted) {
         Some(code) if is_restricted(&session, &appeal, &code).await? => {
-            let task = Task::correction(&desk.folder, form, &appeal, &code)?;
-            tasks::start(desk, task, form).await
+            tasks::correct(desk, form, &appeal, &code).await
         }
         _ => Err(DeskError::message(
             "这项申诉现在不需要起草更正。请刷新本页。",

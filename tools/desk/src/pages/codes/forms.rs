@@ -6,16 +6,15 @@ use cairn_client::session::Session;
 use cairn_ledger::code::{DAY_MS, MANDATE_NAMESPACE, mandate_key};
 use cairn_office::audit::acts::Acts;
 use cairn_office::terms;
-use cairn_proto::v1::{self, ActKind, CodeStatus, EntryKind, Role};
+use cairn_proto::v1::{self, ActKind, CodeStatus, Role};
 use maud::{Markup, html};
 
 use crate::desk::Desk;
 use crate::error::DeskError;
-use crate::pages::entry::visibility;
-use crate::store::keys::{self, Author};
+use crate::store::keys;
 use crate::ui::form::{Form, ListField};
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, Need, field, notice, passphrase, untrusted_str};
+use crate::ui::widgets::{self, Need, field, notice, untrusted_str};
 
 /// The longest validity of a code, in days.
 const MAX_DAYS: u32 = 36_500;
@@ -23,11 +22,11 @@ const MAX_DAYS: u32 = 36_500;
 /// The authority's mandates in force: of the genesis, and of the regions that its acts name.
 pub async fn mandates(
     session: &Session,
-    authority: &Author,
+    authority: &[u8],
     acts: &Acts,
 ) -> Result<Vec<v1::Mandate>, DeskError> {
     let first = session.chain.genesis.mandates.iter();
-    let first = first.filter(|mandate| mandate.authority == authority.id);
+    let first = first.filter(|mandate| mandate.authority == authority);
     let later = acts.acts.iter();
     let later = later.filter(|act| act.kind() == ActKind::MandateGranted);
     let regions = first.map(|mandate| &mandate.region);
@@ -41,16 +40,16 @@ pub async fn mandates(
 
 async fn in_force(
     session: &Session,
-    authority: &Author,
+    authority: &[u8],
     region: &str,
 ) -> Result<Option<v1::Mandate>, DeskError> {
-    let key = mandate_key(&authority.id, region);
+    let key = mandate_key(authority, region);
     let state: Option<v1::MandateState> = session.map_message(MANDATE_NAMESPACE, &key).await?;
     Ok(state.filter(|it| !it.revoked).and_then(|it| it.mandate))
 }
 
 /// The form for new codes, and one for an order in each region.
-pub fn all(msg: Messages, authority: &Author, mandates: &[v1::Mandate]) -> Markup {
+pub fn all(msg: Messages, mandates: &[v1::Mandate]) -> Markup {
     if mandates.is_empty() {
         return notice("care", &html! { p { (msg.no_mandate()) } });
     }
@@ -67,9 +66,7 @@ pub fn all(msg: Messages, authority: &Author, mandates: &[v1::Mandate]) -> Marku
                 (field(&msg.id_column(), &msg.id_column_is_found(), &html! { input name="column"; }))
                 (field(&msg.how_many(), &msg.how_many_hint(), &html! { input name="count" type="number" min="1"; }))
                 (field(&msg.valid_days(), "", &html! { input name="days" type="number" min="1" max=(MAX_DAYS) required; }))
-                (visibility::hint(msg, EntryKind::CodeIssue))
-                (passphrase(msg, &[&authority.key]))
-                button { (msg.issue_codes()) }
+                button { (msg.go_on()) }
             }))
         }
         @for mandate in mandates {
@@ -77,7 +74,7 @@ pub fn all(msg: Messages, authority: &Author, mandates: &[v1::Mandate]) -> Marku
                 summary { (msg.order_status()) @if mandates.len() > 1 { " · " (untrusted_str(&mandate.region)) } }
                 (widgets::form("/codes/order", &html! {
                     (widgets::list(msg, ListField::Codes, &msg.codes_list(), &msg.codes_list_hint(), Need::Required))
-                    (order_fields(msg, authority, mandate, &v1::StatusOrder::default()))
+                    (order_fields(msg, mandate, &v1::StatusOrder::default()))
                 }))
             }
         }
@@ -85,12 +82,7 @@ pub fn all(msg: Messages, authority: &Author, mandates: &[v1::Mandate]) -> Marku
 }
 
 /// The fields of an order under this mandate, with the values of `preset`, and its button.
-pub fn order_fields(
-    msg: Messages,
-    authority: &Author,
-    mandate: &v1::Mandate,
-    preset: &v1::StatusOrder,
-) -> Markup {
+pub fn order_fields(msg: Messages, mandate: &v1::Mandate, preset: &v1::StatusOrder) -> Markup {
     let text = |name: &str, label: String, hint: String, value: &str| {
         let input = html! { input name=(name) value=(value) required; };
         field(&label, &hint, &input)
@@ -125,9 +117,7 @@ pub fn order_fields(
         (text("contact", msg.appeal_contact(), msg.appeal_contact_hint(), &preset.appeal_contact))
         (text("operator", msg.operator(), msg.operator_hint(), ""))
         (text("version", msg.rule_version(), String::new(), &preset.rule_version))
-        (visibility::hint(msg, EntryKind::StatusOrder))
-        (passphrase(msg, &[&authority.key]))
-        button { (msg.draft_order()) }
+        button { (msg.go_on()) }
     }
 }
 
@@ -142,7 +132,7 @@ pub async fn check_duration(desk: &Desk, form: &Form) -> Result<(), DeskError> {
     let Some(authority) = own.iter().find(|author| author.role == Role::Authority) else {
         return Ok(());
     };
-    let mandate = in_force(&session, authority, form.text("region")).await?;
+    let mandate = in_force(&session, &authority.id, form.text("region")).await?;
     let longest = mandate.map_or(0, |mandate| mandate.max_duration_ms / DAY_MS);
     let days: u64 = form.number("lapses").unwrap_or(0);
     match longest == 0 || (1..=longest).contains(&days) {

@@ -29,7 +29,7 @@ pub async fn codes(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Res
         let content = export_csv(&desk, &task)?;
         Ok(Reply::File(name, "text/csv; charset=utf-8", content))
     };
-    desk.respond(Tab::Codes, reply).await
+    desk.show(Tab::Codes, reply).await
 }
 
 /// The page that lists the files of sheets.
@@ -53,7 +53,7 @@ pub async fn parts(State(desk): State<Arc<Desk>>, Path(id): Path<String>) -> Res
         };
         Ok(Reply::Page(msg.print_code_sheets(), body))
     };
-    desk.respond(Tab::Codes, reply).await
+    desk.show(Tab::Codes, reply).await
 }
 
 /// One file of sheets.
@@ -73,7 +73,7 @@ pub async fn sheets(
         let html = handout.sheets(&session, part).await?;
         Ok(Reply::File(name, "text/html; charset=utf-8", html.into()))
     };
-    desk.respond(Tab::Codes, reply).await
+    desk.show(Tab::Codes, reply).await
 }
 
 fn handout(desk: &Desk, task: &Task) -> Result<Handout, Failure> {

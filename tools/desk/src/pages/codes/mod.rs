@@ -16,6 +16,7 @@ mod task_list;
 mod tasks;
 mod texts;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use axum::Router;
@@ -35,7 +36,9 @@ use maud::{Markup, html};
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
 use crate::exchange;
+use crate::pages::review;
 use crate::store::keys::{self, Author};
+use crate::store::offices::Office;
 use crate::ui::form::Sent;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{Tab, notice, time, untrusted};
@@ -74,17 +77,12 @@ async fn show(State(desk): State<Arc<Desk>>) -> Response {
         let filed = appeal::all(&session, &mut *desk.appeals.lock().await).await?;
         let of_authority = match own.iter().find(|author| author.role == Role::Authority) {
             Some(authority) => {
-                let query = Asked {
-                    authority: Hash::from_slice(&authority.id).unwrap_or_default(),
-                    from_ms: 0,
-                    to_ms: None,
-                };
-                let acts = acts::all(&session, &query).await?;
-                let mandates = forms::mandates(&session, authority, &acts).await?;
+                let acts = acts_of(&session, &authority.id).await?;
+                let mandates = forms::mandates(&session, &authority.id, &acts).await?;
                 html! {
                     (corrections::section(&desk, &session, authority, &mandates, &filed).await?)
                     (task_list::section(&desk, &session, authority).await?)
-                    (forms::all(msg, authority, &mandates))
+                    (forms::all(msg, &mandates))
                     (own_acts(msg, &acts))
                 }
             }
@@ -101,7 +99,41 @@ async fn show(State(desk): State<Arc<Desk>>) -> Response {
         };
         Ok(Reply::Page(msg.codes(), body))
     };
-    desk.respond(Tab::Codes, reply).await
+    desk.show(Tab::Codes, reply).await
+}
+
+async fn acts_of(session: &Session, authority: &[u8]) -> Result<Acts, DeskError> {
+    let query = Asked {
+        authority: Hash::from_slice(authority).unwrap_or_default(),
+        from_ms: 0,
+        to_ms: None,
+    };
+    Ok(acts::all(session, &query).await?)
+}
+
+/// The regions for which the authorities among these offices have mandates.
+pub async fn regions(session: &Session, offices: &[Office]) -> Result<BTreeSet<String>, DeskError> {
+    let mut regions = BTreeSet::new();
+    for office in offices
+        .iter()
+        .filter(|office| office.role == Role::Authority)
+    {
+        let id = hex::decode(&office.id).unwrap_or_default();
+        let mandates = forms::mandates(session, &id, &acts_of(session, &id).await?).await?;
+        regions.extend(mandates.into_iter().map(|mandate| mandate.region));
+    }
+    Ok(regions)
+}
+
+/// Drops the unfinished order with this draft, if there is one.
+pub fn forget_order(desk: &Desk, draft: &Hash) -> Result<(), DeskError> {
+    for task in Task::all(&desk.folder) {
+        if task.draft == draft.to_string() && !task.is_done() {
+            desk.jobs.ensure_idle(&task.job_key())?;
+            task.remove(&desk.folder)?;
+        }
+    }
+    Ok(())
 }
 
 /// What waits for this office: orders to go on with, codes to correct, and appeals to decide.
@@ -204,18 +236,19 @@ async fn handle_step(
             "decide" => appeals::decide(&desk, &form).await?,
             "identify" => corrections::identify(&desk, &form).await?,
             "correct" => corrections::start(&desk, &form).await?,
-            "issue" => tasks::start(&desk, Task::issue(&desk.folder, &form)?, &form).await?,
+            "issue" => tasks::issue(&desk, &form).await?,
             "order" => {
                 forms::check_duration(&desk, &form).await?;
-                tasks::start(&desk, Task::order(&desk.folder, &form)?, &form).await?;
+                tasks::give_order(&desk, &form).await?;
             }
             "continue" => {
                 let task = Task::read(&desk.folder, form.text("task"))?;
-                tasks::start(&desk, task, &form).await?;
+                tasks::start(&desk, task, review::passphrases_on_page(&form)).await?;
             }
             "remove" => Task::read(&desk.folder, form.text("task"))?.remove(&desk.folder)?,
             _ => return Err(DeskError::unknown_step()),
         }
+        desk.checks.close(&form);
         Ok(Reply::Redirect("/codes".to_owned()))
     };
     desk.respond(Tab::Codes, reply).await

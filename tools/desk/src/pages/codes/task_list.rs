@@ -1,11 +1,13 @@
 //! The list of an authority's tasks, each with what can be done next.
 
 use cairn_client::session::Session;
+use cairn_proto::v1::EntryKind;
 use maud::{Markup, html};
 
 use super::tasks::{ApprovalStage, Task};
 use crate::desk::Desk;
 use crate::error::DeskError;
+use crate::pages::review;
 use crate::store::keys::Author;
 use crate::ui::widgets::{self, fact, notice, passphrase, time, untrusted};
 
@@ -45,7 +47,7 @@ fn finished(desk: &Desk, task: &Task) -> Markup {
                 @if has_page { a.button.second href={ "/codes/sheets/" (task.id) } { (msg.print_code_sheets()) } }
             }
             @if has_page { p.hint { (msg.code_links_hint()) } }
-            @else { p.hint { a href="/settings" { (msg.code_links_need_page()) } } }
+            @else { p.hint { a href="/settings/connection" { (msg.code_links_need_page()) } } }
         }
     }
 }
@@ -84,6 +86,7 @@ fn unfinished(
         @if !is_running {
             (widgets::form("/codes/continue", &html! {
                 input type="hidden" name="task" value=(task.id);
+                (review::on_page(msg, EntryKind::StatusChunk))
                 (passphrase(msg, &[&authority.key]))
                 button { (msg.resume_task()) }
             }))

@@ -11,6 +11,8 @@ use cairn_client::session::{Session, connect, parse_hash};
 use cairn_client::text::count;
 use cairn_client::{drafts, system};
 use cairn_keys::Purpose;
+use cairn_ledger::canonical;
+use cairn_ledger::code::DAY_MS;
 use cairn_ledger::hash::{self, Hash};
 use cairn_ledger::kinds::default_visibility;
 use cairn_office::code::appeal::Filed;
@@ -23,16 +25,18 @@ use cairn_office::table::{Reading, Table};
 use cairn_office::terms;
 use cairn_platform::own_file;
 use cairn_proto::v1::{self, CodeStatus, EntryKind, OrderMode, Role};
+use maud::html;
 use serde::{Deserialize, Serialize};
 
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange;
 use crate::job_runner::Job;
+use crate::pages::review::{Proposal, confirmed};
 use crate::store::documents;
-use crate::store::draft_store::{self, StoredDraft};
+use crate::store::draft_store::{self, Answers, StoredDraft};
 use crate::store::folder::{self, Folder, Upload, file_error};
-use crate::store::keys::{self, Passphrases};
+use crate::store::keys::{self, Author, Passphrases};
 use crate::ui::form::{Form, ListField};
 use crate::ui::messages::Messages;
 use crate::ui::widgets;
@@ -64,6 +68,8 @@ pub struct Task {
     order_id: String,
     /// What was achieved, in Chinese and in English. Empty: it is not finished.
     pub done: (String, String),
+    /// The form of an order, so that its draft can be edited.
+    answers: Option<Answers>,
 }
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -109,6 +115,45 @@ impl NewStatus {
             ..NewStatus::default()
         })
     }
+
+    /// The order, without what follows from its codes and its time.
+    fn body(&self, region: &str) -> v1::StatusOrder {
+        v1::StatusOrder {
+            region: region.to_owned(),
+            reason: self.reason.clone(),
+            legal_basis: self.legal_basis.clone(),
+            status: self.status,
+            on_lapse: self.lapses_days.map_or(0, |_| CodeStatus::Green.into()),
+            evidence_commitment: parse_hash(&self.evidence).unwrap_or_default().to_bytes(),
+            appeal_contact: self.contact.clone(),
+            mode: OrderMode::AllOrNothing.into(),
+            operator: self.operator.clone(),
+            rule_version: self.rule_version.clone(),
+            corrects: hex::decode(&self.corrects).unwrap_or_default().into(),
+            ..Default::default()
+        }
+    }
+
+    /// The passphrases that sign it for so many codes, once the person has confirmed its review.
+    async fn confirmed(
+        &self,
+        desk: &Desk,
+        form: &Form,
+        codes: usize,
+    ) -> Result<Passphrases, DeskError> {
+        let body = v1::StatusOrder {
+            count: u32::try_from(codes).unwrap_or(u32::MAX),
+            lapses_at_ms: self.lapses_days.map_or(0, |days| after_days(form, days)),
+            ..self.body(form.text("region"))
+        };
+        let session = desk.session().await?;
+        let authority = authority(desk, &session).await?;
+        let proposal = Proposal {
+            visibility: order_visibility(),
+            ..Proposal::new(EntryKind::StatusOrder, canonical::encode(&body), &authority)
+        };
+        confirmed(desk, &session, form, proposal).await
+    }
 }
 
 /// How far the approval of an order is. No code changes before the authority goes on.
@@ -146,6 +191,7 @@ impl Task {
             id: hex::encode(system::random::<8>()),
             region: form.text("region").to_owned(),
             at_ms: system::now_ms(),
+            answers: Some(form.answers()),
             has_list: list.is_some(),
             reading: list.map(|list| list.reading.clone()).unwrap_or_default(),
             ..Task::default()
@@ -154,67 +200,6 @@ impl Task {
         if let Some(file) = list {
             file.move_to(&task.dir(folder).join(LIST))?;
         }
-        Ok(task)
-    }
-
-    /// Codes to issue, as a form describes them.
-    pub fn issue(folder: &Folder, form: &Form) -> Result<Task, DeskError> {
-        let count = form.number("count").unwrap_or(0);
-        let people = form.list(ListField::Holders);
-        if count == 0 && people.is_none() {
-            return Err(DeskError::message(
-                "请选择人员名单，或填写数量。",
-                "Choose a list of people, or enter a number.",
-            ));
-        }
-        let column = match people {
-            Some(people) => identity_column(people, form.text("column"))?,
-            None => String::new(),
-        };
-        let days = form.number("days").filter(|days| *days > 0);
-        let days = days.ok_or_else(|| {
-            DeskError::message("请填写有效天数。", "Enter how many days they are valid.")
-        })?;
-        Ok(Task {
-            issue: Some(NewCodes {
-                count,
-                days,
-                column,
-            }),
-            ..Task::new(folder, form, people)?
-        })
-    }
-
-    /// An order, as a form describes it.
-    pub fn order(folder: &Folder, form: &Form) -> Result<Task, DeskError> {
-        let codes = form.list(ListField::Codes).ok_or_else(DeskError::no_file)?;
-        // Here, where the form still has its content, and not only in the job.
-        List::read(&codes.as_decided())?;
-        Ok(Task {
-            order: Some(NewStatus::of(folder, form)?),
-            ..Task::new(folder, form, Some(codes))?
-        })
-    }
-
-    /// The order that corrects one code after its appeal was granted, as a form describes it.
-    pub fn correction(
-        folder: &Folder,
-        form: &Form,
-        appeal: &Filed,
-        code: &Hash,
-    ) -> Result<Task, DeskError> {
-        let order = NewStatus {
-            corrects: hex::encode(&appeal.order_id),
-            appeal: appeal.id.to_string(),
-            ..NewStatus::of(folder, form)?
-        };
-        let task = Task {
-            order: Some(order),
-            has_list: true,
-            ..Task::new(folder, form, None)?
-        };
-        let list = format!("code\n{code}\n");
-        folder::write(&task.dir(folder).join(LIST), list.as_bytes())?;
         Ok(task)
     }
 
@@ -352,12 +337,114 @@ impl Task {
     }
 }
 
+/// Issues the codes that a form describes.
+pub async fn issue(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
+    let (msg, people) = (desk.messages(), form.list(ListField::Holders));
+    let mut new = NewCodes {
+        count: form.number("count").unwrap_or(0),
+        days: form.number("days").unwrap_or(0),
+        column: String::new(),
+    };
+    if let Some(people) = people {
+        new.column = identity_column(people, form.text("column"))?;
+        new.count = codes_file::read_holders(&people.as_decided(), &new.column)?
+            .1
+            .len() as u64;
+    } else if new.count == 0 {
+        return Err(DeskError::message(
+            "请选择人员名单，或填写数量。",
+            "Choose a list of people, or enter a number.",
+        ));
+    }
+    if new.days == 0 {
+        return Err(DeskError::message(
+            "请填写有效天数。",
+            "Enter how many days they are valid.",
+        ));
+    }
+    let body = v1::CodeIssue {
+        region: form.text("region").to_owned(),
+        valid_until_ms: after_days(form, new.days),
+        ..Default::default()
+    };
+    let session = desk.session().await?;
+    let authority = authority(desk, &session).await?;
+    let mut proposal = Proposal::new(EntryKind::CodeIssue, canonical::encode(&body), &authority);
+    proposal
+        .facts
+        .push((msg.how_many(), html! { strong { (count(new.count)) } }));
+    proposal
+        .facts
+        .extend(people.map(|list| (msg.people_list(), widgets::untrusted(&list.name))));
+    let passphrases = confirmed(desk, &session, form, proposal).await?;
+    let task = Task {
+        issue: Some(new),
+        ..Task::new(&desk.folder, form, people)?
+    };
+    start(desk, task, passphrases).await
+}
+
+/// Gives the order that a form describes.
+pub async fn give_order(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
+    let codes = form.list(ListField::Codes).ok_or_else(DeskError::no_file)?;
+    let listed = List::read(&codes.as_decided())?.codes.len();
+    let order = NewStatus::of(&desk.folder, form)?;
+    let passphrases = order.confirmed(desk, form, listed).await?;
+    let task = Task {
+        order: Some(order),
+        ..Task::new(&desk.folder, form, Some(codes))?
+    };
+    start(desk, task, passphrases).await
+}
+
+/// Gives the order that corrects one code after its appeal was granted, as a form describes it.
+pub async fn correct(
+    desk: &Arc<Desk>,
+    form: &Form,
+    appeal: &Filed,
+    code: &Hash,
+) -> Result<(), DeskError> {
+    let order = NewStatus {
+        corrects: hex::encode(&appeal.order_id),
+        appeal: appeal.id.to_string(),
+        ..NewStatus::of(&desk.folder, form)?
+    };
+    let passphrases = order.confirmed(desk, form, 1).await?;
+    let task = Task {
+        order: Some(order),
+        has_list: true,
+        ..Task::new(&desk.folder, form, None)?
+    };
+    let list = format!("code\n{code}\n");
+    folder::write(&task.dir(&desk.folder).join(LIST), list.as_bytes())?;
+    start(desk, task, passphrases).await
+}
+
+/// An order has the visibility of the entries with its codes.
+fn order_visibility() -> v1::Visibility {
+    default_visibility(EntryKind::StatusChunk)
+}
+
+fn after_days(form: &Form, days: u64) -> u64 {
+    form.at_ms.saturating_add(days.saturating_mul(DAY_MS))
+}
+
+async fn authority(desk: &Desk, session: &Session) -> Result<Author, DeskError> {
+    let mut own = keys::authors(session, &desk.keys()).await?.into_iter();
+    let authority = own.find(|author| author.role == Role::Authority);
+    authority.ok_or_else(|| keys::no_key(Purpose::Author))
+}
+
 /// Begins or continues a task.
-pub async fn start(desk: &Arc<Desk>, task: Task, form: &Form) -> Result<(), DeskError> {
+pub async fn start(
+    desk: &Arc<Desk>,
+    task: Task,
+    passphrases: Passphrases,
+) -> Result<(), DeskError> {
     // A running job writes the task, too.
     desk.jobs.ensure_idle(&task.job_key())?;
     task.write(&desk.folder)?;
-    let (ours, passphrases) = (desk.clone(), form.passphrases());
+    let ours = desk.clone();
     let title = match task.order {
         Some(_) => Both::of("正在改变状态", "Changing the status"),
         None => Both::of("正在发放健康码", "Issuing the codes"),
@@ -376,10 +463,7 @@ async fn run(
     job: &Job,
 ) -> Result<Both, DeskError> {
     let session = connect(&desk.connection()?).await?;
-    let own = keys::authors(&session, &desk.keys()).await?;
-    let authority = own.iter().find(|author| author.role == Role::Authority);
-    let authority = authority.ok_or_else(|| keys::no_key(Purpose::Author))?;
-    let signer = authority.key.signer(passphrases)?;
+    let signer = authority(desk, &session).await?.key.signer(passphrases)?;
     let done = if let Some(new) = &task.issue {
         let (lines, people) = match task.has_list {
             true => {
@@ -425,6 +509,9 @@ async fn run(
                 let entry = drafts::read(&draft)?;
                 let name = format!("{}.draft", desk.messages().order_status());
                 let id = draft_store::save(&desk.folder, &session.chain.id, entry, &name)?;
+                draft_store::update_meta(&desk.folder, &id, |meta| {
+                    meta.answers = task.answers.clone()
+                })?;
                 task.draft = id.to_string();
                 task.write(&desk.folder)?;
                 exchange::send(desk, &session, &*signers.authority).await;
@@ -452,25 +539,11 @@ impl Task {
         let Some(new) = &self.order else {
             return Ok(None);
         };
-        let evidence = parse_hash(&new.evidence).unwrap_or_default();
         Ok(Some(Order {
             codes: List::read(&self.list(folder))?,
-            order: v1::StatusOrder {
-                region: self.region.clone(),
-                reason: new.reason.clone(),
-                legal_basis: new.legal_basis.clone(),
-                status: new.status,
-                on_lapse: new.lapses_days.map_or(0, |_| CodeStatus::Green.into()),
-                evidence_commitment: evidence.to_bytes(),
-                appeal_contact: new.contact.clone(),
-                mode: OrderMode::AllOrNothing.into(),
-                operator: new.operator.clone(),
-                rule_version: new.rule_version.clone(),
-                corrects: hex::decode(&new.corrects).unwrap_or_default().into(),
-                ..Default::default()
-            },
+            order: new.body(&self.region),
             lapses_days: new.lapses_days,
-            visibility: default_visibility(EntryKind::StatusChunk),
+            visibility: order_visibility(),
             receipt: Some(self.dir(folder).join("order.json")),
         }))
     }

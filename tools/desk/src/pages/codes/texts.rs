@@ -28,7 +28,6 @@ messages! {
     holder_pass() "持码人的通行码" "The holder's pass";
     holder_pass_hint() "用扫描枪扫手机上的通行码或领取单。也可以粘贴健康码。" "Scan the pass on the phone, or the holder's sheet. You can also paste the code.";
     holder_statement() "申诉书" "The holder's statement";
-    record_appeal() "提交申诉" "File the appeal";
     appeal_is_filed(number) "申诉已记入账本，申诉编号 {number}。持码人的手机上可以看到进展。" "The appeal is recorded with the number {number}. The holder's phone shows how it goes on.";
     find_appeal() "按通行码查找申诉" "Find a holder's appeal";
     find_it() "查找" "Find it";

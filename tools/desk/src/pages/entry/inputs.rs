@@ -8,8 +8,10 @@ use cairn_proto::schema::{Enum, Field, Kind, Mark, Schema};
 use maud::{Markup, html};
 use serde_json::{Map, Value};
 
-use super::fields::{Referent, field_help, label};
 use crate::error::DeskError;
+use crate::pages::content::fields::{
+    BEIJING_MINUTES, DAY_MINUTES, Referent, field_help, field_label, label, time_zone,
+};
 use crate::store::documents;
 use crate::store::folder::Folder;
 use crate::store::offices::Office;
@@ -35,15 +37,20 @@ pub struct Inputs<'a> {
 impl Inputs<'_> {
     /// The inputs for the fields of a message. Their names begin with `path`.
     pub fn of(&self, schema: &Schema, path: &str) -> Markup {
+        self.some(schema, schema.fields, path)
+    }
+
+    /// The inputs for some of its fields.
+    pub fn some(&self, schema: &Schema, fields: &[Field], path: &str) -> Markup {
         html! {
-            @for field in schema.fields {
+            @for field in fields {
                 (self.field(field, schema.mark(field), &format!("{path}.{}", field.name)))
             }
         }
     }
 
     fn field(&self, field: &Field, mark: Option<Mark>, path: &str) -> Markup {
-        let (msg, title) = (self.msg, label(self.msg, &field.label));
+        let (msg, title) = (self.msg, &field_label(self.msg, field));
         let hint = field_help(msg, field);
         match (&field.kind, field.repeated) {
             (Kind::Message(inner), true) => html! {
@@ -79,6 +86,17 @@ impl Inputs<'_> {
     fn input(&self, field: &Field, mark: Option<Mark>, path: &str) -> Markup {
         let msg = self.msg;
         match &field.kind {
+            // A new region has no mandate yet, so other names can be typed.
+            _ if Referent::of(field) == Referent::Region => {
+                html! { input name=(path) list="regions" autocomplete="off"; }
+            }
+            _ if Referent::of(field) == Referent::TimeZone => html! {
+                select name=(path) {
+                    option value="" { (msg.not_chosen()) }
+                    @let others = (0..DAY_MINUTES).step_by(30).filter(|it| *it != BEIJING_MINUTES);
+                    @for minutes in [BEIJING_MINUTES].into_iter().chain(others) { option value=(minutes) { (time_zone(msg, minutes)) } }
+                }
+            },
             Kind::Enum(of) => html! {
                 select name=(path) {
                     option value="" { (msg.not_chosen()) }
@@ -106,7 +124,7 @@ impl Inputs<'_> {
                         }
                     }
                 },
-                Referent::Document | Referent::Other => {
+                _ => {
                     html! { input name=(path) autocomplete="off" spellcheck="false"; }
                 }
             },

@@ -1,13 +1,7 @@
-//! Entries of any kind: a form for each, and its content in words. Both follow the tables of the formats, so
-//! that a new kind has them from its first day.
-//!
-//! `inputs` makes and reads the form, `body_view` shows an entry, and `fields` has what both need.
-//! `visibility` is the choice of who may read the content.
+//! Entries of any kind: a form for each. It follows the tables of the formats, so that a new kind has one from its
+//! first day. `inputs` makes and reads it.
 
-pub mod body_view;
-pub mod fields;
 mod inputs;
-pub mod visibility;
 
 use std::sync::Arc;
 
@@ -19,18 +13,23 @@ use cairn_client::session::connect;
 use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::kinds;
-use cairn_office::{entries, evidence};
+use cairn_office::entries::{self, Approvals};
+use cairn_office::evidence;
 use cairn_proto::v1::EntryKind;
 use maud::html;
 
 use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
 use crate::exchange;
+use crate::pages::codes;
+use crate::pages::content::fields::{Referent, help, kind_label};
+use crate::pages::content::visibility;
+use crate::pages::review::{Proposal, confirmed, send_draft};
+use crate::store::draft_store::StoredDraft;
 use crate::store::offices::{Office, cards, own_card};
-use crate::store::{draft_store, folder, keys};
+use crate::store::{folder, keys};
 use crate::ui::form::Sent;
-use crate::ui::widgets::{self, Tab, field, passphrase};
-use fields::{Referent, help, kind_label};
+use crate::ui::widgets::{self, Tab, field};
 use inputs::{BODY, Inputs};
 
 /// Kinds whose general forms would ask for serials and ids. A lottery's page has forms that take numbers.
@@ -44,6 +43,9 @@ const ON_LOTTERY_PAGE: [EntryKind; 7] = [
     EntryKind::LotteryVoid,
 ];
 
+/// So many fields fit on about one screen.
+const FIELDS_IN_A_STEP: usize = 6;
+
 /// All kinds that have no better place.
 pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
     let reply = async {
@@ -53,20 +55,17 @@ pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
                 h1 { (msg.any_entry()) }
                 p { (msg.any_entry_hint()) }
                 p { a href="/lotteries" { (msg.steps_are_on_lottery()) } }
-                ul.list {
+                ul.lines {
                     @for kind in kinds::all().filter(|kind| !ON_LOTTERY_PAGE.contains(&kind.kind)) {
                         @let schema = (kind.body)();
-                        li { a href={ "/entry/" (forms::kind_word(kind.kind)) } { span {
-                            strong { (kind_label(msg, kind)) }
-                            small { (help(msg, schema)) }
-                        } } }
+                        li { a href={ "/entry/" (forms::kind_word(kind.kind)) } { (kind_label(msg, kind)) } small { (help(msg, schema)) } }
                     }
                 }
             }
         };
         Ok(Reply::Page(msg.any_entry(), body))
     };
-    desk.respond(Tab::Inbox, reply).await
+    desk.show(Tab::Inbox, reply).await
 }
 
 /// The form of a kind.
@@ -92,39 +91,49 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -
             true => cairn_office::lottery::list::list(&session).await?,
             false => Vec::new(),
         };
+        let regions = match schema
+            .fields
+            .iter()
+            .any(|it| Referent::of(it) == Referent::Region)
+        {
+            true => codes::regions(&session, &offices).await?,
+            false => Default::default(),
+        };
         let inputs = Inputs {
             msg,
             offices: &offices,
             lotteries: &lotteries,
         };
-        // Whichever signs, its passphrase has the same field.
-        let locked = own.iter().map(|author| &author.key);
-        let locked: Vec<_> = locked.filter(|key| key.is_locked).take(1).collect();
+        let parts = schema.fields.chunks(FIELDS_IN_A_STEP);
+        let steps =
+            Vec::from_iter(parts.map(|fields| (String::new(), inputs.some(schema, fields, BODY))));
+        let last = html! {
+            (visibility::input(msg, kind))
+            @if own.len() > 1 {
+                (field(&msg.signing_key(), "", &html! {
+                    select name="key" {
+                        @for author in &own {
+                            option value=(hex::encode(&author.key.public)) { (widgets::untrusted(&author.name)) " · " (msg.role_of(author.role)) }
+                        }
+                    }
+                }))
+            }
+            button { (msg.go_on()) }
+        };
         let body = html! {
             div.page {
                 h1 { (kind_label(msg, kind)) }
                 p { (help(msg, schema)) }
-                (widgets::form(&format!("/entry/{name}"), &html! {
-                    (inputs.of(schema, BODY))
-                    (visibility::input(msg, kind))
-                    @if own.len() > 1 {
-                        (field(&msg.signing_key(), "", &html! {
-                            select name="key" {
-                                @for author in &own { option value=(hex::encode(&author.key.public)) { (widgets::untrusted(&author.name)) } }
-                            }
-                        }))
-                    }
-                    (passphrase(msg, &locked))
-                    button { (msg.draft_entry()) }
-                }))
+                (widgets::form(&format!("/entry/{name}"), &widgets::in_steps(msg, &steps, &last)))
+                datalist #regions { @for region in &regions { option value=(region) {} } }
             }
         };
         Ok(Reply::Page(kind_label(msg, kind), body))
     };
-    desk.respond(Tab::Inbox, reply).await
+    desk.show(Tab::Inbox, reply).await
 }
 
-/// Drafts the entry of a filled form. It is read once more before it is submitted.
+/// Signs the entry of a filled form after its review, and submits it if nobody else has to sign.
 pub async fn draft(
     State(desk): State<Arc<Desk>>,
     Path(name): Path<String>,
@@ -147,21 +156,29 @@ pub async fn draft(
         let author = fitting
             .next()
             .ok_or_else(|| keys::no_key(Purpose::Author))?;
-        let signer = author.key.signer(&form.passphrases())?;
-        let visibility = visibility::read(&form, kind);
-        let entry = entries::compose(&session, kind.kind, visibility, body.into(), &signer).await?;
+        let (visibility, body) = (visibility::read(&form, kind), bytes::Bytes::from(body));
+        let proposal = Proposal {
+            visibility,
+            ..Proposal::new(kind.kind, body.clone(), author)
+        };
+        let signer = author
+            .key
+            .signer(&confirmed(&desk, &session, &form, proposal).await?)?;
+        let entry = entries::compose(&session, kind.kind, visibility, body, &signer).await?;
         for document in &documents {
             evidence::before_hash(&session, &entry, document, &signer).await?;
         }
-        entries::approvals(&session, &entry)
+        let approvals = entries::approvals(&session, &entry)
             .await
             .map_err(misfilled)?;
         let name = format!(
             "{}.draft",
             folder::file_name(&kind_label(desk.messages(), kind))
         );
-        let draft = draft_store::save(&desk.folder, &session.chain.id, entry, &name)?;
-        exchange::send(&desk, &session, &*signer).await;
+        let draft = send_draft(&desk, &session, &form, entry, &name, &*signer).await?;
+        if !matches!(approvals, Approvals::Missing(awaited) if !awaited.is_empty()) {
+            exchange::submit(&desk, &StoredDraft::read(&desk.folder, &draft)?).await?;
+        }
         Ok(Reply::Redirect(format!("/draft/{draft}")))
     };
     desk.respond(Tab::Inbox, reply).await

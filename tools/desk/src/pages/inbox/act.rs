@@ -1,4 +1,4 @@
-//! What an office does with a draft: it signs, refuses, withdraws, renews or submits it.
+//! What an office does with a draft: it signs, refuses, withdraws, edits, renews or submits it.
 
 use std::sync::Arc;
 
@@ -11,13 +11,15 @@ use cairn_keys::Purpose;
 use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::inbox::MAX_REASON_BYTES;
+use cairn_proto::v1::EntryKind;
 use tokio::sync::Mutex;
 
-use super::explain::explain;
-use super::{description, warnings};
+use super::description;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::exchange::{self, DraftStatus, OpenDraft, credentials};
+use crate::pages::codes;
+use crate::pages::review::Review;
 use crate::store::draft_store::{self, StoredDraft, update_meta};
 use crate::store::keys;
 use crate::ui::form::{Form, Sent};
@@ -51,6 +53,11 @@ pub async fn handle(
                 })
                 .await?
             }
+            "edit" => {
+                let page = edit(&desk, &session, item).await?;
+                exchange::refresh(&desk, &session).await;
+                return Ok(Reply::Redirect(page));
+            }
             "renew" => next = format!("/draft/{}", renew(&desk, &session, &id, &form).await?),
             "remove" => {
                 remove(&desk, &session, item).await?;
@@ -64,8 +71,6 @@ pub async fn handle(
         // With two slashes, it would be the address of another host.
         let is_local = !back.starts_with("//") && !back.contains('\\');
         Ok(Reply::Redirect(match is_other_page && is_local {
-            // The draft leaves its place in the inbox, which therefore confirms the click.
-            true if back == "/" && action == "sign" => format!("/?signed={id}"),
             true => back.to_owned(),
             false => next,
         }))
@@ -90,12 +95,13 @@ fn refusal(text: fn(Messages) -> String) -> DeskError {
     DeskError::message(text(Messages::CHINESE), text(Messages::ENGLISH))
 }
 
+/// The key for a form of the inbox. A draft has its buttons only below its review, and a delegation is no entry.
 fn signer(desk: &Desk, public: &[u8], form: &Form) -> Result<Box<dyn Signer>, DeskError> {
     let keys = desk.keys();
     let key = keys.with(Purpose::Author, public);
     let key =
         key.ok_or_else(|| DeskError::message("找不到这个密钥。", "This key is not there."))?;
-    key.signer(&form.passphrases())
+    key.signer(&form.passphrases().reviewed())
 }
 
 /// Signs what the page has shown: the address has its id, which covers all of its content. Submits it, if
@@ -104,7 +110,6 @@ async fn sign(desk: &Desk, session: &Session, id: &Hash, form: &Form) -> Result<
     // The page may have been open for a while, so all that would take its button away is checked again.
     exchange::refresh(desk, session).await;
     let mut item = StoredDraft::read(&desk.folder, id)?;
-    let msg = desk.messages();
     if item.meta.is_withdrawn {
         return Err(refusal(Messages::draft_was_withdrawn));
     }
@@ -113,12 +118,11 @@ async fn sign(desk: &Desk, session: &Session, id: &Hash, form: &Form) -> Result<
     if let DraftStatus::Recorded(_) = DraftStatus::of(desk, session, &own, &item).await? {
         return Ok(());
     }
-    warnings::of(msg, session, &item.entry).await?;
-    if explain(desk, msg, session, &item.entry, None)
-        .await?
-        .has_differences
-        && !form.is_set("despite")
-    {
+    let explanation = Review::of(desk, session, &item.entry).await?.explanation;
+    if let Some(why) = explanation.blocker {
+        return Err(DeskError::message(&why, &why));
+    }
+    if explanation.has_differences && !form.is_set("despite") {
         return Err(refusal(Messages::rows_differ_hint));
     }
     let signer = signer(
@@ -189,6 +193,33 @@ async fn remove(desk: &Desk, session: &Session, item: StoredDraft) -> Result<(),
     }
 }
 
+/// Withdraws the office's own draft, and returns the address of its form with the earlier answers.
+async fn edit(desk: &Desk, session: &Session, item: StoredDraft) -> Result<String, DeskError> {
+    let own = keys::authors(session, &desk.keys()).await?;
+    let draft = OpenDraft::of(desk, session, &own, item).await?;
+    if !draft.can_be_edited() {
+        return Err(DeskError::message(
+            "这份草稿现在不能修改。请刷新页面。",
+            "This draft cannot be edited now. Reload the page.",
+        ));
+    }
+    let id = draft.id;
+    exchange::decide(desk, &id, |meta| meta.is_withdrawn = true).await?;
+    let Some(answers) = draft
+        .meta
+        .answers
+        .filter(|_| draft.kind != EntryKind::LotteryOpen)
+    else {
+        return Ok(format!("/lotteries/new?edit={id}"));
+    };
+    codes::forget_order(desk, &id)?;
+    let page = match answers.address.rsplit_once('/') {
+        Some((page, _)) if page == "/codes" || page.starts_with("/lottery/") => page,
+        _ => &answers.address,
+    };
+    Ok(format!("{page}?answers={id}"))
+}
+
 /// Writes an expired draft anew. Returns the new one's id.
 async fn renew(desk: &Desk, session: &Session, id: &Hash, form: &Form) -> Result<Hash, DeskError> {
     let _renewing = RENEWING.lock().await;
@@ -199,7 +230,9 @@ async fn renew(desk: &Desk, session: &Session, id: &Hash, form: &Form) -> Result
     let signer = signer(desk, &drafts::envelope(&item.entry)?.author, form)?;
     let entry = cairn_office::inbox::renew(session, &item.entry, &*signer).await?;
     let renewed = draft_store::save(&desk.folder, &session.chain.id, entry, &item.meta.file)?;
-    update_meta(&desk.folder, &renewed, |meta| meta.note = item.meta.note)?;
+    update_meta(&desk.folder, &renewed, |meta| {
+        (meta.note, meta.answers) = (item.meta.note, item.meta.answers)
+    })?;
     update_meta(&desk.folder, id, |meta| {
         meta.renewed_as = renewed.to_string()
     })?;

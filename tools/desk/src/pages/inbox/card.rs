@@ -1,14 +1,14 @@
-//! A draft in plain words, with the button that takes it further, for the inbox and the page of its lottery.
+//! A draft in plain words, with the button that takes it further, for its own page and that of its lottery.
 
 use cairn_client::session::Session;
 use cairn_client::{authors, drafts};
 use maud::{Markup, html};
 
-use super::explain::Explanation;
-use super::{description, warnings};
+use super::description;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange::{self, DraftStatus, OpenDraft, draft_actions};
+use crate::pages::review::{self, Explanation, Review};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, facts, notice, untrusted_str};
 
@@ -33,11 +33,16 @@ impl Reading {
         back: &str,
     ) -> Result<Reading, DeskError> {
         let msg = desk.messages();
-        let explanation = description::of(desk, session, draft).await?;
         let is_final = draft.status.is_final();
-        let warnings = match is_final {
-            true => Ok(html! {}),
-            false => warnings::of(msg, session, &draft.entry).await,
+        let (explanation, warnings) = match draft.is_open() {
+            false => (description::of(desk, session, draft).await?, Ok(html! {})),
+            true => match Review::of(desk, session, &draft.entry).await {
+                Ok(review) => {
+                    description::keep_first(desk, session, draft).await?;
+                    (review.explanation, Ok(review.warnings))
+                }
+                Err(error) => (description::of(desk, session, draft).await?, Err(error)),
+            },
         };
         let awaits_us = matches!(draft.status, DraftStatus::AwaitsUs(..));
         let may_sign = explanation.blocker.is_none() && warnings.is_ok();
@@ -60,9 +65,12 @@ impl Reading {
             notices: html! {
                 (widgets::job(msg, &format!("job-{}", draft.id), job.as_deref()))
                 (outcome(msg, draft))
+                @for refusal in draft.meta.refusals.iter().filter(|_| !is_final) {
+                    (notice("no", &html! {
+                        p { strong { (widgets::untrusted(&refusal.name)) " " (msg.has_refused()) } " " (widgets::untrusted(&refusal.reason)) }
+                    }))
+                }
                 @if !note.is_empty() && !is_final { (notice("care", &html! { p { (note) } })) }
-                @if let Some(why) = &explanation.blocker { (notice("no", &html! { p { strong { (why) } } })) }
-                @if has_differences { (notice("no", &html! { p { strong { (msg.rows_differ_hint()) } } })) }
                 (warnings.unwrap_or_else(|error| widgets::error_notice(msg, &error)))
             },
             actions: html! {
@@ -93,9 +101,7 @@ pub async fn card(
             p.hint { (msg.drafted_by_office(untrusted_str(&author))) " · " (draft.status.label(msg)) }
             (reading.notices)
             (facts(&reading.explanation.facts))
-            @if awaits_us {
-                ul.bullets { @for follows in &reading.explanation.consequences { li { strong { (follows) } } } }
-            }
+            @if draft.can_be_signed() { (review::consequences(msg, &reading.explanation)) }
             @if awaits_others {
                 p { (exchange::delivery(msg, draft)) }
                 @if !draft.meta.is_shared {

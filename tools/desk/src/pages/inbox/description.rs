@@ -8,10 +8,10 @@ use cairn_ledger::hash::Hash;
 use cairn_proto::v1;
 use maud::PreEscaped;
 
-use super::explain::{Explanation, explain};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange::{DraftStatus, OpenDraft};
+use crate::pages::review::{Explanation, explain};
 use crate::store::draft_store::{self, Description, DraftMeta};
 use crate::ui::messages::Messages;
 
@@ -38,6 +38,18 @@ pub async fn of(
         Some(_) => {}
     }
     Ok(explanation)
+}
+
+/// Keeps the description of an open draft, if the office sees it for the first time.
+pub async fn keep_first(
+    desk: &Desk,
+    session: &Session,
+    draft: &OpenDraft,
+) -> Result<(), DeskError> {
+    match draft.meta.description {
+        Some(_) => Ok(()),
+        None => keep(desk, session, &draft.id, &draft.entry, None).await,
+    }
 }
 
 /// The kept title of a draft, if there is one.

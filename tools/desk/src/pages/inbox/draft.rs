@@ -11,11 +11,11 @@ use maud::{Markup, html};
 
 use super::card::Reading;
 use super::description;
-use super::explain::explain;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::exchange::{self, DraftStatus, OpenDraft};
 use crate::pages::codes;
+use crate::pages::review::{self, explain};
 use crate::store::draft_store::StoredDraft;
 use crate::store::folder::file_name;
 use crate::store::keys::{self, Author};
@@ -42,37 +42,40 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
         };
         let opened = (is_recorded && draft.kind == EntryKind::LotteryOpen).then_some(draft.id);
         let is_final = draft.status.is_final();
+        let is_with_others = matches!(draft.status, DraftStatus::AwaitsOthers(_));
         let body = html! {
             div.page {
                 h1 { (reading.title) }
+                @if is_with_others { (handing_on(&desk, &draft)) }
                 (reading.notices)
+                // A signature comes after its review, and a way out of an obstacle beside that.
+                @if !draft.can_be_signed() { div.actions { (reading.actions) } }
                 (effect)
                 @if let Some(lottery) = reading.explanation.lottery.or(opened) {
                     p { a href={ "/lottery/" (lottery) } { (msg.open_lottery()) } }
                 }
                 (facts(&reading.explanation.facts))
-                @if !is_final {
-                    section.follows {
-                        h2 { (msg.consequences()) }
-                        ul { @for follows in &reading.explanation.consequences { li { strong { (follows) } } } }
-                        p { (msg.submit_until()) " " (time(until)) }
-                    }
+                @if draft.is_open() {
+                    h2 { (msg.consequences()) }
+                    (review::consequences(msg, &reading.explanation))
                 }
-                (signed)
-                @if !is_final {
-                    section.compare {
-                        p { @if draft.own_key.is_some() { (msg.compare_own()) } @else { (msg.compare()) } }
+                @if draft.can_be_signed() { div.actions { (reading.actions) } }
+                @if let DraftStatus::AwaitsUs(..) = draft.status { (refusal_form(msg, &address)) }
+                section {
+                    h2 { (msg.signatures()) }
+                    (signed)
+                    @if !is_with_others { (handing_on(&desk, &draft)) }
+                    @if !is_final {
+                        p.hint { (msg.submit_until()) " " (time(until)) }
+                        p.hint { @if draft.own_key.is_some() { (msg.compare_own()) } @else { (msg.compare()) } }
                         p.digits { (drafts::digits(&draft.entry)) }
                     }
                 }
-                (handing_on(&desk, &draft))
-                (reading.actions)
-                @if let DraftStatus::AwaitsUs(..) = draft.status { (refusal_form(msg, &address)) }
             }
         };
         Ok(Reply::Page(reading.title, body))
     };
-    desk.respond(Tab::Inbox, reply).await
+    desk.show(Tab::Inbox, reply).await
 }
 
 /// Who has signed, and who still has to.
@@ -154,6 +157,20 @@ fn refusal_form(msg: Messages, address: &str) -> Markup {
     }
 }
 
+/// The answers from which this desk has made a draft. The script puts them back into their form.
+pub async fn answers(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Response {
+    let reply = async {
+        let item = StoredDraft::read(&desk.folder, &parse_id(&name)?)?;
+        let json = serde_json::to_vec(&item.meta.answers).unwrap_or_default();
+        Ok(Reply::File(
+            "answers.json".to_owned(),
+            "application/json",
+            json,
+        ))
+    };
+    desk.show(Tab::Inbox, reply).await
+}
+
 /// The draft, or the reasons for a refusal, as a file for the other office.
 pub async fn download(
     State(desk): State<Arc<Desk>>,
@@ -197,5 +214,5 @@ pub async fn download(
             bytes,
         ))
     };
-    desk.respond(Tab::Inbox, reply).await
+    desk.show(Tab::Inbox, reply).await
 }

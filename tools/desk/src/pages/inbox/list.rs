@@ -5,15 +5,15 @@ use std::sync::Arc;
 use axum::extract::{RawQuery, State};
 use axum::response::Response;
 use cairn_client::session::Session;
-use cairn_ledger::hash::Hash;
+use cairn_client::{authors, drafts};
 use maud::{Markup, html};
 
-use super::{card, description, uploads};
-use crate::desk::{Desk, Reply, parse_id};
+use super::{description, uploads};
+use crate::desk::{Desk, Reply};
 use crate::error::DeskError;
 use crate::exchange::{self, DraftStatus, OpenDraft, credentials};
 use crate::pages::{codes, lottery};
-use crate::store::draft_store::{self, StoredDraft};
+use crate::store::draft_store;
 use crate::store::keys::{self, Author};
 use crate::ui::messages::Messages;
 use crate::ui::task::Task;
@@ -23,12 +23,14 @@ use crate::ui::widgets::{self, Tab, notice, passphrase, time, untrusted, untrust
 #[derive(Default)]
 struct Groups {
     /// The oldest first, because later ones may depend on it.
+    to_sign: Vec<Markup>,
+    /// Its own that are refused, expired or complete.
     for_us: Vec<Markup>,
     for_others: Vec<Markup>,
     done: Vec<Markup>,
 }
 
-/// The inbox. The query names files that were just added, or a draft that was just signed.
+/// The inbox. The query names files that were just added.
 pub async fn show(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> Response {
     let reply = async {
         let msg = desk.messages();
@@ -41,13 +43,12 @@ pub async fn show(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> R
             credentials::of(&desk.folder, &session.chain.id, &author.key).is_none()
         };
         let locked: Vec<&Author> = own.iter().filter(is_locked).collect();
-        let is_empty = groups.for_us.is_empty() && tasks.as_ref().is_ok_and(Vec::is_empty);
+        let is_empty = groups.to_sign.is_empty()
+            && groups.for_us.is_empty()
+            && tasks.as_ref().is_ok_and(Vec::is_empty);
         let is_known = locked.is_empty() && refreshed.as_ref().err().is_none_or(has_no_inbox);
-        let query = query.unwrap_or_default();
-        let confirmations = match query.strip_prefix("signed=") {
-            Some(id) => signed(&desk, &session, &own, &parse_id(id)?).await?,
-            None => uploads::confirmations(&desk, &session, &query).await?,
-        };
+        let confirmations =
+            uploads::confirmations(&desk, &session, &query.unwrap_or_default()).await?;
         let body = html! {
             div.page {
                 h1 { (msg.inbox()) }
@@ -59,89 +60,44 @@ pub async fn show(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> R
                 }
                 @for author in locked { (unlock_form(msg, author)) }
                 @if is_empty && is_known { p.hint { (msg.inbox_is_empty()) } }
-                @for card in &groups.for_us { (card) }
+                (lines("sign", &msg.waits_for_you(), &groups.to_sign))
+                (lines("own", &msg.inbox_for_us(), &groups.for_us))
                 @match &tasks {
-                    Ok(tasks) if tasks.is_empty() => {}
-                    Ok(tasks) => { (task_list(msg, tasks)) }
+                    Ok(tasks) => { (lines("tasks", &msg.inbox_tasks(), &Vec::from_iter(tasks.iter().map(task_line)))) }
                     Err(error) => { (unknown(msg, &msg.tasks_are_unknown(), error)) }
                 }
-                @if !groups.for_others.is_empty() {
-                    section #for-others { h2 { (msg.inbox_others()) } ul.list { @for row in &groups.for_others { (row) } } }
-                }
+                (lines("for-others", &msg.inbox_others(), &groups.for_others))
                 (widgets::form("/", &html! {
                     (widgets::file(msg, "files", &msg.add_files(), &msg.files_hint(), widgets::Need::Required))
                     button.second { (msg.add()) }
                 }))
                 p { a href="/entries" { (msg.any_entry()) } }
                 @if !groups.done.is_empty() {
-                    details { summary { (msg.done_drafts()) } ul.list { @for row in &groups.done { (row) } } }
+                    details { summary { (msg.done_drafts()) } ul.lines { @for row in &groups.done { (row) } } }
                 }
             }
         };
         Ok(Reply::Page(msg.inbox(), body))
     };
-    desk.respond(Tab::Inbox, reply).await
-}
-
-/// Says what has become of a draft that the office has just signed.
-async fn signed(
-    desk: &Desk,
-    session: &Session,
-    own: &[Author],
-    id: &Hash,
-) -> Result<Markup, DeskError> {
-    let msg = desk.messages();
-    let Ok(item) = StoredDraft::read(&desk.folder, id) else {
-        return Ok(html! {});
-    };
-    let draft = OpenDraft::of(desk, session, own, item).await?;
-    let (text, effect) = match draft.status {
-        DraftStatus::Recorded(leaf) => (
-            msg.recorded_as(leaf),
-            codes::after_approval(msg, session, &draft.entry).await?,
-        ),
-        DraftStatus::AwaitsOthers(_) => (draft.status.label(msg), exchange::delivery(msg, &draft)),
-        // Its card says the rest.
-        _ => return Ok(html! {}),
-    };
-    Ok(notice(
-        "yes",
-        &html! {
-            p { strong { (msg.you_have_signed()) " " (text) } " " a href={ "/draft/" (id) } { (msg.open_draft()) } }
-            (effect)
-        },
-    ))
+    desk.show(Tab::Inbox, reply).await
 }
 
 async fn groups(desk: &Desk, session: &Session, own: &[Author]) -> Result<Groups, DeskError> {
     let msg = desk.messages();
-    let row = |id: &Hash, at_ms: u64, title: &str, label: &str| {
-        html! {
-            li { a href={ "/draft/" (id) } { span { strong { (title) } small { (label) " · " (time(at_ms)) } } } }
-        }
-    };
     let mut groups = Groups::default();
     for item in draft_store::all(&desk.folder) {
-        let (id, at_ms) = (item.id, item.meta.at_ms);
+        let (address, at_ms) = (format!("/draft/{}", item.id), item.meta.at_ms);
         // No node is asked about these again.
         if let Some(title) = description::title(msg, &item.meta).filter(|_| item.meta.is_recorded) {
-            groups.done.push(row(&id, at_ms, title, &msg.is_recorded()));
+            groups.done.push(line(
+                &address,
+                title,
+                &html! { (msg.is_recorded()) " · " (time(at_ms)) },
+            ));
             continue;
         }
         let draft = OpenDraft::of(desk, session, own, item).await?;
-        let is_for_others = match draft.status {
-            DraftStatus::AwaitsOthers(_) => true,
-            DraftStatus::Blocked(..) | DraftStatus::RefusedBy(_) => draft.own_key.is_none(),
-            _ => false,
-        };
         // One draft that cannot be explained does not hide the others: its own page says why.
-        if draft.is_open()
-            && !is_for_others
-            && let Ok(card) = card(desk, session, &draft, "/").await
-        {
-            groups.for_us.insert(0, card);
-            continue;
-        }
         let title = match description::title(msg, &draft.meta) {
             Some(title) => title.to_owned(),
             None => match description::of(desk, session, &draft).await {
@@ -150,15 +106,30 @@ async fn groups(desk: &Desk, session: &Session, own: &[Author]) -> Result<Groups
             },
         };
         let mut label = draft.status.label(msg);
-        if let DraftStatus::AwaitsOthers(_) = draft.status {
-            for refusal in &draft.meta.refusals {
-                label = format!("{label} · {}", msg.refused_by(untrusted_str(&refusal.name)));
+        match draft.status {
+            DraftStatus::AwaitsUs(..) => {
+                let author =
+                    authors::of_key(session, &drafts::envelope(&draft.entry)?.author).await?;
+                let author = author.map_or_else(|| msg.unknown_signer(), |it| it.author.name);
+                label = msg.drafted_by_office(untrusted_str(&author));
             }
+            DraftStatus::AwaitsOthers(_) => {
+                for refusal in &draft.meta.refusals {
+                    label = format!("{label} · {}", msg.refused_by(untrusted_str(&refusal.name)));
+                }
+            }
+            _ => {}
         }
-        let row = row(&id, at_ms, &title, &label);
-        match draft.is_open() {
-            true => groups.for_others.push(row),
-            false => groups.done.push(row),
+        let row = line(&address, &title, &html! { (label) " · " (time(at_ms)) });
+        let is_own = draft.own_key.is_some();
+        match draft.status {
+            _ if !draft.is_open() => groups.done.push(row),
+            DraftStatus::AwaitsUs(..) => groups.to_sign.insert(0, row),
+            DraftStatus::AwaitsOthers(_) => groups.for_others.push(row),
+            DraftStatus::Blocked(..) | DraftStatus::RefusedBy(_) if !is_own => {
+                groups.for_others.push(row)
+            }
+            _ => groups.for_us.push(row),
         }
     }
     Ok(groups)
@@ -176,14 +147,21 @@ async fn tasks(desk: &Desk, session: &Session, own: &[Author]) -> Result<Vec<Tas
     Ok(tasks)
 }
 
-fn task_list(msg: Messages, tasks: &[Task]) -> Markup {
+fn task_line(task: &Task) -> Markup {
+    line(&task.address, &task.title, &untrusted(&task.about))
+}
+
+fn line(address: &str, title: &str, about: &Markup) -> Markup {
+    html! { li { a href=(address) { (title) } small { (about) } } }
+}
+
+/// A group of lines with its heading and their number, unless it is empty.
+fn lines(id: &str, heading: &str, lines: &[Markup]) -> Markup {
     html! {
-        section #tasks {
-            h2 { (msg.inbox_tasks()) }
-            ul.list {
-                @for task in tasks {
-                    li { a href=(task.address) { span { strong { (task.title) } small { (untrusted(&task.about)) } } } }
-                }
+        @if !lines.is_empty() {
+            section id=(id) {
+                h2 { (heading) " " span.count { (lines.len()) } }
+                ul.lines { @for line in lines { (line) } }
             }
         }
     }

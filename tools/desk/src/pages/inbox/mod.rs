@@ -2,19 +2,16 @@
 //!
 //! - `list`: the inbox itself, with the office's other tasks.
 //! - `draft`: the page of one draft. `card`: a draft within another page.
-//! - `act`: signing, refusing, withdrawing, renewing and submitting.
-//! - `explain`: what a draft does. `description` keeps that once the office has signed.
-//! - `warnings`: what an office has to know before it signs.
+//! - `act`: signing, refusing, withdrawing, editing, renewing and submitting.
+//! - `description`: keeps what a draft said when the office signed it.
 //! - `uploads`: sorts the files that other offices send.
 
 mod act;
 mod card;
 mod description;
 mod draft;
-mod explain;
 mod list;
 mod uploads;
-mod warnings;
 
 use std::sync::Arc;
 
@@ -32,6 +29,7 @@ pub fn routes() -> Router<Arc<Desk>> {
         .route("/inbox/unlock", post(act::unlock))
         .route("/draft/{id}", get(draft::show))
         .route("/draft/{id}/file", get(draft::download))
+        .route("/draft/{id}/answers", get(draft::answers))
         .route("/draft/{id}/{action}", post(act::handle))
         .route("/document/{hash}", get(uploads::document))
 }

@@ -211,5 +211,5 @@ pub async fn document(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -
         };
         Ok(Reply::Page(title, body))
     };
-    desk.respond(Tab::Inbox, reply).await
+    desk.show(Tab::Inbox, reply).await
 }

@@ -7,9 +7,9 @@ use cairn_ledger::lottery::beacon::chain_hash;
 use cairn_platform::own_file;
 use cairn_proto::v1;
 
-use super::files::{Files, RELAY};
 use super::roles::Roles;
 use crate::error::DeskError;
+use crate::pages::lottery_files::files::{Files, RELAY};
 use crate::store::folder::{self, Settings};
 use crate::store::keys::Key;
 

@@ -17,15 +17,14 @@ use cairn_office::terms;
 use cairn_proto::v1::{ChoiceResult, LotteryStage};
 use maud::{Markup, html};
 
-use super::about::sentence;
 use super::hall;
 use super::view::View;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
-use crate::store::keys::Author;
+use crate::pages::content::about::sentence;
 use crate::ui::form::ListField;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, Need, Tab, fact, field, file, form, passphrase, untrusted};
+use crate::ui::widgets::{self, Need, Tab, fact, field, file, form, untrusted};
 
 /// A winner, with the ledger's facts about their choice.
 struct Winner {
@@ -80,20 +79,20 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
                 p { a href=(view.page()) { (untrusted(&view.rules.title)) } }
                 (board.table())
                 section { (hall::free_units(&view)) }
-                @if let Some(notary) = notary {
-                    @if has_turns { (board.sheet(notary)) }
-                    (board.changes(notary))
+                @if notary.is_some() {
+                    @if has_turns { (board.sheet()) }
+                    (board.changes())
                 }
             }
         };
         Ok(Reply::Page(msg.step_choices(), body))
     };
-    desk.respond(Tab::Lotteries, reply).await
+    desk.show(Tab::Lotteries, reply).await
 }
 
 impl Board<'_> {
     /// The form for several choices at once.
-    fn sheet(&self, notary: &Author) -> Markup {
+    fn sheet(&self) -> Markup {
         let msg = self.msg;
         html! {
             section {
@@ -101,7 +100,6 @@ impl Board<'_> {
                 (form(&self.address("choose"), &html! {
                     (widgets::list(msg, ListField::Choices, &msg.choices_list(), &msg.choices_hint(), Need::Required))
                     (file(msg, "document", &msg.minutes_of_choice(), &msg.only_hash(), Need::Required))
-                    (passphrase(msg, &[&notary.key]))
                     button.second { (msg.draft_choices()) }
                 }))
             }
@@ -109,7 +107,7 @@ impl Board<'_> {
     }
 
     /// The forms that take a flat from its holder, with the hearing before.
-    fn changes(&self, notary: &Author) -> Markup {
+    fn changes(&self) -> Markup {
         let msg = self.msg;
         let holders = self.winners.iter().filter(|one| one.turn == Turn::Chosen);
         let unheard = holders
@@ -120,7 +118,6 @@ impl Board<'_> {
         let signed = |label: String, button: String| {
             html! {
                 (file(msg, "document", &label, &msg.only_hash(), Need::Required))
-                (passphrase(msg, &[&notary.key]))
                 button.second { (button) }
             }
         };

@@ -11,11 +11,11 @@ use cairn_platform::own_file;
 use cairn_proto::v1;
 use serde::{Deserialize, Serialize};
 
-use super::basis::Basis;
-use super::files::Files;
 use super::typed;
 use crate::desk::Desk;
 use crate::error::DeskError;
+use crate::pages::lottery_files::basis::Basis;
+use crate::pages::lottery_files::files::Files;
 use crate::store::documents;
 use crate::store::folder::{self, file_error};
 use crate::ui::form::Form;

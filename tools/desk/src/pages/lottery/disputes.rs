@@ -12,7 +12,7 @@ use maud::{Markup, html};
 use super::view::{Panel, View};
 use crate::error::DeskError;
 use crate::store::keys::Author;
-use crate::ui::widgets::{Need, fact, field, file, form, passphrase, time, untrusted};
+use crate::ui::widgets::{Need, fact, field, file, form, time, untrusted};
 
 /// The lottery's objections, the oldest first.
 async fn all(view: &View<'_>) -> Result<Vec<Objection>, DeskError> {
@@ -58,12 +58,11 @@ fn ruling(view: &View<'_>, objection: &Objection) -> Panel {
             @if needs_results { p { (msg.upheld_after_results()) } }
             @else { p { (msg.upheld_after()) " " strong { (time(response_deadline(state, objection.state.since_ms))) } } }
         }
-        @if let Some(notary) = notary {
+        @if notary.is_some() {
             (form(&view.address("rule"), &html! {
                 input type="submit" disabled hidden;
                 input type="hidden" name="objection" value=(objection.id);
                 (file(msg, "document", &msg.reasons(), &msg.only_hash(), Need::Required))
-                (passphrase(msg, &[&notary.key]))
                 div.actions {
                     @if may_uphold { button.second name="decision" value="upheld" { (msg.upholds()) } }
                     button.second name="decision" value="dismissed" { (msg.dismisses()) }
@@ -113,7 +112,7 @@ pub fn object(view: &View<'_>) -> Markup {
         && objections_until(state).is_none_or(|until_ms| view.now_ms > until_ms);
     let is_possible = CONTESTABLE.contains(&state.stage()) && !is_late;
     html! {
-        @if let Some(notary) = view.notary().filter(|_| is_possible) {
+        @if view.notary().is_some() && is_possible {
             details #object {
                 summary { (msg.new_objection()) }
                 (form(&view.address("object"), &html! {
@@ -122,7 +121,6 @@ pub fn object(view: &View<'_>) -> Markup {
                         label.box { input type="checkbox" name="whole"; " " (msg.against_whole_draw()) }
                     }
                     (file(msg, "document", &msg.objection_document(), &msg.only_hash(), Need::Required))
-                    (passphrase(msg, &[&notary.key]))
                     button { (msg.record_objection()) }
                 }))
             }
@@ -138,8 +136,8 @@ pub fn void(view: &View<'_>) -> Markup {
     );
     let is_possible = UNDER_WAY.contains(&view.lottery.state.stage()) && !has_own_panel;
     html! {
-        @if let Some(member) = proposer(view).filter(|_| is_possible) {
-            details #void { summary { (view.msg.void_attempt()) } (void_form(view, member, Need::Required, &[])) }
+        @if proposer(view).is_some() && is_possible {
+            details #void { summary { (view.msg.void_attempt()) } (void_form(view, Need::Required, &[])) }
         }
     }
 }
@@ -158,7 +156,7 @@ pub fn void_is_due(view: &View<'_>, from_ms: u64) -> Panel {
         p { strong { @if is_tainted { (msg.void_for_ruling()) } @else { (msg.void_for_close()) } } }
         p { (msg.must_be_voided()) }
         @if view.now_ms < from_ms { p { (msg.void_from()) " " strong { (time(from_ms)) } } }
-        @if let Some(member) = member { (void_form(view, member, need, &[])) }
+        @if member.is_some() { (void_form(view, need, &[])) }
     };
     let panel = match member {
         Some(_) => Panel::task,
@@ -169,7 +167,8 @@ pub fn void_is_due(view: &View<'_>, from_ms: u64) -> Panel {
 
 /// In a lottery without a beacon, members can go on without contributors whose time has passed.
 pub fn void_for_absence(view: &View<'_>, absent: &[&v1::Contributor]) -> Option<Panel> {
-    let form = void_form(view, proposer(view)?, Need::Required, absent);
+    proposer(view)?;
+    let form = void_form(view, Need::Required, absent);
     let body = html! { p { (view.msg.void_for_absence()) } (form) };
     Some(Panel::status(view.msg.void_attempt(), body))
 }
@@ -180,7 +179,7 @@ fn proposer<'a>(view: &'a View<'_>) -> Option<&'a Author> {
     member.filter(|_| !view.is_drafted(EntryKind::LotteryVoid))
 }
 
-fn void_form(view: &View<'_>, member: &Author, need: Need, absent: &[&v1::Contributor]) -> Markup {
+fn void_form(view: &View<'_>, need: Need, absent: &[&v1::Contributor]) -> Markup {
     let (msg, attempt) = (view.msg, view.lottery.state.attempt);
     let fields = html! {
         p { @match view.rules.max_attempts.saturating_sub(attempt) {
@@ -192,7 +191,6 @@ fn void_form(view: &View<'_>, member: &Author, need: Need, absent: &[&v1::Contri
             label.box { input type="checkbox" name="absent" value=(named.institution); " " (msg.go_on_without()) (untrusted(&named.institution)) }
         }
         (file(msg, "document", &msg.reasons(), &msg.only_hash(), need))
-        (passphrase(msg, &[&member.key]))
         button { (msg.draft_void()) }
     };
     form(&view.address("void"), &fields)

@@ -8,7 +8,9 @@ use cairn_office::lottery::choices::Turn;
 use cairn_proto::v1::{ChoiceResult, EntryKind};
 use maud::{Markup, html};
 
+use super::drafts::AT_TURN;
 use super::view::{Panel, View};
+use crate::pages::review;
 use crate::store::keys::Author;
 use crate::ui::widgets::{Need, fact, field, file, form, passphrase, untrusted, untrusted_str};
 
@@ -29,12 +31,11 @@ pub fn turn(view: &View<'_>) -> Option<Panel> {
         .iter()
         .filter(|one| one.0 != serial && is_to_come(one.1));
     let ahead: Vec<u64> = ahead.map(|one| one.0).take(CALLED_AHEAD).collect();
-    let all = turns.iter().filter(|one| one.1 != Turn::Lost).count();
-    let done = all - turns.iter().filter(|one| is_to_come(one.1)).count();
     let (number, notary) = (number_of(state, serial), recording_notary(view));
     let body = html! {
         p data-turn=(number) {
-            (msg.turns(count(done as u64), count(all as u64)))
+            // As the hall's screen counts.
+            @if let Wait::Choices { through, of } = view.pending.wait { (msg.turns(count(through), count(of))) }
             @if !ahead.is_empty() { " " (msg.then_come(view.numbers(&ahead))) }
         }
         @match notary {
@@ -95,6 +96,7 @@ fn choice_form(view: &View<'_>, notary: &Author, who: &Markup, has_turn: bool) -
     let fields = html! {
         // The first button is that of the Enter key, which must not choose a flat.
         input type="submit" disabled hidden;
+        input type="hidden" name=(AT_TURN) value="yes";
         (who)
         (passphrase(msg, &[&notary.key]))
         @match view.prizes.free_units() {
@@ -109,16 +111,22 @@ fn choice_form(view: &View<'_>, notary: &Author, who: &Markup, has_turn: bool) -
                 button name="result" value=(ChoiceResult::Chosen as i32) { (msg.record_choice()) }
             }
         }
-        div.actions {
-            @if has_turn { button.second name="result" value=(ChoiceResult::Absent as i32) { (msg.is_absent()) } }
-            button.second name="result" value=(ChoiceResult::Renounced as i32) { (msg.renounces()) }
-        }
+        @if has_turn { button.second name="result" value=(ChoiceResult::Absent as i32) { (msg.is_absent()) } }
+        (review::on_page(msg, EntryKind::UnitChoices))
         details {
             summary { (msg.attach_document()) }
             (file(msg, "document", &msg.minutes_of_choice(), &msg.desk_writes_minutes(), Need::Optional))
         }
     };
-    form(&view.address("choice"), &fields)
+    let renunciation = html! {
+        (who)
+        (file(msg, "document", &msg.signed_renunciation(), &msg.only_hash(), Need::Required))
+        button.second name="result" value=(ChoiceResult::Renounced as i32) { (msg.go_on()) }
+    };
+    html! {
+        (form(&view.address("choice"), &fields))
+        details { summary { (msg.renounces()) } (form(&view.address("choice"), &renunciation)) }
+    }
 }
 
 /// The flats that nobody has, if the lottery has a list.
@@ -141,6 +149,7 @@ pub fn promotions(view: &View<'_>) -> Vec<Panel> {
             @if let Some(author) = view.notary().or(view.roles.any()) {
                 (form(&view.address("promote"), &html! {
                     input type="hidden" name="tier" value=(list.tier);
+                    (review::on_page(msg, EntryKind::Promotion))
                     (passphrase(msg, &[&author.key]))
                     button { (msg.promote()) }
                 }))

@@ -35,16 +35,18 @@ use cairn_platform::own_file;
 use cairn_proto::v1::LotteryStage;
 use serde::{Deserialize, Serialize};
 
-use super::basis::Basis;
 use super::beacon::{Origin, unknown_origin};
 use super::digits::Entered;
-use super::files::{Files, INNER, OPEN_RECEIPTS, OUTER, RECEIPTS, RECEIVED, RETURNED, ROUND};
-use super::list::List;
 use super::roles::Roles;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange;
 use crate::job_runner::Job;
+use crate::pages::lottery_files::basis::Basis;
+use crate::pages::lottery_files::files::{
+    Files, INNER, OPEN_RECEIPTS, OUTER, RECEIPTS, RECEIVED, RETURNED, ROUND,
+};
+use crate::pages::lottery_files::list::List;
 use crate::store::documents::Document;
 use crate::store::folder::{self, file_error};
 use crate::store::keys::{Key, Passphrases, no_key};
@@ -236,7 +238,11 @@ impl<'a> Context<'a> {
     async fn run(&self, kind: JobKind) -> Result<Both, DeskError> {
         let lottery = Proven::read(&self.session, &self.id).await?;
         match kind {
-            JobKind::Check => self.list()?.check(&self.files, &lottery),
+            JobKind::Check => {
+                self.list()?
+                    .check(&self.session, &self.files, &lottery)
+                    .await
+            }
             JobKind::Tags => self.tags(&lottery).await,
             JobKind::Blind => self.blind(&lottery).await,
             JobKind::Register => self.register(&lottery).await,

@@ -31,7 +31,23 @@ messages! {
     marked_as_test(title) "【测试】{title}" "[Test] {title}";
     steps_are_on_lottery() "异议、异议处理决定、更正、选房、递补和作废，在所涉摇号的页面上办理。" "Objections, rulings, corrections, choices, promotions and voids are on the page of their lottery.";
 
+    open_hall_screen() "打开大屏" "Open the hall's screen";
+    lottery_rules() "规则" "Rules";
+    winners_heading(number) "中签者：{number}" "Winners: {number}";
+    in_order_of_choice() "按选房顺序排列，递补的在最后。" "In the order of choice. Those who moved up come last.";
+    was_redeemed() "已领取" "redeemed";
+    all_winners_in_lists() "全部中签者见结果名单" "The lists of results have all winners";
+
     // The rules.
+    new_real_draw() "开设正式摇号" "New lottery";
+    new_test_draw() "开设测试摇号" "New test draw";
+    test_first() "请先做一次测试摇号：步骤相同，结果无效。" "Hold a test draw first: it has the same steps, and no prizes.";
+    step_prizes() "名称和名额" "Title and prizes";
+    step_periods() "申请人和期限" "Applicants and periods";
+    tiers_hint() "不分组别的，只填第一行，例如“全部”。" "If there are no tiers, fill in only the first line, for example with \"all\".";
+    waiting_hint() "有人放弃时依次递补。留空：正式选房摇号的候补与名额一样多，其他摇号不设。0：不设。" "They move up if a prize becomes free. If you leave it empty, a real draw of flats has as many as it has prizes, and other draws have none. 0: none.";
+    no_waiting_list() "没有候补" "No waiting list";
+    redemption_hint() "只在中签者到药店等柜台凭码领取时填写。0：不在柜台领取。" "Only if winners redeem their prizes at a counter, such as a pharmacy's. 0: they do not.";
     more_tiers() "更多组别" "More tiers";
     period_was_raised(before) "注意：已从原来的 {before} 延长到正式摇号常用的时长。可以再改。" "Note: this was {before}, and is raised to what is usual for a real draw. You can change it.";
     contribution_period_hint() "使用随机数来源时，现场要等这么久，再等同样长的时间（最多 10 分钟），才能摇出结果。" "With a beacon, the hall waits this long, and as long again (at most 10 minutes), before the draw.";
@@ -46,6 +62,21 @@ messages! {
     lock_is_drafted() "锁定名单的草稿在等公证处签名。" "The draft of the lock waits for the notary's signature.";
     comparison_agrees() "逐行核对一致。可以签名锁定。" "Every row agrees. You can sign the lock.";
     publish_list_below() "生成公示名单和凭证" "Make the list for the public, and the receipts";
+
+    list_contradicts(name, number) "{name} 与账本上已登记的内容有 {number} 处不一致。还没有提交任何内容。" "{name} differs from the registered rows in {number} places. Nothing was submitted.";
+    if_list_is_wrong() "如果是名单错了：改好，再选一次。" "If the list is wrong, correct it and choose it again.";
+    if_list_is_right(numbers) "如果名单没有错：请公证处用“更正名单”移除 {numbers} 号。名单里还有的人会得到新编号。请联系" "If the list is right, ask the notary to remove {numbers} with \"Correct the list\". Those who are still in the list get new numbers. Contact";
+    rows_cannot_be_removed() "这些编号已经不能移除，所以名单须与已登记的一致。" "These numbers can no longer be removed, so the list has to say what is registered.";
+    check_list_again() "重新核对名单" "Check the list again";
+    roster_has_changed(name) "账本上的名单又更正过了。请把 {name} 与它重新核对。" "The list on the ledger was corrected again. Compare {name} with it once more.";
+    remove_more_hint() "例如 18, 44。已登记的人要改组别的，也须先移除。" "For example 18, 44. To change the tier of somebody who is registered, remove the number first.";
+
+    // Holder keys.
+    delete_holder_keys() "删除领取密钥" "Delete the holder keys";
+    has_holder_keys() "本机生成并保存着每位申请人的领取密钥。持有它们的人与柜台串通就能冒领，所以凭证发完后请删除。" "This desk has made every applicant's holder key, and still has them. Whoever has them could redeem a prize together with a shop, so delete them after you have handed out the receipts.";
+    delete_keys_later() "公证处确认结果后，这里会出现删除的按钮。在那之前，更正名单还要用到它们。" "The button for that appears here once the result is certified. Until then, a correction of the list needs them.";
+    receipts_are_handed_out() "凭证都已发给申请人" "All applicants have their receipts";
+    deleting_is_final() "不能撤销：此后补发的凭证只能查询，不能领取。保存在别处的凭证和备份，请您自己删除。" "This cannot be undone: a receipt that is written again shows the result, but redeems nothing. Delete saved copies of receipts and backups yourself.";
 
     // The draw.
     review_digits() "核对" "Review";

@@ -4,14 +4,14 @@
 
 use cairn_ledger::lottery::schedule::Wait;
 use cairn_office::lottery::state::winners;
-use cairn_proto::v1::LotteryStage;
+use cairn_proto::v1::{EntryKind, LotteryStage};
 use maud::html;
 
 use super::jobs::{job_key, waiting_job_key};
 use super::view::{Panel, View};
-use super::{disputes, hall, registration, seed};
+use super::{counter, disputes, hall, holder_keys, registration, seed};
 use crate::error::DeskError;
-use crate::ui::widgets::{Need, file, form, passphrase, time};
+use crate::ui::widgets::{Need, file, form, time};
 
 /// The panels about what happens now, the most urgent first.
 pub async fn panels(view: &View<'_>) -> Result<Vec<Panel>, DeskError> {
@@ -61,7 +61,11 @@ pub async fn panels(view: &View<'_>) -> Result<Vec<Panel>, DeskError> {
     panels.extend(hall::turn(view));
     panels.extend(hall::late_choice(view));
     panels.extend(disputes::open_objections(view).await?);
-    panels.extend(view.pending.is_final().then(|| finished(view)));
+    let redemption = counter::panel(view);
+    let is_over = view.pending.is_final() && redemption.is_none();
+    panels.extend(redemption);
+    panels.extend(holder_keys::panel(view));
+    panels.extend(is_over.then(|| finished(view)));
     Ok(panels)
 }
 
@@ -81,19 +85,18 @@ async fn results(view: &View<'_>) -> Result<Panel, DeskError> {
     };
     let body = html! {
         p { (msg.winners_to_publish(view.counted(winners(&view.lottery.state)))) }
-        (view.button("publish", &msg.publish(), &[&institute.key]))
+        (view.signing_button("publish", EntryKind::BatchResult, &msg.publish(), &[&institute.key]))
     };
     Ok(Panel::task(msg.step_results(), body))
 }
 
 /// The notary's certificate. In the period for objections, the desk keeps it until the period ends.
 fn certificate(view: &View<'_>) -> Option<Panel> {
-    let (msg, notary) = (view.msg, view.notary()?);
+    let msg = view.notary().map(|_| view.msg)?;
     let is_due = view.pending.wait == Wait::Certificate;
     let fields = html! {
         @if !is_due { p { (msg.certified_after_period()) } }
         (file(msg, "document", &msg.deed(), &msg.only_hash(), Need::Required))
-        (passphrase(msg, &[&notary.key]))
         button { (msg.certify()) }
     };
     let panel = if is_due { Panel::task } else { Panel::status };

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::response::Response;
+use cairn_client::authors;
 use cairn_client::failure::Failure;
 use cairn_client::text::count;
 use cairn_ledger::lottery::rows::taking_part;
@@ -14,32 +15,38 @@ use cairn_platform::own_file;
 use cairn_proto::v1::{EntryKind, LotteryStage};
 use maud::{Markup, html};
 
-use super::basis::Basis;
-use super::files::{Files, INNER, OPEN_RECEIPTS, OUTER};
 use super::jobs::{job_key, waiting_job_key};
 use super::roles::Roles;
 use super::view::View;
-use super::{about, disputes, hall, list, next, outputs, seed};
+use super::{disputes, hall, next, outputs, seed, winners};
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
+use crate::exchange;
+use crate::pages::content::{about, summary};
+use crate::pages::lottery_files::basis::Basis;
+use crate::pages::lottery_files::files::{Files, INNER, OPEN_RECEIPTS, OUTER};
+use crate::pages::lottery_files::list;
 use crate::store::folder::{file_error, file_name};
-use crate::ui::widgets::{self, Need, Tab, field, form, passphrase, untrusted};
+use crate::ui::widgets::{self, Need, Tab, field, form, untrusted};
 
 /// All lotteries: first those in which the office takes part.
 pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
     let reply = async {
         let msg = desk.messages();
         let session = desk.session().await?;
+        exchange::refresh(&desk, &session).await;
         let roles = Roles::read(&desk, &session).await?;
         let (mut ours, mut others) = (Vec::new(), Vec::new());
         for lottery in lotteries(&session).await?.iter().rev() {
             let rules = lottery.rules()?;
             let row = html! {
-                li { a href={ "/lottery/" (lottery.id) } { span {
-                    strong { (untrusted(&rules.title)) }
-                    @if rules.test_draw { " " strong.red { (msg.test_draw()) } }
+                li {
+                    a href={ "/lottery/" (lottery.id) } {
+                        (untrusted(&rules.title))
+                        @if rules.test_draw { " " strong.red { (msg.test_draw()) } }
+                    }
                     small { (msg.stage(lottery.state.stage())) " · " (msg.counted(count(taking_part(&lottery.state)), rules)) }
-                } } }
+                }
             };
             match roles.takes_part(lottery) {
                 true => ours.push(row),
@@ -49,17 +56,21 @@ pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
         let body = html! {
             div.page {
                 h1 { (msg.lotteries()) }
-                p.actions { a.button href="/lotteries/new" { (msg.new_lottery()) } }
+                p.actions {
+                    a.button href="/lotteries/new?real" { (msg.new_real_draw()) }
+                    a.button.second href="/lotteries/new" { (msg.new_test_draw()) }
+                }
+                p.hint { (msg.test_first()) }
                 @if ours.is_empty() { p.hint { (msg.no_lottery()) } }
-                ul.list { @for row in &ours { (row) } }
+                ul.lines { @for row in &ours { (row) } }
                 @if !others.is_empty() {
-                    details { summary { (msg.other_lotteries()) } ul.list { @for row in &others { (row) } } }
+                    details { summary { (msg.other_lotteries()) } ul.lines { @for row in &others { (row) } } }
                 }
             }
         };
         Ok(Reply::Page(msg.lotteries(), body))
     };
-    desk.respond(Tab::Lotteries, reply).await
+    desk.show(Tab::Lotteries, reply).await
 }
 
 /// One lottery, with these cards of the drafts about it.
@@ -72,9 +83,14 @@ pub async fn page(view: &View<'_>, cards: &[Markup]) -> Result<Markup, DeskError
     // In the hall, the other office's click should show at once.
     let is_live = !view.drafts.is_empty() || matches!(view.pending.wait, Wait::Choices { .. });
     let awaits_round = lottery.state.stage() == LotteryStage::Contributing;
+    let organiser = authors::name(view.session, &lottery.state.organiser).await?;
+    let rules = summary::of(msg, view.session, view.rules, &organiser).await?;
     Ok(html! {
         div.page data-soon[is_live] data-until=[view.pending.wait.until_ms()] {
-            h1 { (untrusted(&view.rules.title)) }
+            div.title {
+                h1 { (untrusted(&view.rules.title)) }
+                @if let Some(hall) = hall_screen(view) { a href=(hall) target="_blank" rel="noreferrer" { (msg.open_hall_screen()) } }
+            }
             @if view.rules.test_draw { p.test-mark { (msg.test_gives_nothing()) } }
             (progress_list(view))
             (widgets::job(msg, "job", job.as_deref()))
@@ -88,32 +104,52 @@ pub async fn page(view: &View<'_>, cards: &[Markup]) -> Result<Markup, DeskError
             @for card in cards { (card) }
             @for panel in next::panels(view).await? { (panel) }
             (about::warnings(msg, &facts))
-            @if view.prizes.choosers.is_some() {
-                p { a href=(view.address("choices")) { (msg.open_choices()) } }
-            }
+            (winners::section(view))
             (hall::waiting_lists(view))
             (disputes::rulings(view).await?)
             (more(view))
             (outputs::section(view.desk, lottery)?)
+            section #rules { h2 { (msg.lottery_rules()) } (widgets::facts(&rules)) }
             (about::section(msg, lottery, &facts))
         }
     })
 }
 
+/// The address of the lottery on the public page, which nodes serve, too.
+fn hall_screen(view: &View<'_>) -> Option<String> {
+    let mut known = [&view.settings.page]
+        .into_iter()
+        .chain(&view.settings.nodes);
+    let page = known.find(|it| it.starts_with("https://") || it.starts_with("http://"))?;
+    let page = page
+        .split('#')
+        .next()
+        .unwrap_or_default()
+        .trim_end_matches('/');
+    let slash = if page.ends_with(".html") { "" } else { "/" };
+    Some(format!("{page}{slash}#/lottery/{}", view.lottery.id))
+}
+
 /// What else the office can do, but does not have to.
 fn more(view: &View<'_>) -> Markup {
     let (msg, state) = (view.msg, &view.lottery.state);
-    let may_correct = state.stage() != LotteryStage::Open
+    // Also while the list is open: the registrar cannot change a row that is registered.
+    let is_open = state.stage() == LotteryStage::Open;
+    let may_correct = (!is_open || state.rows > state.seen_rows)
         && is_correctable(state, view.now_ms)
         && !view.is_drafted(EntryKind::RosterCorrection);
+    let hint = if is_open {
+        msg.remove_more_hint()
+    } else {
+        msg.remove_hint()
+    };
     let steps = html! {
-        @if let Some(notary) = view.notary().filter(|_| may_correct) {
+        @if view.notary().is_some() && may_correct {
             details #correct {
                 summary { (msg.correct_list()) }
                 (form(&view.address("correct"), &html! {
-                    (field(&msg.numbers_to_remove(), &msg.remove_hint(), &html! { input name="remove" autocomplete="off"; }))
+                    (field(&msg.numbers_to_remove(), &hint, &html! { input name="remove" autocomplete="off" required[is_open]; }))
                     (widgets::file(msg, "document", &msg.minutes(), &msg.only_hash(), Need::Required))
-                    (passphrase(msg, &[&notary.key]))
                     button { (msg.draft_correction()) }
                 }))
             }
@@ -197,5 +233,5 @@ pub async fn file(
         let name = format!("{title}-{version}-{file}");
         Ok(Reply::File(name, "application/octet-stream", content))
     };
-    desk.respond(Tab::Lotteries, reply).await
+    desk.show(Tab::Lotteries, reply).await
 }

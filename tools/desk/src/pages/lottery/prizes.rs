@@ -17,7 +17,7 @@ use cairn_office::lottery::pending::{self, MAX_ROWS_UNASKED};
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::units;
 
-use super::basis::Basis;
+use crate::pages::lottery_files::basis::Basis;
 
 /// How long rows are kept that can change without the lottery's state: by a redemption or, before edition 5, by
 /// a late choice.

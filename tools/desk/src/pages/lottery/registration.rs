@@ -3,16 +3,19 @@
 
 use cairn_client::authors;
 use cairn_client::text::count;
-use cairn_ledger::lottery::rows::taking_part;
+use cairn_ledger::lottery::rows::{number_of, taking_part};
+use cairn_ledger::lottery::schedule::is_correctable;
 use cairn_proto::v1::EntryKind;
 use maud::{Markup, html};
 
-use super::basis::Basis;
-use super::files::{Comparison, INNER, OPEN_RECEIPTS, OUTER, RECEIVED, RETURNED};
-use super::list::{List, PROBLEMS, split_problem};
 use super::view::{Panel, View};
 use crate::error::DeskError;
 use crate::exchange;
+use crate::pages::lottery_files::basis::Basis;
+use crate::pages::lottery_files::files::{
+    Comparison, INNER, OPEN_RECEIPTS, OUTER, RECEIVED, RETURNED,
+};
+use crate::pages::lottery_files::list::{List, PROBLEMS, split_problem};
 use crate::store::keys::{Author, Key};
 use crate::ui::form::ListField;
 use crate::ui::widgets::{
@@ -47,7 +50,9 @@ async fn for_registrar(view: &View<'_>, registrar: &Author) -> Result<Panel, Des
     if list.is_new || list.registered.is_none() {
         return new_list(view, registrar, &list).await;
     }
-    let lock = |label: String| view.button("freeze", &label, &[&registrar.key]);
+    let lock = |label: String| {
+        view.signing_button("freeze", EntryKind::RosterFreeze, &label, &[&registrar.key])
+    };
     let registered = html! {
         p { (msg.registered_people(view.counted(taking_part(state)))) }
         p { (msg.notary_compares()) " " a href=(address(view, OPEN_RECEIPTS)) download { (msg.open_receipts()) } }
@@ -71,6 +76,18 @@ async fn for_registrar(view: &View<'_>, registrar: &Author) -> Result<Panel, Des
 /// A list that is not registered yet. Until it is, no lock is offered, which would leave its changes out.
 async fn new_list(view: &View<'_>, registrar: &Author, list: &List) -> Result<Panel, DeskError> {
     let (msg, rules) = (view.msg, view.rules);
+    if !list.by_tier.is_empty() && list.checked_after != view.lottery.state.corrections.len() {
+        let body = html! {
+            p { (msg.roster_has_changed(untrusted_str(&list.name))) }
+            (view.button("recheck", &msg.check_list(), &[]))
+            (another_list(view))
+        };
+        return Ok(Panel::task(msg.check_list_again(), body));
+    }
+    if !list.contradicted.is_empty() {
+        let body = html! { (contradictions(view, list).await?) (choose_list(view)) };
+        return Ok(Panel::task(msg.choose_corrected(), body));
+    }
     if list.people == 0 {
         let fields = html! { (columns(view, list)) button { (msg.check_list()) } };
         let columns = form(&view.address("columns"), &fields);
@@ -106,7 +123,12 @@ async fn new_list(view: &View<'_>, registrar: &Author, list: &List) -> Result<Pa
     };
     Ok(if view.files.has(RETURNED) {
         let label = msg.register_people(view.counted(list.people));
-        let register = view.button("register", &label, &[&registrar.key, tag]);
+        let register = view.signing_button(
+            "register",
+            EntryKind::RosterChunk,
+            &label,
+            &[&registrar.key, tag],
+        );
         Panel::task(msg.register(), around(register))
     } else if view.files.has(INNER) {
         let (panel, body) = hand_over(view, INNER, &rules.notary).await?;
@@ -210,6 +232,36 @@ fn columns(view: &View<'_>, list: &List) -> Markup {
             }
         }))
     }
+}
+
+/// The registered rows that the list contradicts, and the ways on.
+async fn contradictions(view: &View<'_>, list: &List) -> Result<Markup, DeskError> {
+    let (msg, state) = (view.msg, &view.lottery.state);
+    let shown = &list.contradicted[..list.contradicted.len().min(MAX_SHOWN_PROBLEMS)];
+    let serials = Vec::from_iter(shown.iter().map(|(_, serial, ..)| *serial));
+    let can_remove =
+        is_correctable(state, view.now_ms) && serials.iter().all(|it| *it >= state.seen_rows);
+    let notary = authors::name(view.session, &view.rules.notary).await?;
+    Ok(html! {
+        (notice("no", &html! {
+            p { strong { (msg.list_contradicts(untrusted_str(&list.name), count(list.contradicted.len() as u64))) } }
+            p { (msg.if_list_is_wrong()) }
+            @if can_remove {
+                p { (msg.if_list_is_right(view.numbers(&serials))) " " (contact(msg, &view.settings, &notary)) }
+            } @else { p { (msg.rows_cannot_be_removed()) } }
+        }))
+        div.wide tabindex="0" {
+            table {
+                thead { tr { th { (msg.receipt_number()) } th { (msg.line()) } th { (msg.problem()) } } }
+                tbody { @for (line, serial, zh, en) in shown { tr {
+                    @let number = number_of(state, *serial);
+                    td { (widgets::fact("contradicted", number, &html! { (msg.number(number)) })) }
+                    td { @if let Some(line) = line { (line) } }
+                    td { (untrusted(msg.pick(zh, en))) }
+                } } }
+            }
+        }
+    })
 }
 
 /// The invalid lines, and what to do about each.

@@ -24,14 +24,21 @@ impl Roles {
         Ok(Roles { keys, authors })
     }
 
-    /// Whether the rules of a lottery name the office, or it is the organiser.
+    /// Whether the rules of a lottery name the office, it is the organiser, or it is a shop that can redeem the prizes.
     pub fn takes_part(&self, lottery: &Proven) -> bool {
         lottery.rules().is_ok_and(|rules| {
             let organiser = &lottery.state.organiser;
             let offices = [&rules.notary, &rules.registrar, &rules.institute, organiser];
             offices.iter().any(|id| self.is(id).is_some())
                 || self.contributes(&rules.contributors).is_some()
+                || (rules.redemption_window_ms > 0 && self.shop().is_some())
         })
+    }
+
+    /// The office's key as a point of sale.
+    pub fn shop(&self) -> Option<&Author> {
+        let mut authors = self.authors.iter();
+        authors.find(|author| author.role == v1::Role::PointOfSale)
     }
 
     /// The office's key as one of the members who certified this state of a lottery.

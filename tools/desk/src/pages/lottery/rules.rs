@@ -1,4 +1,4 @@
-//! The form with which an organiser writes the rules of a lottery, first for a test draw.
+//! The form with which an organiser writes the rules of a lottery.
 //!
 //! It becomes a rules file as `cairn lottery open` reads it, so that both are checked in the same way.
 
@@ -6,18 +6,18 @@ use std::sync::Arc;
 
 use axum::extract::{RawQuery, State};
 use axum::response::Response;
+use cairn_client::drafts;
 use cairn_client::failure::Failure;
 use cairn_client::session::{Session, connect};
 use cairn_client::text::count;
 use cairn_ledger::edition::UNIT_LISTS;
-use cairn_ledger::entry::Signer;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::beacon::chain_hash;
 use cairn_ledger::lottery::rounds::most_rankings;
 use cairn_ledger::lottery::rules::{MAX_LOTTERY_ROWS, MAX_TIERS};
 use cairn_office::entries;
 use cairn_office::lottery::choices_file::Offer;
-use cairn_office::lottery::open::{read_rules, review};
+use cairn_office::lottery::open::read_rules;
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::units;
 use cairn_proto::schema::Described as _;
@@ -25,19 +25,22 @@ use cairn_proto::v1::{self, EntryKind, Role};
 use maud::{Markup, html};
 use serde::Serialize;
 
-use super::list::in_its_encoding;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
 use crate::exchange;
+use crate::pages::content::summary::identity_rules;
+use crate::pages::lottery_files::list::in_its_encoding;
+use crate::pages::review::{Proposal, confirmed, send_draft};
+use crate::store::draft_store::StoredDraft;
 use crate::store::keys::Author;
 use crate::store::offices::{Card, Office, cards, own_card};
-use crate::store::{draft_store, folder, keys};
+use crate::store::{folder, keys};
 use crate::ui::form::{Form, ListField, Sent};
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, Need, Tab, field, notice, passphrase, untrusted};
+use crate::ui::widgets::{self, Need, Tab, field, notice, untrusted};
 
 /// Rows of tiers that the form shows at first, and in all.
-const TIERS: (usize, usize) = (3, MAX_TIERS);
+const TIERS: (usize, usize) = (2, MAX_TIERS);
 /// Numbers of rows in a batch of results.
 const ROWS_PER_BATCH: u32 = 1_000;
 /// The most people if the form does not say it.
@@ -49,27 +52,66 @@ const BEACON_MARGIN_MS: (u64, u64) = (4_000, 600_000);
 const HOUR: u64 = 3_600_000;
 const DAY: u64 = 24 * HOUR;
 
-/// The empty form, or with `like=ID` one filled with the rules of that test draw.
+/// What the form begins with, as its address says.
+#[derive(Clone, Copy)]
+enum Start<'a> {
+    Test,
+    Real,
+    /// The rules of this lottery, for a real draw.
+    Like(&'a str),
+    /// The rules in this draft.
+    Edit(&'a str),
+}
+
+impl<'a> Start<'a> {
+    fn of(query: &'a str) -> Start<'a> {
+        match query.split_once('=') {
+            Some(("like", id)) => Start::Like(id),
+            Some(("edit", id)) => Start::Edit(id),
+            _ if query == "real" => Start::Real,
+            _ => Start::Test,
+        }
+    }
+
+    /// The rules, with their list of flats.
+    async fn rules(self, desk: &Desk, session: &Session) -> Result<v1::LotteryOpen, DeskError> {
+        Ok(match self {
+            Start::Test | Start::Real => v1::LotteryOpen {
+                test_draw: matches!(self, Start::Test),
+                ..v1::LotteryOpen::default()
+            },
+            Start::Like(id) => {
+                let lottery = Proven::read(session, &parse_id(id)?).await?;
+                v1::LotteryOpen {
+                    test_draw: false,
+                    units: units::listed(session, &lottery).await?,
+                    ..lottery.rules()?.clone()
+                }
+            }
+            Start::Edit(id) => {
+                let item = StoredDraft::read(&desk.folder, &parse_id(id)?)?;
+                drafts::body_of(&item.entry, EntryKind::LotteryOpen)?
+            }
+        })
+    }
+}
+
+/// The form.
 pub async fn new_form(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) -> Response {
     let reply = async {
         let msg = desk.messages();
         let session = desk.session().await?;
         let own_keys = desk.keys();
         let own = keys::authors(&session, &own_keys).await?;
-        let organiser = organiser(&own)?;
+        organiser(&own)?;
         exchange::refresh(&desk, &session).await;
-        let like = query
-            .as_deref()
-            .and_then(|query| query.strip_prefix("like="));
-        let before = match like {
-            None => v1::LotteryOpen {
-                test_draw: true,
-                ..v1::LotteryOpen::default()
-            },
-            Some(like) => v1::LotteryOpen {
-                test_draw: false,
-                ..rules_of(&session, like).await?
-            },
+        let query = query.unwrap_or_default();
+        let start = Start::of(&query);
+        let before = start.rules(&desk, &session).await?;
+        let title = if before.test_draw {
+            msg.new_test_draw()
+        } else {
+            msg.new_real_draw()
         };
         let mut cards = cards(&desk.folder);
         cards.extend(own_card(&own_keys, &own));
@@ -78,21 +120,20 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, RawQuery(query): RawQuery) 
         let with_tags = offices.iter().filter(|office| office.tag.is_some());
         let body = html! {
             div.page {
-                h1 { (msg.new_lottery()) }
+                h1 { (title) }
                 @if with_tags.count() < 2 {
                     (notice("care", &html! { p { strong { (msg.cards_are_missing()) } } p { a href="/" { (msg.inbox()) } } }))
                 }
                 (widgets::form("/lotteries/new", &html! {
-                    @if let Some(like) = like { input type="hidden" name="like" value=(like); }
-                    (fields(msg, &session, &before, &offices, edition))
-                    (passphrase(msg, &[&organiser.key]))
-                    button { (msg.draft_rules()) }
+                    input type="hidden" name="start" value=(query);
+                    input type="hidden" name="kind" value=(if before.test_draw { "test" } else { "real" });
+                    (fields(msg, &session, start, &before, &offices, edition))
                 }))
             }
         };
-        Ok(Reply::Page(msg.new_lottery(), body))
+        Ok(Reply::Page(title, body))
     };
-    desk.respond(Tab::Lotteries, reply).await
+    desk.show(Tab::Lotteries, reply).await
 }
 
 /// The office's key that can open a lottery. It may have others, for example as a member.
@@ -106,27 +147,15 @@ fn organiser(own: &[Author]) -> Result<&Author, DeskError> {
     })
 }
 
-/// The rules of the lottery with this id, with its list of flats.
-async fn rules_of(session: &Session, id: &str) -> Result<v1::LotteryOpen, DeskError> {
-    let lottery = Proven::read(session, &parse_id(id)?).await?;
-    Ok(v1::LotteryOpen {
-        units: units::listed(session, &lottery).await?,
-        ..lottery.rules()?.clone()
-    })
-}
-
 fn fields(
     msg: Messages,
     session: &Session,
+    start: Start<'_>,
     before: &v1::LotteryOpen,
     offices: &[Office],
     edition: u32,
 ) -> Markup {
-    let number = |name: &str, value: u64, min: u32| {
-        html! {
-            input name=(name) type="number" min=(min) value=[(value > 0).then_some(value)];
-        }
-    };
+    let number = |name: &str, value: Option<u32>| html! { input name=(name) type="number" min="0" value=[value]; };
     let office = |name: &str, chosen: &[u8], role: Role, with_tag: bool| {
         html! {
             select name=(name) required {
@@ -146,7 +175,11 @@ fn fields(
     let is_new_form = before.title.is_empty();
     // Short for a test draw; for the real one at least as long as usual.
     let period = |name: &str, label: String, hint: String, ms: u64, (test, real): (u64, u64)| {
-        let usual = if is_new_form { test } else { ms.max(real) };
+        let usual = match start {
+            Start::Test => test,
+            Start::Real | Start::Like(_) => ms.max(real),
+            Start::Edit(_) => ms,
+        };
         html! {
             (field(&label, &hint, &widgets::period(msg, name, usual)))
             @if !is_new_form && usual != ms { (notice("care", &html! { p { (msg.period_was_raised(msg.duration(ms))) } })) }
@@ -156,26 +189,27 @@ fn fields(
         let tier = before.tiers.get(at);
         html! {
             div.pair {
-                input name="tier" aria-label=(msg.tier_name(at + 1)) placeholder=(msg.tier_name(at + 1)) value=(tier.map_or("", |tier| tier.name.as_str())) required[at == 0];
-                input name="prizes" type="number" min="1" aria-label=(msg.tier_prizes(at + 1)) placeholder=(msg.tier_prizes(at + 1)) value=[tier.map(|tier| tier.quota)] required[at == 0];
+                (field(&msg.tier_name(at + 1), "", &html! {
+                    input name="tier" value=(tier.map_or("", |tier| tier.name.as_str())) required[at == 0];
+                }))
+                (field(&msg.tier_prizes(at + 1), "", &html! {
+                    input name="prizes" type="number" min="1" value=[tier.map(|tier| tier.quota)] required[at == 0];
+                }))
             }
         }
     };
     let shown = TIERS.0.max(before.tiers.len());
-    html! {
-        fieldset {
-            legend { (msg.test_first()) }
-            label.box { input type="radio" name="kind" value="test" checked[before.test_draw]; " " (msg.a_test_draw()) }
-            label.box { input type="radio" name="kind" value="real" checked[!before.test_draw]; " " (msg.the_real_draw()) }
-        }
+    // A test draw without a waiting list must not take it from the real one.
+    let waiting = before.tiers.last().map(|tier| tier.waiting_list);
+    let waiting = waiting.filter(|waiting| *waiting > 0 || matches!(start, Start::Edit(_)));
+    let prizes = html! {
         (field(&msg.title(), "", &html! { input name="title" value=(before.title) required; }))
-        (field(&msg.contact(), &msg.contact_hint(), &html! { input name="contact" value=(before.contact); }))
         fieldset {
-            legend { (msg.tiers_and_prizes()) }
+            legend { (msg.tiers_and_prizes()) small { (msg.tiers_hint()) } }
             @for at in 0..shown { (tier(at)) }
             @if shown < TIERS.1 { details { summary { (msg.more_tiers()) } @for at in shown..TIERS.1 { (tier(at)) } } }
             label.box { input type="checkbox" name="rounds" checked[before.tiers.iter().any(|tier| tier.then > 0)]; " " (msg.rounds()) }
-            (field(&msg.waiting(), "", &number("waiting", before.tiers.last().map_or(0, |tier| tier.waiting_list.into()), 0)))
+            (field(&msg.waiting(), &msg.waiting_hint(), &number("waiting", waiting)))
         }
         fieldset {
             legend { (msg.step_choices()) }
@@ -187,21 +221,24 @@ fn fields(
             }
             label.box { input type="checkbox" name="order" checked[before.order_of_choice && before.units.is_empty()]; " " (msg.order_of_choice()) }
         }
+    };
+    let periods = html! {
+        (field(&msg.contact(), &msg.contact_hint(), &html! { input name="contact" value=(before.contact); }))
         (field(&msg.identities(), "", &html! {
             select name="identity" {
                 @for (rule, label) in &identity_rules(msg) { option value=(rule) selected[before.identity_rule.starts_with(rule)] { (label) } }
             }
         }))
         (period("notice", msg.notice_period(), msg.notice_period_hint(), before.notice_ms, (0, 3 * DAY)))
-        (field(&msg.digits_from_applicants(), &msg.digits_from_applicants_hint(), &number("callers", before.representatives.into(), 0)))
+        (field(&msg.digits_from_applicants(), &msg.digits_from_applicants_hint(), &number("callers", Some(before.representatives).filter(|it| *it > 0))))
         (period("contributions", msg.contribution_period(), msg.contribution_period_hint(), before.contribution_window_ms, (HOUR / 6, HOUR / 6)))
         (period("objections", msg.objection_period(), String::new(), before.objection_window_ms, (HOUR / 6, 3 * DAY)))
-        fieldset {
-            legend { (msg.offices()) }
-            (field(&msg.notary(), "", &office("notary", &before.notary, Role::Notary, true)))
-            (field(&msg.registrar(), "", &office("registrar", &before.registrar, Role::Registrar, true)))
-            (field(&msg.institute(), "", &office("institute", &before.institute, Role::Institute, false)))
-        }
+        (period("redemption", msg.redemption_period(), msg.redemption_hint(), before.redemption_window_ms, (0, 0)))
+    };
+    let parts = html! {
+        (field(&msg.notary(), "", &office("notary", &before.notary, Role::Notary, true)))
+        (field(&msg.registrar(), "", &office("registrar", &before.registrar, Role::Registrar, true)))
+        (field(&msg.institute(), "", &office("institute", &before.institute, Role::Institute, false)))
         fieldset {
             legend { (msg.contributors()) }
             @for member in members {
@@ -216,30 +253,13 @@ fn fields(
                 option value="" selected[!is_new_form && before.beacon.is_empty()] { (msg.no_beacon()) }
             }
         }))
-    }
-}
-
-/// What identifies people: the rule in words, and the description that can follow it.
-pub fn identity_rule(msg: Messages, rule: &str) -> String {
-    let (name, description) = rule.split_once(':').unwrap_or((rule, ""));
-    let known = identity_rules(msg)
-        .into_iter()
-        .find(|(known, _)| *known == name);
-    let label = known.map_or_else(|| name.to_owned(), |(_, label)| label);
-    match description.trim() {
-        "" => label,
-        description => format!("{label} ({description})"),
-    }
-}
-
-/// The names of all rules for identities, with what they mean.
-pub fn identity_rules(msg: Messages) -> [(&'static str, String); 4] {
-    [
-        ("resident-id", msg.by_resident_id()),
-        ("document", msg.by_document()),
-        ("name", msg.by_name()),
-        ("text", msg.by_text()),
-    ]
+    };
+    let steps = [
+        (msg.step_prizes(), prizes),
+        (msg.step_periods(), periods),
+        (msg.offices(), parts),
+    ];
+    widgets::in_steps(msg, &steps, &html! { button { (msg.draft_rules()) } })
 }
 
 /// A rules file.
@@ -318,7 +338,6 @@ impl Rules {
             let key = hex::encode(&member.seed_key);
             chosen.contains(&key)
         });
-        let tier = tiers(form)?;
         let identity = form.text("identity");
         let is_described = before.identity_rule.split(':').next() == Some(identity);
         let dice = before.with_dice && before.representatives == 0;
@@ -331,6 +350,15 @@ impl Rules {
             None => Vec::new(),
         };
         let order_of_choice = !units.is_empty() || form.is_set("order");
+        let objection_window_ms = form.period("objections")?;
+        if order_of_choice && objection_window_ms == 0 {
+            return Err(DeskError::message(
+                "按顺序选房时，异议期不能是 0：没有到场的人失去名额之前，要有时间提出异议。请回到第 2 步填写。",
+                "If winners choose in order, the period for objections cannot be 0: whoever does not come is heard before they lose their prize. Enter it in step 2.",
+            ));
+        }
+        let test_draw = form.text("kind") != "real";
+        let tier = tiers(form, order_of_choice && !test_draw)?;
         Ok(Rules {
             title: form.text("title").to_owned(),
             contact: form.text("contact").to_owned(),
@@ -349,14 +377,14 @@ impl Rules {
             },
             closed: beacon.is_none(),
             beacon,
-            objection_window_ms: form.period("objections")?,
-            redemption_window_ms: before.redemption_window_ms,
+            objection_window_ms,
+            redemption_window_ms: form.period("redemption")?,
             full_ranking: before.full_ranking,
             max_attempts: Some(before.max_attempts).filter(|max| *max > 0),
             notice_ms: form.period("notice")?,
             order_of_choice,
             units,
-            test_draw: form.text("kind") != "real",
+            test_draw,
             registrar_tag_key_commitment: tag(form.text("registrar"))?,
             notary_tag_key_commitment: tag(form.text("notary"))?,
             notary: form.text("notary").to_owned(),
@@ -393,15 +421,14 @@ fn max_rows(tiers: &[Tier], order_of_choice: bool) -> u32 {
 }
 
 /// The tiers. In rounds, whoever is not drawn takes part in the next one, and only the last one has a
-/// waiting list.
-fn tiers(form: &Form) -> Result<Vec<Tier>, DeskError> {
+/// waiting list. If the form leaves its length open and `needs_list`, there is one place on it for each prize.
+fn tiers(form: &Form, needs_list: bool) -> Result<Vec<Tier>, DeskError> {
     let names = form.all("tier").iter().zip(form.all("prizes"));
     let named: Vec<_> = names.filter(|(name, _)| !name.is_empty()).collect();
-    let waiting = form.number("waiting").unwrap_or(0);
     let rounds = form.is_set("rounds");
     let tiers = named.iter().enumerate().map(|(at, (name, prizes))| {
         let then = named.get(at + 1).filter(|_| rounds);
-        let quota = prizes.parse().map_err(|_| {
+        let quota = prizes.parse::<u32>().map_err(|_| {
             DeskError::message(
                 format!("“{name}”还没有名额数。"),
                 format!("Enter the number of prizes of \"{name}\"."),
@@ -410,14 +437,24 @@ fn tiers(form: &Form) -> Result<Vec<Tier>, DeskError> {
         Ok(Tier {
             name: (*name).clone(),
             quota: quota?,
-            waiting_list: if then.is_some() { 0 } else { waiting },
+            waiting_list: 0,
             then: then.map(|(name, _)| (*name).clone()),
         })
     });
-    tiers.collect()
+    let mut tiers = tiers.collect::<Result<Vec<Tier>, DeskError>>()?;
+    let all = tiers
+        .iter()
+        .fold(0, |all, tier| tier.quota.saturating_add(all));
+    for tier in tiers.iter_mut().filter(|tier| tier.then.is_none()) {
+        let prizes = if rounds { all } else { tier.quota };
+        tier.waiting_list = form
+            .number("waiting")
+            .unwrap_or(if needs_list { prizes } else { 0 });
+    }
+    Ok(tiers)
 }
 
-/// Drafts the opening, which the notary signs.
+/// Drafts the opening after its review. Then the notary signs it.
 pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
     let reply = async {
         let form = desk.form(sent).await?;
@@ -427,14 +464,9 @@ pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
         let organiser = organiser(&own)?;
         let mut cards = cards(&desk.folder);
         cards.extend(own_card(&own_keys, &own));
-        let before = match form.text("like") {
-            "" => v1::LotteryOpen::default(),
-            like => rules_of(&session, like).await?,
-        };
+        let before = Start::of(form.text("start")).rules(&desk, &session).await?;
         let rules = Rules::of(&form, &cards, &session.chain.members.members, &before)?;
-        let signer = organiser.key.signer(&form.passphrases())?;
-        let draft = sign(&desk, &session, &rules, &signer).await?;
-        exchange::send(&desk, &session, &*signer).await;
+        let draft = sign(&desk, &session, &form, &rules, organiser).await?;
         Ok(Reply::Redirect(format!("/draft/{draft}")))
     };
     desk.respond(Tab::Lotteries, reply).await
@@ -443,8 +475,9 @@ pub async fn draft(State(desk): State<Arc<Desk>>, sent: Sent) -> Response {
 async fn sign(
     desk: &Desk,
     session: &Session,
+    form: &Form,
     rules: &Rules,
-    organiser: &dyn Signer,
+    organiser: &Author,
 ) -> Result<Hash, DeskError> {
     let path = desk.folder.uploads().join("rules.toml");
     let text = toml::to_string(rules).map_err(|error| folder::file_error(&path, &error))?;
@@ -459,18 +492,16 @@ async fn sign(
         EntryKind::LotteryOpen,
         cairn_ledger::canonical::encode(&rules),
     );
-    let entry = entries::propose(session, kind, body, organiser).await?;
-    review(session, &entry).await?;
+    let proposal = Proposal::new(kind, body.clone(), organiser);
+    let signer = organiser
+        .key
+        .signer(&confirmed(desk, session, form, proposal).await?)?;
+    let entry = entries::propose(session, kind, body, &signer).await?;
     session.check(&entry).await.map_err(misfilled)?;
     let name = format!(
         "{}-{}.draft",
         desk.messages().rules(),
         folder::file_name(&rules.title)
     );
-    Ok(draft_store::save(
-        &desk.folder,
-        &session.chain.id,
-        entry,
-        &name,
-    )?)
+    send_draft(desk, session, form, entry, &name, &*signer).await
 }

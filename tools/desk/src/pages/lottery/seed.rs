@@ -4,12 +4,13 @@ use cairn_client::text::count;
 use cairn_ledger::lottery::rows::taking_part;
 use cairn_ledger::lottery::schedule::Wait;
 use cairn_office::lottery::round::proxy_for;
-use cairn_proto::v1;
+use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, html};
 
 use super::beacon::{Origin, host};
 use super::digits::Entered;
 use super::view::{Panel, View};
+use crate::pages::review;
 use crate::store::keys::Author;
 use crate::ui::widgets::{
     Need, contact, fact, field, file, form, notice, passphrase, time, untrusted, untrusted_str,
@@ -55,6 +56,7 @@ pub fn digits(view: &View<'_>, notary: &Author) -> Panel {
             // What this page shows is recorded, whatever another one has entered since.
             input type="hidden" name="digits" value=(digits);
             input type="hidden" name="callers" value=(names);
+            (review::on_page(msg, EntryKind::DiceRoll))
             (passphrase(msg, &[&notary.key]))
             button { (msg.record_digits()) }
         }))
@@ -77,8 +79,7 @@ pub fn contributions(view: &View<'_>, awaited: &[&v1::Contributor], until_ms: u6
         p { (msg.contributions_until()) " " strong { (time(until_ms)) } }
         @if view.lottery.beacon().is_ok() { p { (msg.hall_waits_for_close()) } }
         @if let Some(((seed, _), author)) = keys {
-            p { (msg.contribute_hint()) }
-            (view.button("contribute", &msg.contribute(), &[seed, &author.key]))
+            (view.signing_button("contribute", EntryKind::SeedContribution, &msg.contribute(), &[seed, &author.key]))
         }
         @if lacks_key { (notice("no", &html! { p { strong { (msg.seed_key_missing()) } } })) }
         @if !others.is_empty() {
@@ -115,6 +116,7 @@ pub fn draw(view: &View<'_>) -> Option<Panel> {
                 Origin::Unknown => { (elsewhere) }
                 Origin::Relay(_) => { details open[is_due] { summary { (msg.other_source()) } (elsewhere) } }
             }
+            (review::on_page(msg, EntryKind::BeaconRound))
             (passphrase(msg, &keys))
             button { @if is_due { (msg.draw_now()) } @else { (msg.draw()) } }
         }))

@@ -5,23 +5,30 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::response::Response;
+use cairn_ledger::canonical;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::rows::RowName;
 use cairn_office::lottery::round::Source;
+use cairn_office::lottery::row_name::serials_in;
 use cairn_office::lottery::state::Proven;
 use cairn_office::lottery::tag_files;
+use cairn_proto::v1::{self, EntryKind};
 
-use super::basis::Basis;
 use super::beacon::save_relay;
 use super::digits::Entered;
 use super::drafts::{DraftStep, draft};
-use super::files::{Files, OPEN_RECEIPTS, ROUND};
+use super::holder_keys;
 use super::jobs::{self, JobKind, export_job_key, job_key, waiting_job_key};
-use super::list::List;
+use super::roles::Roles;
 use super::typed::numbers;
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
-use crate::store::documents;
+use crate::pages::lottery_files::basis::Basis;
+use crate::pages::lottery_files::files::{Files, OPEN_RECEIPTS, ROUND};
+use crate::pages::lottery_files::list::List;
+use crate::pages::review::{self, Proposal};
+use crate::store::documents::{self, Document};
+use crate::store::keys::Passphrases;
 use crate::ui::form::{Form, ListField, Sent};
 use crate::ui::widgets::Tab;
 
@@ -33,6 +40,8 @@ enum Step {
     Job(JobStep),
     /// Keeps digits for their review.
     Digits,
+    /// The registrar deletes the holder keys that it has made.
+    DeleteKeys,
     /// Stops a job that only waits.
     Stop,
 }
@@ -46,6 +55,8 @@ enum ListStep {
     Columns,
     /// The registrar confirms that doubtful lines are people.
     Confirm,
+    /// The registrar checks its list again, after a further correction.
+    Recheck,
     /// The notary uploads the registrar's list and receipts.
     UploadCompared,
     /// The notary chooses the columns, and compares the rows.
@@ -94,6 +105,8 @@ impl FromStr for Step {
             "draw" => Step::Job(JobStep::Draw),
             "publish" => Step::Job(JobStep::Publish),
             "certify" => Step::Job(JobStep::Certify),
+            "delete-keys" => Step::DeleteKeys,
+            "recheck" => Step::List(ListStep::Recheck),
             "stop" => Step::Stop,
             _ => return Err(DeskError::unknown_step()),
         })
@@ -122,13 +135,16 @@ pub async fn handle_step(
             }
             Step::List(step) => {
                 if let Some(kind) = update_list(&desk, &id, step, &form).await? {
-                    start_job(&desk, id, kind, &form).await?;
+                    start_job(&desk, id, kind, form.passphrases()).await?;
                 }
             }
             Step::Job(step) => {
                 let kind = job_kind(&desk, &id, step, &form).await?;
-                start_job(&desk, id, kind, &form).await?;
+                let passphrases = reviewed(&desk, &id, &kind, &form).await?;
+                start_job(&desk, id, kind, passphrases).await?;
+                desk.checks.close(&form);
             }
+            Step::DeleteKeys => holder_keys::delete(&desk, &read(&desk, &id).await?, &form)?,
             Step::Stop => desk.jobs.stop(&waiting_job_key(&id)),
         }
         Ok(Reply::Redirect(format!("/lottery/{id}")))
@@ -140,11 +156,47 @@ async fn start_job(
     desk: &Arc<Desk>,
     id: Hash,
     kind: JobKind,
-    form: &Form,
+    passphrases: Passphrases,
 ) -> Result<(), DeskError> {
-    let job = jobs::start(desk, id, kind, form.passphrases())?;
+    let job = jobs::start(desk, id, kind, passphrases)?;
     job.wait_briefly().await;
     Ok(())
+}
+
+/// The passphrases for a job. One that signs what the notary has entered is confirmed first; the others are one click.
+async fn reviewed(
+    desk: &Desk,
+    id: &Hash,
+    job: &JobKind,
+    form: &Form,
+) -> Result<Passphrases, DeskError> {
+    let (JobKind::Object(_, document) | JobKind::Certify(document)) = job else {
+        return Ok(review::passphrases_on_page(form));
+    };
+    let (session, lottery) = (desk.session().await?, read(desk, id).await?);
+    let (lottery_id, attempt) = (id.to_bytes(), lottery.state.attempt);
+    let document_hash = Document::at(document)?.hash.to_bytes();
+    let (kind, body) = if let JobKind::Object(numbers, _) = job {
+        let rows = Vec::from_iter(numbers.iter().copied().map(RowName::Number));
+        let serials = serials_in(&lottery, &rows)?;
+        let body = v1::Objection {
+            lottery_id,
+            attempt,
+            serials,
+            document_hash,
+        };
+        (EntryKind::Objection, canonical::encode(&body))
+    } else {
+        let body = v1::LotteryCertify {
+            lottery_id,
+            attempt,
+            document_hash,
+        };
+        (EntryKind::LotteryCertify, canonical::encode(&body))
+    };
+    let roles = Roles::read(desk, &session).await?;
+    let notary = roles.office(&lottery.rules()?.notary)?;
+    review::confirmed(desk, &session, form, Proposal::new(kind, body, notary)).await
 }
 
 /// The job of a step, with what it needs from the form.
@@ -218,7 +270,9 @@ async fn update_list(
     let tiers = &lottery.rules()?.tiers;
     desk.jobs.clear_outcome(&job_key(id));
     let (files, next) = match step {
-        ListStep::Upload | ListStep::Columns | ListStep::Confirm => (files, JobKind::Check),
+        ListStep::Upload | ListStep::Columns | ListStep::Confirm | ListStep::Recheck => {
+            (files, JobKind::Check)
+        }
         ListStep::UploadCompared | ListStep::Compare => (files.compared(), JobKind::Compare),
     };
     let mut list = List::read(&files).unwrap_or_default();
@@ -250,6 +304,7 @@ async fn update_list(
             });
             Ok(Some(next).filter(|_| is_clear))
         }
+        ListStep::Recheck => Ok(Some(next)),
         ListStep::Confirm => {
             list.confirmed.append(&mut list.doubtful);
             list.write(&files)?;

@@ -5,7 +5,6 @@ use cairn_ledger::hash::Hash;
 use cairn_office::lottery::list::list;
 use cairn_office::lottery::tag_files::Announced;
 
-use super::files::{Files, OUTER, RECEIVED, RETURNED};
 use super::jobs::job_key;
 use super::next;
 use super::roles::Roles;
@@ -13,6 +12,7 @@ use super::view::View;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange;
+use crate::pages::lottery_files::files::{Files, OUTER, RECEIVED, RETURNED};
 use crate::store::folder::Upload;
 use crate::ui::task::Task;
 
@@ -21,12 +21,9 @@ pub async fn tasks(desk: &Desk, session: &Session) -> Result<Vec<Task>, DeskErro
     let (msg, roles) = (desk.messages(), Roles::read(desk, session).await?);
     let mut tasks = Vec::new();
     for lottery in list(session).await?.iter().rev() {
-        // Where prizes are redeemed at shops, the steps after the certificate need commands.
-        let is_at_shops =
-            lottery.state.certified_at_ms > 0 && lottery.rules()?.redemption_window_ms > 0;
         let may_void =
             lottery.state.certified_at_ms == 0 && roles.member(session, lottery).is_some();
-        if is_at_shops || !(roles.takes_part(lottery) || may_void) {
+        if !(roles.takes_part(lottery) || may_void) {
             continue;
         }
         adopt_tags(desk, &lottery.id)?;

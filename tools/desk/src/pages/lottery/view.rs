@@ -15,12 +15,13 @@ use cairn_office::lottery::state::Proven;
 use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, Render, html};
 
-use super::files::Files;
 use super::prizes::Prizes;
 use super::roles::Roles;
 use crate::desk::Desk;
 use crate::error::DeskError;
-use crate::exchange::{self, DraftStatus, OpenDraft};
+use crate::exchange::{self, OpenDraft};
+use crate::pages::lottery_files::files::Files;
+use crate::pages::review;
 use crate::store::folder::Settings;
 use crate::store::keys::{Author, Key};
 use crate::ui::messages::Messages;
@@ -122,10 +123,8 @@ impl<'a> View<'a> {
 
     /// The drafts of this kind that only lack signatures. While there is one, the step is not offered again.
     pub fn drafted(&self, kind: EntryKind) -> impl Iterator<Item = &OpenDraft> {
-        self.drafts.iter().filter(move |draft| {
-            use DraftStatus::{AwaitsOthers, AwaitsUs, Complete};
-            draft.kind == kind && matches!(draft.status, AwaitsUs(..) | AwaitsOthers(..) | Complete)
-        })
+        let drafts = self.drafts.iter();
+        drafts.filter(move |draft| draft.kind == kind && draft.is_pending())
     }
 
     /// Whether there is such a draft.
@@ -144,6 +143,18 @@ impl<'a> View<'a> {
     /// The form of a step that is one button.
     pub fn button(&self, action: &str, label: &str, keys: &[&Key]) -> Markup {
         let fields = html! { (passphrase(self.msg, keys)) button { (label) } };
+        form(&self.address(action), &fields)
+    }
+
+    /// The form of a step that is one button, and signs an entry of this kind.
+    pub fn signing_button(
+        &self,
+        action: &str,
+        kind: EntryKind,
+        label: &str,
+        keys: &[&Key],
+    ) -> Markup {
+        let fields = html! { (review::on_page(self.msg, kind)) (passphrase(self.msg, keys)) button { (label) } };
         form(&self.address(action), &fields)
     }
 

@@ -19,8 +19,12 @@ use std::sync::Arc;
 
 use axum::Router;
 use axum::routing::get;
+use cairn_client::failure::Failure;
 
 use crate::desk::Desk;
+use crate::pages::lottery_files::files::Files;
+use crate::store::folder::file_error;
+use output::Output;
 
 pub use section::section;
 
@@ -28,4 +32,13 @@ pub use section::section;
 pub fn routes() -> Router<Arc<Desk>> {
     let both = get(requests::download).post(requests::make);
     Router::new().route("/lottery/{id}/output/{name}", both)
+}
+
+/// Deletes the files that can contain holder keys.
+pub fn remove_secrets(files: &Files) -> Result<(), Failure> {
+    for output in [Output::Receipts, Output::Sms] {
+        let removed = output.remove(files);
+        removed.map_err(|error| file_error(&files.path(output.name()), &error))?;
+    }
+    Ok(())
 }

@@ -3,8 +3,8 @@
 use cairn_office::lottery::announce::lists::Kind;
 use cairn_proto::v1;
 
-use crate::pages::lottery::basis::Basis;
-use crate::pages::lottery::files::Files;
+use crate::pages::lottery_files::basis::Basis;
+use crate::pages::lottery_files::files::Files;
 use crate::ui::messages::Messages;
 
 /// What the job of the messages found, for the page.

@@ -13,9 +13,9 @@ use maud::{Markup, html};
 use serde::{Deserialize, Serialize};
 
 use crate::error::DeskError;
-use crate::pages::lottery::basis::Basis;
-use crate::pages::lottery::files::Files;
-use crate::pages::lottery::list::{List, PREVIEW};
+use crate::pages::lottery_files::basis::Basis;
+use crate::pages::lottery_files::files::Files;
+use crate::pages::lottery_files::list::{List, PREVIEW};
 use crate::store::folder::{self, file_error};
 use crate::ui::form::Form;
 use crate::ui::messages::Messages;

@@ -18,7 +18,7 @@ use super::public_list::Choice;
 use super::writer::{self, Order};
 use crate::desk::{Desk, Reply, parse_id};
 use crate::error::DeskError;
-use crate::pages::lottery::files::Files;
+use crate::pages::lottery_files::files::Files;
 use crate::store::folder::{file_error, file_name};
 use crate::ui::form::{Form, Sent};
 use crate::ui::messages::Messages;
@@ -107,7 +107,7 @@ pub async fn download(
         let stem = words.collect::<Vec<_>>().join("-");
         Ok(Reply::File(format!("{stem}.{ending}"), kind, content))
     };
-    desk.respond(Tab::Lotteries, reply).await
+    desk.show(Tab::Lotteries, reply).await
 }
 
 /// The file that an address names, and what people call it. No part of the address becomes part of the path.

@@ -14,10 +14,10 @@ use super::public_list::{self, Choice, Preview};
 use super::writer::{SmsSummary, registered_list};
 use crate::desk::Desk;
 use crate::error::DeskError;
-use crate::pages::lottery::basis::Basis;
-use crate::pages::lottery::files::Files;
 use crate::pages::lottery::jobs::export_job_key;
-use crate::pages::lottery::list::List;
+use crate::pages::lottery_files::basis::Basis;
+use crate::pages::lottery_files::files::Files;
+use crate::pages::lottery_files::list::List;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, field, form, notice, untrusted};
 

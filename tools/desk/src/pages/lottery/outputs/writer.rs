@@ -30,10 +30,10 @@ use super::public_list::{Choice, Preview};
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::job_runner::Job;
-use crate::pages::lottery::basis::Basis;
-use crate::pages::lottery::files::{Files, RECEIPTS};
 use crate::pages::lottery::jobs::export_job_key;
-use crate::pages::lottery::list::List;
+use crate::pages::lottery_files::basis::Basis;
+use crate::pages::lottery_files::files::{Files, RECEIPTS};
+use crate::pages::lottery_files::list::List;
 use crate::store::folder::{self, file_error};
 
 /// The most lines of a list that also gets a page to print: 500 sheets of paper.

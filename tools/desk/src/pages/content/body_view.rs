@@ -6,12 +6,15 @@ use cairn_client::authors;
 use cairn_client::session::Session;
 use cairn_json::words::word;
 use cairn_ledger::hash::{self, Hash};
+use cairn_office::code::{appeal, states};
 use cairn_office::lottery::state::Proven;
+use cairn_office::terms;
 use cairn_proto::schema::{Field, Kind, Mark, Schema};
+use cairn_proto::v1;
 use maud::{Markup, html};
 use serde_json::{Map, Value};
 
-use super::fields::{Referent, label};
+use super::fields::{Referent, field_label, label, time_zone};
 use crate::error::DeskError;
 use crate::store::documents;
 use crate::store::folder::Folder;
@@ -27,7 +30,7 @@ const MAX_SHOWN: usize = 20;
 pub struct BodyView {
     msg: Messages,
     /// By id or hash, in hex.
-    names: BTreeMap<String, String>,
+    names: BTreeMap<String, Markup>,
 }
 
 impl BodyView {
@@ -44,22 +47,26 @@ impl BodyView {
         let mut names = BTreeMap::new();
         for (kind, id) in wanted {
             let bytes = hex::decode(&id).unwrap_or_default();
+            let hash = Hash::from_slice(&bytes).unwrap_or_default();
+            let strong = |name: &str| html! { strong { (untrusted(name)) } };
             let name = match kind {
-                Referent::Authors => authors::name(session, &bytes).await?,
-                Referent::Document => documents::name(folder, &bytes).unwrap_or_default(),
-                Referent::Lottery => {
-                    let lottery = Hash::from_slice(&bytes).unwrap_or_default();
-                    Proven::read(session, &lottery)
-                        .await?
-                        .rules()?
-                        .title
-                        .clone()
+                Referent::Authors => {
+                    let name = authors::name(session, &bytes).await?;
+                    (!name.is_empty()).then(|| strong(&name))
                 }
-                Referent::Other => continue,
+                Referent::Document => Some(match documents::name(folder, &bytes) {
+                    Some(name) => strong(&name),
+                    None => html! { (msg.ask_for_document()) },
+                }),
+                Referent::Lottery => Some(strong(&Proven::read(session, &hash).await?.rules()?.title)),
+                Referent::Order => states::order(session, &hash).await?.0.map(|it| order(msg, it)),
+                Referent::Appeal => appeal::find(session, &hash).await?.map(|filed| {
+                    html! { strong { (msg.appeal_named(filed.state.leaf_index)) } " · " (order(msg, filed.order)) }
+                }),
+                Referent::Region | Referent::TimeZone | Referent::Other => None,
             };
-            names.insert(id, name);
+            names.extend(name.map(|name| (id, name)));
         }
-        names.retain(|_, name| !name.is_empty());
         Ok(BodyView { msg, names })
     }
 
@@ -71,10 +78,7 @@ impl BodyView {
             if mark == Some(Mark::Checksum) {
                 return None;
             }
-            Some((
-                label(self.msg, &field.label).to_owned(),
-                self.value(field, mark, value),
-            ))
+            Some((field_label(self.msg, field), self.value(field, mark, value)))
         });
         present.collect()
     }
@@ -94,6 +98,9 @@ impl BodyView {
                 html! { strong { (known.unwrap_or(text)) } }
             }
             (_, Value::Number(number)) => match (mark, number.as_u64()) {
+                (_, Some(minutes)) if Referent::of(field) == Referent::TimeZone => {
+                    html! { (time_zone(msg, minutes)) }
+                }
                 (Some(Mark::Time), Some(ms)) => time(ms),
                 (Some(Mark::Duration), Some(ms)) => html! { (msg.duration(ms)) },
                 _ => html! { (number) },
@@ -116,11 +123,20 @@ impl BodyView {
             @for (at, part) in parts.enumerate() {
                 @if at > 0 { (self.msg.comma()) }
                 @match self.names.get(part) {
-                    Some(name) => strong { (untrusted(name)) },
+                    Some(name) => (name),
                     None => span.code { (part) },
                 }
             }
         }
+    }
+}
+
+/// An order as people remember it: its day, its status and its reason.
+fn order(msg: Messages, state: v1::OrderState) -> Markup {
+    let order = state.order.unwrap_or_default();
+    html! {
+        @if let Some(effect) = &state.effect { (time(effect.timestamp_ms)) " · " }
+        (terms::code_status(order.status()).in_language(msg.0)) " · " (untrusted(&order.reason))
     }
 }
 
@@ -161,7 +177,6 @@ fn is_empty(value: &Value) -> bool {
 mod tests {
     use cairn_ledger::kinds;
     use cairn_proto::schema::Described as _;
-    use cairn_proto::v1;
 
     use super::*;
 

@@ -9,24 +9,22 @@ use cairn_client::{authors, drafts};
 use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::journey::is_test_draw;
-use cairn_ledger::lottery::rounds::next_tier;
 use cairn_ledger::lottery::rows::number_of;
 use cairn_ledger::{canonical, kinds};
-use cairn_office::lottery::state::Proven;
+use cairn_office::lottery::state::{Proven, winners};
 use cairn_office::members::old_keys;
-use cairn_office::{beacon, evidence, terms};
+use cairn_office::{evidence, terms};
 use cairn_proto::v1::{self, ChoiceResult, EntryKind, RulingDecision};
 use maud::{Markup, html};
 
+use super::{effects, orders};
 use crate::desk::Desk;
 use crate::error::DeskError;
-use crate::pages::entry::body_view::BodyView;
-use crate::pages::entry::fields::{help, kind_label};
-use crate::pages::entry::visibility;
-use crate::pages::lottery::files::{Comparison, Files};
-use crate::pages::lottery::own_rows;
-use crate::pages::lottery::rules::identity_rule;
-use crate::pages::members;
+use crate::pages::content::body_view::BodyView;
+use crate::pages::content::fields::kind_label;
+use crate::pages::content::{members, summary, visibility};
+use crate::pages::lottery_files::files::{Comparison, Files};
+use crate::pages::lottery_files::own_rows::own_rows;
 use crate::store::{documents, keys};
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{time, untrusted, untrusted_str};
@@ -43,6 +41,10 @@ pub struct Explanation {
     pub facts: Vec<(String, Markup)>,
     /// What follows once it is recorded.
     pub consequences: Vec<String>,
+    /// Whether that can be undone, and how.
+    pub undo: String,
+    /// Who can read it.
+    pub disclosure: String,
     /// The lottery that it is about.
     pub lottery: Option<Hash>,
     /// Why this office must not sign it.
@@ -82,6 +84,8 @@ pub async fn explain(
         }
         EntryKind::RosterFreeze => explainer.freeze(&drafts::body_of(entry, kind)?, leaf).await,
         EntryKind::RosterCorrection => explainer.correction(&drafts::body_of(entry, kind)?).await,
+        EntryKind::Objection => explainer.objection(&drafts::body_of(entry, kind)?).await,
+        EntryKind::LotteryCertify => explainer.certificate(&drafts::body_of(entry, kind)?).await,
         EntryKind::Ruling => explainer.ruling(&drafts::body_of(entry, kind)?).await,
         EntryKind::UnitChoices => explainer.choices(&drafts::body_of(entry, kind)?).await,
         EntryKind::LotteryVoid => explainer.void(&drafts::body_of(entry, kind)?).await,
@@ -91,8 +95,7 @@ pub async fn explain(
         EntryKind::StatusOrder => {
             let order: v1::StatusOrder = drafts::body_of(entry, kind)?;
             let mut explanation = explainer.other(entry, kind).await?;
-            let status = terms::code_status(order.status()).in_language(msg.0);
-            explanation.title = msg.orders_status(count(order.count.into()), status);
+            orders::complete(desk, msg, session, &order, &mut explanation).await?;
             Ok(explanation)
         }
         _ => explainer.other(entry, kind).await,
@@ -102,8 +105,13 @@ pub async fn explain(
         let notes = notes.iter().map(|note| note.told(msg.0).to_owned());
         explanation.consequences.extend(notes);
     }
-    let public = visibility::consequence(msg, kind, envelope.visibility());
-    explanation.consequences.push(public);
+    if explanation.consequences.is_empty() {
+        explanation.consequences.push(effects::effect(msg, kind));
+    }
+    if explanation.undo.is_empty() {
+        explanation.undo = effects::undo(msg, kind);
+    }
+    explanation.disclosure = visibility::consequence(msg, kind, envelope.visibility());
     Ok(explanation)
 }
 
@@ -131,82 +139,9 @@ impl Explainer<'_> {
             Some(signature) => self.signer(&signature.public_key).await?,
             None => String::new(),
         };
-        let mut facts: Facts = vec![(msg.title(), html! { strong { (untrusted(&rules.title)) } })];
-        for (at, tier) in (0..).zip(&rules.tiers) {
-            let next = next_tier(rules, at).and_then(|next| rules.tiers.get(next as usize));
-            facts.push((
-                msg.tier(untrusted_str(&tier.name)),
-                html! {
-                    (msg.prizes(count(tier.quota.into())))
-                    @if let Some(next) = next { (msg.full_stop()) (msg.then_takes_part(untrusted_str(&next.name))) }
-                    @else if tier.waiting_list > 0 { (msg.full_stop()) (msg.waiting_list(count(tier.waiting_list.into()))) }
-                },
-            ));
-        }
-        if !rules.units.is_empty() {
-            facts.push((
-                msg.unit_list(),
-                html! {
-                    details {
-                        summary { (msg.units_count(count(rules.units.len() as u64))) }
-                        ul.choices { @for unit in &rules.units { li { (untrusted(unit)) } } }
-                    }
-                },
-            ));
-        }
-        facts.push((msg.organiser(), untrusted(&organiser)));
-        for (office, id) in [
-            (msg.notary(), &rules.notary),
-            (msg.registrar(), &rules.registrar),
-            (msg.institute(), &rules.institute),
-        ] {
-            facts.push((office, untrusted(&authors::name(self.session, id).await?)));
-        }
-        let contributors = rules.contributors.iter();
-        let contributors: Vec<&str> = contributors.map(|c| c.institution.as_str()).collect();
-        facts.push((
-            msg.contributors(),
-            untrusted(&contributors.join(&msg.comma())),
-        ));
-        if !rules.contact.is_empty() {
-            facts.push((msg.contact(), untrusted(&rules.contact)));
-        }
-        facts.push((
-            msg.notice_period(),
-            html! {
-                @if rules.notice_ms > 0 { (msg.duration(rules.notice_ms)) } @else { (msg.none()) }
-            },
-        ));
-        if rules.representatives > 0 {
-            let called = msg.digits_called(count(rules.representatives.into()));
-            facts.push((msg.digits(), html! { (called) }));
-        } else if rules.with_dice {
-            facts.push((msg.digits(), html! { (msg.dice_thrown()) }));
-        }
-        let period = msg.duration(rules.contribution_window_ms);
-        facts.push((msg.contribution_period(), html! { (period) }));
-        if rules.objection_window_ms > 0 {
-            let period = msg.duration(rules.objection_window_ms);
-            facts.push((msg.objections(), html! { (period) }));
-        }
-        if rules.redemption_window_ms > 0 {
-            let period = msg.duration(rules.redemption_window_ms);
-            facts.push((msg.redemption_period(), html! { (period) }));
-        }
-        facts.push((
-            msg.identities(),
-            untrusted(&identity_rule(msg, &rules.identity_rule)),
-        ));
-        facts.push((msg.attempts(), html! { (count(rules.max_attempts.into())) }));
-        let beacon = beacon::completing(&self.session.chain, rules)?;
-        facts.push((msg.randomness(), html! {
-            @match beacon {
-                None => { (msg.no_beacon()) }
-                Some(beacon) if beacon.private => { strong { (msg.private_beacon()) } " " (untrusted(&beacon.id)) }
-                Some(beacon) => { (msg.public_beacon()) " " (untrusted(&beacon.id)) }
-            }
-        }));
-        let mut consequences = vec![msg.rules_are_final()];
+        let mut facts = vec![(msg.title(), html! { strong { (untrusted(&rules.title)) } })];
+        facts.extend(summary::of(msg, self.session, rules, &organiser).await?);
+        let mut consequences = vec![msg.lottery_opens()];
         if rules.order_of_choice {
             consequences.push(msg.winners_choose());
         }
@@ -324,6 +259,42 @@ impl Explainer<'_> {
         })
     }
 
+    async fn objection(&self, objection: &v1::Objection) -> Result<Explanation, DeskError> {
+        let msg = self.msg;
+        let (lottery, mut facts) = self.lottery(&objection.lottery_id).await?;
+        let (who, about) = match &objection.serials[..] {
+            [] => (msg.whole_draw(), html! { (msg.whole_draw()) }),
+            serials => (
+                format!(" {}", msg.number(numbers(&lottery, serials))),
+                self.rows(&lottery, serials),
+            ),
+        };
+        facts.push((msg.objection_about(), about));
+        facts.push((
+            msg.objection_document(),
+            self.document(&objection.document_hash).await?,
+        ));
+        Ok(Explanation {
+            title: msg.objects_to(who),
+            facts,
+            consequences: vec![msg.objection_needs_ruling()],
+            ..Explanation::about(&lottery)
+        })
+    }
+
+    async fn certificate(&self, body: &v1::LotteryCertify) -> Result<Explanation, DeskError> {
+        let msg = self.msg;
+        let (lottery, mut facts) = self.lottery(&body.lottery_id).await?;
+        facts.push((msg.attempt_label(), html! { (body.attempt) }));
+        facts.push((msg.deed(), self.document(&body.document_hash).await?));
+        let winners = msg.counted(count(winners(&lottery.state)), lottery.rules()?);
+        Ok(Explanation {
+            title: msg.certifies(winners),
+            facts,
+            ..Explanation::about(&lottery)
+        })
+    }
+
     async fn ruling(&self, ruling: &v1::Ruling) -> Result<Explanation, DeskError> {
         let msg = self.msg;
         let (lottery, mut facts) = self.lottery(&ruling.lottery_id).await?;
@@ -354,14 +325,35 @@ impl Explainer<'_> {
     async fn choices(&self, choices: &v1::UnitChoices) -> Result<Explanation, DeskError> {
         let msg = self.msg;
         let (lottery, mut facts) = self.lottery(&choices.lottery_id).await?;
-        let made = choices.choices.iter().take(MAX_NAMED);
+        let made = &choices.choices[..choices.choices.len().min(MAX_NAMED)];
+        let serials: Vec<u64> = made.iter().map(|choice| choice.serial).collect();
+        let own = own_rows(self.desk, &lottery, &serials);
+        let who = |choice: &v1::UnitChoice| {
+            let number = msg.number(number_of(&lottery.state, choice.serial));
+            match own.get(&choice.serial) {
+                Some(row) => msg.with_name(number, untrusted_str(&row.person)),
+                None => number,
+            }
+        };
+        let is_renounced = |choice: &&v1::UnitChoice| choice.result() == ChoiceResult::Renounced;
+        let renounces = choices.choices.iter().any(|choice| is_renounced(&choice));
+        // Of a sheet, only what cannot be undone is said for each winner.
+        let told = made
+            .iter()
+            .filter(|choice| made.len() == 1 || is_renounced(choice));
+        let mut consequences = Vec::from_iter(told.map(|choice| match choice.result() {
+            ChoiceResult::Chosen => msg.gets_unit(who(choice), untrusted_str(&choice.unit)),
+            ChoiceResult::Renounced => msg.loses_place(who(choice)),
+            _ => msg.is_passed_over(who(choice)),
+        }));
+        consequences.extend((made.len() > 1).then(|| msg.units_are_taken()));
         facts.push((
             msg.choices(),
             html! {
-                ul.choices {
+                ul {
                     @for choice in made {
                         li {
-                            (msg.number(count(number_of(&lottery.state, choice.serial)))) ": "
+                            (who(choice)) (msg.colon())
                             @match choice.result() {
                                 ChoiceResult::Chosen => { strong { (untrusted(&choice.unit)) } }
                                 other => { (terms::choice(other).in_language(msg.0)) }
@@ -372,7 +364,10 @@ impl Explainer<'_> {
             },
         ));
         facts.push((
-            msg.minutes_of_choice(),
+            match renounces && made.len() == 1 {
+                true => msg.signed_renunciation(),
+                false => msg.minutes_of_choice(),
+            },
             self.document(&choices.document_hash).await?,
         ));
         Ok(Explanation {
@@ -388,7 +383,11 @@ impl Explainer<'_> {
                 all => msg.records_choices(count(all.len() as u64)),
             },
             facts,
-            consequences: vec![msg.units_are_taken()],
+            consequences,
+            undo: match renounces {
+                true => msg.cannot_be_undone(),
+                false => msg.undone_by_replacement(),
+            },
             ..Explanation::about(&lottery)
         })
     }
@@ -414,7 +413,13 @@ impl Explainer<'_> {
         Ok(Explanation {
             title: msg.voids(count(void.attempt.into())),
             facts,
-            consequences: vec![msg.nobody_won(), msg.attempts_left(count(left.into()))],
+            consequences: vec![
+                msg.attempt_ends(),
+                match left {
+                    0 => msg.no_attempt_left(),
+                    left => msg.attempts_left(count(left.into())),
+                },
+            ],
             ..Explanation::about(&lottery)
         })
     }
@@ -471,7 +476,7 @@ impl Explainer<'_> {
         Ok(Explanation {
             title: kind_label(msg, kind),
             facts: view.rows(schema, &fields),
-            consequences: vec![help(msg, schema)],
+            consequences: vec![effects::effect(msg, kind.kind)],
             ..Explanation::default()
         })
     }
@@ -494,9 +499,9 @@ impl Explainer<'_> {
     fn rows(&self, lottery: &Proven, serials: &[u64]) -> Markup {
         let own = own_rows(self.desk, lottery, &serials[..serials.len().min(MAX_NAMED)]);
         html! {
-            strong { (numbers(lottery, serials)) }
+            @if own.len() < serials.len() { strong { (self.msg.number(numbers(lottery, serials))) } }
             ul { @for (serial, row) in &own {
-                li { (self.msg.number(number_of(&lottery.state, *serial))) " · " (untrusted(row)) }
+                li { (self.msg.number(number_of(&lottery.state, *serial))) " · " (untrusted(&row.line)) }
             } }
         }
     }

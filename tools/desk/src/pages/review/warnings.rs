@@ -3,28 +3,33 @@
 
 use cairn_client::drafts;
 use cairn_client::session::Session;
+use cairn_client::system;
+use cairn_client::text::count;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::lottery::choices::ChoiceHistory;
 use cairn_ledger::lottery::rows::number_of;
-use cairn_office::lottery::state::Proven;
-use cairn_office::lottery::{list, open, told};
+use cairn_ledger::lottery::schedule::Wait;
+use cairn_office::lottery::state::{Proven, winners};
+use cairn_office::lottery::{list, open, told, void};
 use cairn_proto::v1::{self, ChoiceResult, EntryKind};
 use maud::{Markup, html};
 
+use crate::desk::Desk;
 use crate::error::DeskError;
-use crate::pages::lottery::about::{self, sentence};
+use crate::pages::content::about::{self, sentence};
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, notice, untrusted_str};
+use crate::ui::widgets::{self, notice, untrusted_str, warning};
 
 /// People at several desks need at least this long to click.
 const SHORT_PERIOD_MS: u64 = 60_000;
 
 /// The warnings about a draft. Fails if they are unknown, or if nobody should sign it.
 pub async fn of(
-    msg: Messages,
+    desk: &Desk,
     session: &Session,
     entry: &v1::SignedEntry,
 ) -> Result<Markup, DeskError> {
+    let msg = desk.messages();
     match drafts::envelope(entry)?.kind() {
         EntryKind::LotteryOpen => opening(msg, session, entry).await,
         kind @ EntryKind::UnitChoices => {
@@ -35,6 +40,9 @@ pub async fn of(
             let lottery = lottery(session, &body.lottery_id).await?;
             let facts = list::facts(session, &lottery).await?;
             Ok(about::warnings(msg, &facts))
+        }
+        kind @ EntryKind::LotteryVoid => {
+            known_result(msg, session, &drafts::body_of(entry, kind)?).await
         }
         _ => Ok(html! {}),
     }
@@ -55,22 +63,49 @@ async fn opening(
     let shown = [Some(influence.clone()), others];
     let rest = review.warnings.into_iter();
     let rest = rest.filter(|warning| !shown.iter().flatten().any(|one| one == warning));
+    let is_real = !rules.test_draw;
+    let has_waiting_list = rules.tiers.iter().any(|tier| tier.waiting_list > 0);
     Ok(html! {
-        @if is_short { (notice("care", &html! { p { strong { (msg.short_contribution_period()) } } })) }
+        @if is_real && rules.notice_ms == 0 { (warning(&msg.lacks_notice_period())) }
+        @if is_real && rules.order_of_choice && !has_waiting_list { (warning(&msg.lacks_waiting_list())) }
+        @if is_short { (warning(&msg.short_contribution_period())) }
         @if warns_of_others { (about::other_draws(msg, &review.others)) }
-        @for warning in rest { (notice("care", &html! { p { strong { (sentence(msg, &warning)) } } })) }
+        @for text in rest { (notice("care", &html! { p { strong { (sentence(msg, &text)) } } })) }
         (widgets::facts(&[(msg.who_could_choose(), html! { strong { (sentence(msg, &influence)) } })]))
     })
 }
 
-/// The flats that winners hold now, and lose by these choices.
+/// A void after the result could be known lets its signers pick among results.
+async fn known_result(
+    msg: Messages,
+    session: &Session,
+    void: &v1::LotteryVoid,
+) -> Result<Markup, DeskError> {
+    let lottery = lottery(session, &void.lottery_id).await?;
+    let state = &lottery.state;
+    let is_round_out = matches!(
+        lottery.waits_for(&session.chain, system::now_ms())?,
+        Wait::Draw | Wait::Void { .. } if state.beacon_round > 0
+    );
+    let too_few = void::warning(session, &lottery, void).await?;
+    Ok(html! {
+        @if state.completed_at_ms > 0 {
+            (warning(&msg.result_is_published(msg.counted(count(winners(state)), lottery.rules()?))))
+        } @else if !state.seed.is_empty() || is_round_out { (warning(&msg.result_is_known())) }
+        @if let Some(text) = too_few { (notice("care", &html! { p { strong { (sentence(msg, &text)) } } })) }
+    })
+}
+
+/// Renunciations, and the flats that winners hold now and lose by these choices.
 async fn units_taken_away(
     msg: Messages,
     session: &Session,
     choices: &v1::UnitChoices,
 ) -> Result<Markup, DeskError> {
     let lottery = lottery(session, &choices.lottery_id).await?;
-    let mut warnings = Vec::new();
+    let mut results = choices.choices.iter().map(v1::UnitChoice::result);
+    let renounces = results.any(|result| result == ChoiceResult::Renounced);
+    let mut warnings = Vec::from_iter(renounces.then(|| msg.see_renunciation()));
     for choice in &choices.choices {
         let place = lottery.place(session, choice.serial).await?;
         let Some(held) = ChoiceHistory::of_place(&lottery.state, &place).unit else {
@@ -86,7 +121,7 @@ async fn units_taken_away(
         });
     }
     Ok(html! {
-        @for warning in &warnings { (notice("care", &html! { p { strong { (warning) } } })) }
+        @for text in &warnings { (warning(text)) }
     })
 }
 

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use cairn_office::lottery::public_list::Personal;
 use cairn_office::lottery::receipts::Lines;
 use cairn_office::lottery::state::Proven;
+use cairn_office::mask;
 use cairn_office::table::Table;
 use csv::StringRecord;
 
@@ -11,30 +13,39 @@ use super::files::{Files, RECEIPTS};
 use super::list::List;
 use crate::desk::Desk;
 
-/// The serials with their lines, or with their identities if the list no longer has them. Nothing if the
-/// office did not register these people.
-pub fn own_rows(desk: &Desk, lottery: &Proven, serials: &[u64]) -> Vec<(u64, String)> {
+/// What the office's list says about somebody.
+pub struct OwnRow {
+    /// The whole line, or the identity if the list no longer has it.
+    pub line: String,
+    /// The name and the masked identity, for a screen that others may see.
+    pub person: String,
+}
+
+/// These rows by their serials. Nothing if the office did not register these people.
+pub fn own_rows(desk: &Desk, lottery: &Proven, serials: &[u64]) -> BTreeMap<u64, OwnRow> {
     let Ok(files) = Files::of(desk, &lottery.id) else {
-        return Vec::new();
+        return BTreeMap::new();
     };
     let mut rows = identities(&files, lottery, serials).unwrap_or_default();
     if !rows.is_empty() {
         find_lines(&files, lottery, &mut rows);
     }
-    let mut rows: Vec<(u64, String)> = rows.into_values().collect();
-    rows.sort();
-    rows
+    rows.into_values().collect()
 }
 
-/// The serial and the text of rows, by identity.
-type Rows = BTreeMap<String, (u64, String)>;
+/// Rows with their serials, by identity.
+type Rows = BTreeMap<String, (u64, OwnRow)>;
 
 fn identities(files: &Files, lottery: &Proven, serials: &[u64]) -> Option<Rows> {
     let mut receipts = Lines::open(&files.path(RECEIPTS), &lottery.id).ok()?;
     let mut rows = Rows::new();
     while let Some(receipt) = receipts.next_receipt().ok()? {
         if serials.contains(&receipt.serial) {
-            rows.insert(receipt.identity.clone(), (receipt.serial, receipt.identity));
+            let row = OwnRow {
+                line: receipt.identity.clone(),
+                person: mask(&receipt.identity),
+            };
+            rows.insert(receipt.identity, (receipt.serial, row));
         }
     }
     Some(rows)
@@ -46,12 +57,18 @@ fn find_lines(files: &Files, lottery: &Proven, rows: &mut Rows) -> Option<()> {
     let table = Table::read(&applicants.csv, applicants.encoding).ok()?;
     let table = table.headed(&[&list.identity]);
     let column = table.column(&list.identity).ok()?;
+    let name = list
+        .column_like(Personal::Names)
+        .and_then(|name| table.column(name).ok());
     let (mut lines, mut line) = (table.body().ok()?, StringRecord::new());
     while lines.next_row(&mut line).ok()?.is_some() {
         let identity = rule.spell(line.get(column).unwrap_or_default()).ok();
-        if let Some((_, text)) = identity.and_then(|identity| rows.get_mut(&*identity)) {
+        if let Some((_, row)) = identity.and_then(|identity| rows.get_mut(&*identity)) {
             let cells: Vec<&str> = line.iter().filter(|cell| !cell.is_empty()).collect();
-            *text = cells.join(" · ");
+            row.line = cells.join(" · ");
+            if let Some(name) = name.and_then(|at| line.get(at)) {
+                row.person = format!("{name} {}", row.person);
+            }
         }
     }
     Some(())

@@ -5,12 +5,14 @@ use std::path::{Path, PathBuf};
 
 use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
+use cairn_client::session::Session;
 use cairn_client::text::count;
 use cairn_office::encoding::Encoding;
 use cairn_office::language::Both;
 use cairn_office::lottery::applicants::Applicants;
 use cairn_office::lottery::cohort::ColumnNames;
 use cairn_office::lottery::public_list::Personal;
+use cairn_office::lottery::register::differences;
 use cairn_office::lottery::state::Proven;
 use cairn_office::table::{Reading, Table, TableError};
 use cairn_office::totals::is_total;
@@ -20,7 +22,7 @@ use csv::StringRecord;
 use maud::{Markup, html};
 use serde::{Deserialize, Serialize};
 
-use super::files::{Files, INNER, RETURNED};
+use super::files::{Files, INNER, RECEIPTS, RETURNED};
 use crate::error::DeskError;
 use crate::store::folder::{self, Upload, file_error};
 use crate::ui::form::Form;
@@ -116,6 +118,10 @@ pub struct List {
     pub invalid_lines: u64,
     /// Lines that only have to be confirmed.
     pub doubtful: Vec<u64>,
+    /// Registered rows that it contradicts: the line, if it has one, the serial, and what differs in both languages.
+    pub contradicted: Vec<(Option<u64>, u64, String, String)>,
+    /// Number of corrections of the roster when it was checked.
+    pub checked_after: usize,
     /// Lines that look like totals or notes, each with its text. `reading` says which are skipped.
     totals: Vec<(u64, String)>,
 }
@@ -375,11 +381,16 @@ impl List {
         }
     }
 
-    /// Checks every line, and keeps what is wrong.
-    pub fn check(mut self, files: &Files, lottery: &Proven) -> Result<Both, DeskError> {
+    /// Checks every line, compares the list with the rows that are registered, and keeps what is wrong.
+    pub async fn check(
+        mut self,
+        session: &Session,
+        files: &Files,
+        lottery: &Proven,
+    ) -> Result<Both, DeskError> {
         let tiers = lottery.rules()?.tiers.len();
         let checked = self.applicants(files).examine(lottery, MAX_PROBLEMS);
-        let (cohort, problems) = match checked {
+        let (cohort, mut problems) = match checked {
             Ok(checked) => checked,
             Err(failure) if matches!(failure.cause(), Some(Cause::Guessed(_))) => {
                 self.is_gb18030 = true;
@@ -387,6 +398,18 @@ impl List {
             }
             Err(failure) => return Err(failure.into()),
         };
+        self.contradicted.clear();
+        self.checked_after = lottery.state.corrections.len();
+        if problems.is_empty() && lottery.state.rows > 0 && files.has(RECEIPTS) {
+            let (applicants, receipts) = (self.applicants(files), files.path(RECEIPTS));
+            let found = differences(session, &lottery.id, &applicants, &cohort, &receipts).await?;
+            let rows = found.contradicted.into_iter().take(MAX_PROBLEMS);
+            self.contradicted = rows
+                .map(|(line, serial, what)| (line, serial, what.zh, what.en))
+                .collect();
+            problems = found.unchanged;
+        }
+        let is_valid = problems.is_empty() && self.contradicted.is_empty();
         self.invalid_lines = problems.count() as u64;
         self.doubtful = problems
             .causes()
@@ -401,7 +424,7 @@ impl List {
         self.problems = listed
             .map(|(line, what)| (*line, what.zh.clone(), what.en.clone()))
             .collect();
-        self.people = match problems.is_empty() {
+        self.people = match is_valid {
             true => cohort.len() as u64,
             false => 0,
         };
@@ -414,13 +437,13 @@ impl List {
         }
         self.write(files)?;
         let people = count(self.people);
-        Ok(match self.invalid_lines {
-            0 => Both::of(
+        Ok(match is_valid {
+            true => Both::of(
                 format!("名单没有问题，共 {people} 人。"),
                 format!("The list is valid: {people} people."),
             ),
             // The page shows them.
-            _ => Both::of("", ""),
+            false => Both::of("", ""),
         })
     }
 

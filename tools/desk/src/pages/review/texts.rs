@@ -1,0 +1,59 @@
+//! The texts of reviews.
+
+use crate::ui::messages::messages;
+
+messages! {
+    check_your_answers() "签名前请核对" "Check your answers";
+    nothing_is_signed_yet(name) "现在还没有签名。确认后，以{name}的名义签名。" "Nothing is signed yet. If you confirm, you sign as {name}.";
+    confirm_and_sign() "确认并签名" "Confirm and sign";
+    change_answers() "返回修改" "Go back and change them";
+    what_changes() "会发生什么" "What changes";
+    can_it_be_undone() "能否撤销" "Can it be undone?";
+    who_can_read() "谁能看到" "Who can read it";
+
+    // Whether it can be undone.
+    cannot_be_undone() "记入账本后不能撤销。" "Once it is recorded, it cannot be undone.";
+    undone_by_correction() "之后只能由公证处起草更正；没有公示期的摇号不能更正。" "Only a correction by the notary can change it, and only if the lottery has a notice period.";
+    removal_is_final() "移除的编号不能恢复。重新登记的人得到新编号。" "A removed number does not come back. Whoever is registered again gets a new one.";
+    undone_by_void() "不能撤销，只能由成员机构作废这一次摇号。" "It cannot be undone, unless the members void this attempt.";
+    undone_by_ruling() "不能撤回，只能由两家单位驳回。" "It cannot be withdrawn. Two offices can dismiss it.";
+    undone_by_replacement() "对方签名前可以撤回。之后更换房源须两家单位签名，并且通常要先经过申辩期。" "It can be withdrawn until the other office signs. Later, replacing a flat needs two offices, and usually a hearing.";
+    undone_by_order() "不能撤销。健康码的状态可以用新的赋码决定改变。" "It cannot be undone. A new order can change the status of the codes.";
+    undone_by_entry() "这条记录不能删除。要改回来，须再签一条新的记录。" "This entry stays. Changing it back needs a new entry, with its own signatures.";
+
+    // What steps of one click do.
+    effect_of_registration() "名单上的人各得到一个编号。账本上没有姓名和证件号。" "Everybody on the list gets a number. The ledger gets no names or identities.";
+    effect_of_digits() "这些数字参与决定结果。各单位随即开始提交随机数，名单不能再更正。" "These digits help to decide the result. Contributions begin, and the list can no longer be corrected.";
+    effect_of_contribution() "本单位提供一部分随机数，它参与决定结果。" "Your office adds its part of the random number, which helps to decide the result.";
+    effect_of_round() "这一期随机数记入账本，结果随之确定。" "The beacon's round is recorded, and that fixes the result.";
+    effect_of_results() "中签编号记入账本，任何人都能看到。" "The winning numbers are recorded, and anybody can read them.";
+    effect_of_certificate() "结果生效：中签者可以选房或领取，这一次摇号不能再作废。" "The result counts: winners can choose or redeem, and this attempt can no longer be voided.";
+    effect_of_promotion() "点击后立即生效：候补的人得到名额，原来的人不能再要回。" "It takes effect at once: those who wait get the prizes, and their former holders cannot get them back.";
+    effect_of_choice() "点击即签名，第二家单位签名后生效。" "A click signs it. It counts once the second office has signed.";
+    effect_of_redemption() "有效的领取码立即记为已领取，每个名额只能领一次。" "A valid code is recorded as redeemed at once. Each prize is redeemed only once.";
+    effect_of_going_on() "点“继续”即签名，办理剩下的部分。已批准的赋码决定随即改变健康码。" "\"Go on\" signs what is left to do. An approved order then changes its codes.";
+
+    // Lotteries.
+    with_name(number, name) "{number}（{name}）" "{number} ({name})";
+    gets_unit(who, unit) "{who}得到 {unit}，别人不能再选这一套。" "{who} gets {unit}, which nobody else can choose then.";
+    is_passed_over(who) "{who}记为未到场。名额保留，之后可以补选。" "{who} is recorded as absent, keeps the prize, and can choose later.";
+    loses_place(who) "{who}永久失去名额。有候补的，由候补递补。" "{who} loses the prize for good. It goes to the waiting list, if there is one.";
+    see_renunciation() "书面放弃不能撤销。请亲眼看到本人签字的放弃书，再签名。" "A renunciation cannot be undone. Sign only if you have seen the paper that the winner signed.";
+    signed_renunciation() "本人签字的放弃书" "The signed renunciation";
+    objects_to(who) "记录针对{who}的异议" "Record an objection against {who}";
+    objection_needs_ruling() "当事人可以申辩。作出处理决定之前，公证处不能确认结果。" "Those concerned can answer. Until there is a ruling, the result cannot be certified.";
+    certifies(winners) "确认结果：中签者 {winners}" "Certify the result, with {winners} as winners";
+    result_is_published(winners) "结果已经公布：中签者 {winners}。作废后他们全部失去名额。这是在知道结果之后重摇，每位申请人都会看到。" "The result is published, with {winners} as winners. They all lose their prizes. This repeats a draw whose result is known, and every applicant will read that.";
+    result_is_known() "这一次的结果已经可以算出，可能已经有人知道。作废就是放弃一个已知的结果，每位申请人都会看到。" "The result of this attempt can be computed, and somebody may know it. This void discards a known result, and every applicant will read that.";
+    attempt_ends() "这一次摇号无效，它的结果不算数。" "This attempt does not count, and neither does its result.";
+    lottery_opens() "摇号开设，登记单位可以开始登记。" "The lottery is opened, and the registrar can begin.";
+    lacks_notice_period() "没有公示期：名单一旦锁定，发现错误也不能更正。" "There is no notice period: once the list is locked, no mistake in it can be corrected.";
+    lacks_waiting_list() "没有候补名额：有人放弃或被取消资格时，房源无人递补。" "There is no waiting list: if a winner renounces or is disqualified, nobody can move up.";
+
+    // Health codes.
+    corrects_to(number, status) "更正赋码决定：把 {number} 个健康码改为：{status}" "Correct an order, and set {number} health codes to: {status}";
+    why_corrected() "更正的原因" "Why it is corrected";
+    no_granted_appeal() "账本上没有针对它的申诉成立" "no appeal against it was granted on the ledger";
+    reason_of_corrected() "理由（沿用原决定）" "Reason, as in the corrected order";
+    appeal_named(number) "申诉 {number}" "Appeal {number}";
+}
