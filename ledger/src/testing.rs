@@ -242,7 +242,7 @@ impl StateRead for Watched<'_> {
 pub struct Ledger {
     pub chain: Chain,
     pub state: MemoryState,
-    /// As on a node, what one block leaves cache the next one does not read.
+    /// As on a node, the next block does not read from the state what this one has cached.
     pub cache: Arc<MapCache>,
     pub rosters: Arc<RosterTagCache>,
     pub now: u64,

@@ -99,6 +99,8 @@ fn nor_with_what_is_accepted() {
     let key = map::map_key(NAMESPACE, &public(NOTARY));
     let key = keyspace::key(keyspace::MAP_VALUE, &[key.as_bytes()]);
     ledger.state.commit(vec![(key, canonical::encode(&full))]);
+    // The cache still has the value that the map's root covers.
+    ledger.cache = map::MapCache::new(0).into();
     let applied = ledger.block(vec![ledger.evidence(2)]);
     assert_eq!((applied.outcomes.len(), applied.dropped.len()), (0, 1));
 }
