@@ -205,10 +205,9 @@ impl Rounds {
         let (folder, began) = (self.scene.layout.lottery("backup"), Instant::now());
         let id = *rng.pick(&cluster.ids()).context("no members")?;
         fs::create_dir(&folder)?;
-        cluster.run_ok(id, "backup", &args!["--to", folder]).await?;
-        cluster
-            .run_ok(id, "backups", &args!["--from", folder, "--verify"])
-            .await?;
+        let (to, from) = (args!["--to", folder], args!["--from", folder, "--verify"]);
+        cluster.run_ok(id, "backup", &to).await?;
+        cluster.run_ok(id, "backups", &from).await?;
         self.scene
             .steps
             .done_since("backup", format!("of node {id}, verified"), began);
