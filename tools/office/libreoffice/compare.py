@@ -66,7 +66,7 @@ def told(cell: Any) -> str:
 
 def cell(ours: Any, theirs: Any) -> str | None:
     """How a cell compares. None: it differs, and not on purpose."""
-    our_words, their_words = ([] if it is None else it["text"].split() for it in (ours, theirs))
+    our_words, their_words = (("" if it is None else str(it["text"])).split() for it in (ours, theirs))
     if ours is not None and ours["is_asked"]:
         return "asked about"
     if ours is not None and ours["is_copy"] and not their_words:

@@ -31,7 +31,7 @@ fn the_counter_hands_over_once_and_only_to_a_winner_with_a_fresh_code_for_this_s
     folder_in("zh", &live, &[&key_file(&live, SHOP)]);
     let desk = Desk::start(&live, &live.node.url);
     let (page, counter) = (format!("/lottery/{id}"), format!("/lottery/{id}/counter"));
-    assert_eq!(lines(&desk.get("/"), "tasks"), [page.clone()]);
+    assert_eq!(lines(&desk.get("/"), "tasks"), [&page[..]]);
     assert!(!desk.get(&page).contains("data-final"));
 
     let code = |serial: u64, shop: u8, age_ms: u64| {
