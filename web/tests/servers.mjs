@@ -82,7 +82,7 @@ export function city(node) {
 /** Any web server with the page's files, whose `nodes.json` names these nodes. */
 export function files(chain_id, nodes) {
   return serve((asked, answer) => {
-    const name = asked.url.slice(1) || "index.html";
+    const name = asked.url.split("?")[0].slice(1) || "index.html";
     if (name === "nodes.json") return answer.end(JSON.stringify({ chain_id, nodes }));
     if (!/^[\w.]+$/.test(name) || !existsSync(`dist/${name}`)) return answer.writeHead(404).end();
     answer.writeHead(200, { "content-type": KINDS[extname(name)] ?? "text/plain" }).end(readFileSync(`dist/${name}`));
