@@ -212,7 +212,7 @@ test("an office signs with a key in a token, and reads what is wrong with the to
   await office.page.getByText("已记入账本，第").waitFor();
 });
 
-test("every kind of entry has a form in both languages", async (t) => {
+test("every kind of entry has a form in both languages", async () => {
   const office = world.members[0];
   await office.go("/entries");
   const kinds = await office.page.locator("ul.lines a").evaluateAll((links) => links.map((link) => link.getAttribute("href")));
@@ -231,8 +231,7 @@ test("every kind of entry has a form in both languages", async (t) => {
         for (const part of parts) part.classList.add("current");
         return Math.max(...(parts.length ? parts : [all]).map((part) => part.offsetHeight));
       });
-      // A nested message is not split into steps yet, so some forms are still longer than two screens.
-      if (!(longest <= 2 * 768)) t.diagnostic(`${kind} has a step of ${longest} pixels`);
+      assert.ok(longest <= 2 * 768, `${kind} has a step of ${longest} pixels`);
       await form.evaluate((all) => all.querySelectorAll(".part").forEach((part) => part.classList.remove("part")));
       for (const input of await inputs.all()) await input.fill((await input.getAttribute("type")) === "number" ? "1" : "ab".repeat(32));
       for (const select of await form.locator("select:not([name$=unit])").all()) await select.selectOption({ index: -1 + (await select.locator("option").count()) });

@@ -21,6 +21,8 @@ use crate::ui::widgets::{self, Need};
 
 /// The names of all inputs for a body begin with this.
 pub const BODY: &str = "body";
+/// More would make a step longer than two screens.
+const FIELDS_IN_A_STEP: usize = 6;
 /// The spelling of the default value of an enum.
 const UNSPECIFIED: &str = "UNSPECIFIED";
 
@@ -40,8 +42,38 @@ impl Inputs<'_> {
         self.some(schema, schema.fields, path)
     }
 
+    /// The same inputs in short steps, each with its title. A nested message has steps of its own.
+    pub fn steps(&self, schema: &Schema, path: &str) -> Vec<(String, Markup)> {
+        let is_plain = |field: &Field| !matches!(field.kind, Kind::Message(_));
+        let runs = schema.fields.chunk_by(|a, b| is_plain(a) && is_plain(b));
+        let mut steps = Vec::new();
+        for fields in runs.flat_map(|run| run.chunks(FIELDS_IN_A_STEP)) {
+            match fields {
+                [
+                    field @ Field {
+                        kind: Kind::Message(inner),
+                        repeated: false,
+                        ..
+                    },
+                ] => {
+                    let (title, path) = (
+                        field_label(self.msg, field),
+                        format!("{path}.{}", field.name),
+                    );
+                    let nested = self.steps(inner, &path).into_iter();
+                    steps.extend(nested.map(|(own, inputs)| match own.is_empty() {
+                        true => (title.to_string(), inputs),
+                        false => (own, inputs),
+                    }));
+                }
+                _ => steps.push((String::new(), self.some(schema, fields, path))),
+            }
+        }
+        steps
+    }
+
     /// The inputs for some of its fields.
-    pub fn some(&self, schema: &Schema, fields: &[Field], path: &str) -> Markup {
+    fn some(&self, schema: &Schema, fields: &[Field], path: &str) -> Markup {
         html! {
             @for field in fields {
                 (self.field(field, schema.mark(field), &format!("{path}.{}", field.name)))

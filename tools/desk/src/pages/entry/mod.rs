@@ -43,9 +43,6 @@ const ON_LOTTERY_PAGE: [EntryKind; 7] = [
     EntryKind::LotteryVoid,
 ];
 
-/// So many fields fit on about one screen.
-const FIELDS_IN_A_STEP: usize = 6;
-
 /// All kinds that have no better place.
 pub async fn list(State(desk): State<Arc<Desk>>) -> Response {
     let reply = async {
@@ -104,9 +101,7 @@ pub async fn new_form(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -
             offices: &offices,
             lotteries: &lotteries,
         };
-        let parts = schema.fields.chunks(FIELDS_IN_A_STEP);
-        let steps =
-            Vec::from_iter(parts.map(|fields| (String::new(), inputs.some(schema, fields, BODY))));
+        let steps = inputs.steps(schema, BODY);
         let last = html! {
             (visibility::input(msg, kind))
             @if own.len() > 1 {
