@@ -175,7 +175,7 @@ class Desk(FrontEnd):
         return found[0]
 
     def post(self, page: str, address: str, typed: dict) -> str:
-        """Sends a form of a page. Returns the address of the next page."""
+        """Sends a form of a page, and confirms its answers. Returns the address of the next page."""
         body, boundary = b"", os.urandom(16).hex()
         for name, value in {**Forms(self.get(page)).found[address], **typed}.items():
             file = f'; filename="{value.name}"' if isinstance(value, Path) else ""
@@ -184,7 +184,9 @@ class Desk(FrontEnd):
         kind = {"Content-Type": f"multipart/form-data; boundary={boundary}"}
         headers, content = self.ask("POST", address, body + f"--{boundary}--\r\n".encode(), kind)
         assert "Location" in headers, re.sub(r"<.*?>", " ", content)
-        return headers["Location"]
+        if (next_page := headers["Location"]).startswith("/check/"):
+            return self.post(next_page, address, {})
+        return next_page
 
     def download(self, draft_page: str) -> Path:
         (self.folder / "entry.draft").write_text(self.get(f"{draft_page}/file"))

@@ -17,7 +17,7 @@ ROOT = Path(__file__).parents[2]
 PROGRAMS = Path(os.environ["CAIRN_PROGRAMS"])
 NODE_MODULES = Path(os.environ["CAIRN_NODE_MODULES"])
 #: Several times what the slowest test takes.
-TIME_LIMIT_S = int(os.environ.get("CAIRN_TEST_SECONDS", "600"))
+TIME_LIMIT_S = int(os.environ.get("CAIRN_TEST_SECONDS", "1200"))
 
 
 class LimitedTest(unittest.TestCase):

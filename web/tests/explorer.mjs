@@ -128,7 +128,7 @@ export function explorer(world) {
   });
 
   test("a body that a node has changed is not shown", async (t) => {
-    const page = await visit(t, `${first()}/#/log`);
+    const page = await visit(t, `${first()}/#/check`);
     await page.route("**/GetEntry", async (route) => {
       const response = await route.fetch();
       const body = await response.body();

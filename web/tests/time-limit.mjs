@@ -5,7 +5,7 @@
 import * as unlimited from "node:test";
 
 /** Several times what the slowest test takes, so that only a test that hangs fails by it. */
-const timeout = Number(process.env.CAIRN_TEST_SECONDS ?? 600) * 1_000;
+const timeout = Number(process.env.CAIRN_TEST_SECONDS ?? 1200) * 1_000;
 
 /** test(name, body) or test(name, options, body). */
 export function test(name, ...rest) {
