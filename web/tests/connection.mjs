@@ -247,11 +247,14 @@ export function connection(world) {
 
   test("a lottery and its applicants name the organiser's other draw that is not certified", async () => {
     const other = await world.net.lottery({ title: "Abandoned", closed: true }, "publish");
+    const chosen = await world.net.lottery({ title: "Chosen", closed: true }, "publish");
+    const deed = ["--notary-key", `${world.net.folder}/keys/author-1.key`, "--document", world.net.write("deed.txt", "Chosen")];
+    await world.net.cairn("lottery", "certify", chosen, ...deed, "--wait");
     const context = await phone();
-    const page = await open(context, `${first()}/#/lottery/${world.lottery}`);
+    const page = await open(context, `${first()}/#/lottery/${chosen}`);
     const link = `a[href="#/lottery/${other}"]`;
     await page.locator(`.others ${link}`).getByText("Abandoned").waitFor();
-    await page.fill("#serial", String(world.winner + 1));
+    await page.fill("#serial", "1");
     await page.keyboard.press("Enter");
     await page.locator(`.search .result ${link}`).waitFor();
     await page.goto(`${first()}/#/lottery/${other}`);

@@ -477,8 +477,10 @@ fn the_reference_lists_every_setting_metric_and_reason() {
         "{gauges:?} {labelled:?}"
     );
     for gauge in gauges.into_iter().chain(labelled) {
-        let name = gauge.replace("rpc_calls", "rpc_calls_total");
-        must("metric", &format!("cairn_{name}"));
+        let name = format!("cairn_{gauge}");
+        if !listed.contains(&*format!("{name}_total")) {
+            must("metric", &name);
+        }
     }
     let (_, logs) = operations.split_once("## Logs").unwrap();
     let (logs, _) = logs.split_once("\n## ").unwrap();
