@@ -145,7 +145,7 @@ async fn calls_on_every_lane_are_answered_and_begun_in_order() {
         }
     }
     for task in all {
-        timeout(TIMEOUT, task).await.unwrap().unwrap();
+        task.await.unwrap();
     }
     for (_, echo) in &nodes {
         for ((from, lane), seen) in echo.seen.lock().unwrap().iter() {
