@@ -21,8 +21,8 @@ use cairn_proto::v1;
 use cairn_storage::{DatabaseVersions, DiskError, SnapshotFile, StateStore};
 use openraft::storage::Snapshot;
 use prost::Message as _;
-use tokio::task::JoinHandle;
 use tokio::time::Instant;
+use tokio_util::task::AbortOnDropHandle;
 
 use crate::apply::applier::Applier;
 use crate::cosign::Cosigner;
@@ -30,7 +30,7 @@ use crate::peers::message_checks::MessageChecks;
 use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_nodes};
 use crate::raft::follower::Follower;
 use crate::raft::handle::{RaftHandle, read_state};
-use crate::raft::snapshot_transfer::{Answer, Request};
+use crate::raft::snapshot_transfer::{Answer, Request, cancellable};
 use crate::snapshot::{Checked, RaftSnapshot, SnapshotData, verify};
 use crate::threads::{Io, run_blocking};
 use crate::types::{SnapshotMeta, StoredMembership, Vote, place_of, to_bytes};
@@ -78,7 +78,7 @@ struct Incoming {
     /// The position of the next byte.
     file: usize,
     offset: u64,
-    checking: Option<JoinHandle<io::Result<()>>>,
+    checking: Option<AbortOnDropHandle<io::Result<()>>>,
 }
 
 impl Incoming {
@@ -359,21 +359,16 @@ impl Receiver {
         Ok(Answer::Done)
     }
 
-    fn check(&self, now: &Incoming) -> Result<JoinHandle<io::Result<()>>, String> {
+    fn check(&self, now: &Incoming) -> Result<AbortOnDropHandle<io::Result<()>>, String> {
         let certified = self.certify(now.from, &now.certificate)?;
         let (versions, chain) = (self.versions.clone(), self.chain.clone());
         let (store, meta) = (self.store.clone(), now.meta.clone());
-        let work = move || {
-            let disk = versions.received().map_err(io::Error::other)?;
-            verify::check(&chain, &disk, &certified, &meta, &store)
-        };
-        Ok(match self.io {
-            Io::Threads => tokio::task::spawn_blocking(work),
-            Io::Simulated { .. } => {
-                let done = work();
-                tokio::spawn(async move { done })
-            }
-        })
+        let work = move |disk| verify::check(&chain, &disk, &certified, &meta, &store);
+        Ok(cancellable::spawn(
+            self.io,
+            move || versions.received(),
+            work,
+        ))
     }
 }
 
