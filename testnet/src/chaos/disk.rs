@@ -8,21 +8,24 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
+use rustix::fs::{FallocateFlags, fallocate};
+use rustix::io::Errno;
 
 use super::net::{needs, run};
 
-/// How much room there is on it at first beside what a node brings, and how large it is after it has
-/// grown. RocksDB reserves 54 MiB for the two logs and manifests. With less, one of them gets no space at all.
-const ROOM_MIB: u64 = 64;
-const GROWN_MIB: u64 = 1_024;
+/// The free space beside what a node brings. RocksDB reserves 54 MiB for the two logs and manifests.
+/// With less, one of them gets no space at all.
+const ROOM_BYTES: u64 = 60 << 20;
+/// About so much more is taken by a file that is deleted to make space.
+const BALLAST_BYTES: u64 = 512 << 20;
+const BALLAST_FILE: &str = "ballast";
 
 /// A mounted disk.
 #[derive(Debug)]
 pub struct SmallDisk {
     at: PathBuf,
-    mib: u64,
-    /// The file behind the loop device; none: a file system in memory.
-    image: Option<PathBuf>,
+    /// Its file system, for people.
+    pub kind: &'static str,
 }
 
 /// Fails, and says what to do, where nothing can be mounted.
@@ -31,8 +34,6 @@ pub fn available() -> anyhow::Result<()> {
         ("mount", "mount"),
         ("umount", "mount"),
         ("mkfs.ext4", "e2fsprogs"),
-        ("e2fsck", "e2fsprogs"),
-        ("resize2fs", "e2fsprogs"),
     ];
     needs("--full-disk", &programs)
 }
@@ -41,32 +42,36 @@ impl SmallDisk {
     /// Mounts an empty disk over the folder `at`, with little room beside the `bytes` that will be
     /// copied there. `image`: a file that may be made.
     pub fn mount(at: &Path, image: &Path, bytes: u64) -> anyhow::Result<SmallDisk> {
-        let mib = ROOM_MIB + bytes.div_ceil(1 << 20);
-        let by_loop = mount_loop(at, image, mib);
-        let disk = match by_loop {
-            Ok(()) => SmallDisk {
-                at: at.to_owned(),
-                mib,
-                image: Some(image.to_owned()),
-            },
-            Err(no_loop) => {
-                let size = format!("size={mib}m");
-                let args = ["-t", "tmpfs", "-o", &size, "cairn-chaos", text(at)?];
-                if let Err(no_tmpfs) = run("mount", &args, "") {
-                    bail!(
-                        "cannot run here: no disk can be mounted: {no_loop:#}; {no_tmpfs:#}; \
-                         a container needs CAP_SYS_ADMIN and /dev/loop*"
-                    );
-                }
-                SmallDisk {
-                    at: at.to_owned(),
-                    mib,
-                    image: None,
-                }
+        let size = bytes + ROOM_BYTES + BALLAST_BYTES;
+        let mut kind = "ext4 on a loop device";
+        if let Err(no_loop) = mount_loop(at, image, size) {
+            kind = "tmpfs";
+            let size = format!("size={size}");
+            let args = ["-t", kind, "-o", &size, "cairn-chaos", text(at)?];
+            if let Err(no_tmpfs) = run("mount", &args, "") {
+                bail!(
+                    "cannot run here: no disk can be mounted: {no_loop:#}; {no_tmpfs:#}; \
+                     a container needs CAP_SYS_ADMIN and /dev/loop*"
+                );
             }
-        };
-        fs::set_permissions(at, Permissions::from_mode(0o700))?;
+        }
+        let at = at.to_owned();
+        let disk = SmallDisk { at, kind };
+        fs::set_permissions(&disk.at, Permissions::from_mode(0o700))?;
+        disk.leave_free(bytes + ROOM_BYTES)?;
         Ok(disk)
+    }
+
+    /// Takes all free space but `bytes`, as another program would.
+    pub fn leave_free(&self, bytes: u64) -> anyhow::Result<()> {
+        let path = self.at.join(BALLAST_FILE);
+        let ballast = File::options().create(true).append(true).open(path)?;
+        let end = ballast.metadata()?.len();
+        let length = self.free()?.saturating_sub(bytes).max(1);
+        match fallocate(ballast, FallocateFlags::empty(), end, length) {
+            Ok(()) | Err(Errno::NOSPC) => Ok(()),
+            Err(error) => Err(error.into()),
+        }
     }
 
     /// Whether it is mounted there.
@@ -74,32 +79,9 @@ impl SmallDisk {
         self.at == folder
     }
 
-    /// Its size and type, for people.
-    pub fn kind(&self) -> String {
-        let how = match self.image {
-            Some(_) => "ext4 on a loop device",
-            None => "tmpfs",
-        };
-        format!("{} MiB, {how}", self.mib)
-    }
-
-    /// Gives it much more space. Nobody uses it meanwhile.
-    pub fn grow(&self) -> anyhow::Result<()> {
-        let at = text(&self.at)?;
-        let Some(image) = &self.image else {
-            let size = format!("remount,size={GROWN_MIB}m");
-            return run("mount", &["-o", &size, at], "");
-        };
-        // Growing it while it is mounted is forbidden in some containers.
-        run("umount", &[at], "")?;
-        File::options()
-            .write(true)
-            .open(image)?
-            .set_len(GROWN_MIB << 20)?;
-        let image = text(image)?;
-        run("e2fsck", &["-f", "-p", image], "")?;
-        run("resize2fs", &[image], "")?;
-        run("mount", &["-o", "loop", image, at], "")
+    /// Makes space as an operator would: by deleting a file, while the node runs.
+    pub fn make_space(&self) -> anyhow::Result<()> {
+        Ok(fs::remove_file(self.at.join(BALLAST_FILE))?)
     }
 
     /// Bytes that are free for files.
@@ -128,8 +110,8 @@ pub fn sweep(root: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn mount_loop(at: &Path, image: &Path, mib: u64) -> anyhow::Result<()> {
-    File::create(image)?.set_len(mib << 20)?;
+fn mount_loop(at: &Path, image: &Path, bytes: u64) -> anyhow::Result<()> {
+    File::create(image)?.set_len(bytes)?;
     // Nothing is set aside for root, who may run the node.
     run("mkfs.ext4", &["-q", "-F", "-m", "0", text(image)?], "")?;
     run("mount", &["-o", "loop", text(image)?, text(at)?], "")

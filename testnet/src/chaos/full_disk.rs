@@ -1,8 +1,8 @@
 //! Fills up the disk of a follower and then of the leader, under load.
 //!
 //! The node must report that its disk is full, and stop or take no part in consensus. What it still
-//! answers must be true, and it must accept no entries, while the others continue. Without space,
-//! it may refuse to start or start and answer correctly; with space, it must recover completely.
+//! answers must be true, and it must accept no entries, while the others continue. Started
+//! without space, it must wait or answer correctly. With space, it must recover without a command.
 
 use std::fmt;
 use std::fs;
@@ -17,7 +17,7 @@ use tokio::time::sleep;
 
 use super::disk::SmallDisk;
 use super::examine::{Expected, Outcome, examine};
-use crate::harness::cluster::Cluster;
+use crate::harness::cluster::{Cluster, SERVING};
 use crate::harness::layout::{Layout, bytes_below, copy_folder};
 use crate::steps::thousands;
 use crate::workload::client::Client;
@@ -45,6 +45,8 @@ const SETTLE_TIME: Duration = Duration::from_secs(1);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// How the system and a node report a full disk.
 const DISK_FULL_MESSAGES: [&str; 2] = ["no space", "disk is full"];
+/// What a node logs when it waits for space.
+const WAITS: &str = "resumes automatically";
 
 /// What a node did when its disk was full.
 #[derive(Debug)]
@@ -85,7 +87,7 @@ pub async fn run(
 
     cluster.stop(victim).await?;
     let disk = move_to_small_disk(layout, victim)?;
-    eprintln!("  node {victim}, the {role}: {}", disk.kind());
+    eprintln!("  node {victim}, the {role}: {}", disk.kind);
     disks.push(disk);
     let disk = disks.last().context("no disk")?;
     cluster.start(victim).await?;
@@ -147,15 +149,21 @@ pub async fn run(
         let code = cluster.stop(victim).await?;
         println!("  while it was full: {asked:?}; writes rejected; SIGTERM: exit code {code:?}");
     }
+    // A node that stops frees what RocksDB had reserved, which is mostly enough to start again.
+    if leads {
+        disk.leave_free(0)?;
+    }
     let again = start_full(cluster, client, oracle, pair).await?;
     println!("  started while it is full: {again}");
 
-    disk.grow()?;
+    disk.make_space()?;
     let began = Instant::now();
-    cluster.start(victim).await?;
+    client
+        .certified(&others, rng, oracle, CERTIFY_TIMEOUT)
+        .await?;
     cluster.node_caught_up(victim, oracle.height()).await?;
     println!(
-        "  with space again it had everything {:.1} s after its start",
+        "  it had everything {:.1} s after space was freed",
         began.elapsed().as_secs_f64()
     );
     Ok(())
@@ -325,7 +333,7 @@ async fn rejects(
     }
 }
 
-/// Starts the node without space: it says so, or what it says is true.
+/// Starts the node without space, and leaves it running: it waits, or what it says is true.
 async fn start_full(
     cluster: &mut Cluster,
     client: &Client,
@@ -334,15 +342,16 @@ async fn start_full(
 ) -> anyhow::Result<String> {
     let victim = pair.victim;
     cluster.spawn(victim)?;
-    if let Some(status) = cluster.wait_for_start(victim).await? {
-        let log = cluster.log_since_start(victim)?;
-        ensure!(status.code() == Some(1), "it ended with {status}:\n{log}");
-        let last = log.lines().last().unwrap_or_default();
-        return Ok(format!("it rejects: {last}"));
+    let ended = cluster.wait_for_log(victim, &[SERVING, WAITS]).await?;
+    let log = cluster.log_since_start(victim)?;
+    if let Some(status) = ended {
+        bail!("node {victim} ended with {status}, and did not wait for space:\n{log}");
+    }
+    if !log.contains(SERVING) {
+        return Ok("it waits for space".to_owned());
     }
     let asked = ask(cluster, client, oracle, pair).await?;
-    let code = cluster.stop(victim).await?;
-    Ok(format!("it serves, {asked:?}; SIGTERM: exit code {code:?}"))
+    Ok(format!("it serves, {asked:?}"))
 }
 
 #[cfg(test)]

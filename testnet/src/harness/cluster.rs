@@ -35,7 +35,7 @@ pub(super) const REPLICA_IDS: u64 = 100;
 /// Each needs a certificate that all members list.
 pub(crate) const MAX_REPLICAS: u64 = 8;
 /// What a node of any version logs once it serves.
-const SERVING: &str = "serving grpc=";
+pub(crate) const SERVING: &str = "serving grpc=";
 /// The memory budget of each node, unless the environment has another one.
 const MEMORY_MIB: &str = "1024";
 const MEMORY_VARIABLE: &str = "CAIRN_MEMORY_MIB";
@@ -288,8 +288,18 @@ impl Cluster {
         &mut self,
         raft_id: u64,
     ) -> anyhow::Result<Option<ExitStatus>> {
+        self.wait_for_log(raft_id, &[SERVING]).await
+    }
+
+    /// Waits until a node that starts has logged one of the `texts`, or has ended.
+    pub(crate) async fn wait_for_log(
+        &mut self,
+        raft_id: u64,
+        texts: &[&str],
+    ) -> anyhow::Result<Option<ExitStatus>> {
         let began = Instant::now();
-        while !self.log_since_start(raft_id)?.contains(SERVING) {
+        let is_logged = |log: String| texts.iter().any(|text| log.contains(text));
+        while !is_logged(self.log_since_start(raft_id)?) {
             if let Some(status) = self.take_exit_status(raft_id)? {
                 return Ok(Some(status));
             }
@@ -373,6 +383,16 @@ impl Cluster {
 
     /// Waits until one node has a certified checkpoint at `height` or later, and knows a leader.
     pub(crate) async fn node_caught_up(&self, raft_id: u64, height: u64) -> anyhow::Result<()> {
+        self.node_caught_up_within(raft_id, height, TIMEOUT).await
+    }
+
+    /// The same with a longer `timeout`, for a node that has to copy a large ledger.
+    pub(crate) async fn node_caught_up_within(
+        &self,
+        raft_id: u64,
+        height: u64,
+        timeout: Duration,
+    ) -> anyhow::Result<()> {
         let admin = &self.node(raft_id)?.admin;
         let began = Instant::now();
         loop {
@@ -383,10 +403,10 @@ impl Cluster {
             if ready {
                 return Ok(());
             }
-            if began.elapsed() > TIMEOUT {
+            if began.elapsed() > timeout {
                 bail!(
                     "node {raft_id} has no certified checkpoint at height {height} after \
-                     {TIMEOUT:?}: {status:?}{}",
+                     {timeout:?}: {status:?}{}",
                     self.log_tail(raft_id)
                 );
             }
@@ -528,7 +548,7 @@ impl Cluster {
         )
     }
 
-    pub(super) fn log_tail(&self, raft_id: u64) -> String {
+    pub(crate) fn log_tail(&self, raft_id: u64) -> String {
         let text = self.log(raft_id);
         let lines: Vec<_> = text.lines().collect();
         let from = lines.len().saturating_sub(QUOTED_LINES);

@@ -51,7 +51,10 @@ pub(super) async fn run(
     let monitor = Monitor::start(&programs, &scene)?;
 
     let document = layout.genesis();
-    scene.cairn.run(scene.commands.evidence(&document)).await?;
+    let recorded = scene.cairn.run(scene.commands.evidence(&document)).await?;
+    // A replica answers for its newest certificate, which can be older than the entry.
+    let height = recorded["height"].as_u64().context("no height")?;
+    cluster.replica_caught_up(replica, height, TIMEOUT).await?;
     let mut read = args!["evidence", "show", "--file", document];
     read.extend(args!["--replica", cluster.replica_url(replica)]);
     let (reader, mut reads) = (scene.cairn.clone(), 0);

@@ -4,11 +4,12 @@ use std::ffi::OsString;
 use std::fs;
 use std::time::Instant;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, ensure};
 use cairn_ledger::hash;
 use cairn_ledger::policy::default_threshold;
 
 use super::resources::check_memory;
+use crate::chaos::TIMEOUT;
 use crate::harness::cairn::{Field, args};
 use crate::harness::cluster::{self, Cluster};
 use crate::harness::layout::Layout;
@@ -26,6 +27,7 @@ const BEACON_MARGIN_MS: u64 = 8_000;
 
 pub(super) struct Rounds {
     pub(super) done: u32,
+    began: Instant,
     scene: Scene,
     programs: Programs,
     /// The memory budget of a node.
@@ -36,6 +38,7 @@ impl Rounds {
     pub(super) fn new(scene: Scene, programs: Programs, budget_bytes: u64) -> Rounds {
         Rounds {
             done: 0,
+            began: Instant::now(),
             scene,
             programs,
             budget_bytes,
@@ -130,7 +133,9 @@ impl Rounds {
         let mut guest = Cluster::new(&layout, &self.programs.node, plan, Some(ports))?;
         guest.kill_on_drop();
         guest.start(id).await?;
-        guest.caught_up(height).await?;
+        // It verifies the whole ledger, which grows with the time.
+        let timeout = TIMEOUT + self.began.elapsed();
+        guest.node_caught_up_within(id, height, timeout).await?;
         self.scene
             .steps
             .done_since("member added", format!("node {id}"), began);
@@ -142,7 +147,12 @@ impl Rounds {
         let remove = args!["--remove", id.to_string()];
         self.change_members(remove, self.scene.plan.nodes.len())
             .await?;
-        guest.stop_all().await?;
+        let code = guest.stop(id).await?;
+        ensure!(
+            code == Some(0),
+            "node {id} did not stop cleanly{}",
+            guest.log_tail(id)
+        );
         self.scene
             .steps
             .done_since("member removed", format!("node {id}"), began);
