@@ -26,6 +26,8 @@ use crate::harness::programs::Programs;
 use crate::harness::signals::interrupted;
 
 const NODES: usize = 3;
+/// So many entries stay within an author's hourly quota.
+const ENTRIES_PER_AUTHOR: u32 = 1_000_000;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -76,13 +78,9 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
 
 async fn compare(layout: &Layout, programs: &Programs, options: &Options) -> anyhow::Result<()> {
     if let Some(entries) = options.grow {
-        return growth::run(
-            layout,
-            programs,
-            &Authors::new(options.authors),
-            entries as usize,
-        )
-        .await;
+        let needed = u8::try_from(entries.div_ceil(ENTRIES_PER_AUTHOR))?;
+        let authors = Authors::new(options.authors.max(needed));
+        return growth::run(layout, programs, &authors, entries as usize).await;
     }
     let time = Duration::from_secs(options.seconds);
     let limit = limit(layout.root(), time.min(Duration::from_secs(2))).await?;
