@@ -152,6 +152,7 @@ struct AllowList {
     former: BTreeMap<PeerId, AbortOnDrop>,
 }
 
+type AbortOnDrop = tokio_util::task::AbortOnDropHandle<()>;
 type SharedAllowList = Arc<RwLock<AllowList>>;
 
 fn read(allow_list: &SharedAllowList) -> RwLockReadGuard<'_, AllowList> {
@@ -278,7 +279,7 @@ impl Peers {
                     runtime.spawn(dialer::keep_expected(link.clone(), addresses.clone())),
                     runtime.spawn(dialer::keep_dialled(link.clone(), addresses.clone(), first)),
                 ];
-                peer.dialled = Some((addresses, tasks.map(AbortOnDrop)));
+                peer.dialled = Some((addresses, tasks.map(AbortOnDrop::new)));
             }
         }
     }
@@ -295,7 +296,7 @@ impl Peers {
             let link = self.transport.add(peer).await;
             let protocol = notice::protocol(&self.chain_prefix);
             let task = notice::send(self.control.clone(), protocol, link, notice.clone());
-            let task = AbortOnDrop(tokio::spawn(task));
+            let task = AbortOnDrop::new(tokio::spawn(task));
             write(&self.allow_list).former.insert(peer, task);
         }
     }
@@ -326,7 +327,7 @@ impl Peers {
         for lane in LANES {
             let (queue, drain) = LaneQueue::new(lane, raft_id);
             lanes.insert(lane, queue);
-            tasks.push(AbortOnDrop(tokio::spawn(keep_open(LaneTask {
+            tasks.push(AbortOnDrop::new(tokio::spawn(keep_open(LaneTask {
                 control: self.control.clone(),
                 link: link.clone(),
                 peer: (raft_id, peer_id),
@@ -444,7 +445,7 @@ async fn accept(
                 tracing::debug!(peer = from, ?lane, %error, "inbound stream ended");
             }
         });
-        serving.insert(from, AbortOnDrop(task));
+        serving.insert(from, AbortOnDrop::new(task));
     }
 }
 
@@ -453,15 +454,6 @@ fn member_link(allow_list: &SharedAllowList, peer: &PeerId) -> Option<(u64, Arc<
     let allow_list = read(allow_list);
     let raft_id = allow_list.gate.raft_id(peer)?;
     Some((raft_id, allow_list.peers.get(&raft_id)?.link.clone()))
-}
-
-/// A task that is aborted when this is dropped.
-struct AbortOnDrop(JoinHandle<()>);
-
-impl Drop for AbortOnDrop {
-    fn drop(&mut self) {
-        self.0.abort();
-    }
 }
 
 #[cfg(test)]

@@ -502,7 +502,7 @@ async fn two_nodes_with_one_key_are_named_and_do_not_throw_each_other_out_withou
     let began = Instant::now();
     let talking = twins.iter().map(|node| {
         let node = node.clone();
-        AbortOnDrop(tokio::spawn(async move {
+        AbortOnDrop::new(tokio::spawn(async move {
             loop {
                 let hello = Bytes::from_static(&[0; 8]);
                 let _ = node.call(second.into(), Lane::Control, hello).await;

@@ -1,6 +1,8 @@
 //! An attacker with a member's network key cannot stop the ledger.
 
 use std::collections::BTreeSet;
+use std::io;
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -11,7 +13,8 @@ use cairn_sim::tampering;
 use futures::{AsyncReadExt, AsyncWriteExt, StreamExt};
 use libp2p::swarm::SwarmEvent;
 use libp2p::swarm::dial_opts::DialOpts;
-use libp2p::{Multiaddr, StreamProtocol, SwarmBuilder, noise, tcp, yamux};
+use libp2p::{Multiaddr, PeerId, StreamProtocol, SwarmBuilder, noise, tcp, yamux};
+use tokio::task::JoinSet;
 
 use crate::cluster::{Cluster, network_key, now_ms};
 
@@ -21,15 +24,33 @@ const HEAD: usize = 4 + 8 + 1;
 const REJECTION: u8 = 2;
 
 struct Thief {
-    control: libp2p_stream::Control,
+    member: u8,
+    /// The other members, and where they listen.
+    others: Vec<(PeerId, SocketAddr)>,
     protocols: String,
-    others: Vec<u8>,
+    /// The connections, which close when the task of their swarm is dropped with its set.
+    connected: Option<(libp2p_stream::Control, JoinSet<()>)>,
 }
 
 impl Thief {
-    /// Connects to the others with the key of `member`, whose own node is down.
-    async fn of(cluster: &Cluster, member: u8) -> Thief {
-        let mut swarm = SwarmBuilder::with_existing_identity(network_key(member))
+    /// Has the key of `member`, whose own node is down.
+    fn of(cluster: &Cluster, member: u8) -> Thief {
+        let peer = |id| {
+            (
+                network_key(id).public().to_peer_id(),
+                cluster.ports(id).peers,
+            )
+        };
+        Thief {
+            member,
+            others: (1..=4).filter(|id| *id != member).map(peer).collect(),
+            protocols: format!("/cairn/1/{}", hex::encode(&cluster.chain().id.0[..8])),
+            connected: None,
+        }
+    }
+
+    async fn connect(&self) -> (libp2p_stream::Control, JoinSet<()>) {
+        let mut swarm = SwarmBuilder::with_existing_identity(network_key(self.member))
             .with_tokio()
             .with_tcp(
                 tcp::Config::default(),
@@ -43,56 +64,74 @@ impl Thief {
                 config.with_idle_connection_timeout(Duration::from_secs(60))
             })
             .build();
-        let others: Vec<u8> = (1..=4).filter(|id| *id != member).collect();
-        for other in &others {
-            let at = cluster.ports(*other).peers;
+        for (peer, at) in &self.others {
             let at: Multiaddr = format!("/ip4/{}/tcp/{}", at.ip(), at.port())
                 .parse()
                 .unwrap();
-            let dial = DialOpts::peer_id(network_key(*other).public().to_peer_id());
-            swarm.dial(dial.addresses(vec![at]).build()).unwrap();
+            let dial = DialOpts::peer_id(*peer).addresses(vec![at]);
+            swarm.dial(dial.build()).unwrap();
         }
         let mut connected = BTreeSet::new();
-        while connected.len() < others.len() {
-            if let SwarmEvent::ConnectionEstablished { peer_id, .. } =
-                swarm.select_next_some().await
-            {
-                connected.insert(peer_id);
-            }
+        while connected.len() < self.others.len() {
+            match swarm.select_next_some().await {
+                SwarmEvent::ConnectionEstablished { peer_id, .. } => connected.insert(peer_id),
+                SwarmEvent::OutgoingConnectionError { error, .. } => panic!("{error}"),
+                _ => continue,
+            };
         }
-        let control = swarm.behaviour().new_control();
-        tokio::spawn(async move { while swarm.next().await.is_some() {} });
-        Thief {
-            control,
-            protocols: format!("/cairn/1/{}", hex::encode(&cluster.chain().id.0[..8])),
-            others,
-        }
+        let (control, mut task) = (swarm.behaviour().new_control(), JoinSet::new());
+        task.spawn(async move { while swarm.next().await.is_some() {} });
+        (control, task)
     }
 
     /// Sends a request to all others, and returns their reasons for rejecting it.
+    ///
+    /// A node closes a second connection of one member while the first still seems alive, as it can
+    /// just after a kill. The thief then connects again, as a member would.
     async fn send(&mut self, stream_name: &str, request: &Bytes) -> Vec<Option<String>> {
+        let mut errors = Vec::new();
+        while errors.len() < 5 {
+            match self.send_once(stream_name, request).await {
+                Ok(answers) => return answers,
+                Err(error) => errors.push(error),
+            }
+            self.connected = None;
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+        panic!("{stream_name}: {errors:?}");
+    }
+
+    async fn send_once(
+        &mut self,
+        stream_name: &str,
+        request: &Bytes,
+    ) -> io::Result<Vec<Option<String>>> {
+        if self.connected.is_none() {
+            self.connected = Some(self.connect().await);
+        }
+        let (control, _) = self.connected.as_mut().unwrap();
         let mut answers = Vec::new();
-        for other in &self.others {
+        for (peer, _) in &self.others {
             let protocol = format!("{}/{stream_name}", self.protocols);
             let protocol = StreamProtocol::try_from_owned(protocol).unwrap();
-            let peer = network_key(*other).public().to_peer_id();
-            let mut stream = self.control.open_stream(peer, protocol).await.unwrap();
+            let opened = control.open_stream(*peer, protocol).await;
+            let mut stream = opened.map_err(io::Error::other)?;
             let mut frame = vec![0; HEAD];
             frame.extend_from_slice(request);
             let length = u32::try_from(frame.len() - 4).unwrap();
             frame[..4].copy_from_slice(&length.to_be_bytes());
-            stream.write_all(&frame).await.unwrap();
-            stream.flush().await.unwrap();
+            stream.write_all(&frame).await?;
+            stream.flush().await?;
 
             let mut head = [0; HEAD];
-            stream.read_exact(&mut head).await.unwrap();
+            stream.read_exact(&mut head).await?;
             let length = u32::from_be_bytes(*head.first_chunk().unwrap());
             let mut payload = vec![0; usize::try_from(length).unwrap() + 4 - HEAD];
-            stream.read_exact(&mut payload).await.unwrap();
+            stream.read_exact(&mut payload).await?;
             let rejected = head[HEAD - 1] == REJECTION;
             answers.push(rejected.then(|| String::from_utf8_lossy(&payload).into_owned()));
         }
-        answers
+        Ok(answers)
     }
 
     async fn is_rejected(&mut self, stream_name: &str, request: &Bytes) {
@@ -116,7 +155,7 @@ async fn frames_under_a_stolen_network_key_neither_end_the_ledger_nor_its_leader
     // With a follower's key: sends the highest possible terms, and a time that is a day ahead in the leader's
     // own term.
     cluster.kill(follower);
-    let (mut thief, me) = (Thief::of(&cluster, follower).await, u64::from(follower));
+    let (mut thief, me) = (Thief::of(&cluster, follower), u64::from(follower));
     for last in [(1 << 62) - 1, u64::MAX] {
         let vote = tampering::vote(now_ms(), (last, me), (last, last));
         thief.is_rejected("control", &vote).await;
@@ -142,7 +181,7 @@ async fn frames_under_a_stolen_network_key_neither_end_the_ledger_nor_its_leader
     // With the leader's key: makes itself the only voter, and disappears.
     let newest = cluster.verified_checkpoint(leader).await;
     cluster.kill(leader);
-    let (mut thief, me) = (Thief::of(&cluster, leader).await, u64::from(leader));
+    let (mut thief, me) = (Thief::of(&cluster, leader), u64::from(leader));
     // Tries each index at which their logs may end: one per block, and a few for other entries. An
     // append at a committed index changes nothing.
     let mut rejected = BTreeSet::new();
