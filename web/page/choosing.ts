@@ -26,7 +26,13 @@ export type Turn = { number: number; position: number | undefined };
 export type Flat = { name: string; number: number | undefined };
 
 /** All that the winners' prizes show. */
-export type Table = { pending: Pending; flats: Flat[]; lost: { number: number; why: string }[] };
+export type Table = {
+  pending: Pending;
+  flats: Flat[];
+  lost: { number: number; why: string }[];
+  /** The name of the tier on whose waiting list a serial is. */
+  waitsIn: Map<number, string>;
+};
 
 /** Whether winners choose, or have chosen. */
 export function isChoosing(state: Lottery): boolean {
@@ -77,7 +83,8 @@ export async function table(rankings: Rankings, prizes: Prizes, listed: string[]
   const rows = new Rows();
   const flats = new Map<string, Flat>(listed.map((name) => [plainUnit(name), { name, number: undefined }]));
   const lost: Table["lost"] = [];
-  for (const [tier, { listEnd, reached }] of state.tiers.entries()) {
+  const waitsIn = new Map<number, string>();
+  for (const [tier, { name, listEnd, reached }] of state.tiers.entries()) {
     const serials = await rankings(tier).slice(0, listEnd);
     if (serials instanceof Unknown) return serials;
     const states = await prizes.of(serials);
@@ -86,11 +93,12 @@ export async function table(rankings: Rankings, prizes: Prizes, listed: string[]
       const [prize, number] = [states[rank] as Prize, state.numberOf(serial)];
       rows.add(tier, rank, serial, prize);
       if (prize.lost && rank < reached) lost.push({ number, why: prize.lost });
+      if (rank >= reached) waitsIn.set(serial, name);
       const key = plainUnit(prize.unit ?? "");
       if (prize.unit) flats.set(key, { name: flats.get(key)?.name ?? prize.unit, number });
     });
   }
-  return { pending: state.pending(rows), flats: [...flats.values()], lost };
+  return { pending: state.pending(rows), flats: [...flats.values()], lost, waitsIn };
 }
 
 /** The board that calls the numbers. */
@@ -113,17 +121,22 @@ export function calling([present, ...next]: Turn[]): Child {
 }
 
 /** Who can still choose, who is next on the waiting list, and who has lost a prize. A line names `most` numbers. */
-export function remarks(state: Lottery, { pending, lost }: Table, most: number): Child {
+export function remarks(state: Lottery, { pending, lost, waitsIn }: Table, most: number): Child {
   const numbers = (serials: Float64Array) => [...serials].map((serial) => state.numberOf(serial));
   const because = (why: string): [string, number[]] => [
     titled(verdict, why),
     lost.filter((one) => one.why === why).map(({ number }) => number),
   ];
+  const tiers = [...new Set(waitsIn.values())];
+  const waiting = (tier: string): [string, number[]] => [
+    titled(term, "waiting-list") + (tiers.length > 1 ? t(`（${tier}）`, ` (${tier})`) : ""),
+    numbers(pending.waiting.filter((serial) => waitsIn.get(serial) === tier)),
+  ];
   const lines: [string, number[]][] = [
     [t(`${titled(choice, "absent")}，可以补选`, "Did not come, can still choose"), numbers(pending.absent)],
     [t("即将递补", "About to be promoted"), numbers(pending.promotable)],
     ...["renounced", "struck", "vacated"].map(because),
-    [titled(term, "waiting-list"), numbers(pending.waiting)],
+    ...tiers.map(waiting),
   ];
   const line = ([name, all]: [string, number[]]) => {
     const more = all.length > most && t(` 等 ${count(all.length)} 户`, ` and ${count(all.length - most)} more`);

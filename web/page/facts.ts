@@ -4,7 +4,7 @@
 import type { Facts, Others, Voided } from "../generated/cairn.js";
 import { type Child, h } from "./dom.js";
 import { notice } from "./parts.js";
-import { caveat, party } from "./terms.js";
+import { caveat, party, question } from "./terms.js";
 import { count, listed, named, t, titled } from "./words.js";
 
 /** Which attempt it is, and why members voided the others. Nothing for a first attempt that stands. */
@@ -64,21 +64,7 @@ export function others({ count: all, draws }: Pick<Others, "count" | "draws">): 
   return notice("care", h("p", null, h("strong", null, title)), h("p", null, ...links, advice));
 }
 
-/** In Chinese, "nobody knew the result" reads as a claim even below "This does not show". These are questions instead. */
-const ASKED: { [key in keyof typeof caveat]?: string } = {
-  annulled: "是否有针对整次摇号的异议成立",
-  "closed-seed": "各参与单位是否与登记单位或公证处串通挑选了结果：这次摇号没有使用公共随机数",
-  "concurrent-draws": "主办方是否同时进行了其他摇号：较早开设的摇号，只能证明哪些摇号已摇出而未确认",
-  "later-changes": "这份证明生成之后是否有变化",
-  "one-institution": "唯一的参与单位是否挑选了结果：它一家就能做到",
-  "other-draws-unknown": "主办方是否还有已摇出而未确认的摇号",
-  "private-beacon": "是否有人提前知道结果：随机数来源是非公共的，持有其密钥的人能提前知道",
-  "record-incomplete": "更换房源、补选、放弃和递补是否有遗漏：较早开设的摇号，公开记录不能表明这一点",
-  replacements: "选定的房源是否被更换过：较早开设的摇号，证明里只有最后一套",
-  roster: "名单上的人是否都有资格，是否有人被漏登",
-};
-
 /** What a proof does not show, by the keys of these limits. */
 export function limits(keys: string[]): string[] {
-  return keys.map((key) => t(ASKED[key as keyof typeof caveat] ?? named(caveat, key), titled(caveat, key)) + t("。", "."));
+  return keys.map((key) => titled(key in question ? question : caveat, key) + t("。", "."));
 }

@@ -188,6 +188,19 @@ export const prize = {
   "uncertified": ["尚未确认", "not certified yet"],
 } as const;
 
+export const question = {
+  "annulled": ["是否有针对整次摇号的异议成立", "whether an objection against the whole draw was upheld"],
+  "closed-seed": ["各参与单位是否与登记单位或公证处串通挑选了结果：这次摇号没有使用公共随机数", "whether the contributors chose the result together with the registrar or the notary: there is no beacon"],
+  "concurrent-draws": ["主办方是否同时进行了其他摇号：较早开设的摇号，只能证明哪些摇号已摇出而未确认", "whether the organiser ran other lotteries at the same time: older lotteries prove only the draws that are not certified"],
+  "later-changes": ["这份证明生成之后是否有变化", "what changed after the proof was made"],
+  "one-institution": ["唯一的参与单位是否挑选了结果：它一家就能做到", "whether the only contributing institution chose the result: it could do so alone"],
+  "other-draws-unknown": ["主办方是否还有已摇出而未确认的摇号", "whether the organiser has other draws that are not certified"],
+  "private-beacon": ["是否有人提前知道结果：随机数来源是非公共的，持有其密钥的人能提前知道", "whether somebody knew the seed in advance: the beacon is private"],
+  "record-incomplete": ["更换房源、补选、放弃和递补是否有遗漏：较早开设的摇号，公开记录不能表明这一点", "whether a replaced flat, late choice, renunciation or promotion is missing: records of older lotteries do not show that"],
+  "replacements": ["选定的房源是否被更换过：较早开设的摇号，证明里只有最后一套", "whether a chosen flat was replaced: proofs of older lotteries show only the last one"],
+  "roster": ["名单上的人是否都有资格，是否有人被漏登", "whether the list contains the right people"],
+} as const;
+
 export const rejectReason = {
   "allowance-spent": ["该单位本小时可提交的记录数已用完。请稍后再试。", "The author's hourly quota of recorded or rejected entries is used up."],
   "appeal-decided": ["这项申诉已有处理结果。", "The appeal was decided before."],

@@ -236,7 +236,8 @@ async function dayOfChoice(draw) {
       const form = await notary.unfold("书面放弃");
       await notary.attach("本人签字的放弃书", paper(draw, "放弃书.pdf"), form);
       await notary.press("继续", form);
-      await notary.confirms(`${number} 号永久失去名额`, "renunciation");
+      // The notary has the list from its comparison.
+      await notary.confirms(new RegExp(`${number} 号（张.明 .*）永久失去名额`), "renunciation");
       await registrar.sees(new RegExp(`${number} 号（张.明 .*）永久失去名额`));
       await registrar.reads("renunciation");
       await registrar.signs(`选房记录：${number} 号`);

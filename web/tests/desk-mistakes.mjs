@@ -62,10 +62,10 @@ export function mistakesAndMasks(world) {
     await institute.press("公布结果");
   }
 
-  async function certify({ notary }, name) {
+  async function certify({ notary }, name, warning = "结果生效") {
     await notary.attach("公证书", paper(name));
     await notary.press("确认结果");
-    await notary.confirms("结果生效");
+    await notary.confirms(warning);
   }
 
   story("rules are changed before and after their signature, a list that differs has a way on, and a second tab drafts nothing", async (clerks) => {
@@ -157,11 +157,16 @@ export function mistakesAndMasks(world) {
     await institute.press("起草作废");
     await institute.confirms("结果已经公布：中签者 3 户", "void-published");
     await notary.sees("结果已经公布：中签者 3 户");
-    await institute.press("撤回草稿");
-    await notary.page.locator("section.draft").waitFor({ state: "detached" });
-    await certify(clerks, "河畔公证书.pdf");
-
+    const voidPage = await institute.page.locator("section.draft a[href^='/draft/']").last().getAttribute("href");
+    await notary.attach("公证书", world.net.write("扫描失败.pdf", ""));
+    await notary.press("确认结果");
+    await notary.sees("是空文件");
+    await certify(clerks, "河畔公证书.pdf", "作废草稿还在等签名");
     await notary.sees("现在轮到");
+    await institute.office.go(voidPage);
+    await institute.sees("已不能记入账本");
+    assert.doesNotMatch(await institute.text(), /修改后重新起草|条件具备后/);
+
     const second = await notary.page.context().newPage();
     await second.goto(notary.page.url());
     // It is in the background, and has not heard of the first click.
@@ -169,9 +174,26 @@ export function mistakesAndMasks(world) {
     await notary.press(FLATS[0]);
     await second.getByRole("button", { name: FLATS[1] }).click();
     await second.getByText("已经有一份草稿在等签名").waitFor();
+    // The refusal stays when the page catches up.
+    await second.unroute("**/lottery/*");
+    await second.locator("section.draft").waitFor();
+    assert.ok(await second.getByText("已经有一份草稿在等签名").isVisible());
     await second.close();
     await registrar.sees(`选定 ${FLATS[0]}`);
     assert.equal(await registrar.page.locator("section.draft").count(), 1);
+    await registrar.press("签名并提交");
+
+    const renounce = async (turn) => {
+      await notary.sees(`已轮到 ${turn} 户`);
+      const form = await notary.unfold("书面放弃");
+      await notary.attach("本人签字的放弃书", paper("河畔放弃书.pdf"), form);
+      await notary.press("继续", form);
+    };
+    await renounce(1);
+    await notary.confirms("永久失去名额");
+    await registrar.signs("选房记录");
+    await renounce(2);
+    await notary.sees("这份文件已经用于");
   });
 
   story("a mask lottery goes from the list to the pharmacy's counter, and the registrar deletes the holder keys", async (clerks) => {
@@ -196,6 +218,11 @@ export function mistakesAndMasks(world) {
     const files = join(registrar.office.folder, "lotteries", id);
     const receipts = readFileSync(join(files, "receipts.csv"), "utf8");
     const handedOut = world.net.write("handed-out.csv", receipts);
+    await registrar.sees("凭证还没有生成");
+    assert.equal(await registrar.page.getByRole("button", { name: "删除领取密钥" }).count(), 0);
+    const address = registrar.page.locator("form[action$='/receipts'] [name=page]");
+    if (await address.count()) await address.fill(world.net.nodes()[0]);
+    await registrar.press("生成全部凭证");
     await registrar.tick("凭证都已发给申请人");
     await registrar.reads("holder-keys");
     await registrar.press("删除领取密钥");

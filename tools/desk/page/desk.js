@@ -54,6 +54,7 @@ function show(next) {
   shown = html;
   const name = (details) => details.querySelector("summary").textContent;
   const open = [...main.querySelectorAll("details[open]")].map(name);
+  const refusal = main.querySelector("[data-refusal]");
   const kept = [...main.querySelectorAll("form")].filter((form) => touched.has(form) || form.contains(focused));
   if (lastSent && fresh.querySelector("[data-failed]")) kept.push(lastSent);
   for (const form of kept) {
@@ -63,6 +64,8 @@ function show(next) {
     if (form === lastSent && fresh.querySelector("[data-failed]")) form.closest("details")?.setAttribute("open", "");
   }
   main.replaceChildren(...fresh.childNodes);
+  // Without its refusal, a page that has moved on would look as if the click had worked.
+  if (refusal && !refusal.isConnected) main.querySelector(".page > *")?.after(refusal);
   for (const details of main.querySelectorAll("details")) details.open ||= open.includes(name(details));
   if (main.contains(focused)) focused.focus({ preventScroll: true });
   document.title = next.title;
@@ -193,7 +196,7 @@ async function send(form, clicked) {
     button.disabled = true;
     if (button === (clicked ?? buttons[0])) button.textContent = document.body.dataset.working;
   }
-  form.querySelector(":scope > .notice[data-refusal]")?.remove();
+  main.querySelector("[data-refusal]")?.remove();
   try {
     const answer = await fetch(form.action, { method: "POST", body: data });
     const next = read(await answer.text());

@@ -9,7 +9,8 @@ use cairn_client::{authors, drafts, system};
 use cairn_keys::Purpose;
 use cairn_ledger::hash::Hash;
 use cairn_ledger::inbox::LIFETIME_MS;
-use cairn_proto::v1::{self, EntryKind, EntryState, RejectReason, Role};
+use cairn_office::lottery::state::Proven;
+use cairn_proto::v1::{self, EntryKind, EntryState, LotteryStage, RejectReason, Role};
 
 use crate::desk::Desk;
 use crate::error::DeskError;
@@ -74,7 +75,7 @@ impl OpenDraft {
     pub fn can_be_edited(&self) -> bool {
         let has_form = self.meta.answers.is_some() || self.kind == EntryKind::LotteryOpen;
         let is_stuck = match self.status {
-            DraftStatus::Recorded(_) => false,
+            DraftStatus::Recorded(_) | DraftStatus::TooLate => false,
             _ => !self.is_pending() || !self.meta.refusals.is_empty(),
         };
         self.own_key.is_some() && has_form && is_stuck && self.meta.renewed_as.is_empty()
@@ -154,6 +155,8 @@ pub enum DraftStatus {
     Withdrawn,
     /// Nobody can submit it any more.
     Expired,
+    /// Its lottery has been certified, or voided for good, without it.
+    TooLate,
     /// The rules would reject it now, and perhaps not later.
     Blocked(RejectReason, String),
     /// This office can sign it, and then these still have to.
@@ -214,6 +217,9 @@ impl DraftStatus {
         match dry_run.reason() {
             // The author's office submits the document together with the entry.
             RejectReason::Unspecified | RejectReason::DocumentNotRecorded => {}
+            RejectReason::LotteryWrongStage if has_ended(session, &item.entry).await? => {
+                return Ok(DraftStatus::TooLate);
+            }
             reason => return Ok(DraftStatus::Blocked(reason, dry_run.detail)),
         }
         if dry_run.awaited.is_empty() {
@@ -248,7 +254,8 @@ impl DraftStatus {
                 continue;
             }
             let mut names = Vec::new();
-            for id in ids(missing).filter(|id| by_us.is_none_or(|ours| ours.id != *id)) {
+            let others = ids(missing).filter(|id| by_us.is_none_or(|ours| ours.id != *id));
+            for id in others.filter(|id| !has_refused(id) || is_hopeless(missing)) {
                 names.push(authors::name(session, &id).await?);
             }
             if missing.role() != Role::Unspecified {
@@ -276,6 +283,7 @@ impl DraftStatus {
                 | DraftStatus::Refused
                 | DraftStatus::Withdrawn
                 | DraftStatus::Expired
+                | DraftStatus::TooLate
         )
     }
 
@@ -291,6 +299,7 @@ impl DraftStatus {
             }
             DraftStatus::Withdrawn => msg.is_withdrawn(),
             DraftStatus::Expired => msg.is_expired(),
+            DraftStatus::TooLate => msg.is_too_late(),
             DraftStatus::Blocked(..) => msg.is_not_possible_now(),
             DraftStatus::AwaitsUs(..) => msg.waits_for_you(),
             DraftStatus::AwaitsOthers(signers) => {
@@ -312,6 +321,15 @@ impl Signers {
             names => msg.some_of(self.count, names.join(&msg.comma())),
         }
     }
+}
+
+/// Whether the lottery that an entry is about has reached a stage that it never leaves.
+async fn has_ended(session: &Session, entry: &v1::SignedEntry) -> Result<bool, DeskError> {
+    let Some(id) = Hash::from_slice(&drafts::envelope(entry)?.subject) else {
+        return Ok(false);
+    };
+    let stage = Proven::read(session, &id).await?.state.stage();
+    Ok([LotteryStage::Certified, LotteryStage::Voided].contains(&stage))
 }
 
 fn ids(missing: &v1::MissingApproval) -> impl Iterator<Item = Bytes> {

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use cairn_client::failure::Failure;
 use cairn_client::file::folder_of;
 use cairn_client::session::parse_hash;
-use cairn_ledger::hash::Hash;
+use cairn_ledger::hash::{self, Hash};
 use cairn_office::evidence::document_hash;
 
 use crate::store::folder::{self, Folder, Upload, file_error};
@@ -44,10 +44,15 @@ pub fn hash_of(own_file: &Path) -> Result<Hash, Failure> {
     document_hash(own_file)
 }
 
-/// Keeps a document under its name.
+/// Keeps a document under its name. An empty file, such as a scan that failed, proves nothing and is refused.
 pub fn save(folder: &Folder, upload: &Upload) -> Result<Document, Failure> {
     let saved = upload.document.get().copied();
     let hash = saved.map_or_else(|| document_hash(&upload.path), Ok)?;
+    if hash == hash::plain(&[]) {
+        let name = &upload.name;
+        let failure = Failure::Usage(format!("{name} is empty: choose the document again"));
+        return Err(failure.in_chinese(format!("“{name}”是空文件。请重新选择文件。")));
+    }
     let dir = folder.documents().join(hash.to_string());
     let path = dir.join(&upload.name);
     if saved.is_none() {

@@ -144,6 +144,7 @@ messages! {
     is_recorded() "已记入账本" "Recorded";
     is_rejected() "被账本规则拒绝" "Rejected by the rules";
     is_invalid() "不能使用" "Cannot be used";
+    is_too_late() "已不能记入账本：这次摇号的结果已经确认，或摇号已经终止" "Too late: the lottery has been certified, or voided for good";
     is_not_possible_now() "现在还不能记入账本" "Not possible now";
     is_refused() "您没有签" "You refused it";
     is_expired() "已过期" "Expired";
@@ -203,7 +204,7 @@ messages! {
     opens(title) "开设摇号“{title}”" "Open the lottery \"{title}\"";
     opens_test(title) "开设测试摇号“{title}”" "Open the test draw \"{title}\"";
     rules_are_final() "规则记入账本后，谁也不能再改。" "Once recorded, nobody can change these rules.";
-    winners_choose() "中签者按摇出的顺序选房。" "Winners choose in an order that is drawn.";
+    winners_choose() "中签者按另行摇出的顺序选房，不分组别。" "Winners choose in an order that is drawn for all tiers together.";
     test_gives_nothing() "测试摇号：结果无效，没有人因此获得名额。" "Test draw: the result does not count, and nobody gets a prize.";
     test_draw() "测试摇号" "Test draw";
     lottery() "摇号" "Lottery";

@@ -193,4 +193,11 @@ fn forms_offer_the_mandates_in_force_and_find_the_column_of_identities() {
     let fields = [("region", REGION), ("days", "7")];
     desk.post("/codes/issue", &fields, &people).unwrap();
     assert!(desk.settled("/codes").contains("codes are issued"));
+
+    let again = "姓名,证件号码\n乙,E87654321\n甲,E12345678\n";
+    let again = [("people", "b.csv", again.as_bytes())];
+    let review = desk.get(&desk.submit("/codes/issue", &fields, &again).unwrap());
+    for words in ["乙, 甲", "1 of them already have a valid code"] {
+        assert!(review.contains(words), "{review}");
+    }
 }

@@ -3,6 +3,7 @@
 //!
 //! - `tasks`: codes that are issued and orders, with their folders and jobs. `task_list` shows them.
 //! - `forms`: the forms of an authority, which offer what its mandates allow.
+//! - `people`: the names in a list, for its review.
 //! - `handouts`: the codes, links and sheets of a finished issue.
 //! - `appeals`: filing and deciding. `corrections`: what the authority does after a granted one.
 //!   `appellants` finds the code for it.
@@ -12,6 +13,7 @@ mod appellants;
 mod corrections;
 mod forms;
 mod handouts;
+mod people;
 mod task_list;
 mod tasks;
 mod texts;

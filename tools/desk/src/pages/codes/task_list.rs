@@ -88,7 +88,7 @@ fn unfinished(
                 input type="hidden" name="task" value=(task.id);
                 (review::on_page(msg, EntryKind::StatusChunk))
                 (passphrase(msg, &[&authority.key]))
-                button { (msg.resume_task()) }
+                button.second[approval == Some(ApprovalStage::Awaited)] { (msg.resume_task()) }
             }))
             @if may_remove {
                 (widgets::form("/codes/remove", &html! {

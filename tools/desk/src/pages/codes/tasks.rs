@@ -1,6 +1,7 @@
 //! Codes that an authority issues, and orders that it gives. Each has a folder with all that it needs, so that
 //! it can be continued after an interruption, and after the second office has approved it.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -28,6 +29,7 @@ use cairn_proto::v1::{self, CodeStatus, EntryKind, OrderMode, Role};
 use maud::html;
 use serde::{Deserialize, Serialize};
 
+use super::people;
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::exchange;
@@ -150,6 +152,10 @@ impl NewStatus {
         let authority = authority(desk, &session).await?;
         let proposal = Proposal {
             visibility: order_visibility(),
+            facts: Vec::from_iter(
+                form.list(ListField::Codes)
+                    .map(|list| people::named(desk.messages(), list)),
+            ),
             ..Proposal::new(EntryKind::StatusOrder, canonical::encode(&body), &authority)
         };
         confirmed(desk, &session, form, proposal).await
@@ -345,11 +351,12 @@ pub async fn issue(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
         days: form.number("days").unwrap_or(0),
         column: String::new(),
     };
+    let mut with_code = 0;
     if let Some(people) = people {
         new.column = identity_column(people, form.text("column"))?;
-        new.count = codes_file::read_holders(&people.as_decided(), &new.column)?
-            .1
-            .len() as u64;
+        let (_, holders) = codes_file::read_holders(&people.as_decided(), &new.column)?;
+        new.count = holders.len() as u64;
+        with_code = having_a_code(&desk.folder, form, holders);
     } else if new.count == 0 {
         return Err(DeskError::message(
             "请选择人员名单，或填写数量。",
@@ -375,13 +382,38 @@ pub async fn issue(desk: &Arc<Desk>, form: &Form) -> Result<(), DeskError> {
         .push((msg.how_many(), html! { strong { (count(new.count)) } }));
     proposal
         .facts
-        .extend(people.map(|list| (msg.people_list(), widgets::untrusted(&list.name))));
+        .extend(people.map(|list| people::named(msg, list)));
+    if with_code > 0 {
+        let warning = html! { strong.red { (msg.have_a_code(count(with_code))) } };
+        proposal.facts.push((msg.remarks(), warning));
+    }
     let passphrases = confirmed(desk, &session, form, proposal).await?;
     let task = Task {
         issue: Some(new),
         ..Task::new(&desk.folder, form, people)?
     };
     start(desk, task, passphrases).await
+}
+
+/// How many of these people have a code of the form's region that this desk has issued, and that has not expired.
+fn having_a_code(folder: &Folder, form: &Form, holders: Vec<String>) -> u64 {
+    let mut without = BTreeSet::from_iter(holders);
+    let all = without.len();
+    for task in Task::all(folder) {
+        let days = task.issue.as_ref().map_or(0, |issue| issue.days);
+        let is_valid = form.at_ms < task.at_ms.saturating_add(days.saturating_mul(DAY_MS));
+        let counts = is_valid && task.is_done() && task.region == form.text("region");
+        let Some((list, column)) = task.people(folder).filter(|_| counts) else {
+            continue;
+        };
+        for holder in codes_file::read_holders(&list, column)
+            .unwrap_or_default()
+            .1
+        {
+            without.remove(&holder);
+        }
+    }
+    (all - without.len()) as u64
 }
 
 /// Gives the order that a form describes.

@@ -3,6 +3,7 @@
 use crate::ui::messages::messages;
 
 messages! {
+    have_a_code(number) "其中 {number} 人已经有本单位发放的有效健康码。再发放，他们各有两个码，改变其中一个不影响另一个。" "{number} of them already have a valid code from this desk. They would each have two, and an order for one leaves the other as it is.";
     no_mandate() "本单位现在没有这项授权，不能发码，也不能改变状态。请联系授权单位。" "Your office has no mandate in force for this, so it can neither issue nor change codes. Ask the granters.";
     id_column_is_found() "一般不用填写：会按列名自动查找。" "Usually left empty: the column is found by its name.";
     lapses_within(days) "黄码和红码必须在 1 到 {days} 天后失效，之后变为绿色。" "Yellow and red must lapse after 1 to {days} days. The codes are green again then.";

@@ -9,7 +9,7 @@ use cairn_ledger::lottery::others::OtherDraws;
 use cairn_office::language::{Both, Language};
 use cairn_office::lottery::state::{Proven, stage_label};
 use cairn_office::lottery::told;
-use cairn_office::terms::CAVEAT;
+use cairn_office::terms::{CAVEAT, QUESTION};
 use maud::{Markup, html};
 
 use crate::ui::messages::Messages;
@@ -87,7 +87,9 @@ pub fn section(msg: Messages, lottery: &Proven, facts: &LotteryFacts) -> Markup 
             details {
                 summary { (msg.not_proven()) }
                 ul.bullets { @for caveat in &facts.caveats {
-                    li { (fact("caveat", caveat.key(), &html! { (CAVEAT.name(caveat.key()).told(msg.0)) })) }
+                    @let key = caveat.key();
+                    @let words = QUESTION.get(key).map_or_else(|| CAVEAT.name(key), Both::from);
+                    li { (fact("caveat", key, &html! { (words.told(msg.0)) })) }
                 } }
             }
         }

@@ -150,6 +150,7 @@ fn outcome(msg: Messages, draft: &OpenDraft) -> Markup {
             },
         ),
         DraftStatus::Expired if draft.own_key.is_some() => says("care", msg.own_draft_expired()),
+        DraftStatus::TooLate => says("no", msg.is_too_late()),
         DraftStatus::Expired => says("no", msg.others_draft_expired()),
         _ => html! {},
     }

@@ -62,10 +62,11 @@ messages! {
     check_and_redeem() "核对并记为已领取" "Check and redeem it";
     hand_over(number) "可以发放：{number} 号" "Hand over the goods: number {number}";
     do_not_hand_over() "不要发放" "Do not hand over the goods";
+    do_not_hand_over_twice() "不要重复发放" "Do not hand over the goods twice";
     not_yet_hand_over() "先不要发放：结果不明，请再扫一次" "Do not hand over the goods yet: the result is unknown, so scan the code again";
     not_a_redemption_code() "这不是领取码。请中签者在凭证的查询页面打开“在柜台领取”，再扫一次。" "This is no redemption code. Ask the winner to open \"At the counter\" on the page of the receipt, and scan it again.";
     redeemed_before(number, shop) "{number} 号已经在{shop}领取过了：" "Number {number} was redeemed before, at {shop}:";
-    perhaps_same_scan() "这个领取码刚才可能已在本柜台扫过。如果当时没有发放，现在可以发放。" "This code may have been scanned here a moment ago. If no goods were handed over for it, hand them over now.";
+    perhaps_same_scan() "这个领取码刚才已在本柜台扫过，只能发放一次。那一次没有发放的，才可以现在补发。" "This code was scanned here a moment ago, and is good for one hand-over. Hand the goods over now only if that was not done then.";
     counter_number() "本柜台的编号" "The number of this counter";
     counter_number_hint() "中签者用手机扫这个码，把得到的编号粘贴到查询页面的“在柜台领取”，就会显示领取码。" "Winners scan this with their phone, and paste the number under \"At the counter\" on the page of their receipt. That shows their redemption code.";
     counter_number_as_text() "显示编号" "Show it as text";
@@ -181,19 +182,18 @@ async fn refusal(desk: &Desk, id: &Hash, shop: &Author, text: &str, failure: Fai
         reason.is_some(),
         reason == Some(reject_reason(RejectReason::RedemptionTwice)),
     );
-    let earlier = match is_twice {
-        true => earlier(desk, id, shop, &code).await.ok(),
-        false => None,
-    };
+    if is_twice && let Ok(verdict) = earlier(desk, id, shop, &code).await {
+        return verdict;
+    }
     let why = DeskError::from(failure).headline();
-    let why = earlier.unwrap_or_else(|| html! { p { (untrusted(why.told(msg.0))) } });
+    let why = html! { p { (untrusted(why.told(msg.0))) } };
     match is_refused {
         true => verdict("no", &msg.do_not_hand_over(), &why),
         false => verdict("unknown", &msg.not_yet_hand_over(), &why),
     }
 }
 
-/// Where and when a prize was redeemed.
+/// The refusal of a prize that was redeemed, with where and when.
 async fn earlier(
     desk: &Desk,
     id: &Hash,
@@ -204,11 +204,17 @@ async fn earlier(
     let lottery = Proven::read(&session, id).await?;
     let place = lottery.place(&session, code.serial).await?;
     let name = authors::name(&session, &place.shop).await?;
-    Ok(html! {
+    // The shop may not have seen the answer to its own scan.
+    let is_same_scan = place.shop == shop.id && place.since_ms >= code.signed_at_ms;
+    let heading = match is_same_scan {
+        true => msg.do_not_hand_over_twice(),
+        false => msg.do_not_hand_over(),
+    };
+    let why = html! {
         p { (msg.redeemed_before(number_of(&lottery.state, code.serial), untrusted_str(&name))) " " (time(place.since_ms)) }
-        // The shop may not have seen the answer to its own scan.
-        @if place.shop == shop.id && place.since_ms >= code.signed_at_ms { p { (msg.perhaps_same_scan()) } }
-    })
+        @if is_same_scan { p { (msg.perhaps_same_scan()) } }
+    };
+    Ok(verdict("no", &heading, &why))
 }
 
 fn verdict(kind: &str, heading: &str, why: &Markup) -> Markup {

@@ -10,6 +10,7 @@ use maud::{Markup, html};
 
 use super::drafts::AT_TURN;
 use super::view::{Panel, View};
+use crate::pages::lottery_files::own_rows::own_rows;
 use crate::pages::review;
 use crate::store::keys::Author;
 use crate::ui::widgets::{Need, fact, field, file, form, passphrase, untrusted, untrusted_str};
@@ -146,6 +147,9 @@ pub fn promotions(view: &View<'_>) -> Vec<Panel> {
     let promotion = |list: &WaitingList| {
         let body = html! {
             p { (msg.prizes_are_free(view.numbers(&list.free))) " " strong { (msg.would_move_up(view.numbers(list.next()))) } }
+            @for (serial, row) in own_rows(view.desk, view.lottery, list.next()).iter().take(MAX_SHOWN_WAITING) {
+                p { (msg.with_name(msg.number(number_of(&view.lottery.state, *serial)), untrusted_str(&row.person))) }
+            }
             @if let Some(author) = view.notary().or(view.roles.any()) {
                 (form(&view.address("promote"), &html! {
                     input type="hidden" name="tier" value=(list.tier);

@@ -24,7 +24,9 @@ pub fn panel(view: &View<'_>) -> Option<Panel> {
     let (msg, is_due) = (view.msg, may_delete(view.lottery));
     let body = html! {
         p { (msg.has_holder_keys()) }
-        @if is_due {
+        @if is_due && !outputs::are_receipts_made(&view.files, &view.lottery.state) {
+            p { strong { (msg.write_receipts_first()) } " " a href="#outputs" { (msg.files_for_people()) } }
+        } @else if is_due {
             (form(&view.address("delete-keys"), &html! {
                 label.box { input type="checkbox" name="handed-out" required; (msg.receipts_are_handed_out()) }
                 p.inset { (msg.deleting_is_final()) }
@@ -38,14 +40,16 @@ pub fn panel(view: &View<'_>) -> Option<Panel> {
 
 /// Removes the keys from the receipts, and deletes the files that were made with them.
 pub fn delete(desk: &Desk, lottery: &Proven, form: &Form) -> Result<(), DeskError> {
-    if !may_delete(lottery) || !form.is_set("handed-out") {
+    let files = Files::of(desk, &lottery.id)?;
+    let are_handed_out =
+        outputs::are_receipts_made(&files, &lottery.state) && form.is_set("handed-out");
+    if !may_delete(lottery) || !are_handed_out {
         return Err(DeskError::message(
             "结果确认、凭证发完之后，才能删除领取密钥。",
             "The keys can be deleted once the result is certified and the receipts are handed out.",
         ));
     }
     desk.jobs.ensure_idle(&export_job_key(&lottery.id))?;
-    let files = Files::of(desk, &lottery.id)?;
     // These first: the panel stays until all is gone.
     outputs::remove_secrets(&files)?;
     // Windows cannot replace a file that is being read.

@@ -75,6 +75,7 @@ messages! {
     delete_holder_keys() "删除领取密钥" "Delete the holder keys";
     has_holder_keys() "本机生成并保存着每位申请人的领取密钥。持有它们的人与柜台串通就能冒领，所以凭证发完后请删除。" "This desk has made every applicant's holder key, and still has them. Whoever has them could redeem a prize together with a shop, so delete them after you have handed out the receipts.";
     delete_keys_later() "公证处确认结果后，这里会出现删除的按钮。在那之前，更正名单还要用到它们。" "The button for that appears here once the result is certified. Until then, a correction of the list needs them.";
+    write_receipts_first() "凭证还没有生成。请先生成并发给申请人，否则删除密钥后谁也不能领取。" "The receipts are not written yet. Write them and hand them out first: otherwise nobody could redeem a prize.";
     receipts_are_handed_out() "凭证都已发给申请人" "All applicants have their receipts";
     deleting_is_final() "不能撤销：此后补发的凭证只能查询，不能领取。保存在别处的凭证和备份，请您自己删除。" "This cannot be undone: a receipt that is written again shows the result, but redeems nothing. Delete saved copies of receipts and backups yourself.";
 

@@ -120,14 +120,19 @@ fn hall_screen(view: &View<'_>) -> Option<String> {
     let mut known = [&view.settings.page]
         .into_iter()
         .chain(&view.settings.nodes);
-    let page = known.find(|it| it.starts_with("https://") || it.starts_with("http://"))?;
+    let page = known.find(|it| !it.is_empty() && !it.starts_with("unix:"))?;
+    let has_scheme = page.starts_with("https://") || page.starts_with("http://");
+    let scheme = if has_scheme { "" } else { "http://" };
     let page = page
         .split('#')
         .next()
         .unwrap_or_default()
         .trim_end_matches('/');
     let slash = if page.ends_with(".html") { "" } else { "/" };
-    Some(format!("{page}{slash}#/lottery/{}", view.lottery.id))
+    Some(format!(
+        "{scheme}{page}{slash}#/lottery/{}",
+        view.lottery.id
+    ))
 }
 
 /// What else the office can do, but does not have to.

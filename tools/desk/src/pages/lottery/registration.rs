@@ -16,6 +16,8 @@ use crate::pages::lottery_files::files::{
     Comparison, INNER, OPEN_RECEIPTS, OUTER, RECEIVED, RETURNED,
 };
 use crate::pages::lottery_files::list::{List, PROBLEMS, split_problem};
+use crate::pages::lottery_files::own_rows::own_rows;
+use crate::pages::review;
 use crate::store::keys::{Author, Key};
 use crate::ui::form::ListField;
 use crate::ui::widgets::{
@@ -51,7 +53,10 @@ async fn for_registrar(view: &View<'_>, registrar: &Author) -> Result<Panel, Des
         return new_list(view, registrar, &list).await;
     }
     let lock = |label: String| {
-        view.signing_button("freeze", EntryKind::RosterFreeze, &label, &[&registrar.key])
+        let fields = html! {
+            (review::lock_on_page(msg, view.rules)) (passphrase(msg, &[&registrar.key])) button { (label) }
+        };
+        form(&view.address("freeze"), &fields)
     };
     let registered = html! {
         p { (msg.registered_people(view.counted(taking_part(state)))) }
@@ -242,6 +247,7 @@ async fn contradictions(view: &View<'_>, list: &List) -> Result<Markup, DeskErro
     let can_remove =
         is_correctable(state, view.now_ms) && serials.iter().all(|it| *it >= state.seen_rows);
     let notary = authors::name(view.session, &view.rules.notary).await?;
+    let own = own_rows(view.desk, view.lottery, &serials);
     Ok(html! {
         (notice("no", &html! {
             p { strong { (msg.list_contradicts(untrusted_str(&list.name), count(list.contradicted.len() as u64))) } }
@@ -255,7 +261,9 @@ async fn contradictions(view: &View<'_>, list: &List) -> Result<Markup, DeskErro
                 thead { tr { th { (msg.receipt_number()) } th { (msg.line()) } th { (msg.problem()) } } }
                 tbody { @for (line, serial, zh, en) in shown { tr {
                     @let number = number_of(state, *serial);
-                    td { (widgets::fact("contradicted", number, &html! { (msg.number(number)) })) }
+                    td { (widgets::fact("contradicted", number, &html! { (msg.number(number)) }))
+                        @if let Some(row) = own.get(serial) { " " (untrusted(&row.person)) }
+                    }
                     td { @if let Some(line) = line { (line) } }
                     td { (untrusted(msg.pick(zh, en))) }
                 } } }

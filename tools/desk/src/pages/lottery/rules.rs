@@ -201,6 +201,7 @@ fn fields(
     let shown = TIERS.0.max(before.tiers.len());
     // A test draw without a waiting list must not take it from the real one.
     let waiting = before.tiers.last().map(|tier| tier.waiting_list);
+    let waiting = waiting.filter(|_| !has_usual_waiting_lists(before));
     let waiting = waiting.filter(|waiting| *waiting > 0 || matches!(start, Start::Edit(_)));
     let prizes = html! {
         (field(&msg.title(), "", &html! { input name="title" value=(before.title) required; }))
@@ -260,6 +261,17 @@ fn fields(
         (msg.offices(), parts),
     ];
     widgets::in_steps(msg, &steps, &html! { button { (msg.draft_rules()) } })
+}
+
+/// Whether the waiting lists are those of an empty field, which follow the number of prizes when that is changed.
+fn has_usual_waiting_lists(rules: &v1::LotteryOpen) -> bool {
+    let all: u64 = rules.tiers.iter().map(|tier| u64::from(tier.quota)).sum();
+    let rounds = rules.tiers.iter().any(|tier| tier.then > 0);
+    let usual = |tier: &v1::Tier| if rounds { all } else { tier.quota.into() };
+    let mut with_list = rules.tiers.iter().filter(|tier| tier.then == 0);
+    rules.order_of_choice
+        && !rules.test_draw
+        && with_list.all(|tier| u64::from(tier.waiting_list) == usual(tier))
 }
 
 /// A rules file.

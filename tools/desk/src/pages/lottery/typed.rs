@@ -34,7 +34,7 @@ fn winner(form: &Form) -> Result<RowName, DeskError> {
 /// Numbers of applicants, however they are separated.
 pub fn numbers(typed: &str) -> Result<Vec<RowName>, DeskError> {
     let typed: String = typed.chars().map(narrow).collect();
-    let parts = typed.split([',', '、', ' ', ';', '\n', '\t']);
+    let parts = typed.split([',', '、', '号', ' ', ';', '\n', '\t']);
     let parts = parts.filter(|part| !part.trim().is_empty());
     parts
         .map(|part| {
@@ -71,7 +71,14 @@ mod tests {
     #[test]
     fn numbers_are_read_as_people_separate_them() {
         let read = |typed| numbers(typed).unwrap().into_iter().map(RowName::value);
-        for typed in ["18,44", "１８；４４", "18，44", " 18 、44 ", "18\n44"] {
+        for typed in [
+            "18,44",
+            "１８；４４",
+            "18，44",
+            " 18 、44 ",
+            "18\n44",
+            "18号、44 号",
+        ] {
             assert_eq!(read(typed).collect::<Vec<u64>>(), [18, 44], "{typed:?}");
         }
         assert!(numbers("").unwrap().is_empty());

@@ -1,6 +1,7 @@
-//! The lines of the registrar's own list behind the numbers that a draft names.
+//! The lines of the office's own list behind the numbers that a draft names.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
 use cairn_office::lottery::public_list::Personal;
 use cairn_office::lottery::receipts::Lines;
@@ -9,7 +10,7 @@ use cairn_office::mask;
 use cairn_office::table::Table;
 use csv::StringRecord;
 
-use super::files::{Files, RECEIPTS};
+use super::files::{Files, OPEN_RECEIPTS, RECEIPTS};
 use super::list::List;
 use crate::desk::Desk;
 
@@ -21,12 +22,16 @@ pub struct OwnRow {
     pub person: String,
 }
 
-/// These rows by their serials. Nothing if the office did not register these people.
+/// These rows by their serials. Nothing unless the office has registered these people, or compared their list.
 pub fn own_rows(desk: &Desk, lottery: &Proven, serials: &[u64]) -> BTreeMap<u64, OwnRow> {
     let Ok(files) = Files::of(desk, &lottery.id) else {
         return BTreeMap::new();
     };
-    let mut rows = identities(&files, lottery, serials).unwrap_or_default();
+    let (files, receipts) = match files.has(RECEIPTS) {
+        true => (files, RECEIPTS),
+        false => (files.compared(), OPEN_RECEIPTS),
+    };
+    let mut rows = identities(&files.path(receipts), lottery, serials).unwrap_or_default();
     if !rows.is_empty() {
         find_lines(&files, lottery, &mut rows);
     }
@@ -36,8 +41,8 @@ pub fn own_rows(desk: &Desk, lottery: &Proven, serials: &[u64]) -> BTreeMap<u64,
 /// Rows with their serials, by identity.
 type Rows = BTreeMap<String, (u64, OwnRow)>;
 
-fn identities(files: &Files, lottery: &Proven, serials: &[u64]) -> Option<Rows> {
-    let mut receipts = Lines::open(&files.path(RECEIPTS), &lottery.id).ok()?;
+fn identities(receipts: &Path, lottery: &Proven, serials: &[u64]) -> Option<Rows> {
+    let mut receipts = Lines::open(receipts, &lottery.id).ok()?;
     let mut rows = Rows::new();
     while let Some(receipt) = receipts.next_receipt().ok()? {
         if serials.contains(&receipt.serial) {

@@ -1,7 +1,7 @@
 //! For every kind of entry: what it does, and whether that can be undone.
 
 use cairn_ledger::kinds;
-use cairn_proto::v1::EntryKind;
+use cairn_proto::v1::{self, EntryKind};
 use maud::{Markup, html};
 
 use crate::pages::content::fields::help;
@@ -13,11 +13,34 @@ pub const SEEN: &str = "seen";
 
 /// The review of a step that is one click, for the place above its button. Its panel says whom it concerns.
 pub fn on_page(msg: Messages, kind: EntryKind) -> Markup {
+    above_button(&effect(msg, kind), &undo(msg, kind))
+}
+
+/// The same for the lock of a list, which depends on the lottery's rules.
+pub fn lock_on_page(msg: Messages, rules: &v1::LotteryOpen) -> Markup {
+    let (effects, undo) = of_lock(msg, rules);
+    above_button(&effects.join(" "), &undo)
+}
+
+/// What the lock of a list does, and whether that can be undone.
+pub fn of_lock(msg: Messages, rules: &v1::LotteryOpen) -> (Vec<String>, String) {
+    let mut effects = vec![msg.list_is_locked()];
+    if rules.notice_ms > 0 {
+        effects.push(msg.list_is_public(msg.duration(rules.notice_ms)));
+        return (effects, msg.undone_by_correction());
+    }
+    if !rules.with_dice {
+        effects.push(msg.contributions_begin(msg.duration(rules.contribution_window_ms)));
+    }
+    (effects, msg.no_corrections())
+}
+
+fn above_button(effect: &str, undo: &str) -> Markup {
     html! {
         input type="hidden" name=(SEEN) value="yes";
         p.inset {
-            (fact("effect", "", &html! { (effect(msg, kind)) })) " "
-            (fact("undo", "", &html! { strong { (undo(msg, kind)) } }))
+            (fact("effect", "", &html! { (effect) })) " "
+            (fact("undo", "", &html! { strong { (undo) } }))
         }
     }
 }

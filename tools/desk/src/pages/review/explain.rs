@@ -51,6 +51,8 @@ pub struct Explanation {
     pub blocker: Option<String>,
     /// Whether the office has compared the list that it locks, and found differences.
     pub has_differences: bool,
+    /// Whether the office should compare the list that it locks, and has not.
+    pub lacks_comparison: bool,
     /// Whether it is about a test draw.
     pub is_test: bool,
 }
@@ -213,20 +215,14 @@ impl Explainer<'_> {
                 Comparison::NotYet => { strong { (msg.not_compared()) } " " a href={ "/lottery/" (lottery.id) } { (msg.compare_first()) } }
             }
         })));
-        let mut consequences = vec![msg.list_is_locked()];
-        match rules.notice_ms {
-            0 => consequences.push(msg.no_corrections()),
-            period => consequences.push(msg.list_is_public(msg.duration(period))),
-        }
-        if rules.notice_ms == 0 && !rules.with_dice {
-            let period = msg.duration(rules.contribution_window_ms);
-            consequences.push(msg.contributions_begin(period));
-        }
+        let (consequences, undo) = effects::of_lock(msg, rules);
         Ok(Explanation {
             title: msg.locks_list_of(people),
             has_differences: matches!(comparison, Some(Comparison::Differs(_))),
+            lacks_comparison: comparison == Some(Comparison::NotYet),
             facts,
             consequences,
+            undo,
             ..Explanation::about(&lottery)
         })
     }
@@ -384,9 +380,10 @@ impl Explainer<'_> {
             },
             facts,
             consequences,
-            undo: match renounces {
-                true => msg.cannot_be_undone(),
-                false => msg.undone_by_replacement(),
+            undo: match made {
+                _ if renounces => msg.cannot_be_undone(),
+                [one] if one.result() == ChoiceResult::Absent => msg.undone_by_late_choice(),
+                _ => msg.undone_by_replacement(),
             },
             ..Explanation::about(&lottery)
         })

@@ -22,14 +22,14 @@ use cairn_client::session::Session;
 use cairn_proto::v1;
 use maud::{Markup, html};
 
-pub use effects::on_page;
+pub use effects::{lock_on_page, on_page};
 pub use explain::{Explanation, explain};
 pub use step::{Proposal, confirmed, passphrases_on_page, send_draft, show};
 
 use crate::desk::Desk;
 use crate::error::DeskError;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{fact, facts, notice};
+use crate::ui::widgets::{fact, facts, notice, warning};
 
 /// What somebody has to know before signing an entry.
 pub struct Review {
@@ -52,6 +52,7 @@ impl Review {
         let warnings = html! {
             @if let Some(why) = &explanation.blocker { (stop(why)) }
             @if explanation.has_differences { (stop(&msg.rows_differ_hint())) }
+            @if explanation.lacks_comparison { (warning(&msg.rows_are_not_compared())) }
             (warnings::of(desk, session, entry).await?)
         };
         Ok(Review {

@@ -17,12 +17,13 @@ messages! {
     removal_is_final() "移除的编号不能恢复。重新登记的人得到新编号。" "A removed number does not come back. Whoever is registered again gets a new one.";
     undone_by_void() "不能撤销，只能由成员机构作废这一次摇号。" "It cannot be undone, unless the members void this attempt.";
     undone_by_ruling() "不能撤回，只能由两家单位驳回。" "It cannot be withdrawn. Two offices can dismiss it.";
-    undone_by_replacement() "对方签名前可以撤回。之后更换房源须两家单位签名，并且通常要先经过申辩期。" "It can be withdrawn until the other office signs. Later, replacing a flat needs two offices, and usually a hearing.";
+    undone_by_replacement() "两家单位都签名后即生效，此前起草的单位可以撤回。之后更换房源须两家单位签名，并且通常要先经过申辩期。" "It counts once both offices have signed; until then, the one that drafted it can withdraw it. Later, replacing a flat needs two offices, and usually a hearing.";
+    undone_by_late_choice() "记录不能删除，但之后仍可补选。" "The record stays, but a later choice is still possible.";
     undone_by_order() "不能撤销。健康码的状态可以用新的赋码决定改变。" "It cannot be undone. A new order can change the status of the codes.";
     undone_by_entry() "这条记录不能删除。要改回来，须再签一条新的记录。" "This entry stays. Changing it back needs a new entry, with its own signatures.";
 
     // What steps of one click do.
-    effect_of_registration() "名单上的人各得到一个编号。账本上没有姓名和证件号。" "Everybody on the list gets a number. The ledger gets no names or identities.";
+    effect_of_registration() "名单上的人各得到一个编号，已经登记的人编号不变。账本上没有姓名和证件号。" "Everybody on the list gets a number, or keeps theirs. The ledger gets no names or identities.";
     effect_of_digits() "这些数字参与决定结果。各单位随即开始提交随机数，名单不能再更正。" "These digits help to decide the result. Contributions begin, and the list can no longer be corrected.";
     effect_of_contribution() "本单位提供一部分随机数，它参与决定结果。" "Your office adds its part of the random number, which helps to decide the result.";
     effect_of_round() "这一期随机数记入账本，结果随之确定。" "The beacon's round is recorded, and that fixes the result.";
@@ -39,6 +40,9 @@ messages! {
     is_passed_over(who) "{who}记为未到场。名额保留，之后可以补选。" "{who} is recorded as absent, keeps the prize, and can choose later.";
     loses_place(who) "{who}永久失去名额。有候补的，由候补递补。" "{who} loses the prize for good. It goes to the waiting list, if there is one.";
     see_renunciation() "书面放弃不能撤销。请亲眼看到本人签字的放弃书，再签名。" "A renunciation cannot be undone. Sign only if you have seen the paper that the winner signed.";
+    paper_was_used(number) "这份文件已经用于 {number} 号。请确认没有选错文件。" "This document was already used for number {number}. Make sure that it is the right file.";
+    void_is_drafted() "有一份作废草稿还在等签名。确认结果后，它就不能再记入账本。" "A draft of a void still waits for signatures. It cannot be recorded after the certificate.";
+    rows_are_not_compared() "您还没有把名单与账本逐行核对。不核对，就不知道锁定的是不是登记单位的名单。" "You have not compared the list with the ledger. Without that, you do not know whether this locks the registrar's list.";
     signed_renunciation() "本人签字的放弃书" "The signed renunciation";
     objects_to(who) "记录针对{who}的异议" "Record an objection against {who}";
     objection_needs_ruling() "当事人可以申辩。作出处理决定之前，公证处不能确认结果。" "Those concerned can answer. Until there is a ruling, the result cannot be certified.";

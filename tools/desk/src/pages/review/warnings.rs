@@ -16,7 +16,9 @@ use maud::{Markup, html};
 
 use crate::desk::Desk;
 use crate::error::DeskError;
+use crate::exchange::{self, OpenDraft};
 use crate::pages::content::about::{self, sentence};
+use crate::store::draft_store;
 use crate::ui::messages::Messages;
 use crate::ui::widgets::{self, notice, untrusted_str, warning};
 
@@ -33,13 +35,18 @@ pub async fn of(
     match drafts::envelope(entry)?.kind() {
         EntryKind::LotteryOpen => opening(msg, session, entry).await,
         kind @ EntryKind::UnitChoices => {
-            units_taken_away(msg, session, &drafts::body_of(entry, kind)?).await
+            units_taken_away(desk, session, &drafts::body_of(entry, kind)?).await
         }
         kind @ EntryKind::LotteryCertify => {
             let body: v1::LotteryCertify = drafts::body_of(entry, kind)?;
             let lottery = lottery(session, &body.lottery_id).await?;
             let facts = list::facts(session, &lottery).await?;
-            Ok(about::warnings(msg, &facts))
+            let open = exchange::open_drafts(desk, session, &lottery.id).await?;
+            let is_void = |it: &OpenDraft| it.kind == EntryKind::LotteryVoid && it.is_pending();
+            Ok(html! {
+                @if open.iter().any(is_void) { (warning(&msg.void_is_drafted())) }
+                (about::warnings(msg, &facts))
+            })
         }
         kind @ EntryKind::LotteryVoid => {
             known_result(msg, session, &drafts::body_of(entry, kind)?).await
@@ -98,14 +105,20 @@ async fn known_result(
 
 /// Renunciations, and the flats that winners hold now and lose by these choices.
 async fn units_taken_away(
-    msg: Messages,
+    desk: &Desk,
     session: &Session,
     choices: &v1::UnitChoices,
 ) -> Result<Markup, DeskError> {
-    let lottery = lottery(session, &choices.lottery_id).await?;
+    let (msg, lottery) = (
+        desk.messages(),
+        lottery(session, &choices.lottery_id).await?,
+    );
     let mut results = choices.choices.iter().map(v1::UnitChoice::result);
     let renounces = results.any(|result| result == ChoiceResult::Renounced);
     let mut warnings = Vec::from_iter(renounces.then(|| msg.see_renunciation()));
+    if renounces && let Some(serial) = other_winner_with_same_paper(desk, choices) {
+        warnings.push(msg.paper_was_used(number_of(&lottery.state, serial)));
+    }
     for choice in &choices.choices {
         let place = lottery.place(session, choice.serial).await?;
         let Some(held) = ChoiceHistory::of_place(&lottery.state, &place).unit else {
@@ -123,6 +136,21 @@ async fn units_taken_away(
     Ok(html! {
         @for text in &warnings { (warning(text)) }
     })
+}
+
+/// Another winner whose recorded choice, as far as this desk has its draft, names the same document.
+fn other_winner_with_same_paper(desk: &Desk, choices: &v1::UnitChoices) -> Option<u64> {
+    let recorded = draft_store::all(&desk.folder).into_iter();
+    let recorded = recorded.filter(|item| item.meta.is_recorded);
+    recorded
+        .filter_map(|item| drafts::body_of(&item.entry, EntryKind::UnitChoices).ok())
+        .filter(|earlier: &v1::UnitChoices| {
+            earlier.lottery_id == choices.lottery_id
+                && earlier.document_hash == choices.document_hash
+        })
+        .flat_map(|earlier| earlier.choices)
+        .map(|choice| choice.serial)
+        .find(|serial| choices.choices.iter().all(|it| it.serial != *serial))
 }
 
 async fn lottery(session: &Session, id: &[u8]) -> Result<Proven, DeskError> {

@@ -146,7 +146,7 @@ fn note(
     let body = canonical::encode(&v1::Evidence {
         hash: hash.to_bytes(),
         media_type: "text/plain".to_owned(),
-        title: format!("contributions to lottery {id} closed"),
+        title: "摇号的随机数提交已截止 / Contributions to a lottery are closed".to_owned(),
         custodian: String::new(),
     });
     sign_new(&session.chain, EntryKind::Evidence, body, author, &[])

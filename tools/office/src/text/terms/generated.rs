@@ -194,6 +194,20 @@ pub static PRIZE: Group = Group(&[
     ("uncertified", Text { zh: "尚未确认", en: "not certified yet" }),
 ]);
 
+/// The group `question` of the table.
+pub static QUESTION: Group = Group(&[
+    ("annulled", Text { zh: "是否有针对整次摇号的异议成立", en: "whether an objection against the whole draw was upheld" }),
+    ("closed-seed", Text { zh: "各参与单位是否与登记单位或公证处串通挑选了结果：这次摇号没有使用公共随机数", en: "whether the contributors chose the result together with the registrar or the notary: there is no beacon" }),
+    ("concurrent-draws", Text { zh: "主办方是否同时进行了其他摇号：较早开设的摇号，只能证明哪些摇号已摇出而未确认", en: "whether the organiser ran other lotteries at the same time: older lotteries prove only the draws that are not certified" }),
+    ("later-changes", Text { zh: "这份证明生成之后是否有变化", en: "what changed after the proof was made" }),
+    ("one-institution", Text { zh: "唯一的参与单位是否挑选了结果：它一家就能做到", en: "whether the only contributing institution chose the result: it could do so alone" }),
+    ("other-draws-unknown", Text { zh: "主办方是否还有已摇出而未确认的摇号", en: "whether the organiser has other draws that are not certified" }),
+    ("private-beacon", Text { zh: "是否有人提前知道结果：随机数来源是非公共的，持有其密钥的人能提前知道", en: "whether somebody knew the seed in advance: the beacon is private" }),
+    ("record-incomplete", Text { zh: "更换房源、补选、放弃和递补是否有遗漏：较早开设的摇号，公开记录不能表明这一点", en: "whether a replaced flat, late choice, renunciation or promotion is missing: records of older lotteries do not show that" }),
+    ("replacements", Text { zh: "选定的房源是否被更换过：较早开设的摇号，证明里只有最后一套", en: "whether a chosen flat was replaced: proofs of older lotteries show only the last one" }),
+    ("roster", Text { zh: "名单上的人是否都有资格，是否有人被漏登", en: "whether the list contains the right people" }),
+]);
+
 /// The group `reject_reason` of the table.
 pub static REJECT_REASON: Group = Group(&[
     ("allowance-spent", Text { zh: "该单位本小时可提交的记录数已用完。请稍后再试。", en: "The author's hourly quota of recorded or rejected entries is used up." }),

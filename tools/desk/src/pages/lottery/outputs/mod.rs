@@ -20,6 +20,7 @@ use std::sync::Arc;
 use axum::Router;
 use axum::routing::get;
 use cairn_client::failure::Failure;
+use cairn_proto::v1;
 
 use crate::desk::Desk;
 use crate::pages::lottery_files::files::Files;
@@ -32,6 +33,11 @@ pub use section::section;
 pub fn routes() -> Router<Arc<Desk>> {
     let both = get(requests::download).post(requests::make);
     Router::new().route("/lottery/{id}/output/{name}", both)
+}
+
+/// Whether the files with which applicants get their holder keys have been made for the present list.
+pub fn are_receipts_made(files: &Files, state: &v1::LotteryState) -> bool {
+    Output::Receipts.is_current(files, state)
 }
 
 /// Deletes the files that can contain holder keys.
