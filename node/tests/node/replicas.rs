@@ -174,7 +174,15 @@ async fn replicas_answer_like_members_through_writes_kills_and_a_change_of_membe
     cluster.start(first).await;
     let resumed = cluster.copied(first, height).await;
     assert_eq!(resumed.copies, 0, "it continues from its disk");
-    assert!(resumed.sources[1].in_use, "{resumed:?}");
+    // A replica marks its source after it has published that source's first step.
+    eventually(async || {
+        let status = cluster.replica_status(first).await;
+        match status.sources[1].in_use {
+            true => Ok(()),
+            false => Err(format!("{status:?}")),
+        }
+    })
+    .await;
     cluster.copied(second, height).await;
     answers_alike(&cluster, second, 2, code(8)).await;
     let receipt = status(&cluster, second, code(8)).await.receipt.unwrap();
