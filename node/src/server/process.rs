@@ -156,19 +156,16 @@ fn run_member(folder: &DataFolder, setup: Setup, config: &Config) -> anyhow::Res
     raft.core.on_fsync(move |took| metrics.synced(took));
 
     let (grpc_at, admin_at) = (serving.grpc_at, config.admin.display());
-    tracing::info!(
-        "serving grpc={grpc_at} peers={peers_at} admin={admin_at} chain={}",
-        chain.id
-    );
-    systemd::ready(&format!("serves clients at {grpc_at}"));
-
+    let announce = || {
+        tracing::info!(
+            "serving grpc={grpc_at} peers={peers_at} admin={admin_at} chain={}",
+            chain.id
+        );
+        systemd::ready(&format!("serves clients at {grpc_at}"));
+    };
     let waiting = runtime()?;
-    let ended = wait_for_exit(
-        backend,
-        &mut serving.errors,
-        ("Raft", raft.ended),
-        &config.data,
-    );
+    let thread = ("Raft", raft.ended);
+    let ended = wait_for_exit(backend, &mut serving.errors, thread, &config.data, announce);
     let ended = waiting.block_on(ended);
     // This runs while calls are still accepted; new entries are forwarded to the next leader.
     waiting.block_on(raft.core.transfer_leadership(LEADERSHIP_TRANSFER_TIMEOUT));
@@ -192,14 +189,15 @@ fn run_replica(chain: Arc<Chain>, follow: &FollowConfig, config: &Config) -> any
     )?;
 
     let (grpc_at, admin_at) = (serving.grpc_at, config.admin.display());
-    tracing::info!(
-        "serving grpc={grpc_at} admin={admin_at} chain={} as a replica",
-        chain.id
-    );
-    systemd::ready(&format!("serves clients at {grpc_at} as a replica"));
-
+    let announce = || {
+        tracing::info!(
+            "serving grpc={grpc_at} admin={admin_at} chain={} as a replica",
+            chain.id
+        );
+        systemd::ready(&format!("serves clients at {grpc_at} as a replica"));
+    };
     let thread = ("follower", follower.ended);
-    let ended = wait_for_exit(backend, &mut serving.errors, thread, &config.data);
+    let ended = wait_for_exit(backend, &mut serving.errors, thread, &config.data, announce);
     let ended = runtime()?.block_on(ended);
     serving.stop()?;
     let _ = follower.stop.send(());
@@ -232,16 +230,19 @@ fn ignore_sighup() -> io::Result<()> {
     runtime()?.block_on(async { signal(SignalKind::hangup()).map(drop) })
 }
 
-/// Waits for a reason to stop. `Err`: the node failed.
+/// Calls `announce`, which reports that the node is ready, and waits for a reason to stop. `Err`: the node failed.
 async fn wait_for_exit(
     backend: Backend,
     grpc: &mut ListenerErrors,
     (thread, ended): (&str, oneshot::Receiver<()>),
     data: &Path,
+    announce: impl FnOnce(),
 ) -> anyhow::Result<Exit> {
     let mut term = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut hangup = signal(SignalKind::hangup())?;
+    // Only now, because a SIGTERM before its handler is installed would kill the process.
+    announce();
     tokio::spawn(async move {
         while hangup.recv().await.is_some() {
             tracing::info!("SIGHUP ignored: settings are reloaded every few seconds");
