@@ -73,9 +73,12 @@ impl Links {
         let links = &mut *locked(&self.links);
         let link = links.entry(member).or_default();
         link.answers = false;
-        link.silent_since.get_or_insert_with(Instant::now);
+        let since = *link.silent_since.get_or_insert_with(Instant::now);
         link.refusal = refusal;
-        link.keys = None;
+        // After one late answer, a node with the wrong keys must not count as running.
+        if waited.is_none() || since.elapsed() >= SILENT_AFTER {
+            link.keys = None;
+        }
         if let Some(waited) = waited {
             self.measured(member, link, waited);
         }
@@ -196,6 +199,21 @@ mod tests {
         assert_eq!(links.reached(), [2].into());
         links.answered(3, MS);
         assert_eq!(links.reached(), [2, 3].into());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_proof_of_keys_outlasts_a_late_answer_but_no_silence_or_disconnection() {
+        let links = Links::new(500 * MS);
+        let has_proof = || [2, 3].map(|member| links.keys(member).is_some());
+        for member in [2, 3] {
+            links.set_keys(member, Some(v1::KeyProof::default()));
+        }
+        links.silent(2, Some(MS), None);
+        links.silent(3, None, None);
+        assert_eq!(has_proof(), [true, false]);
+        tokio::time::advance(SILENT_AFTER).await;
+        links.silent(2, Some(MS), None);
+        assert_eq!(has_proof(), [false, false]);
     }
 
     #[tokio::test(start_paused = true)]
