@@ -432,8 +432,8 @@ impl Core {
         }
     }
 
-    /// If this node leads, hands leadership to another member, and waits until that one leads or
-    /// `timeout` has passed. A restart then causes no election timeout.
+    /// If this node leads, hands leadership to another member, and waits until this one no longer
+    /// leads or `timeout` has passed. A restart then causes no election timeout.
     pub async fn transfer_leadership(&self, timeout: Duration) {
         self.shared.transfer.to_best(timeout).await;
     }

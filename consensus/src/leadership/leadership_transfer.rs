@@ -150,7 +150,7 @@ impl LeadershipTransfer {
     }
 
     /// If this node leads, hands leadership to the member that can take it soonest. Returns when
-    /// another member leads, or when `timeout` has passed.
+    /// this node no longer leads, or when `timeout` has passed.
     pub(crate) async fn to_best(&self, timeout: Duration) {
         let deadline = Instant::now() + timeout;
         // If the target does not take over, it or another one is asked again.
