@@ -39,3 +39,4 @@ pub use harness::layout::{Layout, copy_folder};
 pub use harness::plan::{ClusterPlan, NodePlan, append_config};
 pub use harness::ports::{PortBlock, Ports};
 pub use harness::process::resident_memory;
+pub use workload::oracle::retry_overloaded;

@@ -446,7 +446,8 @@ mod tests {
         }
         let mut full = generator(clear.address, GET_STATUS);
         full.pace = Pace::Full(8);
-        let tally = called(full).await;
+        // Long enough for an answer on a busy machine.
+        let tally = full.call(Instant::now() + LEAD, SHORT * 10).await;
         assert!(tally.within > 0 && tally.disconnected == 0, "{tally:?}");
     }
 

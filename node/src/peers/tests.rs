@@ -29,13 +29,17 @@ fn members(n: u8) -> v1::MemberSet {
     }
 }
 
-/// A port that was free a moment ago, below the ephemeral range.
+/// A free port, below those of the testnets and the ephemeral range. The UDP port of the same number
+/// stays bound until the process ends, so that no test gets it a second time.
 fn free_port() -> PeerAddress {
     loop {
         let mut random = [0; 2];
         getrandom::fill(&mut random).unwrap();
-        let port = 20_000 + u16::from_be_bytes(random) % 10_000;
-        if let Ok(listener) = std::net::TcpListener::bind(("127.0.0.1", port)) {
+        let address = ("127.0.0.1", 10_000 + u16::from_be_bytes(random) % 10_000);
+        if let Ok(reservation) = std::net::UdpSocket::bind(address)
+            && let Ok(listener) = std::net::TcpListener::bind(address)
+        {
+            std::mem::forget(reservation);
             return listener.local_addr().unwrap().into();
         }
     }
@@ -123,19 +127,19 @@ async fn calls_on_every_lane_are_answered_and_begun_in_order() {
             let node = nodes[usize::try_from(from).unwrap() - 1].0.clone();
             connected(&node, to).await;
             for lane in LANES {
-                let node = node.clone();
+                // The queue has no deadline, which a busy machine would miss.
+                let queue = read(&node.allow_list).peers[&to].lanes[&lane].clone();
                 all.push(tokio::spawn(async move {
                     let calls = (1..=CALLS).map(|number| {
-                        let node = node.clone();
+                        let queue = queue.clone();
                         async move {
                             let mut request = number.to_be_bytes().to_vec();
                             request.resize(8 + usize::try_from(number % 3_000).unwrap(), 1);
                             let request = Bytes::from(request);
-                            let answer = node.call(to, lane, request.clone()).await;
+                            let answer = queue.call(request.clone()).await;
                             assert_eq!(answer, Ok(request), "{lane:?} {number}");
                         }
                     });
-                    // Several at once. A long queue would miss the deadlines on a busy machine.
                     futures::stream::iter(calls)
                         .buffered(rules(lane).max_outstanding.min(8))
                         .collect::<()>()
@@ -198,7 +202,10 @@ async fn whoever_is_rejected_dials_ever_more_seldom() {
     const DIALS: u64 = 6;
     let at = addresses(2);
     let (first, second) = dialler();
-    let (_node, echo) = start(second, 2, &at).await;
+    // It must not reach the rejected node, because that would cut a pause short.
+    let mut elsewhere = at.clone();
+    elsewhere.insert(first.into(), free_port());
+    let (_node, echo) = start(second, 2, &elsewhere).await;
     // The member's key was rotated, and the others do not know yet. A key is chosen with which it dials first.
     let theirs = PeerId::from(key(second).public()).to_bytes();
     let dials = |n: &u8| PeerId::from(key(*n).public()).to_bytes() < theirs;

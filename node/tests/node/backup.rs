@@ -180,7 +180,8 @@ async fn a_lost_member_comes_back_from_a_backup_under_a_new_number() {
     // vote is missed too.
     cluster.wait_for_log(1, "voter set updated epoch=1").await;
     cluster.kill(3);
-    cluster.certified(5, cluster.evidence(4)).await;
+    let status = cluster.certified(5, cluster.evidence(4)).await;
+    cluster.caught_up(1, status.height).await;
     let signers = cluster.cosigners(1, 1).await;
     assert!(signers.contains(&5), "{signers:?}");
 

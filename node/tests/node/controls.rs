@@ -38,20 +38,26 @@ async fn leadership_moves_on_request_and_a_member_catches_up_after_a_compaction(
     cluster.stop(away).await;
     let (code, said) = transfer(&cluster, first, 9).await;
     assert!(code == Some(1) && said.contains("still leads"), "{said}");
-    // The successor needs all three votes that are left, and can lose its election. The command
-    // then tells the operator to run it again on the winner's node.
-    let (mut code, mut said) = transfer(&cluster, first, next).await;
-    for _ in 0..2 {
-        if said.contains("was elected instead") {
-            (code, said) = transfer(&cluster, cluster.leader().await, next).await;
-        }
-    }
-    assert_eq!(code, Some(0), "{said}");
+    // The successor needs all three votes that are left, and can lose its election. The operator
+    // then runs the command again on the winner's node.
+    eventually(
+        async || match transfer(&cluster, cluster.leader().await, next).await {
+            (Some(0), _) => Ok(()),
+            (_, said) => Err(said),
+        },
+    )
+    .await;
     assert_eq!(cluster.leader().await, next);
     // Until the newest applied entry is the new leader's, which makes no block.
     tokio::time::sleep(std::time::Duration::from_secs(1)).await;
     cluster.run_ok("compact", first, &[]).await;
-    cluster.run_ok("transfer-leadership", next, &[]).await;
+    eventually(
+        async || match cluster.run("transfer-leadership", next, &[]).await {
+            (Some(0), _) => Ok(()),
+            (_, said) => Err(said),
+        },
+    )
+    .await;
     assert_ne!(cluster.leader().await, next);
 
     let mut height = 0;

@@ -149,6 +149,7 @@ async fn erasures_on_an_idle_ledger_outlast_a_crash_and_end_on_command() {
         first.assert_gone_from(&cluster.data(id));
         second.assert_gone_from(&cluster.data(id));
         kept.assert_in(&cluster.data(id));
+        cluster.wait_for_log(id, "erased bodies are gone").await;
         assert_eq!(cluster.log(id).matches("erased bodies are gone").count(), 1);
         assert!(cluster.metrics(id).contains("cairn_pending_erasures 0"));
     }

@@ -103,7 +103,9 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
 
     let text = cluster.run_ok("status", 2, &[]).await;
     assert_eq!(text.matches("  connected").count(), 3, "{text}");
-    cluster.run_ok("log-levels", 2, &["info,h2=debug"]).await;
+    // As by default, without openraft's errors about calls that outlive a shutdown.
+    let levels = "info,openraft::raft::raft_inner=off,h2=debug";
+    cluster.run_ok("log-levels", 2, &[levels]).await;
     cluster
         .wait_for_log(2, "log levels changed by the operator")
         .await;
@@ -116,6 +118,13 @@ async fn four_members_certify_survive_a_kill_and_stop_cleanly() {
     let leader = cluster.leader().await;
     cluster.kill(leader);
     let other = leader % 4 + 1;
+    eventually(
+        async || match cluster.connected(other, leader.into()).await {
+            true => Err(format!("node {other} has not noticed the kill")),
+            false => Ok(()),
+        },
+    )
+    .await;
     // The disk checks depend on the machine, so only the lines about members are compared.
     let (_, text) = cluster.run("doctor", other, &[]).await;
     assert_eq!(text.matches("ok     member").count(), 2, "{text}");
@@ -223,6 +232,7 @@ async fn a_fifth_member_comes_in_and_certifies_and_one_that_left_is_not_heard() 
     // Without the fourth, the fifth is needed.
     cluster.kill(4);
     let third = cluster.certified(5, cluster.evidence(3)).await;
+    cluster.caught_up(1, third.height).await;
     let signers = cluster.cosigners(1, 1).await;
     assert!(signers.contains(&5), "{signers:?}");
     cluster.start(4).await;

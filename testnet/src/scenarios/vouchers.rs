@@ -44,8 +44,9 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     register.extend(columns());
     register.extend(args!["--with-holder-keys"]);
     scene.enrol(&id, FAMILIES, register).await?;
-    audit_roster(scene, &id).await?;
+    // First, because the window for contributions is short.
     scene.contribute(&id, |_| true).await?;
+    audit_roster(scene, &id).await?;
     scene.beacon(&id).await?;
     scene.publish(&id).await?;
 

@@ -19,9 +19,12 @@ use cairn_proto::v1;
 
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use tonic::transport::Channel;
+use tonic::{Code, Status};
 
 /// Most that one call lists or proves.
 const PAGE: u32 = 1_000;
+/// How often a long read is repeated while the node is overloaded, a second apart.
+const OVERLOAD_RETRIES: u32 = 30;
 
 /// An entry that a node acknowledged, and its position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -188,6 +191,21 @@ fn certified(
     Ok(epochs.certify(checkpoint.context("no checkpoint")?)?)
 }
 
+/// Makes a long read, and repeats it while the node rejects it for overload. One pause of the node's
+/// thread is enough for that.
+pub async fn retry_overloaded<T>(
+    mut call: impl AsyncFnMut() -> Result<tonic::Response<T>, Status>,
+) -> Result<T, Status> {
+    for _ in 0..OVERLOAD_RETRIES {
+        match call().await {
+            Err(status) if status.code() == Code::ResourceExhausted => {}
+            answer => return answer.map(tonic::Response::into_inner),
+        }
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+    call().await.map(tonic::Response::into_inner)
+}
+
 /// All entries that a node lists, without their bodies.
 pub async fn list(ledger: &mut LedgerServiceClient<Channel>) -> anyhow::Result<Vec<v1::Entry>> {
     let mut listed = Vec::new();
@@ -199,7 +217,7 @@ pub async fn list(ledger: &mut LedgerServiceClient<Channel>) -> anyhow::Result<V
             without_bodies: true,
             ..Default::default()
         };
-        let page = ledger.list_entries(request).await?.into_inner();
+        let page = retry_overloaded(async || ledger.list_entries(request.clone()).await).await?;
         listed.extend(page.entries);
         page_token = page.next_page_token;
         if page_token.is_empty() {
@@ -231,8 +249,8 @@ async fn prove(
 ) -> anyhow::Result<()> {
     let leaf_indexes = acks.iter().map(|ack| ack.leaf_index).collect();
     let request = v1::BatchGetInclusionProofsRequest { leaf_indexes };
-    let answer = ledger.batch_get_inclusion_proofs(request).await?;
-    let answer = answer.into_inner();
+    let call = async || ledger.batch_get_inclusion_proofs(request.clone()).await;
+    let answer = retry_overloaded(call).await?;
     let newest = certified(epochs, answer.checkpoint.as_ref())?;
     ensure!(answer.proofs.len() == acks.len(), "proofs are missing");
     for (ack, proof) in acks.iter().zip(&answer.proofs) {
@@ -254,7 +272,7 @@ pub async fn headers(
 ) -> anyhow::Result<Vec<Hash>> {
     let epochs = epochs(ledger, chain).await?;
     let request = v1::StreamBlocksRequest::default();
-    let mut blocks = ledger.stream_blocks(request).await?.into_inner();
+    let mut blocks = retry_overloaded(async || ledger.stream_blocks(request).await).await?;
     let mut hashes = Vec::new();
     let mut parent = Hash::ZERO;
     while let Some(answer) = blocks.message().await? {

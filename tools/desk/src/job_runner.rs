@@ -222,9 +222,14 @@ mod tests {
         let elsewhere = runner
             .start("b", message(), async |_| Ok(message()))
             .unwrap();
-        elsewhere.wait_briefly().await;
+        let ended = async |job: &Job| {
+            while job.is_running() {
+                job.wait_briefly().await;
+            }
+        };
+        ended(&elsewhere).await;
         go.send(()).unwrap();
-        job.wait_briefly().await;
+        ended(&job).await;
         assert_eq!(job.progress(), (1, 2));
         assert!(job.with_outcome(Result::is_ok).unwrap());
         let is_shown = |basis| runner.current("a", basis).is_some();

@@ -5,6 +5,7 @@ use cairn_ledger::hash::Hash;
 use cairn_ledger::{admission, canonical, checkpoint, log, verify};
 use cairn_proto::v1;
 use cairn_proto::v1::admin_service_client::AdminServiceClient;
+use cairn_testnet::retry_overloaded;
 use futures::StreamExt;
 use tonic_health::pb::health_client::HealthClient;
 use tonic_health::pb::{HealthCheckRequest, health_check_response::ServingStatus};
@@ -164,7 +165,8 @@ impl Cluster {
         // The first certificate that covers the entry gives the earliest time by which it existed.
         for height in entry.height..header.height {
             let request = v1::GetBlockRequest { height };
-            let block = ledger.get_block(request).await.unwrap().into_inner();
+            let block = retry_overloaded(async || ledger.get_block(request).await);
+            let block = block.await.unwrap();
             assert_eq!(block.checkpoint, None, "block {height}");
         }
     }
@@ -180,7 +182,8 @@ impl Cluster {
                 page_token,
                 ..Default::default()
             };
-            let page = ledger.list_entries(request).await.unwrap().into_inner();
+            let page = retry_overloaded(async || ledger.list_entries(request.clone()).await);
+            let page = page.await.unwrap();
             listed.extend(page.entries);
             page_token = page.next_page_token;
             if page_token.is_empty() {
@@ -191,7 +194,8 @@ impl Cluster {
         assert_eq!(indexes, (0..listed.len() as u64).collect::<Vec<_>>());
 
         let request = v1::StreamBlocksRequest::default();
-        let mut stream = ledger.stream_blocks(request).await.unwrap().into_inner();
+        let stream = retry_overloaded(async || ledger.stream_blocks(request).await);
+        let mut stream = stream.await.unwrap();
         let mut parent = Hash::ZERO;
         let mut entries = Vec::new();
         while let Some(block) = stream.next().await {
@@ -223,8 +227,8 @@ impl Cluster {
 
         let leaf_indexes = (0..listed.len() as u64).collect();
         let request = v1::BatchGetInclusionProofsRequest { leaf_indexes };
-        let answer = ledger.batch_get_inclusion_proofs(request).await.unwrap();
-        let answer = answer.into_inner();
+        let call = async || ledger.batch_get_inclusion_proofs(request.clone()).await;
+        let answer = retry_overloaded(call).await.unwrap();
         let header = self.verify(&answer.checkpoint.unwrap());
         assert_eq!(answer.proofs.len(), listed.len());
         for proof in &answer.proofs {

@@ -106,20 +106,18 @@ impl Cluster {
         self.nodes.pid(id.into()).unwrap()
     }
 
-    /// Processor time of a node's thread of this name, in ticks.
+    /// Processor time of a node's threads of this name, in ticks.
     pub fn busy(&self, id: u8, thread: &str) -> u64 {
-        let mut threads = fs::read_dir(format!("/proc/{}/task", self.pid(id))).unwrap();
-        let found = threads.find_map(|found| {
-            let found = found.unwrap().path();
-            let name = fs::read_to_string(found.join("comm")).ok()?;
-            (name.trim() == thread).then_some(found)
+        let threads = fs::read_dir(format!("/proc/{}/task", self.pid(id))).unwrap();
+        let ticks = threads.filter_map(|found| {
+            let stat = fs::read_to_string(found.unwrap().path().join("stat")).ok()?;
+            // Fields are counted after the name in brackets; utime and stime are the 12th and the 13th.
+            let (_, fields) = stat.split_once(&format!("({thread}) "))?;
+            let times = fields.split(' ').skip(11).take(2);
+            Some(times.map(|ticks| ticks.parse::<u64>().unwrap()).sum())
         });
-        let found = found.unwrap_or_else(|| panic!("no thread {thread}"));
-        let stat = fs::read_to_string(found.join("stat")).unwrap();
-        // Fields are counted after the name in brackets; utime and stime are the 12th and the 13th.
-        let fields = stat.rsplit_once(") ").unwrap().1.split(' ');
-        let times = fields.skip(11).take(2);
-        times.map(|ticks| ticks.parse::<u64>().unwrap()).sum()
+        let sum = ticks.reduce(|sum: u64, ticks| sum + ticks);
+        sum.unwrap_or_else(|| panic!("no thread {thread}"))
     }
 
     /// Resident memory of a node, in bytes.

@@ -11,6 +11,8 @@ use crate::harness::cairn::args;
 
 /// The writers must not reach the first block of an edition before its change is submitted.
 const BLOCKS_AHEAD: u64 = 200;
+/// On a busy machine, the distance is doubled up to this.
+const MAX_AHEAD: u64 = 1_600;
 
 pub(super) async fn stop_node(site: &mut Site) -> anyhow::Result<()> {
     let member = site.members[site.any_member()].clone();
@@ -63,11 +65,19 @@ pub(super) async fn switch_edition(site: &mut Site) -> anyhow::Result<()> {
     if site.edition == NEWEST_RULES {
         return Ok(());
     }
-    let from_height = site.oracle.height() + BLOCKS_AHEAD;
-    let propose = args!["rules", "propose", "--from-height", from_height.to_string()];
-    if let Err(refusal) = site.decide(propose).await? {
-        bail!("the next edition was refused: {refusal:?}");
-    }
+    let mut ahead = BLOCKS_AHEAD;
+    let from_height = loop {
+        let from_height = site.oracle.height() + ahead;
+        let propose = args!["rules", "propose", "--from-height", from_height.to_string()];
+        match site.decide(propose).await? {
+            Ok(_) => break from_height,
+            // The writers were faster than the offices.
+            Err(_) if site.oracle.height() + ahead / 4 > from_height && ahead < MAX_AHEAD => {
+                ahead *= 2
+            }
+            Err(refusal) => bail!("the next edition was refused: {refusal:?}"),
+        }
+    };
     let is_reached = async || {
         let (running, oracle) = (site.running(), &site.oracle);
         while oracle.height() < from_height {

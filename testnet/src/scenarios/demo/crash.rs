@@ -77,11 +77,11 @@ async fn kill(cluster: &mut Cluster, done: &Cell<bool>) -> anyhow::Result<Crash>
     let Some(watched) = others.first() else {
         bail!("there is only one node");
     };
-    let before = watched.status().await?.tree_size;
+    let before = watched.status().await?;
     let began = Instant::now();
     let needed = cluster.needs_all()?;
-    let mut size = before;
-    while size == before && !done.get() {
+    let mut size = before.tree_size;
+    while size == before.tree_size && !done.get() {
         if began.elapsed() > TIMEOUT {
             bail!("no results were recorded in {TIMEOUT:?}");
         }
@@ -98,7 +98,7 @@ async fn kill(cluster: &mut Cluster, done: &Cell<bool>) -> anyhow::Result<Crash>
         let status = watched.status().await?;
         // A new term has a new leader, if only the same one again.
         let certified = status.certified_height > then.certified_height;
-        if certified && status.term > then.term && status.leader != 0 {
+        if certified && status.term > before.term && status.leader != 0 {
             break status.leader;
         }
         if began.elapsed() > TIMEOUT {
@@ -110,7 +110,7 @@ async fn kill(cluster: &mut Cluster, done: &Cell<bool>) -> anyhow::Result<Crash>
         killed: leader,
         needed,
         next_leader,
-        batches_before: size - before,
+        batches_before: size - before.tree_size,
         certified_again_s: began.elapsed().as_secs_f64(),
         caught_up_s: 0.0,
         acknowledged_entries: 0,

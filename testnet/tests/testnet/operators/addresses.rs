@@ -42,7 +42,7 @@ fn three_members_go_on_whichever_of_them_moves_or_cannot_be_dialled() {
         read.contains(&format!("gets another address: \"{elsewhere}\"")),
         "{read}"
     );
-    site.ok("entry sign change.draft --key 3/office.key --yes --submit");
+    site.ok_after_restart("entry sign change.draft --key 3/office.key --yes --submit");
     site.record();
 }
 

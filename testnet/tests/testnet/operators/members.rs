@@ -21,8 +21,11 @@ fn one_member_is_replaced_while_another_is_down_and_a_mistake_is_taken_back() {
     for line in ["member diff change.draft", "entry check change.draft"] {
         assert!(site.ok(line).contains("would stop"), "{line}");
     }
-    let refused = site.refused(LAST_SIGNS);
-    assert!(refused.contains("too few of them would run"), "{refused}");
+    // The signed draft can be submitted again.
+    for _ in 0..2 {
+        let refused = site.refused(LAST_SIGNS);
+        assert!(refused.contains("too few of them would run"), "{refused}");
+    }
     site.record();
 
     // The node of the first candidate never starts.
@@ -111,7 +114,7 @@ fn a_node_learns_that_it_was_removed_while_it_was_stopped_or_that_its_keys_were_
     // A fourth member joins with the settings that it was given, and can keep them.
     site.init(5, "--join");
     site.propose("--card 5/member.card");
-    site.ok(LAST_SIGNS);
+    site.ok_after_restart(LAST_SIGNS);
     site.start(5);
     until("200 OK", || site.readiness(5));
     until("this node has joined", || site.log(5));

@@ -129,6 +129,16 @@ impl Site {
         printed(&output)
     }
 
+    /// Runs a command that changes the members, right after a node has returned. The leader needs up to
+    /// a second to count that node as running.
+    #[track_caller]
+    pub fn ok_after_restart(&self, line: &str) {
+        until("exit status: 0", || {
+            let output = self.cairn(line);
+            format!("{}: {}", output.status, printed(&output))
+        });
+    }
+
     /// What a command printed that must fail.
     #[track_caller]
     pub fn refused(&self, line: &str) -> String {

@@ -24,8 +24,9 @@ async fn send(port: &str, request: &str) -> String {
 #[tokio::test]
 async fn only_this_users_browser_gets_in_and_an_unused_desk_ends() {
     let home = tempfile::tempdir().unwrap();
+    let idle_timeout = Duration::from_secs(5);
     let options = || Options {
-        idle_timeout: Duration::from_millis(1_500),
+        idle_timeout,
         ..Options::new(home.path().join("Cairn"))
     };
     let opened = Arc::new(Mutex::new(Vec::<PathBuf>::new()));
@@ -61,6 +62,7 @@ async fn only_this_users_browser_gets_in_and_an_unused_desk_ends() {
     let entered = send(port, &enter).await;
     assert!(entered.starts_with("HTTP/1.1 200"), "{entered}");
     let cookie = format!("Cookie: cairn_desk={secret}\r\n");
+    let last_used = Instant::now();
     let inside = send(port, &get(&host, &cookie)).await;
     assert!(
         inside.starts_with("HTTP/1.1 303") && inside.contains("/settings"),
@@ -82,7 +84,6 @@ async fn only_this_users_browser_gets_in_and_an_unused_desk_ends() {
     }
 
     // Whoever starts it again gets the desk that runs.
-    let began = Instant::now();
     run(options(), open()).await.unwrap();
     assert_eq!(*opened.lock().unwrap(), [page.clone(), page.clone()]);
     tokio::time::timeout(Duration::from_secs(30), desk)
@@ -90,10 +91,6 @@ async fn only_this_users_browser_gets_in_and_an_unused_desk_ends() {
         .unwrap()
         .unwrap()
         .unwrap();
-    assert!(
-        began.elapsed() > Duration::from_millis(500),
-        "{:?}",
-        began.elapsed()
-    );
+    assert!(last_used.elapsed() >= idle_timeout);
     assert!(!page.exists());
 }
