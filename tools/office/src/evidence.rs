@@ -12,7 +12,7 @@ use cairn_client::cause::Cause;
 use cairn_client::failure::Failure;
 use cairn_client::session::{EntryKey, Session};
 use cairn_client::single;
-use cairn_client::submit::{entry_id, new_draft};
+use cairn_client::submit::{entry_id, new_draft, reject_reason};
 use cairn_client::text::ledger_time;
 use cairn_ledger::canonical;
 use cairn_ledger::checkpoint::CertifiedCheckpoint;
@@ -64,14 +64,17 @@ pub async fn before_hash(
     document: &Hash,
     author: &dyn Signer,
 ) -> Result<(), Failure> {
-    let dry_run = session.dry_run(entry).await?;
-    if dry_run.reason() == v1::RejectReason::DocumentNotRecorded {
-        let evidence = v1::Evidence {
-            hash: document.to_bytes(),
-            ..Default::default()
-        };
-        submit(session, author, &evidence).await?;
+    let not_recorded = reject_reason(v1::RejectReason::DocumentNotRecorded);
+    match session.check(entry).await {
+        Err(failure) if failure.refused_for() == Some(not_recorded) => {}
+        // Asking again could give another reason, because a period can end meanwhile.
+        checked => return checked.map(drop),
     }
+    let evidence = v1::Evidence {
+        hash: document.to_bytes(),
+        ..Default::default()
+    };
+    submit(session, author, &evidence).await?;
     session.check(entry).await.map(drop)
 }
 

@@ -2,6 +2,9 @@
 
 use std::fs;
 
+use cairn_client::system::now_ms;
+use cairn_ledger::canonical;
+use cairn_proto::v1;
 use serde_json::{Value, json};
 
 use crate::command::fails;
@@ -167,6 +170,40 @@ fn people_who_were_removed_leave_room_for_others() {
     assert_eq!(registered["rows"], 5);
     let stderr = lottery.fails(&lottery.registration("number\n17\n19\n20\n21\n22\n"));
     assert!(stderr.contains("the rules allow only 4"), "{stderr}");
+}
+
+#[test]
+fn a_period_that_ends_during_a_command_is_not_reported_as_a_missing_document() {
+    let lottery = Lottery::open(DAY_MS);
+    lottery.run(&lottery.registration("number\n17\n18\n19\n"));
+    lottery.freeze();
+    let live = &lottery.live;
+    let mut first = Some(v1::CheckEntryResponse {
+        reason: v1::RejectReason::RulingEarly.into(),
+        ..Default::default()
+    });
+    live.node
+        .hook(move |backend, request: v1::CheckEntryRequest| {
+            let entry = canonical::decode(&request.entry).unwrap();
+            Ok(first
+                .take()
+                .unwrap_or(backend.ledger.dry_run(entry, now_ms())))
+        });
+    let (notary, draft) = (live.key("notary"), live.path("early.draft"));
+    let minutes = live.write("minutes.txt", "One line was wrong.");
+    let correct = ["lottery", "correct", &lottery.id, "--remove", "2"];
+    let by = [
+        "--notary-key",
+        &notary,
+        "--document",
+        &minutes,
+        "--out",
+        &draft,
+    ];
+    let args = [&correct[..], &by].concat();
+    let stderr = fails(&live.args(&args), 1);
+    assert!(stderr.contains("RULING_EARLY"), "{stderr}");
+    live.run(&args);
 }
 
 #[test]
