@@ -394,7 +394,8 @@ impl Patience {
         let [part] = system::random();
         sleep(self.pause / 2 + self.pause * u32::from(part) / 512).await;
         self.pause = (self.pause * 2).min(MAX_PAUSE);
-        true
+        // A busy machine can wake up late. An attempt without time would hide the result of the last one.
+        !self.left().is_zero()
     }
 
     /// The time that is left.
