@@ -108,8 +108,23 @@ impl JobRunner {
         })
     }
 
+    /// Renders a page, and renders it again if a job has ended meanwhile. Otherwise the page would have
+    /// the state before that job, and no sign that it runs.
+    pub async fn render<T, F>(&self, page: impl Fn() -> F) -> Result<T, DeskError>
+    where
+        F: Future<Output = Result<T, DeskError>>,
+    {
+        loop {
+            let running = self.running();
+            let page = page().await?;
+            if running.is_subset(&self.running()) {
+                return Ok(page);
+            }
+        }
+    }
+
     /// The keys of the jobs that run.
-    pub fn running(&self) -> BTreeSet<String> {
+    fn running(&self) -> BTreeSet<String> {
         let jobs = lock(&self.0);
         let running = jobs.iter().filter(|(_, job)| job.is_running());
         running.map(|(key, _)| key.clone()).collect()
@@ -202,6 +217,24 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn a_page_is_rendered_again_if_a_job_ends_meanwhile() {
+        let (runner, go) = (JobRunner::default(), Arc::new(tokio::sync::Notify::new()));
+        let (done, awaited) = (|| Both::of("做完了", "done"), go.clone());
+        let work = async move |_| {
+            awaited.notified().await;
+            Ok(done())
+        };
+        let job = runner.start("a", done(), work).unwrap();
+        let page = || async {
+            let is_outdated = job.is_running();
+            go.notify_one();
+            job.wait_briefly().await;
+            Ok(is_outdated && !job.is_running())
+        };
+        assert!(!runner.render(page).await.unwrap());
+    }
 
     #[tokio::test]
     async fn one_job_runs_per_key_and_its_outcome_is_kept() {

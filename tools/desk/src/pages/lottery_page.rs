@@ -22,14 +22,7 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
     let reply = async {
         let (id, session) = (parse_id(&name)?, desk.session().await?);
         exchange::refresh(&desk, &session).await;
-        loop {
-            let running = desk.jobs.running();
-            let page = render(&desk, &session, &id).await?;
-            // A job that has ended meanwhile would be missing from a page that has the state before it.
-            if running.is_subset(&desk.jobs.running()) {
-                return Ok(page);
-            }
-        }
+        desk.jobs.render(|| render(&desk, &session, &id)).await
     };
     desk.show(Tab::Lotteries, reply).await
 }

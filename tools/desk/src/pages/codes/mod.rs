@@ -71,7 +71,7 @@ pub fn routes() -> Router<Arc<Desk>> {
 
 /// What the office can do with codes, and what it did.
 async fn show(State(desk): State<Arc<Desk>>) -> Response {
-    let reply = async {
+    let reply = || async {
         let msg = desk.messages();
         let session = desk.session().await?;
         exchange::refresh(&desk, &session).await;
@@ -101,7 +101,7 @@ async fn show(State(desk): State<Arc<Desk>>) -> Response {
         };
         Ok(Reply::Page(msg.codes(), body))
     };
-    desk.show(Tab::Codes, reply).await
+    desk.show(Tab::Codes, desk.jobs.render(reply)).await
 }
 
 async fn acts_of(session: &Session, authority: &[u8]) -> Result<Acts, DeskError> {

@@ -24,7 +24,7 @@ use crate::ui::widgets::{self, Tab, contact, facts, field, time, untrusted};
 
 /// One draft.
 pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Response {
-    let reply = async {
+    let reply = || async {
         let msg = desk.messages();
         let session = desk.session().await?;
         exchange::refresh(&desk, &session).await;
@@ -75,7 +75,7 @@ pub async fn show(State(desk): State<Arc<Desk>>, Path(name): Path<String>) -> Re
         };
         Ok(Reply::Page(reading.title, body))
     };
-    desk.show(Tab::Inbox, reply).await
+    desk.show(Tab::Inbox, desk.jobs.render(reply)).await
 }
 
 /// Who has signed, and who still has to.

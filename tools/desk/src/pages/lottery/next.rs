@@ -95,12 +95,15 @@ fn certificate(view: &View<'_>) -> Option<Panel> {
     let msg = view.notary().map(|_| view.msg)?;
     let is_due = view.pending.wait == Wait::Certificate;
     let fields = html! {
-        @if !is_due { p { (msg.certified_after_period()) } }
         (file(msg, "document", &msg.deed(), &msg.only_hash(), Need::Required))
         button { (msg.certify()) }
     };
     let panel = if is_due { Panel::task } else { Panel::status };
-    let body = form(&view.address("certify"), &fields);
+    // The form stays the same when the period ends, so it keeps the chosen file.
+    let body = html! {
+        @if !is_due { p { (msg.certified_after_period()) } }
+        (form(&view.address("certify"), &fields))
+    };
     Some(panel(msg.step_certificate(), body))
 }
 
