@@ -20,6 +20,8 @@ async function later(ms, run) {
 }
 
 export function failover(world) {
+  /** The node that takes the writes. Others may be a moment behind. */
+  const newest = () => world.ledger.node;
   const document = (text) => world.ledger.record("evidence", { hash: hashDocument(text) }, world.net.key("author-1"));
   // The ledger accepts the same rule again, so only the client can prevent a second one.
   const rule = (ledger, region, more = {}) =>
@@ -51,7 +53,7 @@ export function failover(world) {
     const { net, ledger } = world;
     const old = await behind(t, net.nodes[0]);
     const anyAge = { maxAgeMs: Number.POSITIVE_INFINITY };
-    const [only, both] = [await net.connect([old], anyAge), await net.connect([old, net.nodes[1]], anyAge)];
+    const [only, both] = [await net.connect([old], anyAge), await net.connect([old, newest()], anyAge)];
     const recent = await net.connect([old]);
     await rule(ledger, "valley", { appeals_role: "health" });
     const hash = hashDocument("recorded later");
@@ -85,10 +87,10 @@ export function failover(world) {
       return answer;
     });
     for (place of [0.2, 0.5, 0.8]) {
-      const [both, alone] = [await net.connect([wrong, net.nodes[1]]), await net.connect([wrong])];
+      const [both, alone] = [await net.connect([wrong, newest()]), await net.connect([wrong])];
       await assert.rejects(alone.receipt(entry_id), InvalidProof);
       assert.equal((await both.receipt(entry_id)).facts.leaf_index, leaf_index);
-      assert.equal(both.node, net.nodes[1]);
+      assert.equal(both.node, newest());
     }
   });
 
@@ -102,7 +104,7 @@ export function failover(world) {
     const wrong = await between(t, net.nodes[0], (answer) => String(answer).replace("Permit 17", "Permit 18"));
     const first = async (nodes) => (await (await net.connect(nodes)).entries(leaf_index).next()).value;
     await assert.rejects(first([wrong]), { name: "InvalidProof", message: /not proven/ });
-    assert.equal((await first([wrong, net.nodes[1]])).body.title, "Permit 17");
+    assert.equal((await first([wrong, newest()])).body.title, "Permit 17");
   });
 
   test("an entry is recorded once if the answer to its submission is lost", async (t) => {
@@ -116,10 +118,11 @@ export function failover(world) {
     assert.equal(lost, 1);
     assert.deepEqual(await rules("shore"), [entry_id]);
 
-    // Whoever learns nothing calls again.
+    // Whoever learns nothing calls again, here when the next five minutes have begun.
+    const nextMs = (Math.floor(Date.now() / FIVE_MINUTES) + 1) * FIVE_MINUTES;
     await assert.rejects(rule(await net.connect([losing], { timeoutMs: 2_000 }), "island"), Unknown);
     const again = await rule(ledger, "island");
-    assert.equal((await later(FIVE_MINUTES, () => rule(ledger, "island"))).entry_id, again.entry_id);
+    assert.equal((await later(Math.max(0, nextMs - Date.now()) + 1_000, () => rule(ledger, "island"))).entry_id, again.entry_id);
     assert.deepEqual(await rules("island"), [again.entry_id]);
   });
 

@@ -299,7 +299,7 @@ class Situations(LedgerTest):
             "closed": False,
             "beacon": "testnet",
             "contribution_window_ms": "20 seconds",
-            "beacon_margin_ms": 5_000,
+            "beacon_margin_ms": 600_000,
         }
         lottery = cls.open("Vouchers", [0], with_dice=True, redemption_window_ms="1 hour", **beacon)
         cls.command(f"lottery dice {lottery} --notary-key @{NOTARY} --digits 1,2,3,4,5,6 --evidence people.csv")

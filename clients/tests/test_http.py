@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
 import time
 import unittest
 from dataclasses import dataclass
+from http import HTTPStatus
 from http.client import HTTPConnection, HTTPMessage
 from typing import Any
 
 import cairn
+from stranger import attempts
 from support import LedgerTest
 
 JSON_TYPES = {"array": list, "boolean": bool, "integer": int, "null": type(None), "object": dict, "string": str}
@@ -87,9 +90,16 @@ class Http(LedgerTest):
     ) -> Answer:
         content = json.dumps(body) if isinstance(body, dict) else body
         sent = {name.replace("_", "-"): value for name, value in headers.items()}
-        connection.request(verb, f"/api/v1/{address}", content, sent)
-        answer = connection.getresponse()
-        return Answer(answer.status, answer.headers, answer.read())
+        for _ in attempts(address):
+            # A node answers a request that is too large without reading all of it.
+            with contextlib.suppress(BrokenPipeError, ConnectionResetError):
+                connection.request(verb, f"/api/v1/{address}", content, sent)
+            response = connection.getresponse()
+            answer = Answer(response.status, response.headers, response.read())
+            # On a busy machine, a node rejects long reads for a moment.
+            if answer.status != HTTPStatus.TOO_MANY_REQUESTS:
+                break
+        return answer
 
     def assert_error(self, answer: Answer, status: int, reason: str, named: str = "") -> None:
         self.assertEqual((answer.status, answer.fields["reason"]), (status, reason), answer.body)

@@ -114,6 +114,8 @@ class Parties(LedgerTest):
             answer = connection.getresponse()
             return re.findall(rb"grpc-status: ?(\d+)", str(answer.headers).encode() + answer.read())[0]
 
+        # Waits for the second node's first certificate.
+        cairn.connect(self.nodes[1:2], self.chain_id).size()
         self.assertEqual([status_at(node) for node in self.nodes[:2]], [b"0", b"3"])
 
     def webhook(self) -> tuple[str, list[Seen]]:

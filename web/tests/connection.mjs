@@ -135,7 +135,10 @@ export function connection(world) {
     });
     const page = await open(context, `${first()}/#/lottery/${id}`);
     await page.locator(".countdown strong").waitFor();
+    // An answer that is on its way would tell the time again.
+    const failed = page.waitForEvent("requestfailed", (request) => request.url().endsWith("GetMapProof"));
     await context.setOffline(true);
+    await failed;
     await page.evaluate((ms) => globalThis.sleep(ms), 5 * MINUTE);
     await page.locator(".countdown").getByText("The time left is not known").waitFor();
     await page.locator(".age").getByText("This is how it was then").waitFor();

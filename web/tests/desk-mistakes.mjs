@@ -139,6 +139,8 @@ export function mistakesAndMasks(world) {
     await registrar.sees("请公证处用“更正名单”移除 5 号");
     assert.doesNotMatch(await registrar.text(), /名单没有问题|生成并发送/);
     await registrar.reads("contradiction");
+    // The form for an open list replaces that for a locked one, and drops what was typed.
+    await notary.sees(notary.page.locator("#correct:has([name=remove][required])"));
     await remove(5);
     await registrar.press("核对名单");
     await register(clerks, "6 户");

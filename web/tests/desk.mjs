@@ -37,7 +37,7 @@ export class Office {
 
   /** Starts the program, and waits until it says which file opens the desk. */
   async start(...more) {
-    const known = ["--genesis", join(this.net.folder, "genesis.bin"), "--node", this.net.nodes().join(",")];
+    const known = ["--genesis", join(this.net.folder, "genesis.bin"), "--node", this.relay ?? this.net.nodes().join(",")];
     const words = ["desk", "--folder", this.folder, "--no-browser", ...known, ...more];
     this.program = spawn(cairn, words, { stdio: ["ignore", "pipe", "pipe"] });
     this.program.stderr.on("data", (text) => process.stderr.write(`${this.name}: ${text}`));

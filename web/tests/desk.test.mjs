@@ -2,6 +2,7 @@
 // draft, and go on after their computer has stopped.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -10,6 +11,7 @@ import { barriers, closeAll, launch, shot } from "./browser.mjs";
 import { Office } from "./desk.mjs";
 import { housingDraw } from "./desk-housing.mjs";
 import { mistakesAndMasks } from "./desk-mistakes.mjs";
+import { breaking } from "./servers.mjs";
 import { Testnet } from "./testnet.mjs";
 
 const world = { resident, workbook };
@@ -182,7 +184,7 @@ test("a list with mistakes is corrected before and after its lock, and a draft b
   await lock(13, "没有改动，起草锁定");
 });
 
-test("after the computer stopped during a long registration, the desk continues it", async () => {
+test("after the computer stopped during a long registration, the desk continues it", async (t) => {
   const { registrar } = world;
   const people = Number(process.env.CAIRN_TEST_DESK_PEOPLE ?? 200_000);
   const path = await open("消费券", [["全部", 100]], { notice: 0, contributions: 1, objections: 0 }, async (form) => {
@@ -191,6 +193,14 @@ test("after the computer stopped during a long registration, the desk continues 
   const lines = Array.from({ length: people }, (_, at) => `会员${at + 1},M-${at + 1}`);
   const list = join(world.net.data, "members.csv");
   writeFileSync(list, `姓名,id\n${lines.join("\n")}\n`);
+  // A row has 64 bytes, so half of them get through, however late the desk is killed.
+  const link = await breaking(world.net.nodes()[0], people * 32);
+  t.after(link.stop);
+  registrar.program.kill("SIGKILL");
+  await once(registrar.program, "exit");
+  registrar.relay = link.address;
+  await registrar.start();
+  await registrar.enter();
   await registrar.go(path);
   await registrar.page.setInputFiles("[name=list]", list);
   await registrar.press("核对名单");
@@ -204,6 +214,7 @@ test("after the computer stopped during a long registration, the desk continues 
   assert.ok(before < people, `${before} rows were registered before the desk was stopped`);
   await registrar.page.locator("#gone", { hasText: "办事台已关闭" }).waitFor();
 
+  registrar.relay = undefined;
   await registrar.start();
   await registrar.enter();
   await registrar.go(path);

@@ -269,6 +269,8 @@ test("a phone renews its pass at the replica, also after the start page has need
   await page.getByRole("link", { name: WORDS["en-GB"].mine }).click();
   assert.equal(new URL((await renewed).url()).origin, replica);
   await shows(page, "green");
+  // The pass can be the stored one, while the renewal still runs.
+  await page.waitForSelector("button[aria-busy=false]");
   // Members take over if the replica fails.
   await context.route((url) => url.origin === replica, (route) => route.abort());
   const answered = page.waitForResponse(PROOFS);

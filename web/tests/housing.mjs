@@ -36,7 +36,7 @@ export function housing(world, people) {
     const id = await world.net.lottery(rules, "publish", ROUNDS);
     const context = await phone();
     const page = await open(context, `${first()}/#/lottery/${id}`);
-    await page.locator(".tier").nth(2).locator(".winners li").nth(6).waitFor();
+    for (const [at, last] of [2, 3, 6].entries()) await page.locator(".tier").nth(at).locator(".winners li").nth(last).waitFor();
     const drawn = await Promise.all([0, 1, 2].map((at) => numbers(page.locator(".tier").nth(at).locator(".winners li"))));
     const [early, late, order] = drawn;
     assert.deepEqual(

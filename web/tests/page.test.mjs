@@ -57,12 +57,16 @@ test("the hall sees every stage as it happens, also when the node behind the scr
   const hall = await browser.newContext({ ...HALL, locale: "zh-CN" });
   const page = await open(hall, `${first}/`);
   const listed = () => page.waitForSelector(".list a", { timeout: 1_000 }).catch(() => null);
-  while (!(await listed())) await page.reload();
+  while (!(await listed())) {
+    if (net.demo.exitCode) await net.done;
+    await page.reload();
+  }
   lottery = (await page.locator(".list a").first().getAttribute("href")).split("/").at(-1);
   await page.locator(".list a").first().click();
   await page.waitForSelector(".hall");
   const seen = new Set();
   for (let dead = false; !seen.has("公证处确认"); await page.waitForTimeout(100)) {
+    if (net.demo.exitCode) await net.done;
     const done = await page.locator(".steps .done strong").allTextContents();
     done.forEach((step) => seen.add(step));
     if (!dead && (await page.locator(".contributors .given").count()) > 0) {
@@ -72,7 +76,7 @@ test("the hall sees every stage as it happens, also when the node behind the scr
     }
   }
   assert.deepEqual([...seen], ["登记", "锁定名单", "提交随机数", "摇号并公布", "公证处确认"]);
-  await page.waitForSelector(".winners li:nth-child(24)");
+  await page.locator(".winners li").nth(23).waitFor();
   await shot(page, "hall-certified");
   assert.deepEqual(await barriers(page), []);
   await hall.close();

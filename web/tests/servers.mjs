@@ -1,6 +1,7 @@
 // Web servers that stand between the page and the nodes.
 import { existsSync, readFileSync } from "node:fs";
 import { createServer, request } from "node:http";
+import { connect, createServer as createTcpServer } from "node:net";
 import { extname } from "node:path";
 
 /** Nothing listens there. */
@@ -24,6 +25,23 @@ function pass(node, path, asked, answer, change) {
     });
   });
   asked.pipe(to);
+}
+
+/** A link to a node that drops all requests after so many bytes. */
+export async function breaking(node, bytes) {
+  const { hostname, port } = new URL(node);
+  let left = bytes;
+  const server = createTcpServer((from) => {
+    const to = connect(port, hostname);
+    to.pipe(from);
+    from.on("data", (part) => {
+      left -= part.length;
+      if (left > 0) to.write(part);
+    });
+    for (const socket of [from, to]) socket.on("error", () => undefined).on("close", () => [from, to].map((one) => one.destroy()));
+  });
+  await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
+  return { address: `http://127.0.0.1:${server.address().port}`, stop: () => server.close() };
 }
 
 /** A node that lies: whatever it answers has one wrong bit. */

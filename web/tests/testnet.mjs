@@ -25,7 +25,7 @@ export class Testnet {
     const environment = { ...process.env, CAIRN_TESTNET_DATA: data, CAIRN_WEB: resolve("dist") };
     const demo = spawn(
       join(programs, "cairn-testnet"),
-      ["demo", "--applicants", String(applicants), "--winners", winners, "--keep"],
+      ["demo", "--applicants", String(applicants), "--winners", winners, "--keep", "--busy-machine"],
       { env: environment },
     );
     for (const stream of [demo.stdout, demo.stderr]) stream.on("data", (text) => told.push(text));

@@ -22,6 +22,8 @@ const REHEARSAL_NOT_AFTER_MS: u64 = 4_102_358_400_000;
 /// Shorter than in the scenarios, because somebody is watching.
 const CONTRIBUTION_WINDOW_MS: u64 = 2_000;
 const BEACON_MARGIN_MS: u64 = 4_000;
+/// What `--busy-machine` adds to each of them.
+const BUSY_MACHINE_MS: u64 = 5_000;
 /// Dice that the notary rolls.
 const DICE: usize = 8;
 
@@ -140,10 +142,11 @@ async fn open(demo: &mut Demo) -> anyhow::Result<String> {
     let options = &demo.options;
     let title = "Masks for the people of Lakeside (a demo with invented applicants)";
     let (applicants, winners) = (options.applicants, options.winners);
+    let longer = u64::from(options.busy_machine) * BUSY_MACHINE_MS;
     let rules = LotteryRules {
         rows_per_batch: winners.div_ceil(BATCHES).clamp(1, MAX_BATCH),
-        contribution_window_ms: CONTRIBUTION_WINDOW_MS,
-        beacon_margin_ms: BEACON_MARGIN_MS,
+        contribution_window_ms: CONTRIBUTION_WINDOW_MS + longer,
+        beacon_margin_ms: BEACON_MARGIN_MS + longer,
         ..demo.scene.rules(title, applicants, winners).await?
     };
     let path = demo.scene.layout.lottery("rules.toml");

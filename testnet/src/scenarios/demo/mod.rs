@@ -79,6 +79,9 @@ pub struct Options {
     /// Also print times, memory and sizes, beside their goals
     #[arg(long)]
     pub benchmark: bool,
+    /// Longer periods of the lottery, for tests that run other programs beside the demo
+    #[arg(long, hide = true)]
+    pub busy_machine: bool,
 }
 
 /// Runs the demo in `layout`, whose folder it replaces.

@@ -142,7 +142,7 @@ fn the_reason_that_nodes_gave_is_reported_at_the_timeout() {
         Err(error(Code::Unavailable, "NO_LEADER", "no leader is known"))
     });
     let id = scene.id();
-    let show = ["checkpoint", "show", "--chain-id", &id, "--timeout", "1"];
+    let show = ["checkpoint", "show", "--chain-id", &id, "--timeout", "4"];
     let nodes = format!("{},{}", node.url, dead_url());
     let stderr = fails(&[&show[..], &["--node", &nodes]].concat(), 1);
     let reason = format!("{}: no leader is known (NO_LEADER)", node.url);

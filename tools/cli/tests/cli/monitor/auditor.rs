@@ -106,8 +106,11 @@ impl Auditor {
     }
 
     pub fn start(&self, nodes: &[&str], more: &[&str]) -> Running {
+        self.spawn(&mut self.command(nodes, more))
+    }
+
+    pub fn spawn(&self, command: &mut Command) -> Running {
         let stderr = fs::File::create(self.path("stderr")).unwrap();
-        let mut command = self.command(nodes, more);
         let mut child = command
             .stdout(Stdio::piped())
             .stderr(stderr)

@@ -380,10 +380,11 @@ fn no_event_is_lost_however_often_the_monitor_is_killed() {
         Auditor::of(&ledger),
         Webhook::start(|_| true),
     );
-    // On request, the hook kills the monitor before or after it has taken its event.
-    let hook = "if [ -e before ]; then /bin/rm before; kill -9 $PPID; exit 1; fi; \
+    // On request, the hook kills the monitor before or after it has taken its event. The request is in
+    // the environment, because a hook can outlive its monitor, and would find a file for the next one.
+    let hook = "if [ x$KILL = xbefore ]; then kill -9 $PPID; exit 1; fi; \
                 read -r line && printf '%s\\n' \"$line\" >> hooked; \
-                if [ -e after ]; then /bin/rm after; kill -9 $PPID; fi";
+                if [ x$KILL = xafter ]; then kill -9 $PPID; fi";
     auditor.configure(&format!(
         "[[file]]\npath = 'lines'\n[[hook]]\ncommand = ['/bin/sh', '-c', '''{hook}''']\n[[webhook]]\nurl = '{}'",
         webhook.url
@@ -402,10 +403,8 @@ fn no_event_is_lost_however_often_the_monitor_is_killed() {
         let by_hook = [(8, "before"), (9, "after")]
             .into_iter()
             .find(|it| it.0 == round % 10);
-        if let Some((_, when)) = by_hook {
-            std::fs::write(auditor.path(when), "").unwrap();
-        }
-        let mut running = auditor.start(&[&node.url], &[]);
+        let mut command = auditor.command(&[&node.url], &[]);
+        let mut running = auditor.spawn(command.envs(by_hook.map(|(_, when)| ("KILL", when))));
         if by_hook.is_some() {
             wait_until(|| running.child.try_wait().unwrap().is_some());
             continue;
