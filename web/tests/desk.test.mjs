@@ -193,7 +193,7 @@ test("after the computer stopped during a long registration, the desk continues 
   const lines = Array.from({ length: people }, (_, at) => `会员${at + 1},M-${at + 1}`);
   const list = join(world.net.data, "members.csv");
   writeFileSync(list, `姓名,id\n${lines.join("\n")}\n`);
-  // A row has 64 bytes, so half of them get through, however late the desk is killed.
+  // A row has 64 bytes, so only half of the rows get through, however late the desk is killed.
   const link = await breaking(world.net.nodes()[0], people * 32);
   t.after(link.stop);
   registrar.program.kill("SIGKILL");

@@ -432,7 +432,7 @@ impl Core {
         }
     }
 
-    /// If this node leads, hands leadership to another member, and waits until this one no longer
+    /// If this node leads, hands leadership to another member, and waits until this node no longer
     /// leads or `timeout` has passed. A restart then causes no election timeout.
     pub async fn transfer_leadership(&self, timeout: Duration) {
         self.shared.transfer.to_best(timeout).await;

@@ -191,8 +191,8 @@ fn certified(
     Ok(epochs.certify(checkpoint.context("no checkpoint")?)?)
 }
 
-/// Makes a long read, and repeats it while the node rejects it for overload. One pause of the node's
-/// thread is enough for that.
+/// Makes a long read, and repeats it while the node rejects it for overload. A node does that
+/// after one scheduling delay of 100 ms.
 pub async fn retry_overloaded<T>(
     mut call: impl AsyncFnMut() -> Result<tonic::Response<T>, Status>,
 ) -> Result<T, Status> {
