@@ -12,7 +12,7 @@ use crate::rocks::files::{disk_error, io_error};
 
 const DOING: &str = "compacting";
 /// The pause between two checks whether the replaced tables are deleted.
-const POLL_INTERVAL: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Rewrites the tables with the keys from `first` to `last`. Writes go on meanwhile.
 pub(super) fn compact(db: &DB, folder: &Path, first: &[u8], last: &[u8]) -> Result<(), DiskError> {
@@ -48,6 +48,10 @@ pub(super) fn compact(db: &DB, folder: &Path, first: &[u8], last: &[u8]) -> Resu
             return Ok(());
         }
         std::thread::sleep(POLL_INTERVAL);
+        // If a read was the last user of a table, RocksDB leaves the file until its next flush, and an
+        // idle ledger has none. Enabling deletions makes it delete all unused files now.
+        db.disable_file_deletions().map_err(failed)?;
+        db.enable_file_deletions().map_err(failed)?;
     }
 }
 

@@ -2,12 +2,17 @@
 
 use std::fs;
 use std::path::Path;
+use std::sync::Arc;
+use std::thread;
 
 use bytes::Bytes;
 use cairn_ledger::hash::plain;
 use cairn_ledger::keyspace::{self, BODY};
 use cairn_ledger::state::{StateRead as _, Writes};
-use cairn_storage::{DatabaseVersions, Memory, RocksDatabaseVersions, StateStore, erased};
+use cairn_storage::{
+    Batch, DatabaseVersions, Disk as _, DiskRead as _, Durability, Memory, Purpose,
+    RocksDatabaseVersions, RocksDisk, StateStore, erased,
+};
 
 fn key(number: u8) -> Vec<u8> {
     keyspace::key(BODY, &[&[number]])
@@ -69,4 +74,30 @@ fn a_body_leaves_the_files_once_no_snapshot_can_read_it() {
         assert_eq!(stored(), [false, true, false]);
         assert_eq!(view.get(&key(2)), Ok(Some(body(2))));
     }
+}
+
+/// RocksDB keeps a replaced table that a read was using until its next flush, and an idle ledger has none.
+#[test]
+fn a_compaction_beside_reads_ends_without_further_writes() {
+    let folder = tempfile::tempdir().unwrap();
+    let disk = Arc::new(RocksDisk::open(folder.path(), Purpose::Ledger, &Memory::new()).unwrap());
+    let keys: Vec<_> = (0..=u8::MAX).map(key).collect();
+    let (reading, read_keys) = (Arc::downgrade(&disk), keys.clone());
+    let reader = thread::spawn(move || {
+        while let Some(disk) = reading.upgrade() {
+            disk.multi_get(&read_keys).unwrap();
+        }
+    });
+    for version in 0..20 {
+        let mut batch = Batch::new();
+        for key in &keys {
+            batch.put(key.clone(), body(version).to_vec());
+        }
+        disk.write(&batch, Durability::Synced).unwrap();
+        disk.compact(&key(0), &key(u8::MAX)).unwrap();
+        let stored = (0..=version).filter(|version| is_in(folder.path(), &body(*version)));
+        assert_eq!(stored.collect::<Vec<_>>(), [version]);
+    }
+    drop(disk);
+    reader.join().unwrap();
 }
