@@ -30,7 +30,7 @@ use crate::pending::queue::Queue;
 use crate::pending::rejected::SubmitRejected;
 use crate::pending::tracker::{PendingEntry, Tracker};
 use crate::raft::handle::Leadership;
-use crate::raft::presence::Presence;
+use crate::raft::presence::{ACKNOWLEDGED_WITHIN, Presence};
 use crate::threads::Io;
 use cairn_storage::StateStore;
 
@@ -187,10 +187,15 @@ impl Submitter {
 
     /// Adds an entry to this node's queue. It leads in `term`.
     fn push(&self, entry: &Arc<PendingEntry>, term: u64, progress: &Progress) -> Answer {
-        if entry.kind == v1::EntryKind::MembershipChange {
+        if entry.kind == v1::EntryKind::MembershipChange && !self.queue.contains(&entry.id) {
             let epochs = self.cosigner.epochs().borrow().clone();
             let (change, members) = (&entry.signed, epochs.newest());
-            member_check::check(change, members, &self.store, &self.presence)?;
+            let checked = member_check::check(change, members, &self.store, &self.presence);
+            // A new leader has not heard from every node yet, and its log may already hold the change.
+            if checked.is_err() && self.queue.open_time() < ACKNOWLEDGED_WITHIN {
+                return Err(SubmitRejected::NoLeader);
+            }
+            checked?;
             let successor = member_check::successor(change, members, &self.store, &self.presence);
             if let Some(to) = successor {
                 let transfer = self.transfer.clone();
@@ -240,7 +245,13 @@ impl Submitter {
                 tracing::info!(entries, "resubmitting pending entries to the new leader");
             }
             loop {
-                let pending = self.tracker.all();
+                let (changes, pending): (Vec<_>, Vec<_>) = (self.tracker.all().into_iter())
+                    .partition(|entry| entry.kind == v1::EntryKind::MembershipChange);
+                // Only the client's call submits a change of members again. With two senders, the leader
+                // could refuse the client's copy, and accept this one a moment later.
+                for change in changes {
+                    self.tracker.dropped(&change.id, &change.signed_hash);
+                }
                 if pending.is_empty() {
                     break;
                 }

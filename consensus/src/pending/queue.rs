@@ -6,9 +6,11 @@
 
 use std::collections::{BTreeMap, HashSet};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use cairn_ledger::hash::Hash;
 use tokio::sync::Notify;
+use tokio::time::Instant;
 
 use crate::cosign::Progress;
 use crate::locked;
@@ -33,6 +35,8 @@ pub(crate) const ENTRY_OVERHEAD: usize = 8;
 struct Waiting {
     /// The term of the leadership that the queue accepts entries for.
     term: Option<u64>,
+    /// When that leadership began.
+    opened: Option<Instant>,
     /// Entries by their number in the queue. Those of a failed proposal return to their old place.
     entries: BTreeMap<u64, Arc<PendingEntry>>,
     next: u64,
@@ -87,6 +91,17 @@ impl Queue {
         Ok(())
     }
 
+    /// Whether the entry is queued or in flight.
+    pub(crate) fn contains(&self, id: &Hash) -> bool {
+        locked(&self.waiting).known.contains(id)
+    }
+
+    /// For how long this node has led. Zero if it does not.
+    pub(crate) fn open_time(&self) -> Duration {
+        let opened = locked(&self.waiting).opened;
+        opened.map_or(Duration::ZERO, |opened| opened.elapsed())
+    }
+
     pub(crate) fn len(&self) -> usize {
         locked(&self.waiting).entries.len()
     }
@@ -107,6 +122,7 @@ impl Queue {
         let waiting = &mut *locked(&self.waiting);
         *waiting = Waiting {
             term,
+            opened: term.map(|_| Instant::now()),
             next: waiting.next,
             ..Waiting::default()
         };

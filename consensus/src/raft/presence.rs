@@ -16,7 +16,7 @@ use crate::raft::handle::RaftHandle;
 /// A node has caught up if it lacks fewer log entries than this. It gets the rest in one append.
 const CAUGHT_UP_WITHIN: u64 = 64;
 /// It must also have acknowledged a message from the leader within this time.
-const ACKNOWLEDGED_WITHIN: Duration = Duration::from_secs(3);
+pub(crate) const ACKNOWLEDGED_WITHIN: Duration = Duration::from_secs(3);
 
 /// The leader's view of the other nodes.
 #[derive(Clone)]

@@ -33,11 +33,7 @@ pub async fn scenario(world: Arc<World>) -> Result<(), Violation> {
     begin(&world).await;
     world.network.observer.members_change();
     world.network.observer.members_may_shrink_to(3);
-    let mut offices = Offices {
-        world: &world,
-        members: world.ledger.chain.members.clone(),
-        next_raft_id: world.setup.members + 1,
-    };
+    let mut offices = Offices::new(&world);
     let can_prepare = world.rng.per_mille(700);
     if can_prepare {
         offices.upgrade().await?;
@@ -66,6 +62,36 @@ pub async fn scenario(world: Arc<World>) -> Result<(), Violation> {
     check(&world, &Oracle::default())
 }
 
+/// Replaces the leader by a prepared change, which is submitted once. The next leader decides about it, before
+/// it has heard from the new node.
+pub async fn replace_leader(world: Arc<World>) -> Result<(), Violation> {
+    begin(&world).await;
+    world.network.observer.members_change();
+    let offices = Offices::new(&world);
+    offices.upgrade().await?;
+    let (_, core) = world.rng.pick(&world.running()).unwrap().clone();
+    let (leader, new) = (core.status().leader, offices.next_raft_id);
+    let mut next = offices.members.clone();
+    next.epoch += 1;
+    next.members.retain(|member| Some(member.raft_id) != leader);
+    next.members.push(world.ledger.newcomer(new));
+    offices.record(&offices.preparation(&next, false)).await?;
+    world.add(new);
+    world.start(new).await.unwrap();
+    sleep(TIMEOUT).await;
+
+    next.members.last_mut().unwrap().raft_id = new;
+    let entry = world.ledger.change(&next, &[1]);
+    let wait_for = v1::WaitFor::Certified;
+    let answer = core.submit(vec![entry.clone()], wait_for).await;
+    sleep(TIMEOUT).await;
+    let status = world.core(new).unwrap().entry_status(&entry.id).unwrap();
+    match (&answer[..], status.state()) {
+        ([Ok(())], v1::EntryState::Certified) => Ok(()),
+        other => Err(Violation::of(NAME, format!("a safe change got {other:?}"))),
+    }
+}
+
 fn ids(set: &v1::MemberSet) -> Vec<u64> {
     set.members.iter().map(|member| member.raft_id).collect()
 }
@@ -74,7 +100,15 @@ fn threshold(set: &v1::MemberSet) -> usize {
     set.policy.unwrap().threshold as usize
 }
 
-impl Offices<'_> {
+impl<'a> Offices<'a> {
+    fn new(world: &'a World) -> Self {
+        Offices {
+            world,
+            members: world.ledger.chain.members.clone(),
+            next_raft_id: world.setup.members + 1,
+        }
+    }
+
     /// Adds, removes or replaces a member.
     async fn change(&mut self, prepare: bool) -> Result<(), Violation> {
         let (world, count) = (self.world, self.members.members.len() as u64);

@@ -61,3 +61,12 @@ fn no_change_of_members_that_the_leader_accepts_stops_the_ledger() {
         outcome.unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
     }
 }
+
+#[test]
+fn a_change_that_replaces_the_leader_is_not_refused_by_the_next_one() {
+    logs();
+    for seed in 0..6 {
+        let (outcome, _) = simulate(seed, Setup::FOUR, reconfigure::replace_leader);
+        outcome.unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
+    }
+}

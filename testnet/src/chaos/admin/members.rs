@@ -2,11 +2,11 @@
 
 use std::ffi::OsString;
 use std::fs;
+use std::time::Instant;
 
 use anyhow::{Context as _, bail, ensure};
 use cairn_ledger::policy::default_threshold;
 
-use super::outcome::eventually;
 use super::site::{Member, NodeKeys, Site};
 use crate::harness::cairn::{Field, args};
 
@@ -228,20 +228,21 @@ async fn is_not_activated(site: &mut Site, what: &str) -> anyhow::Result<()> {
 
 /// Returns false if too few members would run.
 async fn activate(site: &mut Site) -> anyhow::Result<bool> {
-    let (office, mut is_made) = (site.members[0].office.clone(), false);
-    eventually(site.within * 3, async || {
-        match site
-            .attempt(args!["member", "activate", "--key", office])
-            .await?
-        {
-            Ok(_) => is_made = true,
-            Err(refusal) if refusal.cause == "TOO_FEW_MEMBERS_RUN" && site.is_fragile() => {}
-            Err(refusal) => bail!("{}", refusal.message),
+    let (office, deadline) = (
+        site.members[0].office.clone(),
+        Instant::now() + site.within * 3,
+    );
+    loop {
+        let attempt = site.attempt(args!["member", "activate", "--key", office]);
+        let Err(refusal) = attempt.await? else {
+            return Ok(true);
+        };
+        match &refusal.cause[..] {
+            "TOO_FEW_MEMBERS_RUN" if site.is_fragile() => return Ok(false),
+            "TOO_FEW_MEMBERS_RUN" | "NEW_MEMBER_NOT_READY" if Instant::now() < deadline => {}
+            _ => bail!("the activation failed: {}", refusal.message),
         }
-        Ok(())
-    })
-    .await?;
-    Ok(is_made)
+    }
 }
 
 async fn withdraw(site: &mut Site) -> anyhow::Result<()> {
