@@ -86,10 +86,10 @@ impl AdminClient {
     }
 
     /// Asks the node to begin removing erased bodies from its files.
-    pub async fn purge_erased(&self) -> anyhow::Result<()> {
+    pub async fn purge_erased(&self) -> anyhow::Result<v1::PurgeErasedResponse> {
         let mut client = MaintenanceServiceClient::new(self.1.clone());
         let answer = client.purge_erased(v1::PurgeErasedRequest {}).await;
-        answer.map(drop).map_err(|status| rejected(&status))
+        Ok(answer.map_err(|status| rejected(&status))?.into_inner())
     }
 
     /// Transfers leadership to the member `raft_id` or, with 0, to any other member.

@@ -7,13 +7,14 @@ use anyhow::bail;
 use super::admin_client::AdminClient;
 use crate::config::Config;
 use crate::log;
+use crate::monitoring::standing;
 
 /// The interval at which the progress is polled.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// A step is printed only if it takes this long. Most are shorter.
 const PRINT_AFTER: Duration = Duration::from_secs(1);
 
-/// Returns when no erasure is pending on this node.
+/// Returns when the node has all erasures that were certified before this call, and none is pending.
 pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
     let mut node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
     let began = Instant::now();
@@ -21,10 +22,14 @@ pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
     loop {
         most = most.max(node.status().await?.pending_erasures);
         // Repeated in each round, to cover new erasures and a restart of the node.
-        node.purge_erased().await?;
+        let waited = began.elapsed();
+        let confirmed_ago = node.purge_erased().await?.confirmed_ago_ms;
         let status = node.status().await?;
-        // A node that is behind may not have applied an erasure yet.
-        let is_behind = status.comparing || status.missing_blocks > 0;
+        // A node that was paused or is disconnected does not know that it lacks an erasure. Only members get
+        // confirmations on an idle ledger.
+        let is_confirmed = confirmed_ago.is_some_and(|ms| Duration::from_millis(ms) < waited)
+            || status.standing != standing::MEMBER;
+        let is_behind = !is_confirmed || status.comparing || status.missing_blocks > 0;
         if status.pending_erasures == 0 && !is_behind {
             let (height, took) = (status.applied_height, began.elapsed());
             log::print(format_args!(

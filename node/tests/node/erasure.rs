@@ -274,6 +274,29 @@ async fn a_member_that_the_ledger_needs_is_not_kept_waiting_for_an_erasure() {
     secret.assert_gone_from(&cluster.data(away));
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_node_that_may_have_missed_an_erasure_does_not_report_that_the_body_is_gone() {
+    let mut cluster = Cluster::in_edition(5);
+    cluster.form().await;
+    let secret = Secret::new(&cluster, 1);
+    cluster.certified(4, secret.entry.clone()).await;
+    cluster.stop(4).await;
+    cluster.certified(1, secret.erasure(&cluster)).await;
+    (1..=3).for_each(|id| cluster.kill(id));
+    cluster.start(4).await;
+    // Longer than a node that has just started waits for the others.
+    let (code, text) = cluster.run("purge-erased", 4, &["--wait", "7"]).await;
+    secret.assert_in(&cluster.data(4));
+    assert_eq!(code, Some(1), "{text}");
+    assert!(text.contains("may lack blocks"), "{text}");
+
+    for id in 1..=3 {
+        cluster.start(id).await;
+    }
+    cluster.run_ok("purge-erased", 4, &[]).await;
+    secret.assert_gone_from(&cluster.data(4));
+}
+
 /// The sizes of the tables in use.
 fn tables(data: &Path) -> BTreeMap<PathBuf, u64> {
     let files = ["raft", "ledger/0"].map(|name| fs::read_dir(data.join(name)).unwrap());

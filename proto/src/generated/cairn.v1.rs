@@ -2106,7 +2106,12 @@ pub struct PreparedNode {
 pub struct PurgeErasedRequest {}
 /// The answer of PurgeErased.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct PurgeErasedResponse {}
+pub struct PurgeErasedResponse {
+    /// Milliseconds since the members confirmed that the node has the latest certified block. It may lack erasures that
+    /// were certified since. Absent: it has no certificate.
+    #[prost(uint64, optional, tag = "1")]
+    pub confirmed_ago_ms: ::core::option::Option<u64>,
+}
 /// The request of TransferLeadership.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TransferLeadershipRequest {

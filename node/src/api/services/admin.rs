@@ -196,8 +196,11 @@ impl MaintenanceService for AdminApi {
         // A draft in the inbox also contains the entry's body. If there is no certified state yet, the periodic
         // sweep removes it shortly.
         let _ = self.inbox.sweep().await;
+        let newest = self.core.certified().borrow().clone();
+        let confirmed_ago_ms =
+            newest.map(|newest| self.core.now_ms().saturating_sub(newest.latest_as_of_ms()));
         self.core.purge_erased();
-        Ok(Response::new(v1::PurgeErasedResponse {}))
+        Ok(Response::new(v1::PurgeErasedResponse { confirmed_ago_ms }))
     }
 
     async fn transfer_leadership(
