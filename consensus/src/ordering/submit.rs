@@ -2,7 +2,8 @@
 //! batches.
 //!
 //! Submitting an entry again that is queued or has an outcome succeeds. A rejection has a stable
-//! reason. If the leader changes, entries that are pending on this node are sent to the new one.
+//! reason. If the leader changes, entries that are pending on this node are sent to the new one,
+//! except changes of members, which the client's call submits again.
 
 use std::collections::HashMap;
 use std::sync::Arc;

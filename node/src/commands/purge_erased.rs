@@ -14,7 +14,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// A step is printed only if it takes this long. Most are shorter.
 const PRINT_AFTER: Duration = Duration::from_secs(1);
 
-/// Returns when the node has all erasures that were certified before this call, and none is pending.
+/// Returns when no erasure is pending. A member must also have all that were certified before this call.
 pub async fn run(config: &Config, timeout: Duration) -> anyhow::Result<()> {
     let mut node = AdminClient::connect(&config.admin, Duration::ZERO).await?;
     let began = Instant::now();
