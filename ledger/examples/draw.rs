@@ -6,7 +6,7 @@
 //!
 //! Draw and limit run by turns on one core, in the same process; of both the median counts. The
 //! limit sorts the first eight bytes of the hashes only, which is the least that gives an order.
-#![allow(missing_docs)]
+#![allow(clippy::print_stdout, missing_docs)]
 
 use std::fs;
 use std::hint::black_box;

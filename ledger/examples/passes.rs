@@ -10,7 +10,7 @@
 //! the command with: `cairn pass verify --from … --trust … --now-ms 1700000000000`. Every pass is read
 //! from its text. Sizes grow by one sibling a level, so those of larger
 //! maps follow from the depth.
-#![allow(missing_docs, clippy::unwrap_used)]
+#![allow(clippy::print_stdout, missing_docs, clippy::unwrap_used)]
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -8,7 +8,7 @@
 //!
 //! Appends are measured back to back and with pauses, as on a ledger with few writes. For
 //! comparison, the example also measures a bare write and fdatasync of the same size.
-#![allow(missing_docs, clippy::unwrap_used)]
+#![allow(clippy::print_stdout, missing_docs, clippy::unwrap_used)]
 
 use std::fs::File;
 use std::io::Write as _;

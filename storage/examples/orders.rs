@@ -16,7 +16,7 @@
 //! verifies them at admission. Finally, proofs of codes from all parts of the map are measured
 //! after one warm-up pass. The values for 13 million codes are extrapolated from the depth of the
 //! map.
-#![allow(missing_docs, clippy::unwrap_used)]
+#![allow(clippy::print_stdout, missing_docs, clippy::unwrap_used)]
 
 use std::collections::BTreeMap;
 use std::hint::black_box;

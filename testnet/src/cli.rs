@@ -7,7 +7,7 @@ use clap::{Args, Parser, Subcommand};
 
 use crate::harness::institutions;
 use crate::harness::layout::Layout;
-use crate::{bench, chaos, manage, scenarios};
+use crate::{bench, chaos, clock_command, manage, scenarios};
 
 /// A Cairn ledger on one machine, with real nodes that talk over libp2p on loopback.
 #[derive(Debug, Parser)]
@@ -54,6 +54,9 @@ enum Command {
     Down(Down),
     /// Show a cluster's nodes
     Status(Status),
+    /// Move the time of a test's processes
+    #[command(subcommand, hide = true)]
+    Clock(clock_command::Action),
 }
 
 #[derive(Debug, Args)]
@@ -138,6 +141,7 @@ async fn run(cli: Cli) -> anyhow::Result<()> {
         Command::Bench(options) => bench::run(layout("bench")?, options).await,
         Command::VersusEtcd(options) => bench::versus::run(layout("versus-etcd")?, options).await,
         Command::Scenario(options) => scenarios::run(layout("scenario")?, options).await,
+        Command::Clock(action) => clock_command::run(&cli.data, action).await,
         Command::Up(Up {
             name,
             nodes,

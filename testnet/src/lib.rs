@@ -17,14 +17,20 @@
 //! | clients | `workload` | clients that sign entries themselves, and the oracle that checks what was acknowledged |
 //! | | `scene` | the steps of offices, applicants and gates, with the command `cairn` |
 //! | commands | `manage` | `up`, `down` and `status`: clusters that keep running |
+//! | | `clock_command` | `clock`: moves the time for tests in other languages |
 //! | | `chaos` | kills, network cuts, wrong clocks and disk faults |
 //! | | `bench` | overload, attacks, and the comparison with etcd |
 //! | | `scenarios` | the demo, and whole cases of lotteries, health codes and operations |
 //! | | `cli` | the command line |
 
+// These do not panic on a closed pipe.
+#[macro_use(eprintln, print, println)]
+extern crate anstream;
+
 mod bench;
 mod chaos;
 mod cli;
+mod clock_command;
 mod harness;
 mod manage;
 mod scenarios;
@@ -34,9 +40,11 @@ mod workload;
 
 pub use cli::main;
 pub use harness::cluster::Cluster;
+pub use harness::fixture::{TestFolder, test_command};
 pub use harness::keys::write_key;
 pub use harness::layout::{Layout, copy_folder};
 pub use harness::plan::{ClusterPlan, NodePlan, append_config};
 pub use harness::ports::{PortBlock, Ports};
 pub use harness::process::resident_memory;
+pub use harness::shifted_clock::ShiftedClock;
 pub use workload::oracle::retry_overloaded;

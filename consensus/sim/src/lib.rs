@@ -29,6 +29,10 @@
     reason = "a test that is run as a command: what may not fail ends it, and no other crate builds on it"
 )]
 
+// These do not panic on a closed pipe.
+#[macro_use(eprint, eprintln, println)]
+extern crate anstream;
+
 pub mod campaign;
 pub mod clock;
 pub mod database_versions;

@@ -2,6 +2,7 @@
 
 use std::process::ExitCode;
 
+use anstream::println;
 use cairn_sim::campaign::What;
 use cairn_sim::scenarios::Scenario;
 use cairn_sim::{campaign, hunt, logs};

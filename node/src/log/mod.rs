@@ -86,13 +86,14 @@ pub fn print(line: impl fmt::Display) {
 
 /// Prints a warning to standard error.
 pub fn print_warning(warning: &str) {
-    eprintln!("cairn-node: warning: {}", visible::escape(warning));
+    let warning = visible::escape(warning);
+    let _ = writeln!(std::io::stderr(), "cairn-node: warning: {warning}");
 }
 
 /// Prints the error with which the program ends.
 pub fn print_error(error: &anyhow::Error) {
     let error = format!("cairn-node: {error:#}");
-    eprintln!("{}", visible::escape_lines(&error));
+    let _ = writeln!(std::io::stderr(), "{}", visible::escape_lines(&error));
 }
 
 /// Writes what `format` makes of an event as one escaped line, and limits how many lines each place

@@ -20,7 +20,7 @@ async fn a_member_behind_the_purge_gets_a_copy_and_serves_answers_that_verify() 
     let certified = cluster.verified_checkpoint(writer).await;
     cluster.start(away).await;
     // Writes go on meanwhile.
-    let last = cluster.certified(writer, cluster.evidence(number)).await;
+    let last = cluster.certified_at(writer, cluster.evidence(number)).await;
     cluster.caught_up(away, certified.height).await;
     // It serves the installed state shortly before it logs the install.
     cluster.wait_for_log(away, INSTALLED).await;

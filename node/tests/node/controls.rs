@@ -18,6 +18,25 @@ fn metric(cluster: &Cluster, id: u8, name: &str) -> u64 {
     line.unwrap().trim().parse().unwrap()
 }
 
+/// Transfers leadership at a node, by default the leader's. With one member down, the successor needs
+/// all votes that are left: it can lose its election, or a new leader has not heard from it yet.
+async fn hand_over(cluster: &Cluster, at: Option<u8>, args: &[&str]) {
+    const PASSING: [&str; 3] = [
+        "was elected instead",
+        "does not answer, so",
+        "no other member answers",
+    ];
+    eventually(async || {
+        let at = at.unwrap_or(cluster.leader().await);
+        match cluster.run("transfer-leadership", at, args).await {
+            (Some(0), _) => Ok(()),
+            (_, said) if PASSING.iter().any(|reason| said.contains(reason)) => Err(said),
+            (_, said) => panic!("{said}"),
+        }
+    })
+    .await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn leadership_moves_on_request_and_a_member_catches_up_after_a_compaction() {
     let mut cluster = Cluster::new();
@@ -38,26 +57,12 @@ async fn leadership_moves_on_request_and_a_member_catches_up_after_a_compaction(
     cluster.stop(away).await;
     let (code, said) = transfer(&cluster, first, 9).await;
     assert!(code == Some(1) && said.contains("still leads"), "{said}");
-    // The successor needs all three votes that are left, and can lose its election. The operator
-    // then runs the command again on the winner's node.
-    eventually(
-        async || match transfer(&cluster, cluster.leader().await, next).await {
-            (Some(0), _) => Ok(()),
-            (_, said) => Err(said),
-        },
-    )
-    .await;
+    hand_over(&cluster, None, &["--to", &next.to_string()]).await;
     assert_eq!(cluster.leader().await, next);
     // Until the newest applied entry is the new leader's, which makes no block.
     tokio::time::sleep(std::time::Duration::from_secs(1)).await;
     cluster.run_ok("compact", first, &[]).await;
-    eventually(
-        async || match cluster.run("transfer-leadership", next, &[]).await {
-            (Some(0), _) => Ok(()),
-            (_, said) => Err(said),
-        },
-    )
-    .await;
+    hand_over(&cluster, Some(next), &[]).await;
     assert_ne!(cluster.leader().await, next);
 
     let mut height = 0;

@@ -1,5 +1,5 @@
 //! Tests of `cairn-node` as real processes on loopback. `cluster` is their fixture.
-#![allow(clippy::unwrap_used)]
+#![allow(clippy::print_stderr, clippy::print_stdout, clippy::unwrap_used)]
 
 mod backup;
 mod catch_up;

@@ -11,12 +11,14 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use rustix::time::{ClockId, clock_gettime};
+
 use crate::mutate::{Rng, mutate};
 use crate::targets::Target;
 
 /// Inputs that are mutated: enough for every kind of answer.
 const MAX_POOL: usize = 600;
-/// One input may take so long; a stall is a bug.
+/// One input may take so much processor time; a stall is a bug. Real time would depend on the machine's load.
 const MAX_INPUT_TIME: Duration = Duration::from_secs(2);
 /// An answer's kind shows at its front.
 const MAX_ANSWER: usize = 160;
@@ -105,9 +107,9 @@ impl Stats {
         folder: &Path,
     ) -> anyhow::Result<bool> {
         let panics = PANICS.load(Ordering::SeqCst);
-        let began = Instant::now();
+        let began = processor_time();
         let answer = panic::catch_unwind(AssertUnwindSafe(|| target.feed(input)));
-        let took = began.elapsed();
+        let took = processor_time().saturating_sub(began);
         self.runs += 1;
         self.longest = self.longest.max(took);
         let bug = if PANICS.load(Ordering::SeqCst) > panics {
@@ -133,6 +135,11 @@ impl Stats {
         };
         Ok(self.answers.insert(normalize(&answer)))
     }
+}
+
+fn processor_time() -> Duration {
+    let used = clock_gettime(ClockId::ProcessCPUTime);
+    used.try_into().unwrap_or_default()
 }
 
 /// Normalises a result: removes quoted parts, numbers and hashes.

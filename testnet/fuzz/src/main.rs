@@ -11,6 +11,10 @@
 //! - `mutate`: the mutations, and their random numbers.
 //! - `targets`: the decoders, each with its valid inputs and the properties that must hold.
 
+// These do not panic on a closed pipe.
+#[macro_use(eprintln, println)]
+extern crate anstream;
+
 mod engine;
 mod mutate;
 mod targets;

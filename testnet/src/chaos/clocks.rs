@@ -1,21 +1,19 @@
 //! Sets the clocks of running nodes wrong for a while and then corrects them, under load.
 //!
-//! Each node has its own clock, from a preloaded library that is compiled here and reads a file.
+//! Each node has its own [`ShiftedClock`].
 //! The monotonic clock is not changed, as with a real correction. After every correction, a new
 //! entry must be certified within a time limit. Clients have the right time.
 
-use std::fs::{self, File};
-use std::os::unix::fs::FileExt as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use tokio::time::sleep;
 
-use super::net::run;
 use super::times::Times;
 use crate::harness::cluster::Cluster;
 use crate::harness::layout::Layout;
+use crate::harness::shifted_clock::ShiftedClock;
 use crate::workload::client::Client;
 use crate::workload::oracle::Oracle;
 use crate::workload::rng::Rng;
@@ -24,7 +22,6 @@ use crate::workload::rng::Rng;
 const SKEW_TIME: Duration = Duration::from_secs(6);
 /// After the correction something is certified within this time; usually it takes less than a second.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);
-const LIBRARY: &str = include_str!("shifted_clock.c");
 
 /// Seconds, and their name.
 const STEPS: [(i64, &str); 4] = [
@@ -53,24 +50,11 @@ impl Victims {
     ];
 }
 
-/// Compiles the library that gives a process another time.
-pub fn library(layout: &Layout) -> anyhow::Result<PathBuf> {
-    let library = fs::canonicalize(layout.root())?.join("shifted_clock.so");
-    let at = library.to_str().context("the run's folder is no text")?;
-    let args = ["-x", "c", "-", "-shared", "-fPIC", "-O1", "-o", at];
-    run("cc", &args, LIBRARY).context("a C compiler is needed, such as gcc")?;
-    Ok(library)
-}
-
-/// The command that runs a node by the clock that its file gives it.
-pub fn wrapper(library: &Path, layout: &Layout, raft_id: u64) -> anyhow::Result<Vec<String>> {
-    let file = file(layout, raft_id);
-    fs::write(&file, 0_i64.to_ne_bytes())?;
-    Ok(vec![
-        "env".to_owned(),
-        format!("LD_PRELOAD={}", library.display()),
-        format!("CAIRN_CHAOS_CLOCK={}", fs::canonicalize(file)?.display()),
-    ])
+/// The command that runs a node with a clock of its own.
+pub fn wrapper(layout: &Layout, raft_id: u64) -> anyhow::Result<Vec<String>> {
+    let variables = ShiftedClock::create(&file(layout, raft_id))?.variables();
+    let variables = variables.map(|(name, value)| format!("{name}={}", value.display()));
+    Ok(["env".to_owned()].into_iter().chain(variables).collect())
 }
 
 fn file(layout: &Layout, raft_id: u64) -> PathBuf {
@@ -79,10 +63,7 @@ fn file(layout: &Layout, raft_id: u64) -> PathBuf {
 
 /// From now on the node's clock is ahead by so many seconds.
 fn set(layout: &Layout, raft_id: u64, ahead_s: i64) -> anyhow::Result<()> {
-    // In place: the node has the file mapped.
-    let file = File::options().write(true).open(file(layout, raft_id));
-    file.and_then(|file| file.write_all_at(&ahead_s.to_ne_bytes(), 0))
-        .context("setting a node's clock")
+    ShiftedClock::at(file(layout, raft_id)).set(ahead_s)
 }
 
 /// Sets clocks wrong and right again so many times; how soon something was certified after each correction.

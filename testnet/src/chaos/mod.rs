@@ -217,9 +217,8 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         cluster.set_program(late, Some(program))?;
     }
     if options.clocks.is_some() {
-        let library = clocks::library(&layout)?;
         for &id in &ids {
-            cluster.set_wrapper(id, clocks::wrapper(&library, &layout, id)?)?;
+            cluster.set_wrapper(id, clocks::wrapper(&layout, id)?)?;
         }
     }
     let disks = Vec::new();

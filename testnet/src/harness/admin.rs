@@ -5,14 +5,19 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use cairn_proto::v1::admin_service_client::AdminServiceClient;
+use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use cairn_proto::v1::replica_admin_service_client::ReplicaAdminServiceClient;
 use cairn_proto::v1::{
-    GetNodeStatusRequest, GetNodeStatusResponse, GetReplicaStatusRequest, GetReplicaStatusResponse,
+    Checkpoint, GetCheckpointRequest, GetNodeStatusRequest, GetNodeStatusResponse,
+    GetReplicaStatusRequest, GetReplicaStatusResponse,
 };
 use tonic::transport::{Channel, Endpoint};
 
+/// How long a node may take to serve, to be certified, or to catch up.
+pub(super) const TIMEOUT: Duration = Duration::from_secs(60);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(15);
 /// A node on this machine answers within milliseconds, or is busy or gone.
-const TIMEOUT: Duration = Duration::from_secs(2);
+const CALL_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The operator's connection to one node.
 #[derive(Debug, Clone)]
@@ -22,8 +27,8 @@ impl Admin {
     /// Connects when first asked.
     pub fn new(socket: &Path) -> anyhow::Result<Admin> {
         let endpoint = Endpoint::from_shared(format!("unix:{}", socket.display()))?
-            .connect_timeout(TIMEOUT)
-            .timeout(TIMEOUT);
+            .connect_timeout(CALL_TIMEOUT)
+            .timeout(CALL_TIMEOUT);
         Ok(Admin(endpoint.connect_lazy()))
     }
 
@@ -33,6 +38,13 @@ impl Admin {
             .get_node_status(GetNodeStatusRequest {})
             .await;
         Ok(answer.context("the operator's socket")?.into_inner())
+    }
+
+    /// The node's newest certificate, which is not verified.
+    pub async fn checkpoint(&self) -> anyhow::Result<Checkpoint> {
+        let mut client = LedgerServiceClient::new(self.0.clone());
+        let answer = client.get_checkpoint(GetCheckpointRequest::default()).await;
+        answer?.into_inner().checkpoint.context("no checkpoint")
     }
 
     /// Asks a replica.

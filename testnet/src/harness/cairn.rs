@@ -16,8 +16,10 @@ use anyhow::{Context as _, bail};
 use serde_json::Value;
 
 use super::layout::Layout;
+use super::members::Members;
 use super::process::output;
 use super::programs::Programs;
+use super::shifted_clock::ShiftedClock;
 
 /// Answers of more than so many bytes are cut in the log.
 const MAX_LOGGED: usize = 4_000;
@@ -37,6 +39,8 @@ pub struct Cairn {
     shared: Vec<OsString>,
     folder: PathBuf,
     log: PathBuf,
+    /// Those that must have what a command recorded before it returns.
+    awaited: Members,
 }
 
 /// What a command answered.
@@ -62,6 +66,7 @@ impl Cairn {
             shared: Vec::new(),
             folder: folder.to_owned(),
             log: log.to_owned(),
+            awaited: Members::default(),
         }
     }
 
@@ -69,6 +74,14 @@ impl Cairn {
     pub fn online(&self, nodes: &[String], chain_id: &str) -> Cairn {
         Cairn {
             shared: args!["--node", nodes.join(","), "--chain-id", chain_id],
+            ..self.clone()
+        }
+    }
+
+    /// Calls that return only when all running `members` have what was recorded.
+    pub fn waiting_for(&self, members: &Members) -> Cairn {
+        Cairn {
+            awaited: members.clone(),
             ..self.clone()
         }
     }
@@ -133,6 +146,11 @@ impl Cairn {
             .args(["-o", "json", "-q"])
             .current_dir(&self.folder)
             .env_clear()
+            .envs(
+                ShiftedClock::inherited()
+                    .iter()
+                    .flat_map(ShiftedClock::variables),
+            )
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped());
@@ -150,6 +168,7 @@ impl Cairn {
             truncated(&stdout),
             truncated(&stderr),
         ))?;
+        self.awaited.wait_for_newest().await?;
         Ok((output, took))
     }
 

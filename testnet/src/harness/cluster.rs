@@ -9,7 +9,7 @@ use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, ExitStatus, Output, Stdio};
+use std::process::{Child, ExitStatus, Output, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
@@ -19,17 +19,15 @@ use cairn_proto::v1;
 use rustix::process::Signal;
 use tokio::time::sleep;
 
-use super::admin::Admin;
+use super::admin::{Admin, POLL_INTERVAL, TIMEOUT};
 use super::layout::Layout;
+use super::members::Members;
 use super::plan::{ClusterPlan, NodePlan};
 use super::ports::PortBlock;
 use super::process::{self, read_from, runs_with};
 
-/// How long a node may take to serve, to be certified, or to catch up.
-const TIMEOUT: Duration = Duration::from_secs(60);
 /// A node drains calls in progress for ten seconds, then closes its databases.
 const STOP_TIMEOUT: Duration = Duration::from_secs(30);
-pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(15);
 /// Replica n has this id plus n, where a member has its raft id.
 pub(super) const REPLICA_IDS: u64 = 100;
 /// Each needs a certificate that all members list.
@@ -254,11 +252,11 @@ impl Cluster {
         let program = node.program.as_ref().unwrap_or(&self.program);
         let mut command = match node.wrapper.split_first() {
             Some((first, rest)) => {
-                let mut command = Command::new(first);
+                let mut command = process::command(first);
                 command.args(rest).arg(program);
                 command
             }
-            None => Command::new(program),
+            None => process::command(program),
         };
         if !self.kill_on_drop {
             command.process_group(0);
@@ -266,6 +264,9 @@ impl Cluster {
         // Each would take half of the machine. Older programs reject the setting, but not its variable.
         if std::env::var_os(MEMORY_VARIABLE).is_none() {
             command.env(MEMORY_VARIABLE, MEMORY_MIB);
+        }
+        if let Some(levels) = std::env::var_os("CAIRN_TESTNET_LOG") {
+            command.env("CAIRN_LOG", levels);
         }
         let child = command
             .args(["run", "--config"])
@@ -327,7 +328,7 @@ impl Cluster {
         command: &str,
         args: &[impl AsRef<OsStr>],
     ) -> anyhow::Result<Output> {
-        let mut run = Command::new(&self.program);
+        let mut run = process::command(&self.program);
         run.args([command, "--config"])
             .arg(self.layout.node_config(raft_id))
             .args(args)
@@ -412,6 +413,13 @@ impl Cluster {
             }
             sleep(POLL_INTERVAL).await;
         }
+    }
+
+    /// Waits until all running members have the newest certified block that any of them has now.
+    pub async fn wait_for_newest(&self) -> anyhow::Result<()> {
+        Members::new(&self.layout, &self.plan)?
+            .wait_for_newest()
+            .await
     }
 
     /// The leader, according to the first node that knows one.

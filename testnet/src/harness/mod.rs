@@ -4,9 +4,11 @@
 //!   which can have `chinese` names,
 //!   and `plan` writes `cluster.json` and the nodes' settings. `auditors` adds listeners for auditors.
 //! - Nodes: `ports` reserves their addresses, `cluster` starts, watches, kills and stops them, and
-//!   `admin` asks for their status, and `metrics` for their metrics. `replicas` adds read replicas.
+//!   `admin` asks for their status, and `metrics` for their metrics. `members` waits until they agree.
+//!   `replicas` adds read replicas.
 //! - Programs: `programs` finds them, `cairn` runs the command, and `variables` sets it up for a shell.
-//! - The system: `process`, `signals` and `clock`.
+//! - The system: `process`, `signals`, `clock` and `shifted_clock`.
+//! - Tests: `fixture`.
 
 pub mod admin;
 pub mod auditors;
@@ -14,15 +16,18 @@ pub mod cairn;
 mod chinese;
 pub mod clock;
 pub mod cluster;
+pub mod fixture;
 pub mod genesis;
 pub mod institutions;
 pub mod keys;
 pub mod layout;
+pub mod members;
 pub(crate) mod metrics;
 pub mod plan;
 pub mod ports;
 pub mod process;
 pub mod programs;
 mod replicas;
+pub mod shifted_clock;
 pub mod signals;
 pub mod variables;

@@ -13,8 +13,10 @@ use anyhow::{Context as _, bail};
 /// The first block, unless [`BASE_VARIABLE`] says otherwise: gRPC from 7401, for offices from 7451, for
 /// auditors from 7501, for replicas from 7551, peers from 7601, metrics from 7701.
 const DEFAULT_BASE: u16 = 7_400;
+/// Tests keep away from 127.0.0.1:7401, where `cairn` looks by default.
+pub(super) const TEST_BASE: u16 = 20_000;
 /// Names another first block, where those from 7400 on are somebody else's.
-const BASE_VARIABLE: &str = "CAIRN_TESTNET_PORTS";
+pub(super) const BASE_VARIABLE: &str = "CAIRN_TESTNET_PORTS";
 /// Within each range, the ports of replicas begin after this many.
 const REPLICA_OFFSET: u16 = 30;
 const BLOCK_SIZE: u16 = 400;
@@ -83,9 +85,17 @@ pub struct PortBlock {
 
 impl PortBlock {
     /// Reserves the first free block, for `count` nodes.
-    pub fn reserve(count: usize) -> anyhow::Result<PortBlock> {
+    pub(crate) fn reserve(count: usize) -> anyhow::Result<PortBlock> {
+        Self::reserve_from(first_base(DEFAULT_BASE)?, count)
+    }
+
+    /// Reserves a block for the `count` nodes of a test.
+    pub fn for_test(count: usize) -> anyhow::Result<PortBlock> {
+        Self::reserve_from(first_base(TEST_BASE)?, count)
+    }
+
+    fn reserve_from(first: u16, count: usize) -> anyhow::Result<PortBlock> {
         let numbers = 1..=u16::try_from(count)?;
-        let first = first_base()?;
         for base in (first..LAST).step_by(BLOCK_SIZE.into()) {
             // Before probing, which would disturb the owner's nodes while they start.
             let Ok(reservation) = TcpListener::bind((Ipv4Addr::LOCALHOST, base)) else {
@@ -111,9 +121,9 @@ impl PortBlock {
     }
 }
 
-fn first_base() -> anyhow::Result<u16> {
+fn first_base(default: u16) -> anyhow::Result<u16> {
     let Ok(text) = std::env::var(BASE_VARIABLE) else {
-        return Ok(DEFAULT_BASE);
+        return Ok(default);
     };
     let base = text.parse().ok();
     base.filter(|port| (1_024..LAST).contains(port))
@@ -127,18 +137,18 @@ mod tests {
 
     #[test]
     fn a_taken_port_moves_the_whole_block() {
-        let block = PortBlock::reserve(4).unwrap();
+        let block = PortBlock::for_test(4).unwrap();
         let first = block.nodes.clone();
         let _taken = TcpListener::bind(first[2].offices).unwrap();
         drop(block);
-        let next = PortBlock::reserve(4).unwrap();
+        let next = PortBlock::for_test(4).unwrap();
         assert!(next.nodes.iter().all(|ports| !first.contains(ports)));
     }
 
     #[test]
     fn a_reserved_block_is_skipped_although_no_node_listens() {
-        let first = PortBlock::reserve(4).unwrap();
-        let next = PortBlock::reserve(3).unwrap();
+        let first = PortBlock::for_test(4).unwrap();
+        let next = PortBlock::for_test(3).unwrap();
         assert!(next.nodes.iter().all(|ports| !first.nodes.contains(ports)));
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! A pid counts only while its process runs with the configuration of that node.
 
+use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io::{Read as _, Seek as _, SeekFrom};
 use std::path::Path;
@@ -9,6 +10,21 @@ use std::process::{Command, Output};
 
 use anyhow::Context as _;
 use rustix::process::{Pid, Signal, kill_process};
+
+/// A command without the `CAIRN_…` settings of the shell, which belong to another ledger and would
+/// override a node's file. The testnet's own settings, the page and the memory budget stay.
+pub fn command(program: impl AsRef<OsStr>) -> Command {
+    let mut command = Command::new(program);
+    for (name, _) in std::env::vars_os() {
+        if let Some(setting) = name.to_string_lossy().strip_prefix("CAIRN_")
+            && !setting.starts_with("TESTNET_")
+            && !["WEB", "MEMORY_MIB"].contains(&setting)
+        {
+            command.env_remove(&name);
+        }
+    }
+    command
+}
 
 /// Signals a process, if it is still there.
 pub fn signal(pid: u32, signal: Signal) -> anyhow::Result<()> {

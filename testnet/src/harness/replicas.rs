@@ -10,7 +10,8 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use cairn_proto::v1::GetReplicaStatusResponse;
 
-use super::cluster::{Cluster, MAX_REPLICAS, POLL_INTERVAL, REPLICA_IDS};
+use super::admin::POLL_INTERVAL;
+use super::cluster::{Cluster, MAX_REPLICAS, REPLICA_IDS};
 use super::layout::Layout;
 use super::plan::append_config;
 use super::ports::Ports;

@@ -13,7 +13,10 @@ use super::programs::Programs;
 pub fn write(layout: &Layout, programs: &Programs, plan: &ClusterPlan) -> anyhow::Result<PathBuf> {
     let nodes = plan.nodes.iter().map(|node| node.ports.grpc.to_string());
     let text = format!(
-        "export PATH={}:\"$PATH\"\nexport CAIRN_NODE={}\nexport CAIRN_GENESIS={}\nKEYS={}\n",
+        // The settings of another ledger would contradict these.
+        "unset CAIRN_CHAIN_ID CAIRN_TRUST CAIRN_REPLICA CAIRN_PROFILE \
+         CAIRN_CA CAIRN_CLIENT_CERTIFICATE CAIRN_CLIENT_KEY\n\
+         export PATH={}:\"$PATH\"\nexport CAIRN_NODE={}\nexport CAIRN_GENESIS={}\nKEYS={}\n",
         quoted(programs.cairn.parent().context("cairn is in no folder")?)?,
         nodes.collect::<Vec<_>>().join(","),
         quoted(&layout.genesis())?,

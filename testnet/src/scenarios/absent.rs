@@ -1,7 +1,7 @@
 //! A contributor is absent. With a beacon it is listed as absent and the draw continues. Without
 //! one, the lottery waits until the members void the attempt and drop the contributor.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use anyhow::{Context as _, bail};
 
@@ -35,7 +35,7 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     scene.report(&open, &[absent]).await?;
 
     let rules = scene.rules("Without a beacon", APPLICANTS, WINNERS).await?;
-    let window = Duration::from_millis(rules.contribution_window_ms);
+    let window_ms = rules.contribution_window_ms;
     let closed = scene.open(&rules.without_beacon()).await?;
     // Receipts belong to one lottery.
     std::fs::remove_file(scene.commands.receipts())?;
@@ -46,7 +46,7 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
         .contribute(&closed, |node| node.raft_id != institute.raft_id)
         .await?;
     // Nobody is absent before the time to contribute has passed.
-    tokio::time::sleep(window).await;
+    scene.advance_by(window_ms).await?;
     waits(scene, &closed).await?;
     let began = Instant::now();
     let letter = scene.document("letter.txt", "The institute was asked, and did not come.\n")?;

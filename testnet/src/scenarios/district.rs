@@ -1,10 +1,9 @@
 //! One order turns 100,000 health codes of a district yellow, and check-ins on two days release
 //! them without a further order.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use anyhow::{Context as _, bail};
-use tokio::time::sleep;
 
 use crate::harness::cairn::{Cairn, Field, args};
 use crate::harness::clock::{now_s, rfc3339};
@@ -54,7 +53,7 @@ pub async fn run(scene: &mut Scene, codes: u64) -> anyhow::Result<()> {
     // The station sees everybody right after the order, and may record that later. The region's
     // midnight is at the next full minute.
     let first_day = now_s()? + 1;
-    sleep(Duration::from_secs(1)).await;
+    scene.advance_by(1_000).await?;
     let midnight = (first_day / 60 + 1) * 60;
     let minute = midnight / 60 % MINUTES_OF_A_DAY;
     let offset = (MINUTES_OF_A_DAY - minute) % MINUTES_OF_A_DAY;
@@ -78,7 +77,7 @@ pub async fn run(scene: &mut Scene, codes: u64) -> anyhow::Result<()> {
     scene.shows(&all[0], "yellow").await?;
     let began = Instant::now();
     scene.steps.start("until the region's midnight");
-    sleep(Duration::from_secs((midnight + 1).saturating_sub(now_s()?))).await;
+    scene.advance_to((midnight + 1) * 1_000).await?;
     let what = "the region's day ends at a full minute, by its rule";
     scene.steps.done_since("midnight", what, began);
     let second = check_in(scene, "the second day", &comes, None).await?;

@@ -131,7 +131,8 @@ pub async fn run(layout: Layout, options: Options) -> anyhow::Result<()> {
         Scenario::Cities => Some(cities::second(&layout, &programs).await?),
         _ => None,
     };
-    let scene = Scene::new(&layout, offline, &cluster.plan, steps)?;
+    let mut scene = Scene::new(&layout, offline, &cluster.plan, steps)?;
+    scene.cairn = scene.cairn.waiting_for(&scene.members);
     let result = tokio::select! {
         result = run_steps(scene, &mut cluster, other.as_mut(), &programs, &options) => result,
         () = interrupted() => Err(anyhow!("interrupted; the cluster was stopped")),

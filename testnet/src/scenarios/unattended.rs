@@ -1,16 +1,15 @@
 //! All institutions contribute, and nobody waits for the draw. The nodes certify the close by themselves
 //! on the quiet ledger, and an author without a task in the lottery submits the beacon's round later.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use crate::harness::cairn::{Field, args};
-use crate::harness::clock::now_s;
 use crate::scene::Scene;
 
 const APPLICANTS: u32 = 100;
 const WINNERS: u32 = 10;
 /// How long after the margin everybody stays away: more than a period of the beacon.
-const LATER: Duration = Duration::from_secs(4);
+const LATER_MS: u64 = 4_000;
 
 pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     let rules = scene.rules("Drawn later", APPLICANTS, WINNERS).await?;
@@ -23,13 +22,9 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
 
     let began = Instant::now();
     scene.steps.start("nobody does anything");
-    let show = args!["lottery", "show", id];
-    let before = scene.cairn.run(show.clone()).await?;
-    let close_ms = Field(&before, "contributions_close_ms").number()?;
-    let round_ms = close_ms + rules.beacon_margin_ms;
-    let left = Duration::from_millis(round_ms.saturating_sub(now_s()? * 1_000));
-    tokio::time::sleep(left + LATER).await;
-    let after = scene.cairn.run(show).await?;
+    scene.advance_to_round(&id).await?;
+    scene.advance_by(LATER_MS).await?;
+    let after = scene.cairn.run(args!["lottery", "show", id]).await?;
     Field(&after, "stage").is("contributing")?;
     Field(&after, "close_certified").is_true()?;
     let what = "by the nodes alone; the beacon's round is public by now";

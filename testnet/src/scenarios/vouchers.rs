@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use anyhow::Context as _;
 
 use crate::harness::cairn::{Field, args};
-use crate::harness::clock::now_s;
+use crate::harness::clock::{now_ms, now_s, period_ms};
 use crate::harness::keys;
 use crate::scene::rules::TierRules;
 use crate::scene::{REJECTED, Scene};
@@ -22,7 +22,7 @@ const TIERS: [(&str, u32); 4] = [
     ("families", 1),
 ];
 /// How long objections are taken, and whoever they concern is heard.
-const OBJECTIONS: Duration = Duration::from_secs(10);
+const OBJECTIONS_MS: u64 = 10_000;
 /// How long vouchers can be redeemed.
 const REDEMPTIONS: Duration = Duration::from_secs(600);
 /// The draft that goes from the notary to the registrar.
@@ -36,7 +36,7 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
     rules.tier = vec![tier("large families", 60), tier("families", 240)];
     rules.rows_per_batch = 50;
     rules.full_ranking = true;
-    rules.objection_window_ms = OBJECTIONS.as_millis() as u64;
+    rules.objection_window_ms = period_ms(OBJECTIONS_MS);
     rules.redemption_window_ms = REDEMPTIONS.as_millis() as u64;
     let id = scene.open(&rules).await?;
     scene.invent(FAMILIES, &TIERS)?;
@@ -56,14 +56,13 @@ pub async fn run(scene: &mut Scene) -> anyhow::Result<()> {
         object(scene, &id, struck).await?,
         object(scene, &id, disputed).await?,
     ];
-    let objected = Instant::now();
+    let heard_ms = now_ms()? + rules.objection_window_ms + 1_000;
     // What takes nothing needs no hearing; nobody loses a place without one.
     rule(scene, &id, &unfounded, "dismissed").await?;
     let early = draft(scene, &id, &against, "upheld")?;
     scene.cairn.rejected(early, REJECTED).await?;
     scene.expect_verdict(&id, struck, "won").await?;
-    tokio::time::sleep((OBJECTIONS + Duration::from_secs(1)).saturating_sub(objected.elapsed()))
-        .await;
+    scene.advance_to(heard_ms).await?;
     rule(scene, &id, &against, "upheld").await?;
     scene.certify(&id).await?;
     scene.expect_verdict(&id, struck, "struck").await?;

@@ -3,6 +3,7 @@
 //!
 //! - here: [`Scene`], and the steps of a lottery with their checks
 //! - `commands`: the arguments for these steps, with the right keys
+//! - `periods`: how time passes
 //! - `rules`, `applicants`: a lottery's input files
 //! - `health_codes`, `code_files`: steps of authorities, stations and gates, and their input files
 
@@ -10,6 +11,7 @@ pub mod applicants;
 pub mod code_files;
 pub mod commands;
 pub mod health_codes;
+mod periods;
 pub mod rules;
 
 use std::collections::BTreeMap;
@@ -24,7 +26,9 @@ use tokio::task::JoinSet;
 
 use crate::harness::cairn::{Answer, Cairn, Field, args};
 use crate::harness::layout::Layout;
+use crate::harness::members::Members;
 use crate::harness::plan::{ClusterPlan, NodePlan};
+use crate::harness::shifted_clock::ShiftedClock;
 use crate::scene::commands::Commands;
 use crate::scene::rules::{LotteryRules, Offices};
 use crate::steps::{Steps, thousands};
@@ -57,6 +61,7 @@ pub struct Scene {
     pub offline: Cairn,
     /// Asks all nodes, in their order.
     pub cairn: Cairn,
+    pub members: Members,
     pub commands: Commands,
     pub steps: Steps,
 }
@@ -71,6 +76,7 @@ impl Scene {
         Ok(Scene {
             commands: Commands::of(layout, plan)?,
             cairn: offline.online(&plan.urls(), &plan.chain_id),
+            members: Members::new(layout, plan)?,
             layout: layout.clone(),
             plan: plan.clone(),
             offline,
@@ -203,6 +209,10 @@ impl Scene {
     pub async fn beacon(&mut self, id: &str) -> anyhow::Result<()> {
         let began = Instant::now();
         self.steps.start("waiting for the beacon");
+        // In real time, the command does the waiting.
+        if ShiftedClock::inherited().is_some() {
+            self.advance_to_round(id).await?;
+        }
         let drawn = self.cairn.run(self.commands.beacon(id)).await?;
         let detail = format!(
             "round {}; every node draws",

@@ -9,17 +9,17 @@ use anyhow::{Context as _, bail};
 use serde::Serialize;
 
 use crate::harness::cairn::Cairn;
+use crate::harness::clock::period_ms;
 use crate::harness::genesis::BEACON;
 use crate::harness::institutions::Role;
 use crate::harness::keys::{self, PublicKey};
 use crate::harness::layout::Layout;
 use crate::harness::plan::ClusterPlan;
 
-/// How long institutions may contribute. Their commands take a fraction of a second each, and some
-/// seconds on a machine that runs other tests, too.
+/// How long institutions may contribute. Their commands take a fraction of a second each.
 const CONTRIBUTION_WINDOW_MS: u64 = 4_000;
 /// From the close to the beacon's round. Half of it is the time to certify the close in.
-const BEACON_MARGIN_MS: u64 = 6_000;
+pub(super) const BEACON_MARGIN_MS: u64 = 6_000;
 
 /// The rules of a lottery.
 #[derive(Debug, Serialize)]
@@ -81,8 +81,8 @@ impl LotteryRules {
             with_dice: true,
             closed: false,
             full_ranking: false,
-            contribution_window_ms: CONTRIBUTION_WINDOW_MS,
-            beacon_margin_ms: BEACON_MARGIN_MS,
+            contribution_window_ms: period_ms(CONTRIBUTION_WINDOW_MS),
+            beacon_margin_ms: period_ms(BEACON_MARGIN_MS),
             objection_window_ms: 0,
             redemption_window_ms: 0,
             order_of_choice: false,

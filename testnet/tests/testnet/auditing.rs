@@ -1,7 +1,7 @@
 //! The guide for auditors, and the examples in the help of `cairn audit`, run as they are printed.
 //!
-//! Examples are skipped, with a message, if their program is missing; grpcurl is not in Debian 12. The JSON that
-//! it prints is also tested without it, in `tools/cli/tests/cli/search/grpcurl.rs`.
+//! grpcurl is not in Debian 12, so its examples have a test of their own. The JSON that it prints is also tested
+//! without it, in `tools/cli/tests/cli/search/grpcurl.rs`.
 
 use std::path::Path;
 use std::process::Command;
@@ -87,28 +87,29 @@ fn help_examples(words: &[&str]) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "needs SQLite and gRPC for Python: tools/test --all"]
 fn the_guide_and_the_examples_of_the_help_run_as_printed() {
+    run_guide(&["grpcurl"]);
+}
+
+#[test]
+#[ignore = "needs grpcurl: tools/test --all"]
+fn the_examples_with_grpcurl_run_as_printed() {
+    run_guide(&["sqlite3", "grpc_tools"]);
+}
+
+/// Runs the examples, except those with the programs that are `left_out`.
+fn run_guide(left_out: &[&str]) {
     let has_grpc = |python: &&str| succeeds(python, &["-c", "import grpc, grpc_tools.protoc"]);
     // Debian's packages are for its own Python, which need not be the first one.
     let python = ["python3", "/usr/bin/python3"].into_iter().find(has_grpc);
-    let programs = [
-        ("grpcurl", succeeds("grpcurl", &["-version"])),
-        ("sqlite3", succeeds("sqlite3", &["-version"])),
-        ("grpc_tools", python.is_some()),
-    ];
-    let missing = programs.iter().filter(|(_, is_there)| !is_there);
-    let missing: Vec<&str> = missing.map(|(name, _)| *name).collect();
-    for name in &missing {
-        eprintln!("SKIPPED: the examples in docs/auditing.md that need {name}, which is missing");
-    }
-
     let mut steps = blocks("docs/auditing.md");
     let stop = steps.pop().unwrap();
     let examples = help_examples(&["audit"]);
     assert!(examples.len() >= 15, "{examples:?}");
     steps.extend(examples);
     steps.extend([ERRORS, CLIENT_CHECKS].map(str::to_owned));
-    steps.retain(|step| !missing.iter().any(|name| step.contains(name)));
+    steps.retain(|step| !left_out.iter().any(|name| step.contains(name)));
     // The real script would compile first.
     assert!(repository().join("testnet/scenarios/auditing").exists());
     let prelude = format!(
@@ -120,7 +121,7 @@ fn the_guide_and_the_examples_of_the_help_run_as_printed() {
     let output = Checkout::new().run(&[prelude, steps.concat(), stop].concat());
     for (_, expected) in EXPECTED
         .iter()
-        .filter(|(needs, _)| !missing.contains(needs))
+        .filter(|(needs, _)| !left_out.contains(needs))
     {
         assert!(output.contains(expected), "no \"{expected}\" in:\n{output}");
     }

@@ -1,10 +1,12 @@
 //! The benchmark, short: it runs from the peak to the last row. What it measures fails no test.
 
+use cairn_testnet::TestFolder;
+
 use crate::{printed, testnet};
 
 #[test]
 fn a_node_is_asked_for_more_than_it_can_do_and_all_groups_are_counted() {
-    let data = tempfile::tempdir().unwrap();
+    let data = TestFolder::new().unwrap();
     let options = ["bench", "--seconds=1", "--times=2", "--connections=100"];
     let output = testnet(data.path(), &options);
     let text = printed(&output);
@@ -25,7 +27,7 @@ fn a_node_is_asked_for_more_than_it_can_do_and_all_groups_are_counted() {
 
 #[test]
 fn a_replica_is_measured_from_its_first_copy_to_the_surge() {
-    let data = tempfile::tempdir().unwrap();
+    let data = TestFolder::new().unwrap();
     let options = [
         "bench",
         "--replica",

@@ -1,16 +1,13 @@
 //! Kills, damage, cuts and full disks, a few: the long runs are `testnet/chaos`.
 
+use cairn_testnet::TestFolder;
+
 use crate::{printed, testnet};
 
 fn chaos(options: &[&str]) {
-    let data = tempfile::tempdir().unwrap();
+    let data = TestFolder::new().unwrap();
     let output = testnet(data.path(), &[&["chaos"], options].concat());
-    let text = printed(&output);
-    // Namespaces and mounts need rights and programs that not every machine gives a test.
-    match text.lines().find(|line| line.contains("cannot run here")) {
-        Some(why) if !output.status.success() => eprintln!("SKIPPED {options:?}: {why}"),
-        _ => assert!(output.status.success(), "{text}"),
-    }
+    assert!(output.status.success(), "{}", printed(&output));
 }
 
 #[test]
@@ -24,11 +21,13 @@ fn a_node_with_damaged_files_says_so_or_answers_the_truth() {
 }
 
 #[test]
+#[ignore = "needs root and nftables: tools/test --all"]
 fn what_was_acknowledged_survives_cut_and_slow_lines() {
     chaos(&["--cuts", "4", "--seed", "1"]);
 }
 
 #[test]
+#[ignore = "needs root: tools/test --all"]
 fn a_node_whose_disk_is_full_says_so_and_the_others_go_on() {
     chaos(&["--full-disk", "--seed", "1"]);
 }
@@ -55,7 +54,7 @@ fn a_round_of_the_long_run_loses_nothing_and_raises_no_false_alarm() {
 
 #[test]
 fn a_missing_program_is_reported_before_the_ledger_is_filled() {
-    let data = tempfile::tempdir().unwrap();
+    let data = TestFolder::new().unwrap();
     let options = ["chaos", "--grow", "100", "--late-program", "missing"];
     let output = testnet(data.path(), &options);
     let text = printed(&output);

@@ -1,13 +1,21 @@
 //! The demo, small: the programs as they are, from keys to the last check.
 
 use std::path::Path;
-use std::process::Command;
+
+use cairn_testnet::{TestFolder, test_command};
 
 use crate::{printed, testnet};
 
 /// Runs the demo, checks what a new user reads, and returns `demo.json`.
 fn demo(data: &Path, options: &[&str]) -> serde_json::Value {
-    let small = ["demo", "--applicants", "400", "--winners", "60"];
+    let small = [
+        "demo",
+        "--applicants",
+        "400",
+        "--winners",
+        "60",
+        "--busy-machine",
+    ];
     let output = testnet(data, &[&small, options].concat());
     let text = printed(&output);
     assert!(output.status.success(), "{text}");
@@ -37,7 +45,7 @@ fn demo(data: &Path, options: &[&str]) -> serde_json::Value {
     assert_eq!(commands.len(), 3, "{text}");
     // The last one is the demo itself.
     for command in &commands[..2] {
-        let output = Command::new("sh").args(["-c", command]).output().unwrap();
+        let output = test_command("sh").args(["-c", command]).output().unwrap();
         assert!(output.status.success(), "{command}: {}", printed(&output));
     }
     report
@@ -45,14 +53,11 @@ fn demo(data: &Path, options: &[&str]) -> serde_json::Value {
 
 #[test]
 fn the_same_seed_gives_the_same_draw_even_if_the_leader_is_killed() {
-    let first = tempfile::Builder::new()
-        .prefix("with space")
-        .tempdir()
-        .unwrap();
-    let second = tempfile::tempdir().unwrap();
-    let a = demo(first.path(), &["--seed", "seven"]);
+    let folder = TestFolder::new().unwrap();
+    let [first, second] = ["with space", "second"].map(|name| folder.path().join(name));
+    let a = demo(&first, &["--seed", "seven"]);
     let b = demo(
-        second.path(),
+        &second,
         &["--seed", "seven", "--kill-leader", "--benchmark"],
     );
     for key in ["chain_id", "lottery_id", "lottery_seed", "ranking_root"] {

@@ -1,5 +1,5 @@
 //! Tests of the whole product: with real nodes, and of the repository itself.
-#![allow(clippy::unwrap_used)]
+#![allow(clippy::print_stderr, clippy::unwrap_used)]
 
 mod auditing;
 mod bench;
@@ -9,15 +9,28 @@ mod manual;
 mod operators;
 mod repository;
 mod scenarios;
+mod surroundings;
 
 use std::path::Path;
 use std::process::{Command, Output};
 
-/// Runs `cairn-testnet` to its end, with its testnets in `data`.
-fn testnet(data: &Path, arguments: &[&str]) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_cairn-testnet"));
+use cairn_testnet::test_command;
+
+/// `cairn-testnet`, with its testnets in `data`.
+fn testnet_command(data: &Path, arguments: &[&str]) -> Command {
+    let mut command = test_command(env!("CARGO_BIN_EXE_cairn-testnet"));
     command.arg("--data").arg(data).args(arguments);
-    command.output().unwrap()
+    command
+}
+
+/// Runs `cairn-testnet` to its end.
+fn testnet(data: &Path, arguments: &[&str]) -> Output {
+    testnet_command(data, arguments).output().unwrap()
+}
+
+/// Whether tests have their full sizes and wait in real time, as in `tools/test --campaigns`.
+fn is_full() -> bool {
+    std::env::var_os("CAIRN_TEST_FULL").is_some()
 }
 
 /// Both of a program's streams. The error comes first: it is what a shortened log must keep.

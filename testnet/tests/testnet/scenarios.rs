@@ -1,10 +1,17 @@
 //! The scenarios of lotteries and codes, from keys to the last check.
 
-use crate::{printed, testnet};
+use cairn_testnet::{ShiftedClock, TestFolder};
+
+use crate::{is_full, printed, testnet_command};
 
 fn scenario(name: &str) {
-    let data = tempfile::tempdir().unwrap();
-    let output = testnet(data.path(), &["scenario", name]);
+    let data = TestFolder::new().unwrap();
+    let mut command = testnet_command(data.path(), &["scenario", name]);
+    if !is_full() {
+        let clock = ShiftedClock::create(&data.path().join("clock")).unwrap();
+        command.envs(clock.variables());
+    }
+    let output = command.output().unwrap();
     assert!(output.status.success(), "{}", printed(&output));
 }
 

@@ -139,12 +139,12 @@ fn too_narrow(columns: usize, needed: usize) -> Option<String> {
 
 /// Prints a note for people to stderr.
 pub fn note(text: impl Display) {
-    eprintln!("{}", visible::escape_lines(&text.to_string()));
+    emit_to_stderr(&visible::escape_lines(&text.to_string()));
 }
 
 /// Prints the lines of a table for people to stderr.
 pub fn note_table(lines: &[(String, String)]) {
-    eprintln!("{}", pairs(lines));
+    emit_to_stderr(&pairs(lines));
 }
 
 /// Says on stderr how old an answer is. Nothing if it is recent.
@@ -161,7 +161,7 @@ pub fn is_interactive() -> bool {
 
 /// Asks a question on the terminal. Everything but a yes means no.
 pub fn ask(question: &str) -> bool {
-    eprint!("{question} [y/N] ");
+    let _ = write!(io::stderr(), "{question} [y/N] ");
     let mut answer = String::new();
     let read = io::stdin().read_line(&mut answer);
     read.is_ok() && matches!(answer.trim(), "y" | "Y" | "yes")
@@ -217,7 +217,7 @@ pub fn line(name: &str, value: impl ToString) -> (String, String) {
 pub fn failure(global: &Global, failure: &Failure) {
     match global.output {
         Format::Table => note(format_args!("error: {}", exit::message(failure))),
-        Format::Json => eprintln!("{}", json_text(&exit::json(failure))),
+        Format::Json => emit_to_stderr(&json_text(&exit::json(failure))),
     }
 }
 
@@ -277,6 +277,11 @@ fn padded(text: &str, columns: usize) -> String {
 fn emit(text: &str) {
     let mut out = io::stdout().lock();
     finish(writeln!(out, "{text}").and_then(|()| out.flush()));
+}
+
+/// If nobody reads a note or an error, the command still does its work and has its exit code.
+fn emit_to_stderr(text: &str) {
+    let _ = writeln!(io::stderr(), "{text}");
 }
 
 /// Ends the command if the results could not be written.

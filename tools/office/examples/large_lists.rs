@@ -2,6 +2,7 @@
 //!
 //! `cargo run --profile dist -p cairn-office --example large_lists -- FOLDER` writes the lists into the folder.
 //! It then reads each in a process of its own with 2 GiB of address space, as `cairn lottery register` does.
+#![allow(clippy::print_stdout)]
 
 use std::error::Error;
 use std::fs::{self, File};

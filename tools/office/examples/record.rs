@@ -1,4 +1,5 @@
 //! Records a document, and verifies its receipt. `docs/clients.md` has the same program.
+#![allow(clippy::print_stdout)]
 
 use std::path::Path;
 

@@ -1,5 +1,6 @@
 //! Prints one line of JSON for each file that is named: its sheets and cells, or why it is refused.
 //! `tools/office/libreoffice` runs it.
+#![allow(clippy::print_stdout)]
 
 use cairn_office::table::{Reading, cells_as_json};
 use serde_json::json;

@@ -19,13 +19,15 @@ fn a_term_near_the_last_one_is_believed_on_no_lane_and_in_no_answer() {
 
 fn raise_terms(members: u64, in_turn: bool) {
     logs();
-    let scenario = |world| restless(world, in_turn, Duration::from_secs(900));
+    // Longer than the two minutes after which a delay is a violation.
+    let minutes = std::env::var_os("CAIRN_TEST_FULL").map_or(3, |_| 15);
+    let scenario = |world| restless(world, in_turn, Duration::from_mins(minutes));
     let setup = Setup {
         members,
         ..Setup::FOUR
     };
     let recorded = simulate(25, setup, scenario).0.unwrap();
-    println!("{recorded} entries in 15 minutes");
+    println!("{recorded} entries in {minutes} minutes");
 }
 
 #[test]

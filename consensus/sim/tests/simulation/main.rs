@@ -1,7 +1,7 @@
 //! The simulations of every test run: some seeds of each scenario, one seed twice, and planted bugs
 //! that must be caught. The command `sim` runs campaigns with many seeds.
 
-#![allow(clippy::unwrap_used, missing_docs)]
+#![allow(clippy::print_stdout, clippy::unwrap_used, missing_docs)]
 
 mod cancelled;
 mod catch_up;

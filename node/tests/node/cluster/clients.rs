@@ -137,10 +137,21 @@ impl Cluster {
         .await
     }
 
-    /// Submits until the entry is certified; an election may be under way.
+    /// Submits an entry, and waits until every running member has certified it.
     pub async fn certified(&self, id: u8, entry: v1::SignedEntry) -> v1::EntryStatus {
+        let status = self.certified_at(id, entry).await;
+        self.nodes.wait_for_newest().await.unwrap();
+        status
+    }
+
+    /// Submits until this node has certified the entry; an election may be under way. Others may lag.
+    pub async fn certified_at(&self, id: u8, entry: v1::SignedEntry) -> v1::EntryStatus {
+        use tonic::Code::{ResourceExhausted, Unavailable};
         eventually(async || match self.submit(id, entry.clone()).await {
             Ok(status) if status.state() == v1::EntryState::Certified => Ok(status),
+            Err(error) if ![ResourceExhausted, Unavailable].contains(&error.code()) => {
+                panic!("node {id} refused the entry: {error}")
+            }
             answer => Err(format!("{answer:?}")),
         })
         .await

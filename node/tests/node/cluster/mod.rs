@@ -25,7 +25,9 @@ use cairn_ledger::canonical;
 use cairn_ledger::chain::Chain;
 use cairn_ledger::epochs::Epochs;
 use cairn_proto::v1;
-use cairn_testnet::{ClusterPlan, Layout, NodePlan, PortBlock, Ports, append_config, write_key};
+use cairn_testnet::{
+    ClusterPlan, Layout, NodePlan, PortBlock, Ports, TestFolder, append_config, write_key,
+};
 
 pub use clients::{now_ms, order_to_yellow};
 pub use keys::{REGION, author, authority, network_key, office};
@@ -53,7 +55,7 @@ pub async fn eventually<T>(mut attempt: impl AsyncFnMut() -> Result<T, String>) 
 pub struct Cluster {
     /// Before the folder, so that the nodes are killed before it is deleted.
     nodes: cairn_testnet::Cluster,
-    _folder: tempfile::TempDir,
+    _folder: TestFolder,
     ports: Vec<Ports>,
     chain: Chain,
     epochs: Mutex<Epochs>,
@@ -96,7 +98,7 @@ impl Cluster {
     }
 
     fn of(genesis: &v1::Genesis) -> Cluster {
-        let folder = tempfile::tempdir().unwrap();
+        let folder = TestFolder::new().unwrap();
         let layout = Layout::new(folder.path(), "test").unwrap();
         layout.create(&[]).unwrap();
         let bytes = canonical::encode(genesis);
@@ -107,7 +109,7 @@ impl Cluster {
             formed: false,
             nodes: Vec::new(),
         };
-        let block = PortBlock::reserve(MAX_NODES).unwrap();
+        let block = PortBlock::for_test(MAX_NODES).unwrap();
         let ports = block.nodes.clone();
         let program = Path::new(env!("CARGO_BIN_EXE_cairn-node"));
         let mut nodes = cairn_testnet::Cluster::new(&layout, program, plan, Some(block)).unwrap();

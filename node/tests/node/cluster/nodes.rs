@@ -96,7 +96,7 @@ impl Cluster {
         let mut number = first;
         while (1..=4).any(|id| id != away && self.log(id).matches(PURGED).count() < 2) {
             assert!(began.elapsed() < 2 * TIMEOUT, "nothing is purged");
-            self.certified(writer, self.evidence(number)).await;
+            self.certified_at(writer, self.evidence(number)).await;
             number += 1;
         }
         number

@@ -4,8 +4,9 @@
 use std::slice;
 use std::time::Instant;
 
-use super::{FLATS, OBJECTIONS, flat};
+use super::{FLATS, OBJECTIONS_MS, flat};
 use crate::harness::cairn::{Field, args};
+use crate::harness::clock::period_ms;
 use crate::harness::institutions::Role;
 use crate::scene::{REJECTED, Scene};
 
@@ -29,7 +30,7 @@ pub async fn replace_first_flat(scene: &mut Scene, id: &str) -> anyhow::Result<(
     let object = args!["lottery", "object", id, "--numbers", number];
     let objected = scene.cairn.run([object, signed.clone()].concat()).await?;
     let objection = Field(&objected, "entry_id").text()?;
-    tokio::time::sleep(OBJECTIONS).await;
+    scene.advance_by(period_ms(OBJECTIONS_MS)).await?;
     // This flat is not on the list.
     scene.cairn.rejected(replace("9-999"), REJECTED).await?;
     scene.cairn.run(replace(&spare)).await?;

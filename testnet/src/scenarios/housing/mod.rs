@@ -13,11 +13,12 @@ use std::ffi::OsString;
 use std::fs;
 use std::path::Path;
 use std::slice;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use anyhow::{Context as _, ensure};
 
 use crate::harness::cairn::{Field, args};
+use crate::harness::clock::period_ms;
 use crate::harness::institutions::Role;
 use crate::scene::rules::{LotteryRules, TierRules};
 use crate::scene::{REJECTED, Scene};
@@ -34,9 +35,9 @@ const FLATS: usize = FIRST_ROUND + SECOND_ROUND;
 const TESTING: u32 = 40;
 
 /// How long the frozen list is public. Offices take three days.
-const NOTICE: Duration = Duration::from_secs(4);
+const NOTICE_MS: u64 = 4_000;
 /// How long the result is public before the notary certifies it.
-const OBJECTIONS: Duration = Duration::from_secs(2);
+const OBJECTIONS_MS: u64 = 2_000;
 /// What six applicants called, and their numbers, which exist in the test draw, too.
 const DIGITS: &str = "3,1,4,0,9,9";
 const CALLERS: &str = "18,4,7,20,39,12";
@@ -114,8 +115,8 @@ async fn rules(scene: &Scene) -> anyhow::Result<LotteryRules> {
     scene.document(UNITS, &format!("unit\n{}\n", flats.join("\n")))?;
     rules.units_file = Some(UNITS);
     rules.representatives = 6;
-    rules.notice_ms = NOTICE.as_millis() as u64;
-    rules.objection_window_ms = OBJECTIONS.as_millis() as u64;
+    rules.notice_ms = period_ms(NOTICE_MS);
+    rules.objection_window_ms = period_ms(OBJECTIONS_MS);
     Ok(rules)
 }
 
@@ -131,7 +132,7 @@ async fn test_draw(scene: &mut Scene, rules: &LotteryRules) -> anyhow::Result<()
     let digits = scene.commands.called(&id, DIGITS, CALLERS)?;
     // Nobody begins the seed while the list can be corrected.
     scene.cairn.rejected(digits.clone(), REJECTED).await?;
-    tokio::time::sleep(NOTICE).await;
+    scene.advance_by(period_ms(NOTICE_MS)).await?;
     scene.cairn.run(digits).await?;
     scene.contribute(&id, |_| true).await?;
     scene.beacon(&id).await?;
@@ -263,7 +264,7 @@ async fn approve(scene: &Scene, draft: &Path) -> anyhow::Result<()> {
 async fn draw(scene: &mut Scene, notary: &mut Notary, id: &str) -> anyhow::Result<()> {
     let began = Instant::now();
     scene.steps.start("the list is public");
-    tokio::time::sleep(NOTICE).await;
+    scene.advance_by(period_ms(NOTICE_MS)).await?;
     let digits = scene.commands.called(id, DIGITS, CALLERS)?;
     notary.run(digits).await?;
     let what = format!("after the notice period; {DIGITS}, by numbers {CALLERS}");
@@ -283,6 +284,10 @@ async fn draw(scene: &mut Scene, notary: &mut Notary, id: &str) -> anyhow::Resul
 
     let began = Instant::now();
     scene.steps.start("the period for objections");
+    // The command waits for the rest.
+    scene
+        .advance_by(period_ms(OBJECTIONS_MS) - OBJECTIONS_MS)
+        .await?;
     let mut certify = scene.commands.certify(id)?;
     certify.extend(args!["--wait"]);
     notary.run(certify).await?;

@@ -3,7 +3,9 @@
 use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
+
+use cairn_testnet::{TestFolder, test_command};
 
 use crate::{printed, testnet};
 
@@ -32,11 +34,11 @@ pub fn blocks(page: &str) -> Vec<String> {
 }
 
 /// A clone whose scripts run the programs under test, without compiling. Its testnets end with it.
-pub struct Checkout(tempfile::TempDir);
+pub struct Checkout(TestFolder);
 
 impl Checkout {
     pub fn new() -> Checkout {
-        let clone = Checkout(tempfile::tempdir().unwrap());
+        let clone = Checkout(TestFolder::new().unwrap());
         fs::create_dir_all(clone.data()).unwrap();
         for folder in ["proto", "verifiers"] {
             symlink(repository().join(folder), clone.0.path().join(folder)).unwrap();
@@ -61,19 +63,13 @@ impl Checkout {
     /// What the script printed. Every command must succeed.
     #[track_caller]
     pub fn run(&self, script: &str) -> String {
-        let mut bash = Command::new("bash");
+        let mut bash = test_command("bash");
         bash.args([
             "-eo",
             "pipefail",
             "-c",
             &format!("exec 2>&1; trap 'echo \"failed: $BASH_COMMAND\"' ERR\n{script}"),
         ]);
-        let settings = std::env::vars().map(|(name, _)| name);
-        for name in
-            settings.filter(|name| name.starts_with("CAIRN_") && name != "CAIRN_TESTNET_PORTS")
-        {
-            bash.env_remove(name);
-        }
         bash.current_dir(self.0.path()).env("TMPDIR", self.0.path());
         let output = bash.stdin(Stdio::null()).output().unwrap();
         assert!(output.status.success(), "{}", printed(&output));

@@ -2,16 +2,24 @@
 
 use super::shell::{Checkout, blocks};
 
-/// grpcurl is not in Debian 12. `tools/test` says so where it is missing.
-const WITHOUT_GRPCURL: &str =
-    "command -v grpcurl || grpcurl() { echo 'SKIPPED: grpcurl is missing'; }\n";
+#[test]
+fn the_tutorial_runs_as_printed() {
+    run_tutorial(&[]);
+}
 
 #[test]
-fn the_tutorial_and_the_example_of_every_method_run_as_printed() {
-    let (mut steps, examples) = (blocks("docs/tutorial.md"), blocks("docs/reference/api.md"));
+#[ignore = "needs grpcurl and curl: tools/test --all"]
+fn the_example_of_every_method_runs_as_printed() {
+    let examples = blocks("docs/reference/api.md");
     assert!(examples.len() > 30);
+    run_tutorial(&examples);
+}
+
+/// Runs `examples` before the tutorial's last step.
+fn run_tutorial(examples: &[String]) {
+    let mut steps = blocks("docs/tutorial.md");
     let stop = steps.pop().unwrap();
-    let script = [&steps.concat(), WITHOUT_GRPCURL, &examples.concat(), &stop].concat();
+    let script = [steps.concat(), examples.concat(), stop].concat();
     let output = Checkout::new().run(&script);
     let mut rest = output.as_str();
     for expected in [

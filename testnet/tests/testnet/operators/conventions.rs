@@ -3,6 +3,7 @@
 
 use std::process::Command;
 
+use cairn_testnet::{TestFolder, test_command};
 use serde_json::Value;
 
 use super::site::{Site, program, until};
@@ -98,10 +99,10 @@ fn status_and_doctor_print_json_whether_the_node_runs_or_not() {
 
 #[test]
 fn the_testnet_serves_auditors_and_stops_one_node() {
-    let data = tempfile::tempdir().unwrap();
+    let data = TestFolder::new().unwrap();
     let up = printed(&testnet(data.path(), &["up"]));
     let audit = up.lines().find(|line| line.contains("audit replay"));
-    let audit = audit.map(|line| Command::new("sh").args(["-c", line]).output().unwrap());
+    let audit = audit.map(|line| test_command("sh").args(["-c", line]).output().unwrap());
     let down = testnet(data.path(), &["down", "--node", "2"]);
     let status = testnet(data.path(), &["status", "-o", "json"]);
     let unknown = testnet(data.path(), &["down", "--node", "9"]);

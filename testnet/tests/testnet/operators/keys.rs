@@ -3,7 +3,6 @@
 use std::fs;
 
 use super::site::{Site, until};
-use crate::printed;
 
 const LAST_SIGNS: &str = "entry sign change.draft --key 3/office.key --yes --submit";
 const ACTIVATE: &str = "member activate --key 1/office.key";
@@ -49,7 +48,8 @@ fn a_prepared_node_is_activated_only_with_the_keys_and_the_number_of_the_change(
 
     site.kill(4);
     site.start_with(4, "--raft-id 5 --data again");
-    let made = until("Member-4 comes in", || printed(&site.cairn(ACTIVATE)));
+    let made = site.ok_after("has not caught up", ACTIVATE);
+    assert!(made.contains("Member-4 comes in"), "{made}");
     assert!(made.contains("the old office key of Member-3"), "{made}");
     // All three have to cosign.
     site.record();

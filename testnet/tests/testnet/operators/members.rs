@@ -3,7 +3,6 @@
 use std::fs;
 
 use super::site::{Site, until};
-use crate::printed;
 
 const LAST_SIGNS: &str = "entry sign change.draft --key 3/office.key --yes --submit";
 
@@ -59,9 +58,8 @@ fn one_member_is_replaced_while_another_is_down_and_a_mistake_is_taken_back() {
     site.start(6);
     until("cairn member activate", || site.node(6, "status"));
     assert!(site.readiness(6).contains("503"));
-    until("Member-6 comes in", || {
-        printed(&site.cairn("member activate --key 2/office.key"))
-    });
+    let activated = site.ok_after("has not caught up", "member activate --key 2/office.key");
+    assert!(activated.contains("Member-6 comes in"), "{activated}");
     let advice = until(": stop it", || site.node(3, "status"));
     assert!(
         !advice.contains("are down") && !advice.contains("join"),

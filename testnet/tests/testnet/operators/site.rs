@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
-use cairn_testnet::{PortBlock, Ports};
+use cairn_testnet::{PortBlock, Ports, TestFolder};
 use serde_json::Value;
 
 use crate::printed;
@@ -42,7 +42,7 @@ pub fn until(expected: &str, mut attempt: impl FnMut() -> String) -> String {
 
 pub struct Site {
     nodes: BTreeMap<usize, Child>,
-    folder: tempfile::TempDir,
+    folder: TestFolder,
     ports: PortBlock,
     documents: u32,
 }
@@ -51,8 +51,8 @@ impl Site {
     pub fn new() -> Site {
         Site {
             nodes: BTreeMap::new(),
-            folder: tempfile::tempdir().unwrap(),
-            ports: PortBlock::reserve(9).unwrap(),
+            folder: TestFolder::new().unwrap(),
+            ports: PortBlock::for_test(9).unwrap(),
             documents: 0,
         }
     }
@@ -133,10 +133,22 @@ impl Site {
     /// a second to count that node as running.
     #[track_caller]
     pub fn ok_after_restart(&self, line: &str) {
+        self.ok_after("too few of them would run", line);
+    }
+
+    /// Repeats a command while it is refused for this `reason`, and returns what it then printed.
+    /// Any other failure could hide a change that was made nevertheless.
+    #[track_caller]
+    pub fn ok_after(&self, reason: &str, line: &str) -> String {
         until("exit status: 0", || {
             let output = self.cairn(line);
-            format!("{}: {}", output.status, printed(&output))
-        });
+            let text = format!("{}: {}", output.status, printed(&output));
+            assert!(
+                output.status.success() || text.contains(reason),
+                "cairn {line}: {text}"
+            );
+            text
+        })
     }
 
     /// What a command printed that must fail.

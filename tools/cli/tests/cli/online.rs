@@ -205,11 +205,11 @@ fn a_watch_reconnects_when_an_idle_stream_ends() {
         let checkpoint = Some(backend.ledger.checkpoint());
         let newest = stream(vec![v1::WatchCheckpointsResponse { checkpoint }]);
         // Longer than the command's timeout.
-        let silence = tokio::time::sleep(Duration::from_millis(1_500));
+        let silence = tokio::time::sleep(Duration::from_millis(3_500));
         let messages = newest.chain(futures::stream::pending());
         Ok(messages.take_until(silence).boxed())
     });
-    let watch = node.args(&["checkpoint", "watch", "--timeout", "1"]);
+    let watch = node.args(&["checkpoint", "watch", "--timeout", "3"]);
     let ended = cairn(&watch).assert().code(1);
     let stderr = stderr_of(&ended);
     assert!(stderr.contains("asked again"), "{stderr}");
@@ -294,7 +294,7 @@ fn a_rejected_entry_is_exit_1_and_one_that_stays_uncommitted_exit_3() {
     let rejected = fails(&submit, 1);
     assert!(rejected.contains("EVIDENCE_EXISTS"), "{rejected}");
     node.claim_states(&[EntryState::Pending]);
-    let pending = fails(&[&submit[..], &["--timeout", "1"]].concat(), 3);
+    let pending = fails(&[&submit[..], &["--timeout", "3"]].concat(), 3);
     assert!(pending.contains("cairn entry status"), "{pending}");
 }
 

@@ -57,6 +57,7 @@ fn token(live: &Live) -> String {
 }
 
 #[test]
+#[ignore = "needs SoftHSM: tools/test --all"]
 fn softhsm_signs_for_a_script_with_a_relative_module_and_a_pin_of_its_own() {
     let live = Live::start();
     let key = token(&live);
@@ -72,6 +73,7 @@ fn softhsm_signs_for_a_script_with_a_relative_module_and_a_pin_of_its_own() {
 }
 
 #[test]
+#[ignore = "needs SoftHSM: tools/test --all"]
 fn softhsm_at_a_waiting_desk_signs_with_no_other_pin_and_gets_none_after_a_restart() {
     let lottery = Lottery::opened(Ledger::current(), |rules| {
         rules.seed_profile = v1::SeedProfile::Closed.into();

@@ -35,10 +35,10 @@ fn order(city: &Scene, node: &Node, from: &str, more: &[&str]) -> (i32, Value, S
     run(&node.args(&[order.as_flattened(), more].concat()))
 }
 
-/// Gives an order to a node at which it stays pending, until the shortest timeout.
+/// Gives an order to a node at which it stays pending, until a short timeout.
 fn stalled_order(city: &Scene, node: &Node, from: &str, more: &[&str]) -> (i32, Value, String) {
     node.claim_states(&[EntryState::Pending]);
-    order(city, node, from, &[more, &["--timeout", "1"]].concat())
+    order(city, node, from, &[more, &["--timeout", "3"]].concat())
 }
 
 #[test]

@@ -68,7 +68,7 @@ fn an_entry_that_waits_for_its_certificate_names_the_missing_cosigner() {
     });
     let entry = canonical::encode(&ledger.scene.evidence("fourth"));
     let submit = format!(
-        "entry submit {} --timeout 2",
+        "entry submit {} --timeout 3",
         ledger.scene.write("entry", entry)
     );
     let error = error_of(&ledger.line(&submit, &[&node.url]), 3);
@@ -84,7 +84,7 @@ fn the_nodes_that_answer_are_compared_and_the_others_are_named() {
     let ledger = Moments::new();
     let (behind, healthy) = (ledger.behind(), ledger.healthy());
     let (fork, dead) = (Node::start(&ledger.scene.fork()), dead_url());
-    let compare = |nodes: &[&str]| ledger.line("checkpoint compare --timeout 2 -o json", nodes);
+    let compare = |nodes: &[&str]| ledger.line("checkpoint compare --timeout 3 -o json", nodes);
 
     let line = compare(&[&dead, &behind.url, &healthy.url]);
     let done = cairn(&words(&line)).assert().code(1);

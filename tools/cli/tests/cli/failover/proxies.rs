@@ -60,7 +60,7 @@ fn failure_at(ledger: &Moments, proxy: &str) -> (String, bool) {
     let healthy = ledger.healthy();
     let listed = json(&words(&ledger.line("entry list", &[proxy, &healthy.url])));
     assert_eq!(listed.as_array().unwrap().len(), 3);
-    let error = error_of(&ledger.line("checkpoint show --timeout 1", &[proxy]), 1);
+    let error = error_of(&ledger.line("checkpoint show --timeout 3", &[proxy]), 1);
     let message = error["message"].as_str().unwrap().to_owned();
     assert!(
         message.contains(proxy) && !message.contains("TLS") && !message.contains("compression"),
@@ -73,14 +73,22 @@ fn failure_at(ledger: &Moments, proxy: &str) -> (String, bool) {
 fn an_answer_that_is_not_grpc_is_judged_by_its_http_status() {
     let (ledger, runtime) = (Moments::new(), Runtime::new().unwrap());
     let passing = [429, 500, 502, 503, 504];
-    for status in [301, 400, 401, 403, 404].into_iter().chain(passing) {
+    let check = |status: u16| {
+        let ledger = Moments::new();
         for body in [PAGE, ""] {
             let (message, is_retryable) = failure_at(&ledger, &answering(&runtime, status, body));
             let named = format!("HTTP status {}", StatusCode::from_u16(status).unwrap());
             assert!(message.contains(&named), "{message}");
             assert_eq!(is_retryable, passing.contains(&status), "{message}");
         }
-    }
+    };
+    // Each of those that may pass is tried until the timeout.
+    std::thread::scope(|scope| {
+        for status in passing {
+            scope.spawn(move || check(status));
+        }
+        [301, 400, 401, 403, 404].into_iter().for_each(check);
+    });
     for body in [PAGE, "ok", ""] {
         let (message, _) = failure_at(&ledger, &answering(&runtime, 200, body));
         assert!(

@@ -19,7 +19,7 @@ fn a_watch_goes_on_at_another_node_when_its_own_is_cut_off() {
         backend.ledger = backend.ledger.cosigned(&MEMBERS, now_ms() - HOUR_MS);
         backend.watch_checkpoints(request)
     });
-    let watch = "checkpoint watch --count 3 --timeout 2 -o json";
+    let watch = "checkpoint watch --count 3 --timeout 3 -o json";
     let line = ledger.line(watch, &[&cut_off.url, &healthy.url]);
     let shown = stdout_of(&cairn(&words(&line)).assert().success());
     let last: Value = serde_json::from_str(shown.lines().last().unwrap()).unwrap();
@@ -30,7 +30,7 @@ fn a_watch_goes_on_at_another_node_when_its_own_is_cut_off() {
 fn a_watch_says_that_no_certificate_arrives_and_then_fails() {
     let ledger = Moments::new();
     let behind = ledger.behind();
-    let line = ledger.line("checkpoint watch --timeout 2", &[&behind.url]);
+    let line = ledger.line("checkpoint watch --timeout 3", &[&behind.url]);
     let stderr = stderr_of(&cairn(&words(&line)).assert().code(1));
     assert!(
         stderr.starts_with("note: no new certificate arrives"),

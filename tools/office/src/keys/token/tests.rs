@@ -34,7 +34,7 @@ fn with_softhsm(test: impl FnOnce()) {
     let line = format!("directories.tokendir = {}\n", tokens.display());
     fs::write(&settings, line).unwrap();
     let mut again = Command::new(env::current_exe().unwrap());
-    again.args(["--exact", thread::current().name().unwrap()]);
+    again.args(["--ignored", "--exact", thread::current().name().unwrap()]);
     again.env(INSIDE, "yes").env("SOFTHSM2_CONF", &settings);
     let output = again.current_dir(home.path()).output().unwrap();
     let printed = String::from_utf8_lossy(&output.stdout);
@@ -118,6 +118,7 @@ fn has_counted_a_try(key: &TokenKey) -> bool {
 }
 
 #[test]
+#[ignore = "needs SoftHSM: tools/test --all"]
 fn softhsm_checks_the_pin_while_another_step_waits() {
     with_softhsm(|| {
         let [key] = tokens(["office"]);
@@ -134,6 +135,7 @@ fn softhsm_checks_the_pin_while_another_step_waits() {
 }
 
 #[test]
+#[ignore = "needs SoftHSM: tools/test --all"]
 fn softhsm_keeps_a_login_whatever_happens_to_other_tokens() {
     with_softhsm(|| {
         let [key, other] = tokens(["office", "other"]);
@@ -154,6 +156,7 @@ fn softhsm_keeps_a_login_whatever_happens_to_other_tokens() {
 }
 
 #[test]
+#[ignore = "needs SoftHSM: tools/test --all"]
 fn softhsm_signs_again_after_the_token_was_away() {
     with_softhsm(|| {
         let [key] = tokens(["office"]);
@@ -168,6 +171,7 @@ fn softhsm_signs_again_after_the_token_was_away() {
 }
 
 #[test]
+#[ignore = "needs SoftHSM: tools/test --all"]
 fn softhsm_gets_no_empty_pin_and_no_refused_one_again() {
     with_softhsm(|| {
         let [key] = tokens(["office"]);
@@ -190,6 +194,7 @@ fn softhsm_gets_no_empty_pin_and_no_refused_one_again() {
 
 /// SoftHSM signs in parts with RSA, but not with Ed25519.
 #[test]
+#[ignore = "needs SoftHSM: tools/test --all"]
 fn softhsm_gets_the_pin_for_each_signature_or_the_key_is_refused_at_once() {
     with_softhsm(|| {
         new_token("strict", |session| ed25519(session, true));

@@ -1,0 +1,48 @@
+//! The programs in a user's shell: with the settings of another ledger, and with pipes that nobody reads.
+
+use std::io::pipe;
+use std::path::Path;
+
+use cairn_testnet::{TestFolder, test_command};
+
+use crate::manual::shell::Checkout;
+
+#[test]
+fn a_testnet_starts_with_a_closed_pipe_and_the_settings_of_another_one() {
+    let output = Checkout::new().run(
+        "testnet/up other --nodes 3 && . testnet/data/other/env && testnet/down other
+         export CAIRN_CHAIN_ID=$(cairn genesis show $CAIRN_GENESIS | awk '/^chain id/ { print $3 }')
+         export CAIRN_DATA=$PWD/testnet/data/other/nodes/1/data CAIRN_RAFT_ID=1
+         testnet/up own --replicas 1 2>&1 | true
+         . testnet/data/own/env
+         cairn evidence record --key $KEYS/author-1.key --file $CAIRN_GENESIS -o json",
+    );
+    assert!(output.contains("\"certified\""), "{output}");
+}
+
+#[test]
+fn no_program_panics_on_a_closed_pipe() {
+    // No other test starts a process meanwhile, which would hold the pipe open for a moment.
+    let folder = TestFolder::new().unwrap();
+    for (line, code) in [
+        ("cairn completion bash", 141),
+        ("cairn key show missing", 1),
+        ("cairn key show missing -o json", 1),
+        ("cairn-node completion bash", 0),
+        ("cairn-node check --config missing", 1),
+        ("cairn-testnet --data . status missing", 1),
+        ("sim --seed 1", 0),
+        ("cairn-fuzz --runs 1 no-such-target", 0),
+    ] {
+        let (name, arguments) = line.split_once(' ').unwrap();
+        let program = Path::new(env!("CARGO_BIN_EXE_cairn-testnet")).with_file_name(name);
+        let (reader, writer) = pipe().unwrap();
+        drop(reader);
+        let mut command = test_command(program);
+        command
+            .args(arguments.split(' '))
+            .current_dir(folder.path());
+        command.stdout(writer.try_clone().unwrap()).stderr(writer);
+        assert_eq!(command.status().unwrap().code(), Some(code), "{line}");
+    }
+}
