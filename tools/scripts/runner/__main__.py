@@ -1,0 +1,91 @@
+"""Tests Cairn; changes nothing in the tree.
+
+  tools/test               the tests without real nodes, short simulations, and five tests of a real cluster
+  tools/test --all         that, and all else that a change must pass: lints, faults, client packages, pages
+  tools/test --campaigns   long runs and full sizes, with a new seed; takes hours, and continues where it stopped
+  tools/test --quick       format, clippy, and the tests without real nodes
+  tools/test --stage NAME  one stage or campaign; may be repeated. --list names them
+  tools/test NAME          the Rust tests of any stage whose name contains NAME; also takes options of nextest
+
+Example: tools/test --stage clippy --stage unit
+
+testnet/demo uses the same build. docs/testing.md describes the stages.
+"""
+
+from __future__ import annotations
+
+import argparse
+import os
+import signal
+import subprocess
+import sys
+
+import campaigns
+import rust
+import stages
+from needs import NEXTEST
+from run import Run
+
+#: Other variables that begin with CAIRN_ belong to a ledger with which somebody works.
+OWN_SETTINGS = ("CAIRN_TEST_", "CAIRN_TESTNET_PORTS", "CAIRN_SIM_", "CAIRN_CACHE", "CAIRN_CHROMIUM", "CAIRN_STORE_")
+
+
+def parse() -> tuple[argparse.Namespace, list[str]]:
+    parser = argparse.ArgumentParser("tools/test", "see tools/test --help", add_help=False, allow_abbrev=False)
+    parser.add_argument("-h", "--help", action="store_true")
+    modes = parser.add_mutually_exclusive_group()
+    for flag in ("--all", "--campaigns", "--quick", "--list"):
+        modes.add_argument(flag, action="store_true")
+    modes.add_argument("--stage", action="append", choices=[*stages.ALL, *campaigns.long_runs(0)])
+    options, names = parser.parse_known_args()
+    if names and (options.all or options.campaigns or options.stage or options.list):
+        parser.error(f"{' '.join(names)}: give names of tests and options of nextest alone, as in: tools/test backup")
+    return options, names
+
+
+def prepare() -> None:
+    for name in list(os.environ):
+        if name.startswith("CAIRN_") and not name.startswith(OWN_SETTINGS):
+            del os.environ[name]
+    # Away from 127.0.0.1:7401, where `cairn` looks by default.
+    os.environ.setdefault("CAIRN_TESTNET_PORTS", "20000")
+    if subprocess.call(["tools/setup"]) != 0:
+        sys.exit(1)
+    if not NEXTEST.provide():
+        sys.exit(f"tools/test needs {NEXTEST.what}")
+
+
+def run_selected(run: Run, options: argparse.Namespace, names: list[str]) -> None:
+    if options.campaigns:
+        campaigns.resume(run)
+    elif names:
+        run.stages({"tests": lambda run: rust.named(run, names, is_quick=options.quick)})
+    else:
+        known = {**stages.ALL, **campaigns.long_runs(campaigns.new_seed())}
+        tier = stages.ALL if options.all else stages.QUICK if options.quick else stages.DEFAULT
+        run.stages({name: known[name] for name in stages.with_builds(options.stage or list(tier))})
+        if tier is stages.DEFAULT and not options.stage:
+            run.report.note = "tools/test --all adds: " + ", ".join(name for name in stages.ALL if name not in tier)
+
+
+def main() -> int:
+    options, names = parse()
+    if options.help or options.list:
+        signal.signal(signal.SIGPIPE, signal.SIG_DFL)
+        print(__doc__ if options.help else "\n".join([*stages.ALL, *campaigns.long_runs(0)]))
+        return 0
+    for ending in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(ending, signal.default_int_handler)
+    run = Run(may_repeat=not options.campaigns)
+    # A change lands only if every test has run.
+    run.report.fails_on_skips = os.environ.get("CI") == "true"
+    try:
+        prepare()
+        run_selected(run, options, names)
+    except KeyboardInterrupt:
+        run.report.is_interrupted = True
+    return run.finish()
+
+
+if __name__ == "__main__":
+    sys.exit(main())

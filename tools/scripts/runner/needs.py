@@ -1,0 +1,85 @@
+"""Programs and rights that some tests need, and how to get them."""
+
+from __future__ import annotations
+
+import os
+import shlex
+import subprocess
+from dataclasses import dataclass
+from pathlib import Path
+
+CACHE = Path(os.environ.get("CAIRN_CACHE") or Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "cairn"))
+
+
+@dataclass
+class Need:
+    what: str
+    #: Both are commands for a shell. The first succeeds if it is there.
+    probe: str
+    install: str = ""
+    #: Where `install` puts programs, if that is not in the PATH.
+    programs: Path | None = None
+    is_there: bool | None = None
+
+    def provide(self) -> bool:
+        """Whether it is there, after at most one attempt to install it."""
+        if self.is_there is None:
+            if self.programs:
+                os.environ["PATH"] += f":{self.programs}"
+            self.is_there = self._probe()
+            if not self.is_there and self.install:
+                subprocess.call(self.install, shell=True)
+                self.is_there = self._probe()
+        return self.is_there
+
+    def _probe(self) -> bool:
+        return subprocess.run(self.probe, shell=True, capture_output=True, check=False).returncode == 0
+
+
+def debian(packages: str, probe: str) -> Need:
+    return Need(f"Debian's packages {packages}", probe, f"tools/setup --packages {packages}")
+
+
+NEXTEST = Need(
+    "cargo-nextest",
+    "cargo nextest --version",
+    "echo 'installing cargo-nextest (some minutes, once)' && cargo install --locked --debug cargo-nextest@0.9.143",
+)
+SOFTHSM = debian("softhsm2", "command -v softhsm2-util")
+CURL = debian("curl", "command -v curl")
+SQLITE = debian("sqlite3", "command -v sqlite3")
+PYTHON_GRPC = debian(
+    "python3-grpcio python3-grpc-tools",
+    "for python in python3 /usr/bin/python3; do $python -c 'import grpc, grpc_tools.protoc' && exit; done",
+)
+LINTERS = debian("shellcheck python3-venv", "command -v shellcheck && python3 -c 'import ensurepip'")
+NODE = debian("nodejs npm", "command -v npm && node -e 'process.exit(parseInt(process.versions.node) < 18 ? 1 : 0)'")
+CLANG = debian("clang", "command -v clang")
+CHROMIUM = debian(
+    "chromium", 'command -v "${CAIRN_CHROMIUM:-chromium}" || command -v chromium-browser || command -v google-chrome'
+)
+WASM32 = Need(
+    "Rust's target wasm32-unknown-unknown",
+    'test -d "$(rustc --print sysroot)/lib/rustlib/wasm32-unknown-unknown"',
+    "rustup target add wasm32-unknown-unknown",
+)
+# Debian 12 has no package of it.
+GRPCURL = Need(
+    "grpcurl (https://github.com/fullstorydev/grpcurl), or micromamba to install it",
+    "grpcurl -version",
+    f"command -v micromamba && micromamba create -qy -p {shlex.quote(str(CACHE / 'grpcurl'))} -c conda-forge grpcurl",
+    CACHE / "grpcurl/bin",
+)
+NAMESPACES = Need(
+    "root, network namespaces, nftables and iproute2",
+    "command -v ip && command -v nsenter && unshare --net nft list ruleset",
+    "unshare --net true 2>/dev/null && tools/setup --packages nftables iproute2",
+)
+MOUNTS = Need(
+    "root, the right to mount, and e2fsprogs",
+    "command -v mkfs.ext4 && unshare --mount mount -t tmpfs none /tmp",
+    "unshare --mount true 2>/dev/null && tools/setup --packages e2fsprogs mount",
+)
+MOTO = Need("moto: pip install 'moto[server]'", "python3 -c 'import moto.server'")
+GO = debian("golang-go golang-golang-x-mod-dev", "command -v go && test -d /usr/share/gocode/src/golang.org/x/mod")
+DENY = Need("cargo-deny", "cargo deny --version", "cargo install --locked --debug cargo-deny")

@@ -1,0 +1,106 @@
+"""Which Rust test runs in which stage.
+
+A pattern is a test program, a blank, and the beginning of a test's name. The first stage with a pattern for a test has
+it, and `unit` has all others, so no test is left out or runs twice.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from needs import CURL, GRPCURL, MOUNTS, NAMESPACES, PYTHON_GRPC, SOFTHSM, SQLITE
+
+NODE = "cairn-node::node "
+TESTNET = "cairn-testnet::testnet "
+SIM = "cairn-sim::simulation "
+CLI = "cairn-tools::cli "
+
+#: These have #[ignore], so that plain cargo reports them as not run.
+NEEDS = {
+    CLI + "softhsm::": [SOFTHSM],
+    "cairn-office keys::token::tests::softhsm_": [SOFTHSM],
+    TESTNET + "chaos::what_was_acknowledged_survives_cut_": [NAMESPACES],
+    TESTNET + "chaos::a_node_whose_disk_is_full_": [MOUNTS],
+    TESTNET + "manual::tutorial::the_example_of_every_method_": [GRPCURL, CURL],
+    TESTNET + "auditing::the_guide_": [SQLITE, PYTHON_GRPC, CURL],
+    TESTNET + "auditing::the_examples_with_grpcurl_": [GRPCURL, CURL],
+}
+
+STAGES = {
+    # No stage runs these. They write test vectors, measure, or are started by a campaign.
+    "manual": [
+        "cairn-ledger apps::lottery::tests::edition_5::vectors::write_the_vectors",
+        "cairn-ledger tests::vectors::print_the_vectors",
+        "cairn-ledger tests::vectors::rejected::print_the_rejected_vectors",
+        "cairn-ledger::ledger formats::print_the_vectors",
+        "cairn-node commands::backup::store::tests::the_same_holds_in_a_bucket",
+        NODE + "backup::how_long_a_backup_takes_",
+        NODE + "erasure::erasure_under_load",
+    ],
+    "unit": [TESTNET + "repository::", TESTNET + "manual::commands::", TESTNET + "manual::settings::"],
+    # The main job, a kill, a catch-up and a restore.
+    "cluster": [
+        TESTNET + "manual::tutorial::the_tutorial_",
+        TESTNET + "scenarios::codes_turned_red_",
+        NODE + "process::four_members_certify_",
+        NODE + "catch_up::",
+        NODE + "backup::a_lost_member_",
+    ],
+    "slow": [
+        # Each of these takes several seconds.
+        SIM + "planted::planted_bugs_",
+        SIM + "forged::a_member_that_keeps_raising_",
+        SIM + "catch_up::an_install_that_is_interrupted_",
+        SIM + "membership::",
+        CLI + "desk::model::",
+        CLI + "desk::review::every_kind_",
+        CLI + "desk::uploads::",
+        CLI + "outputs::",
+        CLI + "proofs::an_edited_proof_file_",
+        CLI + "saved::walk::",
+        "cairn-ledger::ledger independent::both_verifiers_",
+        "cairn-ledger::ledger python::",
+        # These wait for timeouts on real sockets.
+        CLI + "failover::",
+        CLI + "desk::nodes::",
+        CLI + "monitor::findings::it_outlasts_",
+        "cairn-desk::desk ",
+        "cairn-load generator::",
+        "cairn-node peers::tests::",
+        # These need another program.
+        CLI + "softhsm::",
+        "cairn-office keys::token::tests::softhsm_",
+    ],
+    # These check that no data are lost. A second attempt could hide that.
+    "faults": [
+        TESTNET + "chaos::",
+        TESTNET + "demo::",
+        TESTNET + "scenarios::a_field_teams_journal_",
+        TESTNET + "scenarios::a_ledger_of_one_disk_",
+        TESTNET + "scenarios::nodes_are_replaced_",
+        NODE + "backup::",
+        NODE + "old_copies::",
+        NODE + "power_loss::",
+        NODE + "recovery::",
+    ],
+    "nodes": [NODE, TESTNET],
+}
+
+
+def stage_of(test: str) -> str:
+    return next((stage for stage, patterns in STAGES.items() if test.startswith(tuple(patterns))), "unit")
+
+
+def unused(tests: list[str]) -> list[str]:
+    """The patterns without a test. A test that was renamed must not change its stage unnoticed."""
+    patterns = [*NEEDS, *(pattern for patterns in STAGES.values() for pattern in patterns)]
+    return [pattern for pattern in patterns if not any(test.startswith(pattern) for test in tests)]
+
+
+def filtersets(tests: Iterable[str]) -> list[str]:
+    """The options with which nextest runs exactly these tests."""
+    names: dict[str, list[str]] = {}
+    for test in tests:
+        program, name = test.split(" ", 1)
+        names.setdefault(program, []).append(name)
+    return [f"--filterset=binary_id(={program}) and test(/^({'|'.join(own)})$/)" for program, own in names.items()]

@@ -1,0 +1,110 @@
+"""The runner, with real commands that fail, skip, or leave processes behind."""
+
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+from unittest import mock
+
+import campaigns
+import rust
+import selection
+import stages
+from needs import Need
+from run import Run
+
+FLAKY_CRATE = """
+#[test]
+fn passes() {}
+#[test]
+fn fails_once() {
+    assert!(std::fs::create_dir("tried").is_err(), "the first error");
+}
+"""
+
+
+class RunnerTest(unittest.TestCase):
+    def setUp(self):
+        self.root, self.folder = Path.cwd(), Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.folder)
+        self.addCleanup(os.chdir, self.root)
+        self.addCleanup(mock.patch.stopall)
+        os.chdir(self.folder)
+        mock.patch("tempfile.tempdir", str(self.folder)).start()
+        mock.patch.dict(os.environ).start()
+        for module in ("run", "campaigns"):
+            mock.patch(f"{module}.say").start()
+
+    def test_a_suite_is_repeated_only_where_allowed_and_keeps_its_first_error_and_logs(self):
+        line = "sh -c 'mkdir tried || exit 0; echo FAIL: first; touch $TMPDIR/node.log; exit 1'"
+        for may_repeat, is_repeatable, word in ((True, True, "FLAKY"), (True, False, "FAILED"), (False, True, "FAILED")):
+            run = Run(may_repeat)
+            run.test(line, is_repeatable=is_repeatable)
+            self.assertIn(f"{word}: {line}\n    FAIL: first", run.report.summary())
+            self.assertEqual(run.finish(), int(word == "FAILED"))
+            self.assertEqual([(it / "node.log").exists() for it in run.folders], [True])
+            os.rmdir("tried")
+
+    def test_a_suite_gets_no_third_attempt(self):
+        run = Run(True)
+        run.test("sh -c 'echo >>attempts; false'", is_repeatable=True)
+        self.assertEqual((run.finish(), Path("attempts").read_text()), (1, "\n\n"))
+
+    def test_a_rust_test_is_repeated_only_in_the_stage_nodes(self):
+        Path("Cargo.toml").write_text('package = { name = "flaky", edition = "2024" }\nlib.path = "lib.rs"')
+        Path("lib.rs").write_text(FLAKY_CRATE)
+        Path(".config").mkdir()
+        Path(".config/nextest.toml").write_text('profile.default.junit.path = "junit.xml"')
+        shutil.copy(self.root / "rust-toolchain.toml", ".")
+        subprocess.check_call(["cargo", "generate-lockfile", "--quiet", "--offline"])
+        os.environ["NEXTEST_RETRIES"] = "5"
+        for stage, word, passed in (("nodes", "FLAKY", 2), ("faults", "FAILED", 1), ("cluster", "FAILED", 1)):
+            run = Run(True)
+            with mock.patch("selection.STAGES", {stage: ["flaky "]}):
+                rust.stage(run, stage)
+            self.assertRegex(run.report.summary(), f"{word}: flaky fails_once\n.*\n    the first error")
+            self.assertEqual((len(run.report.passed), len(run.folders)), (passed, 1))
+            os.rmdir("tried")
+
+    def test_what_cannot_run_is_skipped_and_fails_in_ci(self):
+        run = Run(True)
+        run.test("touch ran", Need("a tool", "false"))
+        run.test("sh -c 'echo SKIPPED: no server; exit 77'")
+        run.test("true", Need("another tool", "test -e installed", "touch installed"))
+        self.assertFalse(Path("ran").exists())
+        self.assertRegex(run.report.summary(), "(?s)needs a tool.*no server.*1 passed, 0 failed, 2 skipped")
+        self.assertEqual(run.report.exit_code(), 0)
+        run.report.fails_on_skips = True
+        self.assertEqual(run.report.exit_code(), 1)
+
+    def test_a_failed_build_ends_the_run_and_a_failed_test_does_not(self):
+        run, passes = Run(True), campaigns.command("true")
+        run.stages({"a": campaigns.command("false"), "b": passes, "c": lambda run: run.build("false"), "d": passes})
+        self.assertEqual([it[2] for it in run.report.stages], ["FAILED", "passed", "FAILED", "not run"])
+
+    def test_only_the_processes_of_a_command_end_with_it(self):
+        with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as other:
+            Path("daemon").write_text("flock 9; echo >up; read line <>never")
+            Run(True).test("sh -c 'mkfifo up never; setsid sh daemon 9>lock & read line <up'")
+            self.assertEqual(subprocess.call(["flock", "--wait", "60", "lock", "true"]), 0)
+            self.assertIsNone(other.poll())
+
+    def test_campaigns_continue_with_their_seed_until_the_sources_change(self):
+        def long_runs(seed):
+            return {name: campaigns.command(f"sh -c 'echo {name}{seed} >>ran; test -e {name}'") for name in "ab"}
+
+        mock.patch("campaigns.long_runs", long_runs).start()
+        mock.patch("campaigns.new_seed", side_effect=[1, 2, 3]).start()
+        mock.patch("stages.BUILT_BY", {}).start()
+        for sources, repaired in (("old", "a"), ("old", "a"), ("new", "a"), ("new", "b"), ("new", "b")):
+            Path(repaired).touch()
+            with mock.patch("campaigns.sources", return_value=sources):
+                campaigns.resume(Run(False))
+        self.assertEqual(Path("ran").read_text().split(), ["a1", "b1", "b1", "a2", "b2", "b2", "a3", "b3"])
+
+    def test_all_begins_with_the_default_and_has_every_stage_of_rust_tests(self):
+        self.assertEqual(stages.with_builds(list(stages.ALL))[: len(stages.DEFAULT)], list(stages.DEFAULT))
+        self.assertEqual(set(selection.STAGES) - set(stages.ALL), {"manual"})
+        self.assertEqual({selection.stage_of(pattern) for pattern in selection.NEEDS} & set(stages.DEFAULT), set())
