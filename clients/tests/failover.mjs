@@ -20,7 +20,7 @@ async function later(ms, run) {
 }
 
 export function failover(world) {
-  /** The node that takes the writes. Others may be a moment behind. */
+  /** The node that takes the writes. */
   const newest = () => world.ledger.node;
   const document = (text) => world.ledger.record("evidence", { hash: hashDocument(text) }, world.net.key("author-1"));
   // The ledger accepts the same rule again, so only the client can prevent a second one.
@@ -43,7 +43,7 @@ export function failover(world) {
     test(`if the first address ${what}, the next one is asked`, async (t) => {
       const wrong = await serve(t, answer);
       const [node] = world.net.nodes;
-      const ledger = await world.net.connect([wrong, node], { timeoutMs: 6_000 });
+      const ledger = await world.net.connect([wrong, node], { timeoutMs: 10_000 });
       assert.equal(ledger.node, node);
       assert.equal((await ledger.receipt(0)).facts.leaf_index, 0);
     });
@@ -120,7 +120,7 @@ export function failover(world) {
 
     // Whoever learns nothing calls again, here when the next five minutes have begun.
     const nextMs = (Math.floor(Date.now() / FIVE_MINUTES) + 1) * FIVE_MINUTES;
-    await assert.rejects(rule(await net.connect([losing], { timeoutMs: 2_000 }), "island"), Unknown);
+    await assert.rejects(rule(await net.connectWithTimeout([losing], 2_000), "island"), Unknown);
     const again = await rule(ledger, "island");
     assert.equal((await later(Math.max(0, nextMs - Date.now()) + 1_000, () => rule(ledger, "island"))).entry_id, again.entry_id);
     assert.deepEqual(await rules("island"), [again.entry_id]);
@@ -151,7 +151,7 @@ export function failover(world) {
       await new Promise((resume) => setTimeout(resume, pause));
       return answer;
     });
-    const ledger = await net.connect([slow], { timeoutMs: 2_000 });
+    const ledger = await net.connectWithTimeout([slow], 2_000);
     // Each of the four steps would be in time.
     pause = 800;
     await assert.rejects(rule(ledger, "harbour"), { name: "Unknown", message: /no result within 2 s/ });

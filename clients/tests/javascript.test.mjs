@@ -7,7 +7,7 @@ import { before, test } from "../../web/tests/time-limit.mjs";
 import { failover } from "./failover.mjs";
 import { page } from "./page.mjs";
 import { serve } from "./servers.mjs";
-import { cairn, Testnet } from "./testnet.mjs";
+import { cairn, request, Testnet } from "./testnet.mjs";
 import { types } from "./types.mjs";
 import { versions } from "./versions.mjs";
 
@@ -20,11 +20,14 @@ const world = {};
 
 before(async () => {
   world.net = new Testnet();
+  await world.net.settle();
   world.ledger = await world.net.connect();
 });
 
 test("a document is recorded once and proven", async () => {
-  const { ledger, net } = world;
+  const { net } = world;
+  // Without the harness's wait: a connection reads its own writes.
+  const ledger = await cairn.connect(net.nodes, net.chainId);
   const [hash, key] = [hashDocument("a permit"), net.key("author-1")];
   assert.equal((await ledger.document(hash)).value, null);
   const calls = [1, 2, 3].map(() => ledger.record("evidence", { hash, title: "Permit" }, key));
@@ -68,7 +71,7 @@ test("the status of a health code is proven, or that it was never issued", async
 
 test("a lottery is proven, and who asks for a row that is not there learns what is missing", async () => {
   const { ledger, net } = world;
-  const { genesis } = await (await fetch(`${net.nodes[0]}/api/v1/genesis`)).json();
+  const { genesis } = await (await request(`${net.nodes[0]}/api/v1/genesis`)).json();
   const rules = {
     title: "Housing",
     notary: net.key("author-1").publicKey,

@@ -1,5 +1,6 @@
 // Web servers that clients take for nodes.
 import { createServer } from "node:http";
+import { request } from "./testnet.mjs";
 
 /** Starts a server on a free port. It stops with the test. */
 export async function serve(test, answer) {
@@ -21,7 +22,7 @@ export function between(test, node, change) {
     const parts = [];
     for await (const part of asked) parts.push(part);
     const body = parts.length > 0 ? Buffer.concat(parts) : undefined;
-    const from = await fetch(node + asked.url, { method: asked.method, body });
+    const from = await request(node + asked.url, { method: asked.method, body });
     const changed = await change(Buffer.from(await from.arrayBuffer()), asked.url);
     if (!changed) return asked.socket.destroy();
     answer.writeHead(from.status).end(changed);
@@ -33,7 +34,7 @@ export function behind(test, node) {
   const known = new Map();
   return serve(test, async (asked, answer) => {
     if (!known.has(asked.url)) {
-      const from = await fetch(node + asked.url);
+      const from = await request(node + asked.url);
       known.set(asked.url, [from.status, await from.text()]);
     }
     const [status, text] = known.get(asked.url);
