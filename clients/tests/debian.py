@@ -9,9 +9,10 @@ import shutil
 import socket
 import subprocess
 import tempfile
-import time
 import unittest
 from pathlib import Path
+
+from support import attempts
 
 CACHE = Path(os.environ.get("CAIRN_CACHE") or Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "cairn"))
 
@@ -22,22 +23,38 @@ def command(name: str) -> list[str]:
     if installed := shutil.which(name, path=os.environ["PATH"] + ":/usr/sbin"):
         return [installed]
     if not root.exists():
-        unpack(name, root)
+        try:
+            unpack(name, root)
+        except subprocess.CalledProcessError as error:
+            said = error.stderr.strip().rpartition("\n")[2]
+            raise unittest.SkipTest(f"{name} is missing, and cannot be fetched: {said}") from None
     libraries = ":".join(str(folder) for folder in [root / "usr/lib", *root.glob("usr/lib/*-linux-*")])
     return ["env", f"LD_LIBRARY_PATH={libraries}", str(next(root.glob(f"usr/*bin/{name}")))]
+
+
+def run(*words: object, cwd: str | None = None) -> str:
+    return subprocess.run(list(map(str, words)), cwd=cwd, check=True, capture_output=True, text=True).stdout
+
+
+def download(name: str, folder: str, *apt: str) -> None:
+    plan = run(*apt, "install", "--simulate", "--no-install-recommends", name)
+    run(*apt, "download", *re.findall(r"^Inst (\S+)", plan, re.MULTILINE), cwd=folder)
 
 
 def unpack(name: str, root: Path) -> None:
     """Unpacks a package, and those that it needs and this machine lacks."""
     if not shutil.which("apt-get"):
         raise unittest.SkipTest(f"{name} is missing")
-    if os.geteuid() == 0:
-        subprocess.run(["apt-get", "update", "-qq"], check=False, capture_output=True)
-    plan = subprocess.check_output(["apt-get", "install", "--simulate", "--no-install-recommends", name], text=True)
     root.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=root.parent) as folder:
-        packages = re.findall(r"^Inst (\S+)", plan, re.MULTILINE)
-        subprocess.run(["apt-get", "download", *packages], cwd=folder, check=True, capture_output=True)
+        try:
+            download(name, folder, "apt-get")
+        except subprocess.CalledProcessError:
+            # The machine's lists are missing or old. Lists in another folder need no root.
+            Path(folder, "lists/partial").mkdir(parents=True)
+            apt = ["apt-get", "-o", f"Dir::State::Lists={folder}/lists", "-o", f"Dir::Cache={folder}"]
+            run(*apt, "update")
+            download(name, folder, *apt)
         for archive in Path(folder).glob("*.deb"):
             subprocess.run(["dpkg-deb", "--extract", archive, f"{folder}/root"], check=True)
         Path(folder, "root").rename(root)
@@ -53,8 +70,7 @@ def serve(test: unittest.TestCase, port: int, name: str, *arguments: object) -> 
     process = subprocess.Popen([*command(name), *map(str, arguments)])
     test.addCleanup(process.wait)
     test.addCleanup(process.terminate)
-    while process.poll() is None:
+    for _ in attempts(f"the start of {name}"):
+        test.assertIsNone(process.poll(), f"{name} did not start")
         with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)):
             return
-        time.sleep(0.05)
-    test.fail(f"{name} did not start")

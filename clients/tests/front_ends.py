@@ -15,8 +15,7 @@ from pathlib import Path
 from urllib.parse import urlencode, urlsplit
 
 import cairn
-from stranger import attempts
-from support import PROGRAMS
+from support import PROGRAMS, attempts
 
 #: The author of all entries that the front ends record.
 AUTHOR = "authority"
@@ -30,7 +29,7 @@ class FrontEnd:
         self.ledger = test.ledger
         self.folder = Path(tempfile.mkdtemp(prefix=type(self).__name__, dir=test.data))
         self.environment = {
-            **{name: value for name, value in os.environ.items() if name != "CAIRN_PROFILE"},
+            **os.environ,
             "CAIRN_NODE": ",".join(nodes or test.nodes[:1]),
             "CAIRN_REPLICA": ",".join(replicas),
             "CAIRN_CHAIN_ID": test.chain_id,
@@ -44,6 +43,7 @@ class FrontEnd:
         where = {"cwd": self.folder, "env": self.environment}
         done = subprocess.run(words, input=given, capture_output=True, text=True, timeout=120, check=False, **where)
         assert done.returncode in codes, f"{words}\n{done.stdout}\n{done.stderr}"
+        self.test.settle()
         return done.stdout
 
     def submit(self, draft: Path, approvers) -> str:
@@ -186,6 +186,7 @@ class Desk(FrontEnd):
         assert "Location" in headers, re.sub(r"<.*?>", " ", content)
         if (next_page := headers["Location"]).startswith("/check/"):
             return self.post(next_page, address, {})
+        self.test.settle()
         return next_page
 
     def download(self, draft_page: str) -> Path:

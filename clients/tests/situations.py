@@ -6,7 +6,6 @@ import contextlib
 import os
 import signal
 import subprocess
-import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -14,8 +13,7 @@ from typing import Any
 import cairn
 from front_ends import Command, Python
 from servers import Silent
-from stranger import attempts
-from support import PROGRAMS, LedgerTest
+from support import PROGRAMS, LedgerTest, attempts, in_ms
 
 NOTARY, INSTITUTE = "author-1", "author-4"
 MEMBERS = ["author-2", "author-3", "author-4"]
@@ -46,14 +44,11 @@ def new_id() -> str:
     return os.urandom(32).hex()
 
 
-def in_ms(ms: int) -> int:
-    return time.time_ns() // 1_000_000 + ms
-
-
 class Situations(LedgerTest):
     """Records the ledger. It begins in edition 4, so that it has an entry that changes the rules."""
 
     up_flags = ("--rules", "4")
+    moves_clock = True
     table: list[Situation]
     #: Fields of the entries, by their ids.
     written: dict[str, Facts]
@@ -68,7 +63,7 @@ class Situations(LedgerTest):
     def setUpClass(cls) -> None:
         super().setUpClass()
         cls.table, cls.written = [], {}
-        cls.ledger = cairn.connect(cls.nodes[:1], cls.chain_id)
+        cls.ledger = cls.connect(cls.nodes[:1])
         cls.socket = next(cls.data.glob("local/nodes/1/**/admin.sock"))
         cls.python, cls.command = Python(cls), Command(cls)
         cls.govern()
@@ -83,7 +78,7 @@ class Situations(LedgerTest):
         cls.list_entries()
         for question in ("lottery", "document"):
             cls.expect(f"no such {question}", question, NOTHING, value=None)
-        time.sleep(max(0, cls.settled_at_ms - in_ms(0)) / 1000)
+        cls.advance_to(cls.settled_at_ms)
 
     @classmethod
     def expect(cls, name: str, question: str, *about: object, **facts: Any) -> None:
@@ -115,13 +110,11 @@ class Situations(LedgerTest):
         raise AssertionError
 
     @classmethod
-    def ending_soon(cls, record: Callable[[int], str]) -> str:
-        """Records something that ends at the given time. If a slow machine misses it, it gets more time."""
-        for span_ms in (10_000, 40_000):
-            with contextlib.suppress(cairn.Refused):
-                cls.settled_at_ms = max(cls.settled_at_ms, end_ms := in_ms(span_ms))
-                return record(end_ms)
-        raise AssertionError("an entry took longer than 40 s")
+    def soon_ms(cls) -> int:
+        """A time that has passed when the questions are asked, also for a gate with its tolerance."""
+        end_ms = in_ms(120_000)
+        cls.settled_at_ms = max(cls.settled_at_ms, end_ms + 2_000)
+        return end_ms
 
     @classmethod
     def document(cls) -> str:
@@ -160,11 +153,8 @@ class Situations(LedgerTest):
         cls.behind = cls.nodes[3]
         nowhere = Silent()
         cls.addClassCleanup(nowhere.close)
-        # The others certify without this node, so it may get the certificate later.
-        for _ in attempts("the issued code at node 4"):
-            with contextlib.suppress(cairn.Unknown):
-                if cairn.connect([cls.behind], cls.chain_id).code(issued).effective_status == "green":
-                    break
+        assert cls.connect([cls.behind]).code(issued).effective_status == "green"
+        cls.awaited.remove(cls.behind)
         # A clean stop, so that the certificate is on its disk.
         cls.stop_node(cls.behind, signal.SIGTERM)
         folder = cls.data / "local/nodes/4"
@@ -218,7 +208,7 @@ class Situations(LedgerTest):
             order = cls.order(codes[status], status, in_ms(DAY_MS))
             expect(status, status, status, "order", set_by_order=order, ended_order=None)
         appeal = cls.record("appeal", "station", order_id=order, code=codes["red"], statement_commitment=new_id())
-        order = cls.ending_soon(lambda end_ms: cls.order(codes["lapsed"], "yellow", end_ms))
+        order = cls.order(codes["lapsed"], "yellow", cls.soon_ms())
         expect("lapsed", "green", "yellow", "lapse", set_by_order=None, ended_order=order)
 
         order = cls.order(codes["released"], "yellow", in_ms(DAY_MS))
@@ -228,7 +218,7 @@ class Situations(LedgerTest):
 
         codes.update(expired=new_id(), unknown=NOTHING)
         issue = {"region": "lakeside", "codes": codes["expired"]}
-        issued = cls.ending_soon(lambda end_ms: cls.record("code-issue", "authority", valid_until_ms=end_ms, **issue))
+        issued = cls.record("code-issue", "authority", valid_until_ms=cls.soon_ms(), **issue)
         expect("expired", "expired", "green", "issue")
         expect("unknown", "never-issued", None, None)
         cls.record("body-erasure", NOTARY, ["author-2"], entry_ids=issued, legal_basis="law")
@@ -298,7 +288,7 @@ class Situations(LedgerTest):
         beacon = {
             "closed": False,
             "beacon": "testnet",
-            "contribution_window_ms": "20 seconds",
+            "contribution_window_ms": "3 minutes",
             "beacon_margin_ms": 600_000,
         }
         lottery = cls.open("Vouchers", [0], with_dice=True, redemption_window_ms="1 hour", **beacon)
@@ -306,6 +296,7 @@ class Situations(LedgerTest):
         cls.contribute(lottery)
 
         def finish() -> None:
+            cls.close_contributions(lottery)
             cls.command(f"lottery beacon {lottery} --author-key @{NOTARY} --beacon-key @beacon --early")
             cls.certify(lottery, 1)
             cls.command(f"lottery receipt {lottery} --receipts {lottery}.csv --serial 0 --out winner.json")

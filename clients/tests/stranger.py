@@ -15,12 +15,11 @@ from urllib.parse import quote, urlencode
 
 import cairn
 from protos import MESSAGES, METHODS, Field, Method, encode, inside
-from support import ROOT
+from support import PATIENCE_S, ROOT, attempts
 
 #: Statuses that say "ask again": such an answer shows nothing about what the node would tell.
 BUSY_GRPC, BUSY_HTTP = {4, 8, 14}, {429, 503, 504}
 PERMISSION_DENIED = 7
-PATIENCE_S = 120
 #: Fields that are hashes of other things, and no keys of anything.
 NO_KEYS = {"body_hash", "parent_hash", "signature", "nonce", "checkpoint", "certificate", "header", "receipt"}
 
@@ -291,12 +290,3 @@ def headers_of(answer: HTTPResponse) -> bytes:
 
 def shown(values: dict) -> dict:
     return {name: value.hex() if isinstance(value, bytes) else value for name, value in values.items()}
-
-
-def attempts(what: str) -> Iterator[None]:
-    """For a loop that ends by `break`."""
-    deadline = time.monotonic() + PATIENCE_S
-    while time.monotonic() < deadline:
-        yield
-        time.sleep(0.05)
-    raise AssertionError(f"gave up after {PATIENCE_S} s: {what}")

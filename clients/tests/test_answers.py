@@ -14,13 +14,12 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
-from urllib.request import ProxyHandler, build_opener
 
 import cairn
 from front_ends import Command, Desk, JavaScript
 from protos import KINDS
 from situations import NOTHING, Facts, Situation, Situations
-from support import ROOT
+from support import ROOT, get, in_ms
 
 #: The value of a fact that a front end does not state.
 MISSING = "(missing)"
@@ -137,12 +136,13 @@ class Answers(Situations):
         paths = {"code": "codes/{}", "lottery": "map/lottery/{}", "document": "map/evidence/{}"}
         paths["applicant"] = "lotteries/{}/applicants/{}"
 
-        def get(path: str) -> Any:
-            with build_opener(ProxyHandler({})).open(f"http://{self.nodes[0]}/api/v1/{path}") as answer:
-                return json.load(answer)
+        def ask(path: str) -> Any:
+            answer, content = get(self.nodes[0], f"/api/v1/{path}")
+            self.assertEqual(answer.status, 200, content)
+            return json.loads(content)
 
         def entry(row: Situation) -> Facts:
-            found = get(f"entries/{row.about[0]}")["entry"]
+            found = ask(f"entries/{row.about[0]}")["entry"]
             signed = found["entry"]
             return {
                 "entry_kind": signed["envelope"]["kind"],
@@ -150,7 +150,7 @@ class Answers(Situations):
                 "body": signed["body"] or None,
             }
 
-        self.compare_each(self.rows(*paths), lambda row: get(paths[row.question].format(*row.about)))
+        self.compare_each(self.rows(*paths), lambda row: ask(paths[row.question].format(*row.about)))
         self.compare_each(self.rows("entry"), entry)
 
     def test_command(self) -> None:
@@ -189,7 +189,8 @@ class Answers(Situations):
     def test_page(self) -> None:
         rows = self.rows("applicant")
         files = [self.files[row.name] for row in rows]
-        answers = json.loads(self.javascript.run("node", ROOT / "web/tests/facts.mjs", self.chain_id, *files))
+        script = ROOT / "web/tests/facts.mjs"
+        answers = json.loads(self.javascript.run("node", script, self.chain_id, "--now-ms", in_ms(0), *files))
         # It names rounds in words.
         self.compare(rows, answers, r"(?!result\.(round|tier_name))")
 

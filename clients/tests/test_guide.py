@@ -48,14 +48,14 @@ class Guide(LedgerTest):
         (self.folder / "look.py").write_text(printed("python", "from cairn import Unknown"))
         self.assertEqual(self.run_program(sys.executable, "look.py"), "not recorded\n")
         document = cairn.hash_document(self.folder / "permit.txt")
-        ledger = cairn.connect(self.nodes, self.chain_id)
+        ledger = self.connect()
         ledger.record("evidence", {"hash": document}, cairn.Key.read(self.key()))
         self.assertIn("recorded by Lakeside Notary Office", self.run_program(sys.executable, "look.py"))
 
     def test_a_code_at_a_gate(self) -> None:
         (self.folder / "gate.py").write_text(printed("python", "import sys\n"))
         fields = {"region": "lakeside", "codes": "17" * 32, "valid_until_ms": int(time.time() + 86_400) * 1_000}
-        cairn.connect(self.nodes, self.chain_id).record("code-issue", fields, cairn.Key.read(self.key("authority")))
+        self.connect().record("code-issue", fields, cairn.Key.read(self.key("authority")))
         self.assertEqual(self.run_program(sys.executable, "gate.py", fields["codes"]), "green\nenter\n")
 
     def test_javascript(self) -> None:

@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 import re
 import time
 import unittest
 from dataclasses import dataclass
-from http import HTTPStatus
 from http.client import HTTPConnection, HTTPMessage
 from typing import Any
 
 import cairn
-from stranger import attempts
-from support import LedgerTest
+from support import PATIENCE_S, LedgerTest, request
 
 JSON_TYPES = {"array": list, "boolean": bool, "integer": int, "null": type(None), "object": dict, "string": str}
 #: A code that is issued, and the hash of a document that is recorded.
@@ -39,8 +36,7 @@ class Http(LedgerTest):
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
-        # All requests go to one node, because others may be a moment behind.
-        cls.ledger = cairn.connect(cls.nodes[:1], cls.chain_id)
+        cls.ledger = cls.connect(cls.nodes[:1])
         known = cls.ask("GET", "genesis").fields["genesis"]
         authors = {author["role"]: author["public_key"] for author in known["authors"]}
 
@@ -74,7 +70,7 @@ class Http(LedgerTest):
     @classmethod
     def ask(cls, verb: str, address: str, body: bytes | dict[str, Any] | None = None, **headers: str) -> Answer:
         """Sends one request to an address below /api/v1/."""
-        connection = HTTPConnection(cls.nodes[0], timeout=20)
+        connection = HTTPConnection(cls.nodes[0], timeout=PATIENCE_S)
         try:
             return cls.ask_on(connection, verb, address, body, **headers)
         finally:
@@ -90,16 +86,8 @@ class Http(LedgerTest):
     ) -> Answer:
         content = json.dumps(body) if isinstance(body, dict) else body
         sent = {name.replace("_", "-"): value for name, value in headers.items()}
-        for _ in attempts(address):
-            # A node answers a request that is too large without reading all of it.
-            with contextlib.suppress(BrokenPipeError, ConnectionResetError):
-                connection.request(verb, f"/api/v1/{address}", content, sent)
-            response = connection.getresponse()
-            answer = Answer(response.status, response.headers, response.read())
-            # On a busy machine, a node rejects long reads for a moment.
-            if answer.status != HTTPStatus.TOO_MANY_REQUESTS:
-                break
-        return answer
+        response, received = request(connection, verb, f"/api/v1/{address}", content, sent)
+        return Answer(response.status, response.headers, received)
 
     def assert_error(self, answer: Answer, status: int, reason: str, named: str = "") -> None:
         self.assertEqual((answer.status, answer.fields["reason"]), (status, reason), answer.body)
@@ -271,7 +259,7 @@ class Http(LedgerTest):
 
     def test_only_the_public_listener_answers(self) -> None:
         known = json.loads((self.data / "local/cluster.json").read_text())
-        offices = HTTPConnection(known["nodes"][0]["offices"], timeout=20)
+        offices = HTTPConnection(known["nodes"][0]["offices"], timeout=PATIENCE_S)
         self.addCleanup(offices.close)
         for verb, address in [("GET", "genesis"), ("GET", "openapi.json"), ("POST", "entries")]:
             answer = self.ask_on(offices, verb, address)
@@ -290,7 +278,7 @@ class Http(LedgerTest):
                 self.assertEqual(answer.headers["access-control-allow-origin"], "*")
 
     def test_one_connection_serves_many_calls(self) -> None:
-        connection = HTTPConnection(self.nodes[0], timeout=20)
+        connection = HTTPConnection(self.nodes[0], timeout=PATIENCE_S)
         self.addCleanup(connection.close)
         self.ask_on(connection, "GET", "genesis")
         first = connection.sock

@@ -14,12 +14,11 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from urllib.request import ProxyHandler, build_opener
 
-import cairn
 from disks import stored
 from front_ends import AUTHOR, Command, Desk, JavaScript, Python
 from servers import Proxy
-from stranger import Seen, attempts, find
-from support import PROGRAMS, LedgerTest
+from stranger import Seen, find
+from support import PROGRAMS, LedgerTest, request
 from test_privacy import ORDER, ORDER_TEXTS, in_days, new_value
 
 #: The methods whose requests have a body, or give access to an inbox.
@@ -47,7 +46,7 @@ class Parties(LedgerTest):
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
-        cls.ledger = cairn.connect(cls.nodes[:1], cls.chain_id)
+        cls.ledger = cls.connect(cls.nodes[:1])
         cls.socket = next(cls.data.glob("local/nodes/1/**/admin.sock"))
         settings = (cls.data / "local/nodes/101/node.toml").read_text()
         cls.replica = dict(re.findall(r'^(grpc|metrics) = "(.+)"', settings, re.MULTILINE))
@@ -61,7 +60,7 @@ class Parties(LedgerTest):
         """Issues codes, orders a change of some, and sends a draft with another one to the inbox. Returns the codes."""
         named = (type(self), nodes, replicas)
         python, command = Python(*named), Command(*named)
-        python.ledger = cairn.connect(nodes, self.chain_id, replicas=replicas)
+        python.ledger = self.connect(nodes, replicas=replicas)
         codes = []
         for front_end in (python, JavaScript(*named), Desk(*named), command):
             codes.append(new_value())
@@ -110,12 +109,9 @@ class Parties(LedgerTest):
             connection = HTTPConnection(node, timeout=120)
             self.addCleanup(connection.close)
             path = "/cairn.v1.InboxService/ListMessages"
-            connection.request("POST", path, query, {"Content-Type": "application/grpc-web"})
-            answer = connection.getresponse()
-            return re.findall(rb"grpc-status: ?(\d+)", str(answer.headers).encode() + answer.read())[0]
+            answer, content = request(connection, "POST", path, query, {"Content-Type": "application/grpc-web"})
+            return re.findall(rb"grpc-status: ?(\d+)", str(answer.headers).encode() + content)[0]
 
-        # Waits for the second node's first certificate.
-        cairn.connect(self.nodes[1:2], self.chain_id).size()
         self.assertEqual([status_at(node) for node in self.nodes[:2]], [b"0", b"3"])
 
     def webhook(self) -> tuple[str, list[Seen]]:
@@ -176,10 +172,7 @@ class Parties(LedgerTest):
         erased = python.record("body-erasure", erasure, ["author-2"], author="author-1")
         self.node_command(1, "backup", "--to", self.folder / "newer")
         for number, node in enumerate(self.nodes, 1):
-            ledger = cairn.connect([node], self.chain_id)
-            for _ in attempts("the erasure at each node"):
-                if ledger.status(erased).state == "certified":
-                    break
+            self.assertEqual(self.connect([node]).status(erased).state, "certified")
             self.node_command(number, "purge-erased")
         follow()
         folders = [self.data / "local/nodes", *(self.folder / name for name in ("newer", *monitors))]

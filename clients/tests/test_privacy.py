@@ -21,8 +21,8 @@ from urllib.request import ProxyHandler, build_opener
 import cairn
 from front_ends import AUTHOR, Command, Desk, JavaScript, Python
 from protos import KINDS, MESSAGES, Kind
-from stranger import Seen, Stranger, attempts, find, values_of
-from support import ROOT, LedgerTest
+from stranger import Seen, Stranger, find, values_of
+from support import ROOT, LedgerTest, attempts
 
 RESTRICTED = [kind for kind in KINDS.values() if kind.restricted]
 #: What every order of the command has.
@@ -57,11 +57,12 @@ class Scene(LedgerTest):
     def setUpClass(cls) -> None:
         # Without a built page, nodes serve its sources, and the same list of nodes beside them.
         cls.page = ROOT / ("web/dist" if (ROOT / "web/dist/index.html").exists() else "web/page")
-        settings = {"CAIRN_WEB": str(cls.page), "CAIRN_LOG": "info,cairn_node=debug,cairn_consensus=debug"}
+        settings = {"CAIRN_WEB": str(cls.page), "CAIRN_TESTNET_LOG": "info,cairn_node=debug,cairn_consensus=debug"}
         with mock.patch.dict(os.environ, settings):
             super().setUpClass()
-        # All requests go to one node, because others may be a moment behind.
-        cls.ledger = cairn.connect(cls.nodes[:1], cls.chain_id)
+        node = int((cls.data / "local/nodes/1/pid").read_text())
+        assert b"\0CAIRN_LOG=" in b"\0" + Path(f"/proc/{node}/environ").read_bytes(), "the nodes log too little"
+        cls.ledger = cls.connect(cls.nodes[:1])
         cls.socket = next(cls.data.glob("local/nodes/1/**/admin.sock"))
         cls.python, cls.command = Python(cls), Command(cls)
         #: What each secret is.

@@ -9,10 +9,11 @@ import socket
 import ssl
 import subprocess
 import threading
-import time
+from datetime import datetime
 
+import cairn
 import debian
-from support import PROGRAMS, ROOT, LedgerTest
+from support import CLOCK, PROGRAMS, ROOT, LedgerTest, attempts
 
 #: The limit of streams of checkpoints for one address.
 WATCHES = 128
@@ -23,6 +24,8 @@ access_log off; include site.conf; }"""
 
 
 class ProxyTest(LedgerTest):
+    moves_clock = True
+
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -34,7 +37,7 @@ class ProxyTest(LedgerTest):
         cls.stop_node(cls.nodes[1])
         others = [line for line in cls.settings.read_text().splitlines() if not line.startswith("auditors.")]
         cls.settings.write_text("\n".join([*others, settings, ""]))
-        cls.cluster("up")
+        cls.start_nodes()
 
     def shell(self, script):
         return self.run_program("bash", "-euc", script)
@@ -45,9 +48,19 @@ class ProxyTest(LedgerTest):
         return self.folder / f"{name}.pem"
 
     def cairn(self, *words, **variables):
-        environment = {"CAIRN_NODE": self.nodes[0], "CAIRN_CHAIN_ID": self.chain_id, **variables}
+        environment = {"CAIRN_NODE": self.nodes[0], "CAIRN_CHAIN_ID": self.chain_id, **CLOCK, **variables}
         line = [PROGRAMS / "cairn", *map(str, words)]
-        return subprocess.run(line, cwd=self.folder, env=environment, capture_output=True, text=True, check=False)
+        done = subprocess.run(line, cwd=self.folder, env=environment, capture_output=True, text=True, check=False)
+        self.settle()
+        return done
+
+    def ask_in_vain(self, *words, **variables):
+        """The command tries until its timeout. That is short, and grows only while the proxy has not answered."""
+        for seconds in (1, 4, 16, 64):
+            done = self.cairn(*words, "--timeout", seconds, **variables)
+            if "no answer in time" not in done.stderr:
+                break
+        return done
 
     def start_proxy(self, name):
         """Starts a proxy before node 2, with the packaged file. Only addresses and folders are replaced."""
@@ -72,16 +85,26 @@ class ProxyTest(LedgerTest):
     def watch(self, client, **headers):
         """Opens a stream of checkpoints, as a browser does. Returns whether it is served."""
         path, kind = "/cairn.v1.LedgerService/WatchCheckpoints", "application/grpc-web+proto"
-        answer = self.request("POST", path, bytes(5), client, content_type=kind, **headers)
+        for _ in attempts(path):
+            answer = self.request("POST", path, bytes(5), client, content_type=kind, **headers)
+            # Only the message tells a busy machine from the limit of streams.
+            if "overloaded" not in answer.getheader("grpc-message", ""):
+                break
         self.assertEqual(answer.status, 200)
         return answer.getheader("grpc-status") is None and answer.read(1) == b"\0"
 
     def hold_lottery(self, url):
-        """Runs the commands of the tutorial's lottery."""
+        """Runs the commands of the tutorial's lottery, with periods that no machine misses."""
         section = re.search(r"## 7\..*?(?=\n## )", (ROOT / "docs/tutorial.md").read_text(), re.DOTALL)[0]
         commands = "".join(re.findall(r"```sh\n(.*?)```", section, re.DOTALL))
         settings = f"export CAIRN_NODE={url} SSL_CERT_FILE={self.ca}; KEYS={self.key().parent}"
-        self.shell(f"{settings}\n{commands}")
+        commands, periods = re.subn(r"(contribution_window_ms|beacon_margin_ms) = \d+", r"\1 = 300000", commands)
+        self.assertEqual(periods, 2)
+        before, after = re.split(r"\n(?=cairn lottery beacon )", commands)
+        lottery = self.shell(f"{settings}\n{before}\necho $ID").split()[-1]
+        round_time = self.close_contributions(lottery)["beacon"]["round_time"]
+        self.advance_to(int(datetime.fromisoformat(round_time.replace("Z", "+00:00")).timestamp()) * 1000)
+        self.shell(f"{settings}; ID={lottery}\n{after}")
 
     def check(self, url, stopped):
         self.hold_lottery(url)
@@ -94,12 +117,12 @@ class ProxyTest(LedgerTest):
         self.assertTrue(all(self.watch("127.0.0.3") for _ in range(12)))
 
         both = ["--node", f"{url},{self.nodes[0]}"]
-        trusted = {"SSL_CERT_FILE": str(self.ca), "CAIRN_CHAIN_ID": self.chain_id}
+        trusted = {"SSL_CERT_FILE": str(self.ca), "CAIRN_CHAIN_ID": self.chain_id, **CLOCK}
         line = [PROGRAMS / "cairn", "checkpoint", "watch", "--count", "2", *both]
         with subprocess.Popen(line, env=trusted, stdout=subprocess.PIPE) as watcher:
             self.addCleanup(watcher.kill)
             self.assertTrue(watcher.stdout.readline())
-            self.addCleanup(self.cluster, "up")
+            self.addCleanup(self.start_nodes)
             self.stop_node(self.nodes[1])
             (self.folder / "document").write_text(url)
             record = ["evidence", "record", "--key", self.key(), "--file", "document", "--title", "Document"]
@@ -110,7 +133,7 @@ class ProxyTest(LedgerTest):
         self.run_program(*variables, "python3", "-c", "import cairn; cairn.connect()")
         script = f'const {{ cairn }} = await import("{ROOT}/clients/tests/testnet.mjs"); await cairn.connect();'
         self.run_program(*variables, "node", "--input-type=module", "--eval", script)
-        done = self.cairn("checkpoint", "show", "--node", url, "--timeout", 8, "-o", "json", **trusted)
+        done = self.ask_in_vain("checkpoint", "show", "--node", url, "-o", "json", **trusted)
         error = json.loads(done.stderr.splitlines()[-1])["error"]
         self.assertIn(f"{url}: it answered with HTTP status {stopped}", error["message"])
         self.assertTrue(error["retryable"])
@@ -125,7 +148,9 @@ class Nginx(ProxyTest):
         mirror = ["tlog", "mirror", "mirror", "--ca", self.ca, "--node"]
         done = self.cairn(*mirror, f"{url}/ledger/")
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertNotEqual(self.cairn(*mirror, f"{url}/other").returncode, 0)
+        done = self.ask_in_vain(*mirror, f"{url}/other")
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn("no node is served below this path", done.stderr)
         (self.folder / "document").write_text("below a path")
         record = ["evidence", "record", "--key", self.key(), "--file", "document", "--title", "Document"]
         done = self.cairn(*record, "--ca", self.ca, "--node", f"{url}/ledger")
@@ -141,7 +166,7 @@ class Haproxy(ProxyTest):
         port, site = debian.free_port(), self.folder / "tcp.cfg"
         site.write_text(f"listen a\n bind 127.0.0.1:{port}\n server a {self.nodes[1]} send-proxy\n")
         debian.serve(self, port, "haproxy", "-q", "-f", site)
-        done = self.cairn("checkpoint", "show", "--node", f"127.0.0.1:{port}", "--timeout", 3)
+        done = self.ask_in_vain("checkpoint", "show", "--node", f"127.0.0.1:{port}")
         self.assertEqual(done.returncode, 1)
         self.assertNotIn("TLS", done.stderr)
 
@@ -192,16 +217,19 @@ class Outgoing(LedgerTest):
         witnesses = ", ".join(f'{{ url = "{url}", key = "{witness_key(n)}" }}' for n, url in enumerate(urls))
         node = self.data / "local/nodes/2"
         self.stop_node(self.nodes[1])
+        # A node asks its witnesses when the log has grown, and otherwise only once a minute.
+        self.connect().record("evidence", {"hash": "d0" * 32}, cairn.Key.read(self.key()))
         (node / "node.toml").write_text((node / "node.toml").read_text() + f"witnesses = [{witnesses}]\n")
-        variables = {"https_proxy": f"http://{secure}", "all_proxy": f"socks5h://{socks}"}
+        variables = {"https_proxy": f"http://{secure}", "all_proxy": f"socks5h://{socks}", **CLOCK}
         line = [PROGRAMS / "cairn-node", "run", "--config", node / "node.toml"]
         log = self.folder / "log"
         with log.open("w") as file, subprocess.Popen(line, env=variables, stderr=file) as process:
             try:
                 named = [f"through the proxy {proxy}" for proxy in (secure, socks)]
-                while not (to_local and all(text in log.read_text() for text in named)):
+                for _ in attempts("a request to each witness"):
                     self.assertIsNone(process.poll(), log.read_text())
-                    time.sleep(0.2)
+                    if to_local and all(text in log.read_text() for text in named):
+                        break
             finally:
                 process.terminate()
         for received, start in [(to_secure, b"CONNECT a.invalid:443"), (to_socks, b"\5"), (to_local, b"POST /add-")]:

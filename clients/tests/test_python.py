@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import csv
 import functools
 import itertools
@@ -18,7 +19,7 @@ from typing import Any
 
 import cairn
 from servers import Proxy, Silent
-from support import LedgerTest
+from support import PATIENCE_S, LedgerTest, attempts
 
 #: An id that nothing has.
 NOTHING = "ab" * 32
@@ -36,7 +37,7 @@ class Package(LedgerTest):
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
-        cls.ledger = cairn.connect(cls.nodes, cls.chain_id)
+        cls.ledger = cls.connect()
         cls.notary = cairn.Key.read(cls.key("author-1"))
 
     def assert_recorded_once(self, *documents: dict[str, str]) -> None:
@@ -44,15 +45,17 @@ class Package(LedgerTest):
         self.assertEqual([subjects.count(document["hash"]) for document in documents], [1] * len(documents))
 
     def test_a_recorded_document_is_proven(self) -> None:
+        # Without the harness's wait: a connection reads its own writes.
+        ledger = cairn.connect(self.nodes, self.chain_id)
         document = evidence("a permit")
-        entry = self.ledger.record("evidence", document, self.notary)
+        entry = ledger.record("evidence", document, self.notary)
         self.assertEqual(entry.state, "certified")
-        receipt = self.ledger.receipt(entry.entry_id)
+        receipt = ledger.receipt(entry.entry_id)
         self.assertEqual(receipt["body"]["title"], "a permit")
-        self.assertEqual(self.ledger.receipt(entry.leaf_index)["entry_id"], entry.entry_id)
-        state = self.ledger.document(document["hash"]).value
+        self.assertEqual(ledger.receipt(entry.leaf_index)["entry_id"], entry.entry_id)
+        state = ledger.document(document["hash"]).value
         self.assertEqual((state["author"], state["leaf_index"]), (self.notary.public_key, entry.leaf_index))
-        self.assertEqual(self.ledger.status(entry.entry_id), entry)
+        self.assertEqual(ledger.status(entry.entry_id), entry)
 
     def test_absence_is_proven(self) -> None:
         for prove in (self.ledger.document, self.ledger.code, self.ledger.lottery):
@@ -246,7 +249,7 @@ class Package(LedgerTest):
 
         process = multiprocessing.get_context("fork").Process(target=record)
         process.start()
-        process.join(60)
+        process.join(PATIENCE_S)
         self.assertEqual(process.exitcode, 0)
         self.assertIsNotNone(self.ledger.document(document["hash"]).value)
 
@@ -282,9 +285,10 @@ class Package(LedgerTest):
         with ThreadPoolExecutor(8) as pool:
             recording = [pool.submit(ledger.record, "evidence", document, self.notary) for document in documents]
             recording[0].result()
-            self.addCleanup(self.cluster, "up")
+            self.addCleanup(self.start_nodes)
             self.stop_node(ledger.node.removeprefix("http://"))
             states = {entry.result().state for entry in recording}
+        self.settle()
         self.assertEqual(states, {"certified"})
         self.assert_recorded_once(*documents)
 
@@ -302,7 +306,7 @@ class Package(LedgerTest):
 
         proxy = Proxy(self.nodes[0], lose)
         self.addCleanup(proxy.close)
-        ledger = cairn.connect([proxy.address], self.chain_id)
+        ledger = self.connect([proxy.address])
         entry = ledger.record("evidence", document, self.notary)
         self.assertTrue(lost)
         self.assertEqual(self.ledger.record("evidence", document, self.notary), entry)
@@ -323,7 +327,11 @@ class Package(LedgerTest):
 
         proxy = Proxy(self.nodes[0], alter)
         self.addCleanup(proxy.close)
-        ledger = cairn.connect([proxy.address], self.chain_id, timeout=2)
+        # The short timeout is for answers that never end. A busy machine may need longer to connect.
+        for _ in attempts("a connection"):
+            with contextlib.suppress(cairn.Unknown):
+                ledger = cairn.connect([proxy.address], self.chain_id, timeout=2)
+                break
         rejected = 0
         for _ in range(30):
             try:
