@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import encodeQR from "qr";
 import decodeQR from "qr/decode.js";
 import { chromium } from "playwright-core";
+import { PATIENCE_MS } from "./wait.mjs";
 
 // What moves is half visible for a moment.
 const STILL = { reducedMotion: "reduce" };
@@ -21,6 +22,22 @@ export async function launch(...words) {
   opened.push(browser);
   return browser;
 }
+
+/** A browser whose new devices have the testnet's time. Their users try again if all nodes are overloaded. */
+export function visitors(browser, net) {
+  return {
+    async newContext({ triesAgain = true, ...options }) {
+      const context = await browser.newContext(options);
+      context.setDefaultTimeout(PATIENCE_MS);
+      if (net.aheadMs) await context.clock.setSystemTime(net.now());
+      if (triesAgain) await context.addInitScript(() => setInterval(() => document.querySelector('.notice[data-why="busy"] button')?.click(), 500));
+      return context;
+    },
+  };
+}
+
+/** What the page says in the end, unless it is that the nodes are overloaded. */
+export const ANSWERED = '.result, .notice.no, .notice.unknown:not([data-why="busy"])';
 
 /** Also those of tests that failed. */
 export async function closeAll() {
@@ -41,7 +58,7 @@ export async function open(context, address) {
 export async function choose(page, file) {
   await page.locator(".result").evaluateAll((before) => before.forEach((result) => result.remove()));
   await page.setInputFiles("#file", file);
-  return page.waitForSelector(".result, .notice.no, .notice.unknown");
+  return page.waitForSelector(ANSWERED);
 }
 
 /** A picture for whoever changes the page, in the folder that CAIRN_TEST_SHOTS names. */

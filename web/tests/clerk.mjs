@@ -1,11 +1,9 @@
 // A clerk who reads only Chinese and has only the desk's page: no address bar, no terminal. Every click, field and chosen
 // file is counted, and every screen is searched for what such a clerk cannot use.
-import assert from "node:assert/strict";
 import { barriers, shot } from "./browser.mjs";
 
 /** Latin letters that Chinese offices read: the switch of the language, names of programs, files and beacons, and examples of addresses. */
 const KNOWN = /English|Excel|WPS|CSV|quicknet|testnet|\.(xlsx|pdf|mp4|txt)|https:\/\/\S+\.example/g;
-const PATIENCE_MS = 60_000;
 
 export class Clerk {
   /** `tally` is shared by all clerks of a draw. */
@@ -15,14 +13,18 @@ export class Clerk {
     this.tally = tally;
   }
 
-  /** Waits until the page shows a text or an element, and returns it. The page updates at once when it gets the focus. */
-  async sees(wanted) {
-    const found = (wanted.waitFor ? wanted : this.page.getByText(wanted)).filter({ visible: true }).first();
-    for (const until = Date.now() + PATIENCE_MS; !(await found.isVisible()); await this.page.waitForTimeout(200)) {
-      if (Date.now() > until) assert.fail(`${this.office.name} does not see ${wanted} in:\n${await this.text()}`);
-      await this.page.evaluate(() => dispatchEvent(new Event("focus"))).catch(() => undefined);
-    }
-    return found;
+  sees(wanted) {
+    return this.office.sees(wanted);
+  }
+
+  /** The id of the lottery whose page is open. */
+  get lottery() {
+    return new URL(this.page.url()).pathname.split("/").pop();
+  }
+
+  /** Lets a period of that lottery pass. */
+  waitsOut(period) {
+    return this.office.net.pass(this.lottery, period);
   }
 
   text() {
@@ -46,11 +48,12 @@ export class Clerk {
     await this.reads();
     this.tally.actions += 1;
     await action(found);
-    await this.page.waitForFunction(() => !document.querySelector("form.step button:disabled"));
+    await this.office.answered();
   }
 
-  press(name, within = this.page) {
-    return this.act(within.getByRole("button", { name, exact: true }), (button) => button.click());
+  async press(name, within = this.page) {
+    await this.act(within.getByRole("button", { name, exact: true }), (button) => button.click());
+    await this.office.net.settled();
   }
 
   /** Follows a link. */
@@ -105,6 +108,6 @@ export class Clerk {
   async signs(title, button = "签名并提交") {
     const card = this.page.locator("section.draft", { has: this.page.getByRole("heading", { name: `您将签名：${title}` }) });
     await this.press(button, card);
-    await card.waitFor({ state: "detached" });
+    await this.office.updatesUntil(`the draft ${title} is gone`, async () => !(await card.count()));
   }
 }

@@ -6,11 +6,11 @@ import { test } from "./time-limit.mjs";
 import { brotliCompressSync } from "node:zlib";
 import { transform } from "esbuild";
 import { HALL, PHONE, barriers, choose, open, shot } from "./browser.mjs";
-import { DEAD, behind, city, files } from "./servers.mjs";
+import { behind, city, dead, files } from "./servers.mjs";
+import { MINUTE, until } from "./wait.mjs";
 
 /** Bytes a second at 400 kbit/s. */
 const SLOW = 50_000;
-const MINUTE = 60_000;
 /** gRPC's "resource exhausted", as a browser sees it. */
 const OVERLOADED = {
   status: 200,
@@ -44,7 +44,7 @@ export function connection(world) {
   });
 
   test("overloaded nodes are no answer either, and a button asks again", async () => {
-    const context = await phone();
+    const context = await phone({ triesAgain: false });
     const page = await open(context, `${first()}/#/lottery/${world.lottery}`);
     await context.route("**/cairn.v1.LotteryService/GetApplicantProof", (route) => route.fulfill(OVERLOADED));
     await page.fill("#serial", String(world.winner + 1));
@@ -94,7 +94,7 @@ export function connection(world) {
     ]) {
       const context = await world.browser.newContext({ ...screen, locale: "en-GB" });
       const page = await context.newPage();
-      await page.clock.install({ time: Date.now() + 3 * 24 * 60 * MINUTE });
+      await page.clock.install({ time: world.net.now() + 3 * 24 * 60 * MINUTE });
       await page.goto(`${first()}/#/lottery/${id}`);
       const time = page.locator(".countdown strong");
       await time.waitFor();
@@ -163,7 +163,7 @@ export function connection(world) {
     await world.net.contribute(id);
     const after = await phone();
     const other = await after.newPage();
-    await other.clock.install({ time: Date.now() + 10 * MINUTE });
+    await other.clock.install({ time: world.net.now() + 10 * MINUTE });
     await other.goto(`${both.address}/#/lottery/${id}`);
     await other.locator(".now").getByText("The results are coming out").waitFor();
     await after.close();
@@ -186,7 +186,7 @@ export function connection(world) {
       const context = await phone();
       t.after(() => context.close());
       const page = await context.newPage();
-      await page.clock.install({ time: Date.now() + MINUTE });
+      await page.clock.install({ time: world.net.now() + MINUTE });
       await page.goto(address);
       return page;
     };
@@ -240,7 +240,9 @@ export function connection(world) {
   });
 
   test("an attempt that nobody attends waits for the beacon's round, and is not lost", async () => {
-    const id = await world.net.lottery({ title: "Unattended", contribution_window_ms: 1_000 }, "freeze");
+    const id = await world.net.lottery({ title: "Unattended" }, "freeze");
+    await world.net.pass(id, "contributions");
+    await world.net.pass(id, "round");
     const context = await phone();
     const page = await open(context, `${first()}/#/lottery/${id}`);
     await page.locator(".now").getByText("The private beacon's number is out").waitFor();
@@ -266,7 +268,8 @@ export function connection(world) {
   });
 
   test("a contributor that is late is named, and a published result is not a confirmed one", async () => {
-    const late = await world.net.lottery({ title: "Late", closed: true, contribution_window_ms: 1_000 }, "freeze");
+    const late = await world.net.lottery({ title: "Late", closed: true }, "freeze");
+    await world.net.pass(late, "contributions");
     const heard = await world.net.lottery(
       { title: "Published", closed: true, objection_window_ms: 60 * MINUTE },
       "publish",
@@ -299,7 +302,12 @@ export function connection(world) {
     const context = await phone();
     const page = await open(context, `${first()}/#/lottery/${world.lottery}`);
     const more = page.locator(".ranks .more");
-    for (await more.waitFor(); await more.count(); await page.waitForTimeout(50)) await more.click().catch(() => null);
+    await more.waitFor();
+    await until("all winners are shown", async () => {
+      // The button is disabled while winners are loaded, and gone after the last ones.
+      if (await more.and(page.locator(":enabled")).count()) await more.click();
+      return !(await more.count());
+    });
     const shown = (await page.locator(".winners li").allTextContents()).map((text) => Number(text.replaceAll(",", "")));
     const { numbers } = JSON.parse(told);
     assert.ok(shown.length > 24);
@@ -318,8 +326,9 @@ export function connection(world) {
 
   test("the page works below a path of a website, and if the first of its nodes is down", async (t) => {
     const below = await city(first());
-    const beside = await files(world.net.chain, [DEAD, first()]);
-    t.after(() => [below, beside].forEach((server) => server.stop()));
+    const down = await dead();
+    const beside = await files(world.net.chain, [down.address, first()]);
+    t.after(() => [below, down, beside].forEach((server) => server.stop()));
     for (const address of [`${below.address}/ledger/`, `${beside.address}/`]) {
       const context = await phone();
       const page = await open(context, `${address}#/receipt`);

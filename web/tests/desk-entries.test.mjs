@@ -2,20 +2,20 @@
 // entry has a form in both languages.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { after, before, test } from "./time-limit.mjs";
 import { barriers, closeAll, launch, shot } from "./browser.mjs";
 import { Office } from "./desk.mjs";
+import { dead } from "./servers.mjs";
 import { Testnet } from "./testnet.mjs";
 
 const world = {};
 const cairn = resolve("../target/debug/cairn");
 
 before(async () => {
-  world.net = new Testnet(mkdtempSync(join(tmpdir(), "cairn-desk-")), "local");
-  execFileSync(resolve("../target/debug/cairn-testnet"), ["up", "--granters", "3"], { env: { ...process.env, CAIRN_TESTNET_DATA: world.net.data } });
+  world.net = new Testnet();
+  await world.net.manage("up", "--granters", "3");
   world.browser = await launch();
   const open = (...office) => Office.open(world.net, world.browser, ...office);
   world.authority = await open("authority", ["authority"]);
@@ -25,7 +25,7 @@ before(async () => {
 });
 
 after(async () => {
-  for (const office of [world.authority, world.health, world.token, ...(world.members ?? [])]) await office?.close();
+  world.newcomer?.stop();
   await closeAll();
   await world.net?.stop();
 });
@@ -142,7 +142,8 @@ test("three members sign a mandate, and replace one of them", async () => {
   const keys = { network: "network", cosign: "cosign", seed: "seed", author: "author" };
   for (const purpose of Object.values(keys)) execFileSync(cairn, ["key", "new", "--purpose", purpose, "--out", place(purpose)]);
   const card = place("card.toml");
-  const named = ["--institution", "Hillside Notary", "--role", "notary", "--address", "127.0.0.1:9"];
+  world.newcomer = await dead();
+  const named = ["--institution", "Hillside Notary", "--role", "notary", "--address", new URL(world.newcomer.address).host];
   const files = ["--network", place("network"), "--cosign", place("cosign"), "--seed", place("seed"), "--office", place("author")];
   execFileSync(cairn, ["key", "card", ...named, ...files, "--out", card]);
   await first.go("/members");
@@ -152,6 +153,7 @@ test("three members sign a mandate, and replace one of them", async () => {
   await first.sign("继续");
   assert.match(await form.textContent("h1"), /Institute of Information Security（4）退出、Hillside Notary加入/);
   await shot(form, "desk-members");
+  world.net.removed.push(4);
   await signedBy(await first.save("保存草稿"), others);
   await first.go("/members");
   await form.getByRole("cell", { name: "Hillside Notary" }).waitFor();
@@ -172,16 +174,15 @@ test("an office signs with a key in a token, and reads what is wrong with the to
   // The second member's key, as its token has it.
   const home = join(world.net.data, "tokens");
   mkdirSync(home);
-  process.env.SOFTHSM2_CONF = world.net.write("softhsm2.conf", `directories.tokendir = ${home}\n`);
+  world.net.env.SOFTHSM2_CONF = world.net.write("softhsm2.conf", `directories.tokendir = ${home}\n`);
   const secret = readFileSync(join(world.net.folder, "keys", "author-2.key"), "utf8").match(/[0-9a-f]{64}/)[0];
   const der = Buffer.from(`302e020100300506032b657004220420${secret}`, "hex").toString("base64");
   const pem = world.net.write("key.pem", `-----BEGIN PRIVATE KEY-----\n${der}\n-----END PRIVATE KEY-----\n`);
-  const util = (...words) => execFileSync("softhsm2-util", words);
+  const util = (...words) => execFileSync("softhsm2-util", words, { env: world.net.env });
   util("--init-token", "--free", "--label", "office", "--so-pin", "1234", "--pin", "5678");
   util("--import", pem, "--token", "office", "--pin", "5678", "--label", "office", "--id", "01");
 
   const office = await Office.open(world.net, world.browser, "token", []);
-  world.token = office;
   await office.go("/settings");
   await office.page.getByText("使用 USB 令牌里的密钥").click();
   await office.page.fill("[name=module]", "/usr/lib/softhsm/libsofthsm2.so");

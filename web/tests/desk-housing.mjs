@@ -1,17 +1,22 @@
-// A housing draw for 300 families and 30 flats, held by four clerks in Chinese, with all that goes wrong in a real one.
+// A housing draw for 300 families, held by four clerks in Chinese, with all that goes wrong in a real one.
 // CAIRN_TEST_SHOTS gets a picture of every screen, and of all four when a step fails.
 import assert from "node:assert/strict";
 import { shot } from "./browser.mjs";
 import { Clerk } from "./clerk.mjs";
+import { FULL } from "./testnet.mjs";
 import { test } from "./time-limit.mjs";
+import { until } from "./wait.mjs";
 
 const TITLE = "湖滨家园选房摇号";
-const FLATS = Array.from({ length: 30 }, (_, at) => `${1 + (at % 3)}-${1 + Math.floor(at / 3)}01`);
-const MAX_ACTIONS = 160;
+/** The prizes of both tiers. Seven leave ordinary turns before and after an absence and a renunciation. */
+const PRIZES = FULL ? [12, 18] : [3, 4];
+const FLATS = Array.from({ length: PRIZES[0] + PRIZES[1] }, (_, at) => `${1 + (at % 3)}-${1 + Math.floor(at / 3)}01`);
+/** 160 for 30 flats, each of which takes two. */
+const MAX_ACTIONS = 160 - 2 * (30 - FLATS.length);
 
 /** `world` has the testnet, the four desks, and `workbook` and `resident` to make lists. */
 export function housingDraw(world) {
-  test("four desks hold a housing draw in Chinese, in at most 160 actions and without mail", async (t) => {
+  test(`four desks hold a draw of ${FLATS.length} flats in Chinese, in at most ${MAX_ACTIONS} actions and without mail`, async (t) => {
     const tally = { actions: 0, mailed: [], unusable: new Set() };
     const offices = [world.organiser, world.notary, world.registrar, world.institute];
     const [organiser, notary, registrar, institute] = offices.map((office) => new Clerk(office, tally));
@@ -45,7 +50,7 @@ async function rules({ world, organiser, notary }) {
   await organiser.reads("lotteries");
   await organiser.open("开设正式摇号");
   await organiser.type("名称", TITLE);
-  for (const [at, name, prizes] of [[1, "无房家庭", 12], [2, "其他家庭", 18]]) {
+  for (const [at, name, prizes] of [[1, "无房家庭", PRIZES[0]], [2, "其他家庭", PRIZES[1]]]) {
     await organiser.type(new RegExp(`^组别 ${at}$`), name);
     await organiser.type(`组别 ${at} 的名额`, prizes);
   }
@@ -54,17 +59,17 @@ async function rules({ world, organiser, notary }) {
   await organiser.reads("rules-1");
   await organiser.press("继续");
   await organiser.type("当众报数字的申请人数", 3);
-  // Periods of seconds, in the units that the form begins with: days, minutes, days.
-  await organiser.type(/^公示期/, 2 / 86_400);
-  await organiser.type(/^提交随机数的时间/, 0.2);
-  await organiser.type(/^异议期/, 3 / 86_400);
+  // Periods of minutes, in the units that the form begins with: days, minutes, days.
+  await organiser.type(/^公示期/, 20 / 1_440);
+  await organiser.type(/^提交随机数的时间/, 15);
+  await organiser.type(/^异议期/, 30 / 1_440);
   await organiser.reads("rules-2");
   await organiser.press("继续");
   for (const other of ["市商务局", "市民政局"]) await organiser.tick(new RegExp(`^\\s*${other}$`));
   await organiser.act(organiser.page.getByLabel(/^随机数来源/), (field) => field.selectOption("testnet"));
   await organiser.reads("rules-3");
   await organiser.press("起草规则");
-  await organiser.confirms("候补名额 30 个", "rules");
+  await organiser.confirms(`候补名额 ${FLATS.length} 个`, "rules");
   await organiser.sees("已通过节点送到");
   await organiser.reads("sent");
 
@@ -177,6 +182,7 @@ async function voidAttempt(draw) {
 async function digitsAndDraw(draw) {
   const { notary, institute } = draw;
   await institute.open("打开这次摇号");
+  await notary.waitsOut("notice");
   await notary.type(/^数字/, "3 1 4");
   await notary.type("报数字的申请人", "25，4，7");
   await notary.attach("现场录像", paper(draw, "录像.mp4"));
@@ -188,13 +194,20 @@ async function digitsAndDraw(draw) {
   // Nobody has to ask for the draw.
   await notary.sees("本机有它的密钥");
   await notary.reads("waiting");
-  await institute.sees("已摇出中签者 30 户");
+  await until("both contributions are recorded", async () => {
+    const { contributors } = await draw.world.net.cairn("lottery", "show", notary.lottery);
+    return contributors.every(({ contributed }) => contributed);
+  });
+  await notary.waitsOut("contributions");
+  await notary.waitsOut("round");
+  await institute.sees(`已摇出中签者 ${FLATS.length} 户`);
   await institute.reads("publish");
   await institute.press("公布结果");
 }
 
 async function certificate(draw) {
   const { notary, registrar } = draw;
+  await notary.waitsOut("objections");
   await notary.sees(notary.page.getByRole("button", { name: "认定异议成立" }));
   assert.doesNotMatch(await notary.text(), /确认结果/);
   await notary.reads("ruling");
@@ -204,7 +217,7 @@ async function certificate(draw) {
   await registrar.signs("驳回异议");
   await notary.attach("公证书", paper(draw, "公证书.pdf"));
   await notary.press("确认结果");
-  await notary.confirms("确认结果：中签者 30 户", "certificate");
+  await notary.confirms(`确认结果：中签者 ${FLATS.length} 户`, "certificate");
 }
 
 /** The third family does not come in time, and the fifth renounces. */
@@ -216,7 +229,7 @@ async function dayOfChoice(draw) {
   const choose = async (number) => {
     const [flat] = free.splice(number % free.length, 1);
     await notary.press(flat);
-    if (draw.chosen.size === 5) {
+    if (draw.chosen.size === 4) {
       await registrar.sees(`选定 ${flat}`);
       await registrar.sees(new RegExp(`${number} 号（张.明 1101\\*{4}\\w{4}）`));
       await registrar.reads("confirm");
@@ -225,7 +238,7 @@ async function dayOfChoice(draw) {
     draw.chosen.set(number, flat);
   };
   let [absent, done] = [0, 0];
-  for (let position = 1; position <= 31; position++) {
+  for (let position = 1; position <= FLATS.length + 1; position++) {
     const number = Number(await (await notary.sees(turn(done++))).getAttribute("data-turn"));
     if (position === 4) await notary.reads("turn");
     if (position === 3) {
@@ -261,9 +274,9 @@ async function end({ world, notary, registrar, chosen, promoted }) {
   await notary.press("生成报告");
   await notary.sees(notary.page.getByRole("link", { name: "摇号事实报告" }));
   await notary.reads("over");
-  assert.equal(await notary.page.locator("[data-fact=winner]").count(), 31);
-  assert.match(await notary.page.locator("#rules").innerText(), /12 个名额.*公示期\s2 秒/s);
-  const id = new URL(notary.page.url()).pathname.split("/").pop();
+  assert.equal(await notary.page.locator("[data-fact=winner]").count(), FLATS.length + 1);
+  assert.match(await notary.page.locator("#rules").innerText(), new RegExp(`${PRIZES[0]} 个名额.*公示期\\s20 分钟`, "s"));
+  const id = notary.lottery;
   assert.equal(await notary.page.getByRole("link", { name: "打开大屏" }).getAttribute("href"), `${world.net.nodes()[0]}/#/lottery/${id}`);
   await notary.open("全部选房情况");
   await notary.reads("choices");
@@ -271,7 +284,7 @@ async function end({ world, notary, registrar, chosen, promoted }) {
   // What the clerks clicked is on the ledger. Only the test asks the command.
   const recorded = (await world.net.cairn("lottery", "choices", id)).filter(({ unit }) => unit);
   assert.deepEqual(new Map(recorded.map(({ number, unit }) => [number, unit])), chosen);
-  assert.ok(chosen.size === 30 && chosen.has(promoted));
+  assert.ok(chosen.size === FLATS.length && chosen.has(promoted));
   const [objection] = await world.net.cairn("lottery", "objections", id);
   assert.deepEqual(objection.serials, [106]);
 }

@@ -28,7 +28,7 @@ export function mistakesAndMasks(world) {
       for (const name of names) assert.deepEqual(world[name].errors, [], name);
     });
 
-  /** The second and third step of the rules, for a draw without a beacon. Periods are in the form's units: days. */
+  /** The second and third step of the rules, for a draw without a beacon. Periods are in the form's units: days, but minutes for contributions. */
   async function periodsAndOffices(organiser, periods) {
     await organiser.press("继续");
     for (const [label, days] of Object.entries(periods)) await organiser.type(new RegExp(`^${label}`), days);
@@ -80,7 +80,7 @@ export function mistakesAndMasks(world) {
     }
     await organiser.type("候补名额", 0);
     await organiser.attach("房源清单", world.workbook("河畔房源.xlsx", [["房号"], ...FLATS.map((flat) => [flat])]));
-    await periodsAndOffices(organiser, { 公示期: 2 / 86_400, 异议期: 1 / 86_400, 当众报数字的申请人数: 1 });
+    await periodsAndOffices(organiser, { 公示期: 20 / 1_440, 提交随机数的时间: 0.2, 异议期: 10 / 1_440, 当众报数字的申请人数: 1 });
     for (const warning of ["只有 3 套房源，名额却有 5 个", "没有候补名额"]) await organiser.sees(warning);
     await organiser.reads("check-warnings");
 
@@ -104,7 +104,9 @@ export function mistakesAndMasks(world) {
     await organiser.reads("refused-draft");
     await organiser.press("修改后重新起草");
     await organiser.type("组别 2 的名额", 2);
-    for (const _ of [2, 3]) await organiser.press("继续");
+    await organiser.press("继续");
+    await organiser.type(/^提交随机数的时间/, 600);
+    await organiser.press("继续");
     await organiser.press("起草规则");
     await organiser.confirms(/2 个名额.*共 3 套/s);
     const path = await open(clerks, title);
@@ -114,6 +116,8 @@ export function mistakesAndMasks(world) {
     await registrar.attach(/^名单/, list("河畔.xlsx", [1, 2, 3, 4, 5, 6, 7].map((at) => line(at))));
     await registrar.press("核对名单");
     await register(clerks, "7 户");
+    // Until the digits are called, a list can also be corrected after its notice.
+    await notary.waitsOut("notice");
 
     const remove = async (number, isEdited) => {
       const form = await notary.unfold("更正名单");
@@ -145,6 +149,7 @@ export function mistakesAndMasks(world) {
     await registrar.press("核对名单");
     await register(clerks, "6 户");
 
+    await notary.waitsOut("notice");
     await notary.type(/^数字/, "7");
     await notary.type("报数字的申请人", "2");
     await notary.attach("现场录像", paper("河畔录像.mp4"));
@@ -153,6 +158,7 @@ export function mistakesAndMasks(world) {
     await draw(clerks);
 
     await institute.sees("中签者：3 户");
+    await notary.waitsOut("objections");
     const voiding = await institute.unfold("作废这一次摇号");
     await institute.type(/^原因/, "录像不完整", voiding);
     await institute.attach(/^依据/, paper("录像说明.pdf"), voiding);

@@ -1,7 +1,9 @@
 // An office at its desk: the program on its machine, and what a clerk sees in the browser.
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { copyFileSync, mkdirSync } from "node:fs";
 import { join, resolve, win32 } from "node:path";
+import { PATIENCE_MS, until } from "./wait.mjs";
 
 // The Windows program, in a script that starts it under Wine: tools/windows.
 const cairn = resolve(process.env.CAIRN_TEST_DESK ?? "../target/debug/cairn");
@@ -13,6 +15,7 @@ export class Office {
     mkdirSync(join(folder, "keys"), { recursive: true, mode: 0o700 });
     for (const key of keys) copyFileSync(join(net.folder, "keys", `${key}.key`), join(folder, "keys", `${key}.key`));
     const office = new Office(net, folder, name);
+    net.offices.push(office);
     await office.start();
     const context = await browser.newContext({
       viewport: { width: 1366, height: 768 },
@@ -21,7 +24,7 @@ export class Office {
       timezoneId: "Asia/Shanghai",
       reducedMotion: "reduce",
     });
-    context.setDefaultTimeout(60_000);
+    context.setDefaultTimeout(PATIENCE_MS);
     office.page = await context.newPage();
     office.errors = [];
     office.page.on("pageerror", (error) => office.errors.push(error.message));
@@ -39,7 +42,7 @@ export class Office {
   async start(...more) {
     const known = ["--genesis", join(this.net.folder, "genesis.bin"), "--node", this.relay ?? this.net.nodes().join(",")];
     const words = ["desk", "--folder", this.folder, "--no-browser", ...known, ...more];
-    this.program = spawn(cairn, words, { stdio: ["ignore", "pipe", "pipe"] });
+    this.program = spawn(cairn, words, { env: this.net.env, stdio: ["ignore", "pipe", "pipe"] });
     this.program.stderr.on("data", (text) => process.stderr.write(`${this.name}: ${text}`));
     const printed = await new Promise((opened, failed) => {
       this.program.stdout.once("data", (text) => opened(String(text).trim()));
@@ -83,18 +86,38 @@ export class Office {
   /** Opens the first draft that waits for this office's signature. */
   async openDraft() {
     await this.go("/");
-    await this.page.locator("#sign a").first().click();
+    await (await this.sees(this.page.locator("#sign a"))).click();
     await this.page.waitForURL(/\/draft\//);
   }
 
-  /** Waits until no step runs. */
-  async settled(timeout = 60_000) {
-    await this.page.waitForTimeout(100);
-    await this.page.waitForFunction(
-      () => !document.querySelector("[data-busy]") && !document.querySelector("form.step button:disabled"),
-      null,
-      { timeout },
-    );
+  /** Waits for a condition. The page updates every few seconds, but at once when it gets the focus. */
+  updatesUntil(what, check, patience) {
+    const update = async () => {
+      // This fails while the next page loads.
+      await this.page.evaluate(() => dispatchEvent(new Event("focus"))).catch(() => undefined);
+    };
+    return until(what, async () => (await check()) || update(), patience);
+  }
+
+  /** Waits until the page shows a text or an element, and returns it. */
+  async sees(wanted) {
+    const found = (wanted.waitFor ? wanted : this.page.getByText(wanted)).filter({ visible: true }).first();
+    await this.updatesUntil(`${this.name} sees ${wanted}`, () => found.isVisible()).catch(async (error) => {
+      throw new Error(`${error.message} in:\n${await this.page.locator("body").innerText()}`);
+    });
+    return found;
+  }
+
+  /** Waits until the form that was sent has its answer, and the next page its script. */
+  async answered() {
+    await this.page.waitForFunction(() => document.readyState === "complete" && !document.querySelector("form.step button:disabled"));
+  }
+
+  /** Waits until no step runs, and all nodes have what it recorded. */
+  async settled(patience) {
+    await this.answered();
+    await this.updatesUntil(`the step of ${this.name} ends`, async () => !(await this.page.locator("[data-busy]").count()), patience);
+    await this.net.settled();
   }
 
   /** Saves a file that the page offers, and returns where it is. */
@@ -108,8 +131,8 @@ export class Office {
     return file;
   }
 
-  async close() {
-    await this.page.context().close();
-    this.program.kill();
+  /** Ends the program as a power cut does. */
+  async kill() {
+    if (this.program.kill("SIGKILL")) await once(this.program, "exit");
   }
 }

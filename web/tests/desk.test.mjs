@@ -2,25 +2,23 @@
 // draft, and go on after their computer has stopped.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { after, before, test } from "./time-limit.mjs";
 import { barriers, closeAll, launch, shot } from "./browser.mjs";
 import { Office } from "./desk.mjs";
 import { housingDraw } from "./desk-housing.mjs";
 import { mistakesAndMasks } from "./desk-mistakes.mjs";
 import { breaking } from "./servers.mjs";
-import { Testnet } from "./testnet.mjs";
+import { FULL, Testnet } from "./testnet.mjs";
+import { until } from "./wait.mjs";
 
 const world = { resident, workbook };
 const PASSPHRASE = "湖滨 2026";
 
 before(async () => {
-  world.net = new Testnet(mkdtempSync(join(tmpdir(), "cairn-desk-")), "local");
-  const environment = { ...process.env, CAIRN_TESTNET_DATA: world.net.data };
-  execFileSync(resolve("../target/debug/cairn-testnet"), ["up", "--chinese"], { env: environment });
+  world.net = new Testnet();
+  await world.net.manage("up", "--chinese");
   world.browser = await launch();
   const open = (...office) => Office.open(world.net, world.browser, ...office);
   world.organiser = await open("organiser", ["organiser", "author-2"]);
@@ -30,7 +28,6 @@ before(async () => {
 });
 
 after(async () => {
-  for (const office of [world.organiser, world.notary, world.registrar, world.institute, world.shop]) await office?.close();
   await closeAll();
   await world.net?.stop();
 });
@@ -186,7 +183,8 @@ test("a list with mistakes is corrected before and after its lock, and a draft b
 
 test("after the computer stopped during a long registration, the desk continues it", async (t) => {
   const { registrar } = world;
-  const people = Number(process.env.CAIRN_TEST_DESK_PEOPLE ?? 200_000);
+  // The tags of more than 65,536 people are too large for the nodes' inbox, so they have to go as files.
+  const people = Number(process.env.CAIRN_TEST_DESK_PEOPLE ?? (FULL ? 200_000 : 70_000));
   const path = await open("消费券", [["全部", 100]], { notice: 0, contributions: 1, objections: 0 }, async (form) => {
     await form.selectOption("[name=identity]", "text");
   });
@@ -196,8 +194,7 @@ test("after the computer stopped during a long registration, the desk continues 
   // A row has 64 bytes, so only half of the rows get through, however late the desk is killed.
   const link = await breaking(world.net.nodes()[0], people * 32);
   t.after(link.stop);
-  registrar.program.kill("SIGKILL");
-  await once(registrar.program, "exit");
+  await registrar.kill();
   registrar.relay = link.address;
   await registrar.start();
   await registrar.enter();
@@ -208,11 +205,11 @@ test("after the computer stopped during a long registration, the desk continues 
   await registrar.page.getByRole("button", { name: /^登记/ }).click();
   const id = path.split("/").pop();
   const rows = async () => (await world.net.cairn("lottery", "show", id)).rows;
-  while ((await rows()) === 0) await registrar.page.waitForTimeout(20);
-  registrar.program.kill("SIGKILL");
+  await until("some rows are registered", rows);
+  await registrar.kill();
   const before = await rows();
   assert.ok(before < people, `${before} rows were registered before the desk was stopped`);
-  await registrar.page.locator("#gone", { hasText: "办事台已关闭" }).waitFor();
+  await registrar.sees(registrar.page.locator("#gone", { hasText: "办事台已关闭" }));
 
   registrar.relay = undefined;
   await registrar.start();

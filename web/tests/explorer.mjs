@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { test } from "./time-limit.mjs";
-import { HALL, PHONE, barriers, open, shot } from "./browser.mjs";
+import { ANSWERED, HALL, PHONE, barriers, open, shot } from "./browser.mjs";
 import { files, liar } from "./servers.mjs";
 
 const DISK = `${pathToFileURL("dist/index.html")}#/check`;
@@ -17,7 +17,7 @@ export function explorer(world) {
     t.after(() => context.close());
     return open(context, address);
   };
-  const ANSWER = ".entry, .result, .notice.no, .notice.unknown, form .notice";
+  const ANSWER = `.entry, ${ANSWERED}, form .notice`;
   /** The text of the page's next answer. */
   const answer = async (page, act) => {
     await page.locator(ANSWER).evaluateAll((before) => before.forEach((one) => one.remove()));

@@ -1,10 +1,8 @@
 // A holder's phone against real nodes: the sheet from the authority's desk, the pass, a yellow code, no network, a gate,
 // and an appeal that ends in a correction.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import decodeQR from "qr/decode.js";
 import { after, before, test } from "./time-limit.mjs";
@@ -12,6 +10,7 @@ import { PHONE, barriers, closeAll, launch, open, scanned, shot } from "./browse
 import { Office } from "./desk.mjs";
 import { stranger } from "./servers.mjs";
 import { Testnet } from "./testnet.mjs";
+import { until } from "./wait.mjs";
 
 const [REGION, REASON, BASIS] = ["湖滨区", "密切接触者", "《传染病防治法》第三十九条"];
 const PEOPLE = "姓名,证件号码\n甲,E10000001\n乙,E10000002\n丙,E10000003\n丁,E10000004\n";
@@ -45,10 +44,9 @@ let net, replica, browser, authority, holders;
 const key = (name) => join(net.folder, "keys", `${name}.key`);
 
 before(async () => {
-  net = new Testnet(mkdtempSync(join(tmpdir(), "cairn-holder-")), "local");
-  const env = { ...process.env, CAIRN_TESTNET_DATA: net.data, CAIRN_WEB: resolve("dist") };
-  const printed = execFileSync(resolve("../target/debug/cairn-testnet"), ["up", "--chinese", "--replicas", "1"], { env });
-  [, replica] = String(printed).match(/gRPC (\S+).*read replica/);
+  net = new Testnet();
+  await net.manage("up", "--chinese", "--replicas", "1");
+  replica = net.address(101, "grpc");
   const station = (await net.cairn("key", "show", key("station"))).public_key;
   // The region's day begins twelve hours from now, so that no test sees it change.
   const offset = (720 + 1440 - (Math.floor(Date.now() / 60_000) % 1440)) % 1440;
@@ -78,7 +76,6 @@ before(async () => {
 });
 
 after(async () => {
-  await authority?.close();
   await closeAll();
   await net?.stop();
 });
@@ -87,14 +84,11 @@ const phone = (locale) => browser.newContext({ ...PHONE, deviceScaleFactor: 2, l
 const text = (page, part) => page.locator(part).first().textContent();
 const shows = (page, status, live = true) => page.waitForSelector(`.held[data-status="${status}"][data-live="${live}"]`);
 
-/** Presses the button until the page has this part: the node that answers may be a moment behind. */
-async function renewUntil(page, part) {
-  for (;;) {
-    await page.locator("button[aria-busy=false]").click();
-    await page.waitForSelector("button[aria-busy=false]");
-    if (await page.locator(part).count()) return;
-    await page.waitForTimeout(200);
-  }
+/** Presses the button, after which the page has this part. */
+async function renew(page, part) {
+  await page.locator("button[aria-busy=false]").click();
+  await page.waitForSelector("button[aria-busy=false]");
+  await page.waitForSelector(part);
 }
 
 /** What a camera reads from the screen as it is, without scrolling. */
@@ -210,7 +204,7 @@ for (const [at, [locale, words]] of Object.entries(WORDS).entries()) {
     await isUsable(page, `holder-green-${locale}`);
 
     await order(code, "yellow");
-    await renewUntil(page, '.held[data-status="yellow"]');
+    await renew(page, '.held[data-status="yellow"]');
     assert.match(await text(page, ".colour"), words.yellow);
     const explained = async () => {
       assert.match(await text(page, ".restriction .terms"), new RegExp(`湖滨区疫情防控办.*${REASON}.*${BASIS}`));
@@ -238,7 +232,7 @@ for (const [at, [locale, words]] of Object.entries(WORDS).entries()) {
     await net.cairn("code", "check-in", "--key", key("station"), "--region", REGION, code);
     await context.setOffline(false);
     await shows(page, "yellow");
-    await renewUntil(page, '[data-remaining="1"]');
+    await renew(page, '[data-remaining="1"]');
 
     await context.setOffline(true);
     await page.clock.setFixedTime(Date.now() + 2.5 * HOUR);
@@ -291,7 +285,7 @@ test("an old or a false answer never brings back a green pass, and neither does 
   const page = await open(context, link);
   await shows(page, "green");
   await order(code, "red");
-  await renewUntil(page, '.held[data-status="red"]');
+  await renew(page, '.held[data-status="red"]');
   await isUsable(page, "holder-red");
 
   const forged = Buffer.from(green.body);
@@ -360,10 +354,11 @@ test("a phone keeps a family's codes, loses none to a bad link, and renews them 
   await shows(page, "green");
 
   await order(own.code, "yellow");
-  while (!(await page.locator('.held[data-status="yellow"]').count())) {
+  await until("the phone renews the pass", async () => {
+    await page.waitForSelector("button[aria-busy=false]");
+    if (await page.locator('.held[data-status="yellow"]').count()) return true;
     await page.clock.fastForward(40_000);
-    await page.waitForTimeout(300);
-  }
+  });
   assert.deepEqual(page.errors, []);
   await context.close();
 });
@@ -380,46 +375,42 @@ test("an office files an appeal by scanning the pass, and the phone follows it u
   assert.deepEqual(await barriers(authority.page), []);
   await authority.sign("继续", appeal);
   const [, number] = (await authority.page.getByText("申诉已记入账本").textContent()).match(/申诉编号 (\d+)/);
-  await renewUntil(page, '[data-appeal="open"]');
+  await renew(page, '[data-appeal="open"]');
   assert.match(await text(page, "[data-appeal]"), new RegExp(`编号 ${number}）`));
 
   const health = await Office.open(net, browser, "health", ["health"]);
-  try {
-    await health.page.getByRole("link", { name: `处理申诉 ${number}` }).click();
-    assert.match(await text(health.page, ".terms"), /受理单位湖滨区疫情防控办 · \d{4}年/);
-    await health.page.selectOption("[name=granted]", "yes");
-    await health.page.setInputFiles("[name=document]", net.write("理由.txt", "阴性"));
-    await shot(health.page, "holder-desk-appeal", true);
-    await health.sign("继续");
-    await health.page.getByText("处理结果已记入账本。").waitFor();
-    await renewUntil(page, '[data-appeal="granted"]');
-    await isUsable(page, "holder-granted");
+  await health.page.getByRole("link", { name: `处理申诉 ${number}` }).click();
+  assert.match(await text(health.page, ".terms"), /受理单位湖滨区疫情防控办 · \d{4}年/);
+  await health.page.selectOption("[name=granted]", "yes");
+  await health.page.setInputFiles("[name=document]", net.write("理由.txt", "阴性"));
+  await shot(health.page, "holder-desk-appeal", true);
+  await health.sign("继续");
+  await health.page.getByText("处理结果已记入账本。").waitFor();
+  await renew(page, '[data-appeal="granted"]');
+  await isUsable(page, "holder-granted");
 
-    await authority.go("/");
-    await authority.page.getByRole("link", { name: `更正健康码：申诉 ${number} 成立` }).click();
-    const correction = authority.page.locator("section[id^=correct-]");
-    await correction.locator("[name=operator]").fill("7");
-    assert.deepEqual(await barriers(authority.page), []);
-    await shot(authority.page, "holder-desk-correction", true);
-    await authority.sign("继续", correction);
-    await authority.page.waitForSelector('[data-fact="approval"][data-value="awaited"]');
+  await authority.go("/");
+  await authority.page.getByRole("link", { name: `更正健康码：申诉 ${number} 成立` }).click();
+  const correction = authority.page.locator("section[id^=correct-]");
+  await correction.locator("[name=operator]").fill("7");
+  assert.deepEqual(await barriers(authority.page), []);
+  await shot(authority.page, "holder-desk-correction", true);
+  await authority.sign("继续", correction);
+  await authority.page.waitForSelector('[data-fact="approval"][data-value="awaited"]');
 
-    await health.openDraft();
-    const review = await text(health.page, "main");
-    assert.match(review, new RegExp(`更正的原因申诉 ${number} 成立.*所更正的赋码决定\\d{4}年.*黄码 · ${REASON}`));
-    assert.doesNotMatch(review, /[0-9a-f]{64}/);
-    await shot(health.page, "holder-desk-review", true);
-    await health.press("签名并提交");
-    await authority.page.waitForSelector('[data-fact="approval"][data-value="given"]');
-    await shot(authority.page, "holder-desk-approved", true);
-    await authority.press("继续", authority.page.locator("form[action='/codes/continue']"));
-    await authority.page.getByText("改变了 1 个健康码").waitFor();
-    await renewUntil(page, '[data-released="appeal"]');
-    assert.match(await text(page, "[data-released]"), new RegExp(`申诉 ${number} 成立`));
-    await isUsable(page, "holder-corrected");
-  } finally {
-    await health.close();
-  }
+  await health.openDraft();
+  const review = await text(health.page, "main");
+  assert.match(review, new RegExp(`更正的原因申诉 ${number} 成立.*所更正的赋码决定\\d{4}年.*黄码 · ${REASON}`));
+  assert.doesNotMatch(review, /[0-9a-f]{64}/);
+  await shot(health.page, "holder-desk-review", true);
+  await health.press("签名并提交");
+  await authority.sees(authority.page.locator('[data-fact="approval"][data-value="given"]'));
+  await shot(authority.page, "holder-desk-approved", true);
+  await authority.press("继续", authority.page.locator("form[action='/codes/continue']"));
+  await authority.page.getByText("改变了 1 个健康码").waitFor();
+  await renew(page, '[data-released="appeal"]');
+  assert.match(await text(page, "[data-released]"), new RegExp(`申诉 ${number} 成立`));
+  await isUsable(page, "holder-corrected");
 });
 
 test("the list of orders starts with all authorities, and names status, legal basis and approver", async () => {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "./time-limit.mjs";
 import { HALL, PHONE, barriers, open, shot } from "./browser.mjs";
+import { MINUTE } from "./wait.mjs";
 
 const ROUNDS = `[[tier]]
 name = "无房家庭"
@@ -15,7 +16,7 @@ waiting_list = 12
 
 `;
 const FLATS = Array.from({ length: 30 }, (_, at) => `${(at % 3) + 1}-${Math.floor(at / 3) + 1}01`);
-const HEARING_MS = 1_000;
+const HEARING_MS = 10 * MINUTE;
 /** A small projector. */
 const SMALL = { ...HALL, viewport: { width: 1280, height: 720 } };
 
@@ -30,11 +31,6 @@ function cutOff(page) {
     };
     return shown.filter(outside).map((one) => `${one.className || one.tagName}: ${one.textContent.slice(0, 40)}`);
   });
-}
-
-/** Takes a step once the rules no longer say that it is too early. */
-function afterHearing(step) {
-  return step().catch((error) => (/RULING_EARLY/.test(error.stderr) ? afterHearing(step) : Promise.reject(error)));
 }
 
 export function housingDay(world) {
@@ -54,8 +50,10 @@ export function housingDay(world) {
   const strike = async (id, number) => {
     const { entry_id } = await notary("object", id, "--numbers", String(number));
     const [file, decided] = [draft(), ["--objection", entry_id, "--decision", "upheld"]];
-    await afterHearing(() => notary("rule", id, ...decided, "--out", file));
-    await afterHearing(() => world.net.cairn("lottery", "countersign", file, "--key", key("author-4"), ...decided));
+    // Twice, because the ledger postpones a period if the clock moves before a block has confirmed its beginning.
+    for (const _ of [1, 2]) await world.net.advance(world.net.now() + HEARING_MS);
+    await notary("rule", id, ...decided, "--out", file);
+    await world.net.cairn("lottery", "countersign", file, "--key", key("author-4"), ...decided);
   };
 
   test("a lottery's page names its offices, and lists the objections by the numbers that people know", async (t) => {
@@ -114,7 +112,8 @@ export function housingDay(world) {
     await shot(hall, "day-order-hall");
 
     // The first in the order is struck before anybody chooses.
-    await notary("certify", id, "--wait");
+    await net.pass(id, "objections");
+    await notary("certify", id);
     await sees("certified", called(order[0]));
     await strike(id, order[0]);
     await sees("first", called(order[1]));

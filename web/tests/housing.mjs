@@ -2,7 +2,7 @@
 // follow each other, an order of choice, and test draws. `world` has the testnet and the browser.
 import assert from "node:assert/strict";
 import { test } from "./time-limit.mjs";
-import { HALL, PHONE, barriers, open, shot } from "./browser.mjs";
+import { ANSWERED, HALL, PHONE, barriers, open, shot } from "./browser.mjs";
 
 const DAY = 86_400_000;
 const TEST = "测试摇号 TEST DRAW";
@@ -64,7 +64,7 @@ export function housing(world, people) {
 
     await page.goto(`${first()}/#/draw/${id}`);
     await page.getByText("Begin", { exact: true }).click();
-    await page.waitForSelector(".result, .notice.no, .notice.unknown", { timeout: 120_000 });
+    await page.waitForSelector(ANSWERED, { timeout: 120_000 });
     for (const [at, round] of drawn.entries()) {
       const again = await numbers(page.locator(".result .winners").nth(at).locator("li"));
       assert.deepEqual(again.slice(0, round.length), round);

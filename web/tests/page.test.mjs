@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { after, before, test } from "./time-limit.mjs";
 import { pathToFileURL } from "node:url";
-import { HALL, PHONE, barriers, choose, closeAll, film, launch, open, scanned, shot } from "./browser.mjs";
+import { HALL, PHONE, barriers, choose, closeAll, film, launch, open, scanned, shot, visitors } from "./browser.mjs";
 import { connection } from "./connection.mjs";
 import { explorer } from "./explorer.mjs";
 import { housingDay } from "./housing-day.mjs";
@@ -21,7 +21,10 @@ let net, browser, lottery, winner, loser;
 const numbers = {};
 
 before(async () => {
-  [net, browser] = [await Testnet.start(APPLICANTS), await launch()];
+  net = new Testnet("demo");
+  // The browser is there first, because the demo does not wait for its audience.
+  browser = visitors(await launch(), net);
+  await net.startDemo(APPLICANTS);
 });
 
 after(async () => {
@@ -65,7 +68,8 @@ test("the hall sees every stage as it happens, also when the node behind the scr
   await page.locator(".list a").first().click();
   await page.waitForSelector(".hall");
   const seen = new Set();
-  for (let dead = false; !seen.has("公证处确认"); await page.waitForTimeout(100)) {
+  let dead = false;
+  for (; !seen.has("公证处确认"); await page.waitForTimeout(100)) {
     if (net.demo.exitCode) await net.done;
     const done = await page.locator(".steps .done strong").allTextContents();
     done.forEach((step) => seen.add(step));
@@ -75,6 +79,7 @@ test("the hall sees every stage as it happens, also when the node behind the scr
       await hall.route(`${first}/**`, (route) => route.abort());
     }
   }
+  assert.ok(dead, "the screen never showed a contribution, so its node was not cut off");
   assert.deepEqual([...seen], ["登记", "锁定名单", "提交随机数", "摇号并公布", "公证处确认"]);
   await page.locator(".winners li").nth(23).waitFor();
   await shot(page, "hall-certified");
@@ -183,16 +188,6 @@ test("a node that lies is passed over, and named", async (t) => {
   assert.equal(await result.getAttribute("data-verdict"), "won");
   assert.match(await result.textContent(), /gave an answer that is not proven/);
   assert.ok((await result.textContent()).includes(lies.address));
-  await context.close();
-});
-
-test("a ledger that others went on with says so on every page", async (t) => {
-  const others = await Testnet.restarted();
-  t.after(() => others.stop());
-  const context = await phone();
-  const page = await open(context, `${others.nodes()[0]}/`);
-  assert.match(await page.locator("main").textContent(), /This ledger was restarted.*go on from block \d+/);
-  assert.deepEqual(await barriers(page), []);
   await context.close();
 });
 
@@ -363,3 +358,17 @@ for (const [name, size] of [
     numbers.barriers = (numbers.barriers ?? 0) + violations;
   });
 }
+
+// The last test, because its cluster replaces the demo's.
+test("a ledger that others went on with says so on every page", async () => {
+  await closeAll();
+  await net.stop();
+  net = new Testnet("scenario-new");
+  await net.manage("scenario", "lost", "--keep");
+  browser = visitors(await launch(), net);
+  const context = await phone();
+  const page = await open(context, `${net.nodes()[0]}/`);
+  assert.match(await page.locator("main").textContent(), /This ledger was restarted.*go on from block \d+/);
+  assert.deepEqual(await barriers(page), []);
+  await context.close();
+});

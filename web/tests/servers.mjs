@@ -4,14 +4,17 @@ import { createServer, request } from "node:http";
 import { connect, createServer as createTcpServer } from "node:net";
 import { extname } from "node:path";
 
-/** Nothing listens there. */
-export const DEAD = "http://127.0.0.1:9";
 const KINDS = { ".html": "text/html", ".js": "text/javascript", ".svg": "image/svg+xml" };
 
 async function serve(answer) {
   const server = createServer(answer);
   await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
   return { address: `http://127.0.0.1:${server.address().port}`, stop: () => server.close().closeAllConnections() };
+}
+
+/** A node that is down: every connection ends without an answer. */
+export function dead() {
+  return serve((asked) => asked.destroy());
 }
 
 /** Passes a request on to a node, and its answer back as `change` makes it. */
@@ -80,8 +83,10 @@ export function behind(node) {
         const pieces = [];
         from.on("data", (piece) => pieces.push(piece));
         from.on("end", () => {
-          known.set(question, [from.statusCode, from.headers, Buffer.concat(pieces)]);
-          tell(known.get(question));
+          const found = [from.statusCode, from.headers, Buffer.concat(pieces)];
+          // An overloaded node has not answered the question.
+          if (from.headers["grpc-status"] !== "8") known.set(question, found);
+          tell(found);
         });
       });
       to.end(body);

@@ -1,13 +1,25 @@
 // A testnet of its own, and what the offices of its lottery hand out.
-import { execFile, spawn } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFile, execFileSync, spawn } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
+import { MINUTE, until } from "./wait.mjs";
+
+/** Whether tests have the sizes of a campaign. */
+export const FULL = process.env.CAIRN_TEST_FULL === "1";
 
 const programs = resolve("../target/debug");
 const run = promisify(execFile);
-const pause = (ms) => new Promise((resume) => setTimeout(resume, ms));
+const launcher = join(programs, "cairn-testnet");
+
+/** When each period ends, from the answer of `cairn lottery show`. */
+const ENDS = {
+  notice: (lottery) => lottery.notices.at(-1).until_ms,
+  contributions: (lottery) => lottery.contributions_close_ms,
+  round: (lottery) => Date.parse(lottery.beacon.round_time),
+  objections: (lottery) => lottery.objections_until_ms,
+};
 
 /** The cause comes first, because reports of tests cut long messages. */
 function failure(output) {
@@ -15,61 +27,57 @@ function failure(output) {
   return new Error(`the testnet failed: ${cause}Its whole output:\n${output}`);
 }
 
+async function certifiedHeight(metrics) {
+  const text = await (await fetch(`${metrics}/metrics`)).text();
+  return Number(text.match(/^cairn_certified_height (\d+)/m)[1]);
+}
+
 export class Testnet {
-  /** Starts it; the lottery goes on while the nodes are there already. */
-  static async start(applicants) {
-    const data = mkdtempSync(join(tmpdir(), "cairn-web-"));
-    const net = new Testnet(data);
-    const winners = String(Math.ceil(applicants * 0.15));
-    const told = [];
-    const environment = { ...process.env, CAIRN_TESTNET_DATA: data, CAIRN_WEB: resolve("dist") };
-    const demo = spawn(
-      join(programs, "cairn-testnet"),
-      ["demo", "--applicants", String(applicants), "--winners", winners, "--keep", "--busy-machine"],
-      { env: environment },
-    );
-    for (const stream of [demo.stdout, demo.stderr]) stream.on("data", (text) => told.push(text));
-    net.done = new Promise((resolve, reject) => {
-      demo.on("close", (code) => (code === 0 ? resolve() : reject(failure(told.join("")))));
-    });
-    net.done.catch(() => undefined);
-    net.demo = demo;
-    for (const until = Date.now() + 60_000; Date.now() < until; await pause(100)) {
-      const ready = await Promise.all(
-        net.nodes().map((node) =>
-          fetch(`${node}/readyz`).then(
-            (answer) => answer.ok,
-            () => false,
-          ),
-        ),
-      );
-      if (ready.length > 0 && ready.every(Boolean)) return net;
-      if (demo.exitCode) await net.done;
-    }
-    await net.stop();
-    throw new Error(`no node was ready within a minute:\n${told.join("")}`);
-  }
-
-  /** One whose ledger goes on with other nodes than it began with. */
-  static async restarted() {
-    const net = new Testnet(mkdtempSync(join(tmpdir(), "cairn-web-")), "scenario-new");
-    const environment = { ...process.env, CAIRN_TESTNET_DATA: net.data, CAIRN_WEB: resolve("dist") };
-    await run(join(programs, "cairn-testnet"), ["scenario", "lost", "--keep"], { env: environment });
-    return net;
-  }
-
   /** Lotteries that tests opened. */
   lotteries = 0;
+  /** Their desks stop with the testnet. */
+  offices = [];
+  /** The numbers of the nodes that are no longer members, and so get no more blocks. */
+  removed = [];
+  /** How far its clock is ahead of real time. */
+  aheadMs = 0;
 
-  constructor(data, name = "demo") {
-    this.data = data;
+  /** Makes its folder and its clock. `name` is what `cairn-testnet` calls the cluster. */
+  constructor(name = "local") {
+    this.data = mkdtempSync(join(tmpdir(), "cairn-web-"));
     this.name = name;
-    this.folder = join(data, name);
+    this.folder = join(this.data, name);
+    const clock = JSON.parse(execFileSync(launcher, ["--data", this.data, "clock", "new"]));
+    /** For all of its nodes, commands and desks. */
+    this.env = { ...process.env, ...clock, CAIRN_TESTNET_DATA: this.data, CAIRN_WEB: resolve("dist") };
+  }
+
+  /** What a `cairn-testnet` command prints. */
+  async manage(...words) {
+    return (await run(launcher, words, { env: this.env })).stdout;
+  }
+
+  /** Starts the demo, and waits for its nodes. Its lottery goes on until `done`. */
+  async startDemo(applicants) {
+    const sizes = ["--applicants", String(applicants), "--winners", String(Math.ceil(applicants * 0.15))];
+    const told = [];
+    this.demo = spawn(launcher, ["demo", ...sizes, "--keep", "--busy-machine"], { env: this.env });
+    for (const stream of [this.demo.stdout, this.demo.stderr]) stream.on("data", (text) => told.push(text));
+    this.done = new Promise((resolve, reject) => {
+      this.demo.on("close", (code) => (code === 0 ? resolve() : reject(failure(told.join("")))));
+    });
+    this.done.catch(() => undefined);
+    const isReady = (node) => fetch(`${node}/readyz`).then((answer) => answer.ok, () => false);
+    await until("the demo's nodes are ready", async () => {
+      if (this.demo.exitCode) await this.done;
+      // Nodes start after their plan is written.
+      return existsSync(join(this.folder, "nodes/1/data")) && (await Promise.all(this.nodes().map(isReady))).every(Boolean);
+    });
   }
 
   plan() {
-    const file = join(this.folder, "cluster.json");
-    return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : { nodes: [] };
+    this.planned ??= JSON.parse(readFileSync(join(this.folder, "cluster.json"), "utf8"));
+    return this.planned;
   }
 
   /** Their addresses for clients. */
@@ -81,15 +89,56 @@ export class Testnet {
     return this.plan().chain_id;
   }
 
+  /** Where a member or replica has this listener. */
+  address(node, listener) {
+    const settings = readFileSync(join(this.folder, "nodes", String(node), "node.toml"), "utf8");
+    return `http://${settings.match(new RegExp(`^${listener} = "(.*)"`, "m"))[1]}`;
+  }
+
+  /** Waits until all members and replicas have certified what one of them has, so that a test can ask any. */
+  async settled() {
+    const nodes = readdirSync(join(this.folder, "nodes")).filter((node) => !this.removed.includes(Number(node)));
+    let height;
+    await until("all nodes have certified the last write", async () => {
+      const heights = await Promise.all(nodes.map((node) => certifiedHeight(this.address(node, "metrics"))));
+      height ??= Math.max(...heights);
+      return Math.min(...heights) >= height;
+    });
+  }
+
+  /** The time on its clock. */
+  now() {
+    return Date.now() + this.aheadMs;
+  }
+
+  /** Moves its clock past this time, and waits until the members have certified that. */
+  async advance(ms) {
+    this.aheadMs = JSON.parse(await this.manage("clock", "advance", this.name, "--to-ms", String(ms + 1_000))).ahead_ms;
+  }
+
+  /** Moves its clock past the end of a lottery's period, which is a key of `ENDS`. */
+  async pass(id, period) {
+    const show = () => this.cairn("lottery", "show", id);
+    // A round counts only if the close was certified well before it.
+    if (period === "round") await until("the close is certified", async () => (await show()).close_certified);
+    // The ledger postpones a period if the clock moves before a block has confirmed its beginning.
+    await until(`the period "${period}" has begun and ended`, async () => {
+      const end = ENDS[period](await show());
+      if (end >= this.now()) return this.advance(end);
+      return end > 0;
+    });
+  }
+
   /** What a `cairn` command answers. */
   async cairn(...words) {
     return JSON.parse(await this.lines(...words));
   }
 
-  /** The same as text, where each line is an answer. */
+  /** The same as text, where each line is an answer. The command itself asks again if a node is overloaded. */
   async lines(...words) {
     const asked = [...words, "--node", this.nodes().join(","), "--chain-id", this.chain, "--output", "json"];
-    const { stdout } = await run(join(programs, "cairn"), asked, { maxBuffer: 1 << 26 });
+    const { stdout } = await run(join(programs, "cairn"), asked, { env: this.env, maxBuffer: 1 << 26 });
+    await this.settled();
     return stdout;
   }
 
@@ -118,7 +167,8 @@ export class Testnet {
   async lottery(rules, through, tiers = "") {
     const key = (name) => join(this.folder, "keys", `${name}.key`);
     let text = readFileSync(join(this.folder, "lottery/rules.toml"), "utf8");
-    const all = { with_dice: false, max_rows: 10_000, ...rules };
+    const periods = { contribution_window_ms: 10 * MINUTE, beacon_margin_ms: 10 * MINUTE };
+    const all = { with_dice: false, max_rows: 10_000, ...periods, ...rules };
     if (tiers) text = text.replace(/^\[\[tier\]\][^[]*/m, () => tiers);
     for (const [name, value] of Object.entries(all)) {
       const [line, known] = [`${name} = ${JSON.stringify(value)}`, new RegExp(`^${name} = .*$`, "m")];
@@ -145,8 +195,8 @@ export class Testnet {
   /** All institutions contribute to the seed. */
   async contribute(id) {
     const key = (name) => join(this.folder, "keys", `${name}.key`);
-    for (const n of [1, 2, 3, 4])
-      await this.cairn("lottery", "contribute", id, "--seed-key", key(`seed-${n}`), "--author-key", key(`author-${n}`));
+    const keys = (n) => ["--seed-key", key(`seed-${n}`), "--author-key", key(`author-${n}`)];
+    await Promise.all([1, 2, 3, 4].map((n) => this.cairn("lottery", "contribute", id, ...keys(n))));
   }
 
   /** A file that a test makes. */
@@ -157,9 +207,10 @@ export class Testnet {
   }
 
   async stop() {
+    for (const office of this.offices) await office.kill();
     this.demo?.kill("SIGINT");
-    const environment = { ...process.env, CAIRN_TESTNET_DATA: this.data };
-    await run(join(programs, "cairn-testnet"), ["down", this.name], { env: environment }).catch(() => undefined);
-    rmSync(this.data, { recursive: true, force: true });
+    await this.done?.catch(() => undefined);
+    if (existsSync(join(this.folder, "cluster.json"))) await this.manage("down", this.name);
+    if (process.env.CAIRN_TEST_KEEP !== "1") rmSync(this.data, { recursive: true, force: true });
   }
 }
