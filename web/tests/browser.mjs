@@ -17,7 +17,8 @@ const opened = [];
 export async function launch(...words) {
   const browser = await chromium.launch({
     executablePath: process.env.CAIRN_CHROMIUM,
-    args: ["--no-sandbox", ...words],
+    // An emulated graphics card only costs time.
+    args: ["--no-sandbox", "--disable-gpu", "--disable-software-rasterizer", ...words],
   });
   opened.push(browser);
   return browser;
@@ -54,6 +55,13 @@ export async function open(context, address) {
   return page;
 }
 
+/** Loads the page anew at another fragment, which costs much less than another tab. */
+export async function reopen(page, fragment) {
+  await page.evaluate((to) => history.replaceState(null, "", to), fragment);
+  await page.reload();
+  await page.waitForSelector("html[data-ready]");
+}
+
 /** Hands the page a receipt, and waits for what it says to this one. */
 export async function choose(page, file) {
   await page.locator(".result").evaluateAll((before) => before.forEach((result) => result.remove()));
@@ -81,7 +89,7 @@ export async function barriers(page) {
       returnByValue: true,
     });
   await evaluate(AXE);
-  const options = JSON.stringify({ runOnly: { type: "tag", values: RULES } });
+  const options = JSON.stringify({ runOnly: { type: "tag", values: RULES }, resultTypes: ["violations"] });
   const { result } = await evaluate(
     `axe.run(document, ${options}).then((found) => found.violations.map((one) => one.id + ": " + one.nodes.map((node) => node.target + " " + node.failureSummary).join("; ")))`,
   );

@@ -110,7 +110,9 @@ export class Office {
 
   /** Waits until the form that was sent has its answer, and the next page its script. */
   async answered() {
-    await this.page.waitForFunction(() => document.readyState === "complete" && !document.querySelector("form.step button:disabled"));
+    const isReady = () => document.readyState === "complete" && !document.querySelector("form.step button:disabled");
+    // waitForFunction would compile a large script in every new page. This fails while the next one loads.
+    await until(`the desk of ${this.name} answers`, () => this.page.evaluate(isReady).catch(() => false));
   }
 
   /** Waits until no step runs, and all nodes have what it recorded. */

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { after, before, test } from "./time-limit.mjs";
 import { pathToFileURL } from "node:url";
-import { HALL, PHONE, barriers, choose, closeAll, film, launch, open, scanned, shot, visitors } from "./browser.mjs";
+import { HALL, PHONE, barriers, choose, closeAll, film, launch, open, reopen, scanned, shot, visitors } from "./browser.mjs";
 import { connection } from "./connection.mjs";
 import { explorer } from "./explorer.mjs";
 import { housingDay } from "./housing-day.mjs";
@@ -337,8 +337,9 @@ for (const [name, size] of [
     let violations = 0;
     for (const locale of ["zh-CN", "en-GB"]) {
       const context = await browser.newContext({ ...size, locale });
+      const page = await open(context, `${net.nodes()[0]}/#/`);
       for (const part of ["", "receipt", `lottery/${lottery}`, `draw/${lottery}`, "gate", "log", "entry/0", "check", "orders"]) {
-        const page = await open(context, `${net.nodes()[0]}/#/${part}`);
+        if (part) await reopen(page, `#/${part}`);
         if (part === "receipt") await choose(page, await net.receipt(lottery, winner));
         if (part === "") await page.waitForSelector(".list a");
         if (part === "log") await page.waitForSelector(".progress .shape");
@@ -351,7 +352,6 @@ for (const [name, size] of [
         const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
         assert.ok(wide <= 0, `${locale} ${part} is ${wide} pixels too wide`);
         assert.deepEqual(page.errors, []);
-        await page.close();
       }
       await context.close();
     }
