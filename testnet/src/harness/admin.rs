@@ -4,13 +4,15 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::Context as _;
+use cairn_ledger::lottery::UNCONFIRMED_NAMESPACE;
 use cairn_proto::v1::admin_service_client::AdminServiceClient;
 use cairn_proto::v1::ledger_service_client::LedgerServiceClient;
 use cairn_proto::v1::replica_admin_service_client::ReplicaAdminServiceClient;
 use cairn_proto::v1::{
-    Checkpoint, GetCheckpointRequest, GetNodeStatusRequest, GetNodeStatusResponse,
-    GetReplicaStatusRequest, GetReplicaStatusResponse,
+    Checkpoint, GetCheckpointRequest, GetMapProofRequest, GetNodeStatusRequest,
+    GetNodeStatusResponse, GetReplicaStatusRequest, GetReplicaStatusResponse, UnconfirmedPeriods,
 };
+use prost::Message as _;
 use tonic::transport::{Channel, Endpoint};
 
 /// How long a node may take to serve, to be certified, or to catch up.
@@ -45,6 +47,18 @@ impl Admin {
         let mut client = LedgerServiceClient::new(self.0.clone());
         let answer = client.get_checkpoint(GetCheckpointRequest::default()).await;
         answer?.into_inner().checkpoint.context("no checkpoint")
+    }
+
+    /// Whether a period of a lottery has begun, and no block has confirmed when.
+    pub async fn has_unconfirmed_periods(&self) -> anyhow::Result<bool> {
+        let request = GetMapProofRequest {
+            namespace: UNCONFIRMED_NAMESPACE.to_owned(),
+            ..Default::default()
+        };
+        let mut client = LedgerServiceClient::new(self.0.clone());
+        let receipt = client.get_map_proof(request).await?.into_inner().receipt;
+        let proof = receipt.and_then(|it| it.proof).context("no proof")?;
+        Ok(!UnconfirmedPeriods::decode(proof.value)?.periods.is_empty())
     }
 
     /// Asks a replica.

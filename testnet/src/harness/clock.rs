@@ -31,6 +31,7 @@ pub async fn advance_to(members: &Members, at_ms: u64) -> anyhow::Result<()> {
     let left_ms = at_ms.saturating_sub(now_ms()?);
     match ShiftedClock::inherited() {
         Some(clock) if left_ms > 0 => {
+            members.wait_for_confirmed_periods().await?;
             clock.set(clock.ahead_s()? + i64::try_from(left_ms.div_ceil(1_000))?)?;
             ensure!(now_ms()? >= at_ms, "the clock's library is not preloaded");
             members.wait_for_time(at_ms).await

@@ -55,6 +55,22 @@ impl Members {
         }
     }
 
+    /// Waits until blocks have confirmed when the running periods began. If the clock jumped before
+    /// that, the rules would postpone them.
+    pub async fn wait_for_confirmed_periods(&self) -> anyhow::Result<()> {
+        let began = Instant::now();
+        for (admin, _) in self.running().await {
+            while let answer @ (Ok(true) | Err(_)) = admin.has_unconfirmed_periods().await {
+                ensure!(
+                    began.elapsed() < TIMEOUT,
+                    "a period is still unconfirmed after {TIMEOUT:?}: {answer:?}"
+                );
+                sleep(POLL_INTERVAL).await;
+            }
+        }
+        Ok(())
+    }
+
     /// Waits until each has cosignatures of all of them from `at_ms` or later. Members learn each
     /// other's time with these, and until then keep to the time before a jump of the clock.
     pub async fn wait_for_time(&self, at_ms: u64) -> anyhow::Result<()> {

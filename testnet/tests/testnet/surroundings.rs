@@ -17,7 +17,7 @@ fn a_testnet_starts_with_a_closed_pipe_and_the_settings_of_another_one() {
          . testnet/data/own/env
          cairn evidence record --key $KEYS/author-1.key --file $CAIRN_GENESIS -o json",
     );
-    assert!(output.contains("\"certified\""), "{output}");
+    assert!(output.contains(r#""leaf_index":0"#), "{output}");
 }
 
 #[test]
