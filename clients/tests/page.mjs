@@ -12,13 +12,15 @@ const BUNDLE = join(NODE_MODULES, "cairn-ledger/clients/javascript/dist/index.js
 const PLAYWRIGHT = fileURLToPath(new URL("../../web/node_modules/playwright-core/index.mjs", import.meta.url));
 
 function chromium() {
-  const find = "command -v chromium || command -v chromium-browser || command -v google-chrome || true";
+  const find =
+    "command -v chromium-headless-shell || command -v chromium || command -v chromium-browser || command -v google-chrome || true";
   return process.env.CAIRN_CHROMIUM || execFileSync("sh", ["-c", find], { encoding: "utf8" }).trim();
 }
 
 export function page(world) {
   const executablePath = chromium();
   const skip =
+    (Number.parseInt(process.versions.node, 10) < 20 && "Playwright needs Node.js 20 or later") ||
     (!executablePath && "Chromium is missing: apt-get install chromium, or name one with CAIRN_CHROMIUM") ||
     (Number.parseInt(process.versions.node, 10) < 20 && "Playwright needs Node.js 20") ||
     (!existsSync(PLAYWRIGHT) && "playwright-core is missing: run npm ci in the folder web");

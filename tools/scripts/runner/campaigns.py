@@ -10,7 +10,7 @@ import subprocess
 from pathlib import Path
 
 import stages
-from needs import CHROMIUM, DENY, GO, MOTO, MOUNTS, NAMESPACES, SOFTHSM, Need
+from needs import DENY, GO, MOTO, MOUNTS, NAMESPACES, Need
 from run import Run, Stage, say
 
 PROGRESS = Path("target/campaigns.json")
@@ -61,7 +61,7 @@ def long_runs(seed: int) -> dict[str, Stage]:
         "api": command("tools/api"),
         "dependencies": command("cargo deny check", DENY),
         "install": command("clients/test --install", *stages.WASM),
-        "windows": command("tools/windows --test", *stages.WASM, CHROMIUM, SOFTHSM),
+        "windows": command("tools/windows --test", *stages.PAGES),
         "packaging": command("packaging/test", MOUNTS),
     }
 

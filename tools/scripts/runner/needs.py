@@ -25,7 +25,7 @@ class Need:
         """Whether it is there, after at most one attempt to install it."""
         if self.is_there is None:
             if self.programs:
-                os.environ["PATH"] += f":{self.programs}"
+                os.environ["PATH"] = f"{self.programs}:{os.environ['PATH']}"
             self.is_there = self._probe()
             if not self.is_there and self.install:
                 subprocess.call(self.install, shell=True)
@@ -38,6 +38,16 @@ class Need:
 
 def debian(packages: str, probe: str) -> Need:
     return Need(f"Debian's packages {packages}", probe, f"tools/setup --packages {packages}")
+
+
+def conda_forge(what: str, package: str, probe: str) -> Need:
+    install = f"micromamba create -qy -p {shlex.quote(str(CACHE / package))} -c conda-forge {package}"
+    what += ", or micromamba to install it"
+    return Need(what, probe, f"command -v micromamba >/dev/null && {install}", CACHE / package / "bin")
+
+
+def has_node(version: int) -> str:
+    return f"command -v npm && node -e 'process.exit(parseInt(process.versions.node) < {version} ? 1 : 0)'"
 
 
 NEXTEST = Need(
@@ -53,23 +63,21 @@ PYTHON_GRPC = debian(
     "for python in python3 /usr/bin/python3; do $python -c 'import grpc, grpc_tools.protoc' && exit; done",
 )
 LINTERS = debian("shellcheck python3-venv", "command -v shellcheck && python3 -c 'import ensurepip'")
-NODE = debian("nodejs npm", "command -v npm && node -e 'process.exit(parseInt(process.versions.node) < 18 ? 1 : 0)'")
+NODE = debian("nodejs npm", has_node(18))
 CLANG = debian("clang", "command -v clang")
 CHROMIUM = debian(
-    "chromium", 'command -v "${CAIRN_CHROMIUM:-chromium}" || command -v chromium-browser || command -v google-chrome'
+    "chromium-headless-shell",
+    'for name in "$CAIRN_CHROMIUM" chromium-headless-shell chromium chromium-browser google-chrome; do '
+    'command -v "$name" && exit; done',
 )
 WASM32 = Need(
     "Rust's target wasm32-unknown-unknown",
     'test -d "$(rustc --print sysroot)/lib/rustlib/wasm32-unknown-unknown"',
     "rustup target add wasm32-unknown-unknown",
 )
-# Debian 12 has no package of it.
-GRPCURL = Need(
-    "grpcurl (https://github.com/fullstorydev/grpcurl), or micromamba to install it",
-    "grpcurl -version",
-    f"command -v micromamba && micromamba create -qy -p {shlex.quote(str(CACHE / 'grpcurl'))} -c conda-forge grpcurl",
-    CACHE / "grpcurl/bin",
-)
+# Debian 12 has no grpcurl, and its Node.js is too old for Playwright.
+GRPCURL = conda_forge("grpcurl (https://github.com/fullstorydev/grpcurl)", "grpcurl", "grpcurl -version")
+NODE_20 = conda_forge("Node.js 20 or later (https://nodejs.org)", "nodejs", has_node(20))
 NAMESPACES = Need(
     "root, network namespaces, nftables and iproute2",
     "command -v ip && command -v nsenter && unshare --net nft list ruleset",

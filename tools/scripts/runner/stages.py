@@ -5,10 +5,11 @@ from __future__ import annotations
 import subprocess
 
 import rust
-from needs import CHROMIUM, CLANG, LINTERS, NODE, SOFTHSM, WASM32, Need
+from needs import CHROMIUM, CLANG, CURL, LINTERS, NODE, NODE_20, SOFTHSM, WASM32, Need
 from run import Run, Stage
 
 WASM = (NODE, CLANG, WASM32)
+PAGES = (*WASM, NODE_20, CHROMIUM, SOFTHSM)
 
 
 def lints(run: Run) -> None:
@@ -34,6 +35,13 @@ def suites(run: Run, script: str, *needs: Need) -> None:
         run.test(f"{script} --no-build {suite}", *needs, is_repeatable=True)
 
 
+def packages(run: Run) -> None:
+    # Only one test uses these, and its suite reports it as skipped without them.
+    NODE_20.provide()
+    CHROMIUM.provide()
+    suites(run, "clients/test", *WASM, CURL)
+
+
 DEFAULT: dict[str, Stage] = {
     "format": lambda run: run.test("cargo fmt --all --check"),
     "compile": rust.compile_tests,
@@ -49,8 +57,8 @@ ALL: dict[str, Stage] = {
     "faults": lambda run: rust.stage(run, "faults"),
     "nodes": lambda run: rust.stage(run, "nodes"),
     "build": build,
-    "packages": lambda run: suites(run, "clients/test", *WASM),
-    "pages": lambda run: suites(run, "web/test", *WASM, CHROMIUM, SOFTHSM),
+    "packages": packages,
+    "pages": lambda run: suites(run, "web/test", *PAGES),
 }
 QUICK = {name: ALL[name] for name in ("format", "clippy", "unit")}
 #: The stages with tests, and the stage that builds what they use.
