@@ -20,7 +20,6 @@ function chromium() {
 export function page(world) {
   const executablePath = chromium();
   const skip =
-    (Number.parseInt(process.versions.node, 10) < 20 && "Playwright needs Node.js 20 or later") ||
     (!executablePath && "Chromium is missing: apt-get install chromium, or name one with CAIRN_CHROMIUM") ||
     (Number.parseInt(process.versions.node, 10) < 20 && "Playwright needs Node.js 20") ||
     (!existsSync(PLAYWRIGHT) && "playwright-core is missing: run npm ci in the folder web");

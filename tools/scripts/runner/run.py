@@ -72,6 +72,11 @@ class Run:
                 while process.poll() is None:
                     say(reader.read())
                     time.sleep(0.1)
+            except KeyboardInterrupt:
+                # The command got Ctrl-C, too. After a second signal, nextest would kill tests that still clean up.
+                with contextlib.suppress(subprocess.TimeoutExpired):
+                    process.wait(10)
+                raise
             finally:
                 end_processes(folder)
                 process.wait()

@@ -39,8 +39,7 @@ def compile_tests(run: Run) -> None:
 def stage(run: Run, name: str) -> None:
     tests = [test for test in listed() if selection.stage_of(test) == name]
     retries = int(name == "nodes" and run.may_repeat)
-    shown = "slow" if name == "unit" else "pass"
-    exactly(run, tests, [f"--retries={retries}", f"--status-level={shown}", "--no-fail-fast"])
+    exactly(run, tests, [f"--retries={retries}", "--no-fail-fast"])
 
 
 def named(run: Run, words: list[str], is_quick: bool) -> None:
