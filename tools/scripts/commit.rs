@@ -1,4 +1,5 @@
 //! The build script of `cairn` and `cairn-node`: sets `CAIRN_COMMIT` for `--version`.
+#![allow(clippy::print_stdout)]
 
 use std::path::Path;
 use std::process::Command;
