@@ -191,6 +191,7 @@ fn print_commands(layout: &Layout, programs: &Programs, plan: &ClusterPlan, code
         ),
     };
     println!("\nthree commands to try:");
+    variables::print_unset(layout);
     println!("  {cairn} checkpoint show {shared}");
     println!("  {second}");
     println!("  grpcurl -plaintext {at} cairn.v1.LedgerService/GetCheckpoint");

@@ -68,6 +68,8 @@ pub fn logs() {
         let _ = tracing_subscriber::fmt()
             .with_env_filter("info")
             .with_writer(std::io::stderr)
+            // It would report a closed pipe with a macro that panics.
+            .log_internal_errors(false)
             .without_time()
             .try_init();
     }

@@ -69,16 +69,23 @@ fn main() -> ExitCode {
 }
 
 fn run(cli: &Cli, limit: engine::Limit) -> anyhow::Result<usize> {
+    let (mut targets, only) = (targets::all()?, cli.only.as_deref().unwrap_or_default());
+    let names = targets
+        .iter()
+        .map(|it| it.name())
+        .collect::<Vec<_>>()
+        .join(", ");
+    targets.retain(|target| target.name().contains(only));
+    anyhow::ensure!(
+        !targets.is_empty(),
+        "no target's name contains \"{only}\"; choose one of {names}"
+    );
     let mut failed = 0;
     println!(
         "{:<14} {:>12} {:>8} {:>9} {:>8} {:>9} {:>5}",
         "target", "executions", "seconds", "per s", "answers", "longest", "bugs"
     );
-    for target in targets::all()? {
-        let wanted = cli.only.as_ref();
-        if wanted.is_some_and(|only| !target.name().contains(only.as_str())) {
-            continue;
-        }
+    for target in targets {
         failed += engine::run(target, limit, cli.seed, &cli.corpus, cli.keep)?;
     }
     if let Some(peak) = engine::peak_memory() {

@@ -9,14 +9,33 @@ use super::layout::Layout;
 use super::plan::ClusterPlan;
 use super::programs::Programs;
 
+/// The settings of `cairn` that contradict a testnet's if they belong to another ledger.
+const OF_A_LEDGER: [&str; 8] = [
+    "CAIRN_GENESIS",
+    "CAIRN_CHAIN_ID",
+    "CAIRN_TRUST",
+    "CAIRN_REPLICA",
+    "CAIRN_PROFILE",
+    "CAIRN_CA",
+    "CAIRN_CLIENT_CERTIFICATE",
+    "CAIRN_CLIENT_KEY",
+];
+
+/// Begins a list of commands to try with one that removes the shell's settings, if it has any.
+pub fn print_unset(layout: &Layout) {
+    let is_foreign = |name: &&str| std::env::var_os(name).is_some_and(|it| it != layout.genesis());
+    let names: Vec<&str> = OF_A_LEDGER.into_iter().filter(is_foreign).collect();
+    if !names.is_empty() {
+        println!("  unset {}", names.join(" "));
+    }
+}
+
 /// Writes the file, and returns its path.
 pub fn write(layout: &Layout, programs: &Programs, plan: &ClusterPlan) -> anyhow::Result<PathBuf> {
     let nodes = plan.nodes.iter().map(|node| node.ports.grpc.to_string());
     let text = format!(
-        // The settings of another ledger would contradict these.
-        "unset CAIRN_CHAIN_ID CAIRN_TRUST CAIRN_REPLICA CAIRN_PROFILE \
-         CAIRN_CA CAIRN_CLIENT_CERTIFICATE CAIRN_CLIENT_KEY\n\
-         export PATH={}:\"$PATH\"\nexport CAIRN_NODE={}\nexport CAIRN_GENESIS={}\nKEYS={}\n",
+        "unset {}\nexport PATH={}:\"$PATH\"\nexport CAIRN_NODE={}\nexport CAIRN_GENESIS={}\nKEYS={}\n",
+        OF_A_LEDGER.join(" "),
         quoted(programs.cairn.parent().context("cairn is in no folder")?)?,
         nodes.collect::<Vec<_>>().join(","),
         quoted(&layout.genesis())?,

@@ -14,6 +14,7 @@ fn a_testnet_starts_with_a_closed_pipe_and_the_settings_of_another_one() {
          export CAIRN_CHAIN_ID=$(cairn genesis show $CAIRN_GENESIS | awk '/^chain id/ { print $3 }')
          export CAIRN_DATA=$PWD/testnet/data/other/nodes/1/data CAIRN_RAFT_ID=1
          testnet/up own --replicas 1 2>&1 | true
+         testnet/up own | grep -E '^  unset |checkpoint show' | bash -e
          . testnet/data/own/env
          cairn evidence record --key $KEYS/author-1.key --file $CAIRN_GENESIS -o json",
     );
@@ -32,7 +33,7 @@ fn no_program_panics_on_a_closed_pipe() {
         ("cairn-node check --config missing", 1),
         ("cairn-testnet --data . status missing", 1),
         ("sim --seed 1", 0),
-        ("cairn-fuzz --runs 1 no-such-target", 0),
+        ("cairn-fuzz --runs 1 no-such-target", 1),
     ] {
         let (name, arguments) = line.split_once(' ').unwrap();
         let program = Path::new(env!("CARGO_BIN_EXE_cairn-testnet")).with_file_name(name);
@@ -42,6 +43,7 @@ fn no_program_panics_on_a_closed_pipe() {
         command
             .args(arguments.split(' '))
             .current_dir(folder.path());
+        command.env("CAIRN_SIM_LOG", "1");
         command.stdout(writer.try_clone().unwrap()).stderr(writer);
         assert_eq!(command.status().unwrap().code(), Some(code), "{line}");
     }

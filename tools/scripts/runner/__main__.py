@@ -1,9 +1,9 @@
-"""Tests Cairn; changes nothing in the tree.
+"""Tests Cairn; changes no file that git tracks.
 
-  tools/test               the tests without real nodes, short simulations, and five tests of a real cluster
+  tools/test               format, the fast tests without real nodes, short simulations, and five real clusters
   tools/test --all         that, and all else that a change must pass: lints, faults, client packages, pages
   tools/test --campaigns   long runs and full sizes, with a new seed; takes hours, and continues where it stopped
-  tools/test --quick       format, clippy, and the tests without real nodes
+  tools/test --quick       format, clippy, and the fast tests without real nodes
   tools/test --stage NAME  one stage or campaign; may be repeated. --list names them
   tools/test NAME          the Rust tests of any stage whose name contains NAME; also takes options of nextest
 
@@ -72,7 +72,8 @@ def main() -> int:
     options, names = parse()
     if options.help or options.list:
         signal.signal(signal.SIGPIPE, signal.SIG_DFL)
-        print(__doc__ if options.help else "\n".join([*stages.ALL, *campaigns.long_runs(0)]))
+        listing = f"Stages: {' '.join(stages.ALL)}\nCampaigns: {' '.join(campaigns.long_runs(0))}"
+        print(__doc__ if options.help else listing)
         return 0
     for ending in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(ending, signal.default_int_handler)

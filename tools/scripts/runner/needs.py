@@ -41,9 +41,10 @@ def debian(packages: str, probe: str) -> Need:
 
 
 def conda_forge(what: str, package: str, probe: str) -> Need:
-    install = f"micromamba create -qy -p {shlex.quote(str(CACHE / package))} -c conda-forge {package}"
+    folder = CACHE / package.replace("=", "-")
+    install = f"micromamba create -qy -p {shlex.quote(str(folder))} -c conda-forge {package}"
     what += ", or micromamba to install it"
-    return Need(what, probe, f"command -v micromamba >/dev/null && {install}", CACHE / package / "bin")
+    return Need(what, probe, f"command -v micromamba >/dev/null && {install}", folder / "bin")
 
 
 def has_node(version: int) -> str:
@@ -77,7 +78,7 @@ WASM32 = Need(
 )
 # Debian 12 has no grpcurl, and its Node.js is too old for Playwright.
 GRPCURL = conda_forge("grpcurl (https://github.com/fullstorydev/grpcurl)", "grpcurl", "grpcurl -version")
-NODE_20 = conda_forge("Node.js 20 or later (https://nodejs.org)", "nodejs", has_node(20))
+NODE_20 = conda_forge("Node.js 20 or later (https://nodejs.org)", "nodejs=20", has_node(20))
 NAMESPACES = Need(
     "root, network namespaces, nftables and iproute2",
     "command -v ip && command -v nsenter && unshare --net nft list ruleset",

@@ -5,6 +5,7 @@ use std::path::Path;
 use super::report::Report;
 use crate::harness::layout::Layout;
 use crate::harness::programs::Programs;
+use crate::harness::variables;
 use crate::steps::{count, thousands};
 
 pub fn print(report: &Report, layout: &Layout) {
@@ -24,6 +25,7 @@ pub fn print_next_commands(report: &Report, layout: &Layout, programs: &Programs
         format!("{cairn} proof verify {proof} --genesis {genesis}")
     };
     println!("\nTry next:");
+    variables::print_unset(layout);
     // Applicants' proofs are fetched last.
     if let Some(proof) = report.proofs.last() {
         println!("  # Verify offline the result of {}", proof.what);
