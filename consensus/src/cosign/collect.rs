@@ -230,9 +230,6 @@ impl Cosigner {
         }
         self.follow(&new)?;
         let inner = &mut *locked(&self.inner);
-        let now_ms = self.clock.now_ms();
-        let freshness = |certified: &_| times::freshness(certified, now_ms);
-        let known = self.certified.borrow().clone();
         inner.observer.note_all(&self.epochs.borrow(), &new);
         // A member that sent this node a cosignature of another header may have sent the one of
         // this header only to the certificate's author.
@@ -242,11 +239,27 @@ impl Cosigner {
                 self.keep(others.proof(ours, cosignature))?;
             }
         }
-        let higher = known.as_ref().is_none_or(|k| k.header().height < height);
-        let fresher = known
-            .as_ref()
-            .is_none_or(|k| freshness(k) < freshness(&new));
         self.keep_first(height, proto)?;
+        let higher = self.certified_height() < Some(height);
+        self.publish(inner, new);
+        if higher {
+            inner.candidates = inner.candidates.split_off(&height);
+            inner.tail = inner.tail.split_off(&(height + 1));
+            inner.tail_bytes = inner.tail.values().sum();
+            inner.uncertified_since = (inner.tip > height).then(Instant::now);
+            inner.observer.keep(self.guard.log())?;
+        }
+        Ok(())
+    }
+
+    /// Updates the view and the newest certificate in one step, which must not fail: a node whose
+    /// disk is full keeps answering from both.
+    fn publish(&self, inner: &mut Inner, new: Arc<CertifiedCheckpoint>) {
+        let height = new.header().height;
+        let now_ms = self.clock.now_ms();
+        let freshness = |certified: &_| times::freshness(certified, now_ms);
+        let known = self.certified.borrow().clone();
+        let fresher = known.is_none_or(|known| freshness(&known) < freshness(&new));
         let served = self.ledger.view();
         let snapshot = match inner.snapshots.get(&height) {
             Some(snapshot) => Some(snapshot.clone()),
@@ -255,23 +268,20 @@ impl Cosigner {
                 .filter(|view| view.height() == height)
                 .map(|view| view.snapshot().clone()),
         };
-        if let Some(snapshot) = snapshot
-            && served.is_none_or(|v| v.height() < height || (v.height() == height && fresher))
-        {
-            self.ledger.serve(snapshot, new.clone());
-        }
-        if higher {
-            inner.observer.keep(self.guard.log())?;
-            inner.candidates = inner.candidates.split_off(&height);
-            inner.tail = inner.tail.split_off(&(height + 1));
-            inner.tail_bytes = inner.tail.values().sum();
-            inner.uncertified_since = (inner.tip > height).then(Instant::now);
-        }
+        let replaces_view = served
+            .as_ref()
+            .is_none_or(|v| v.height() < height || (v.height() == height && fresher));
+        // Under the channel's lock, so that whoever has seen the view also sees its certificate.
+        self.certified.send_if_modified(|certified| {
+            if let Some(snapshot) = snapshot.filter(|_| replaces_view) {
+                self.ledger.serve(snapshot, new.clone());
+            }
+            if fresher {
+                *certified = Some(new);
+            }
+            fresher
+        });
         inner.snapshots = inner.snapshots.split_off(&(height + 1));
-        if fresher {
-            self.certified.send_replace(Some(new));
-        }
-        Ok(())
     }
 
     /// Stores the first cosignatures of each height, because they show best by when the block

@@ -14,6 +14,8 @@ use crate::peers::message_checks::clocks::MAX_AHEAD_MS;
 /// Member 1 of 3, and its first block, which is a checkpoint.
 struct Case {
     ledger: fixture::Ledger,
+    /// Those of the Raft log and of the state.
+    disks: [Arc<SimDisk>; 2],
     log: Arc<LogStore>,
     store: Arc<StateStore>,
     cosigner: Cosigner,
@@ -28,8 +30,9 @@ impl Case {
     fn by(clock: Arc<dyn Clock>) -> Case {
         let ledger = fixture::Ledger::new(3, None);
         let chain = ledger.chain.clone();
-        let log = Arc::new(LogStore::open(Arc::new(SimDisk::new())).unwrap());
-        let store = Arc::new(StateStore::open(Arc::new(SimDisk::new()), &chain.id).unwrap());
+        let disks = [Arc::new(SimDisk::new()), Arc::new(SimDisk::new())];
+        let log = Arc::new(LogStore::open(disks[0].clone()).unwrap());
+        let store = Arc::new(StateStore::open(disks[1].clone(), &chain.id).unwrap());
         crate::apply::applier::ensure_genesis(&chain, &store).unwrap();
         let ledger_state = Arc::new(LedgerState::of(store.clone(), 1 << 20));
         let cosigner = Cosigner::open(
@@ -53,6 +56,7 @@ impl Case {
         cosigner.block_computed(header, bytes, hash).unwrap();
         Case {
             ledger,
+            disks,
             log,
             store,
             cosigner,
@@ -118,6 +122,39 @@ fn a_checkpoint_is_signed_before_it_is_written_and_certified_after() {
     case.written();
     assert_eq!(cosigner.certified_height(), Some(1));
     assert_eq!(cosigner.ledger.view().unwrap().height(), 1);
+}
+
+#[test]
+fn view_and_certified_height_agree_after_either_disk_was_full() {
+    for disk in 0..2 {
+        let case = Case::new();
+        case.written();
+        case.receive(2, &case.block.header);
+        case.disks[disk].set_full(true);
+        let last = case.cosigned(3, &case.block.header);
+        assert!(case.cosigner.receive(3, &last).is_err(), "disk {disk}");
+        let served = case.cosigner.ledger.view().map(|view| view.height());
+        assert_eq!(served, case.cosigner.certified_height(), "disk {disk}");
+    }
+}
+
+#[test]
+fn a_reader_sees_no_view_above_the_certified_height() {
+    let case = Case::new();
+    case.written();
+    case.receive(2, &case.block.header);
+    let certified = case.cosigner.certified();
+    std::thread::scope(|scope| {
+        // While this is held, the other thread cannot replace the certificate.
+        let _reading = certified.borrow();
+        let adopting = scope.spawn(|| case.receive(3, &case.block.header));
+        while case.store.checkpoint_at(1).unwrap().is_none() && !adopting.is_finished() {
+            std::thread::yield_now();
+        }
+        std::thread::sleep(Duration::from_millis(50));
+        assert!(case.cosigner.ledger.view().is_none());
+    });
+    assert_eq!(case.cosigner.ledger.view().unwrap().height(), 1);
 }
 
 #[test]
