@@ -25,7 +25,7 @@
 //! |---|---|
 //! | `core` | [`Core`]: the start, requests of other members, the status |
 //! | `ordering` | the write path: submitting, forwarding, the sequencer |
-//! | `leadership` | heartbeats, elections after a lost leader, stepping down, leadership transfer |
+//! | `leadership` | elections after a lost leader, stepping down, leadership transfer |
 //! | `recovery` | detection of a disk that was rolled back; [`backup`], [`fsck`], [`stopped`] |
 //! | `raft` | the adapter to openraft: log, forks, requests of the leader, state machine, snapshot transfer, membership, removal of erased bodies |
 //! | `apply` | applying committed entries, installing snapshots |

@@ -12,7 +12,7 @@ use bytes::Bytes;
 use cairn_ledger::apply::Place;
 use cairn_storage::seal::Unsealed;
 use openraft::impls::leader_id_std;
-use openraft::raft::VoteRequest;
+use openraft::raft::{AppendError, AppendResult, VoteRequest};
 use openraft::type_config::alias::CommittedLeaderIdOf;
 use serde::de::{DeserializeOwned, Error as _, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -62,7 +62,27 @@ impl From<VoteRequest<Types>> for VoteMessage {
         VoteMessage {
             vote: request.vote,
             last_log_id: request.last_log_id,
-            is_transfer: request.leadership_transfer,
+            is_transfer: request.leadership_transfer_from.is_some(),
+        }
+    }
+}
+
+/// The answer to an append, as it is sent. Like [`VoteMessage`], it keeps its bytes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum AppendAnswer {
+    Success,
+    /// No member sends it. It keeps the numbers of the other variants.
+    PartialSuccess(Option<LogId>),
+    Conflict,
+    HigherVote(Vote),
+}
+
+impl From<AppendResult<Types>> for AppendAnswer {
+    fn from(result: AppendResult<Types>) -> AppendAnswer {
+        match result {
+            Ok(_) => AppendAnswer::Success,
+            Err(AppendError::Conflict { .. }) => AppendAnswer::Conflict,
+            Err(AppendError::HigherVote(vote)) => AppendAnswer::HigherVote(vote),
         }
     }
 }
@@ -252,7 +272,7 @@ mod tests {
     #[test]
     fn records_and_messages_keep_their_bytes() {
         use openraft::EntryPayload;
-        use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteResponse};
+        use openraft::raft::{AppendEntriesRequest, TransferLeaderRequest, VoteResponse};
         use openraft::type_config::alias::CommittedLeaderIdOf;
 
         fn assert_bytes<T: Serialize>(value: &T, expected: &[u8]) {
@@ -261,7 +281,7 @@ mod tests {
         let at = |index| LogId::new(CommittedLeaderIdOf::<Types>::new(2), index);
         let leader = Vote::new_committed(2, 1);
         let mut request = VoteRequest::new(Vote::new(3, 4), Some(at(9)));
-        request.leadership_transfer = true;
+        request.leadership_transfer_from = Some(leader);
         assert_bytes(&VoteMessage::from(request), &[3, 1, 4, 0, 1, 2, 9, 1]);
         let answer = VoteResponse::<Types>::new(leader, Some(at(9)), true);
         assert_bytes(&answer, &[2, 1, 1, 1, 1, 1, 2, 9]);
@@ -289,7 +309,19 @@ mod tests {
             &[0],
         ];
         assert_bytes(&append, &parts.concat());
-        assert_bytes(&AppendEntriesResponse::<Types>::Conflict, &[2]);
+        assert_bytes(&AppendAnswer::Success, &[0]);
+        assert_bytes(&AppendAnswer::Conflict, &[2]);
+        assert_bytes(&AppendAnswer::HigherVote(leader), &[3, 2, 1, 1, 1]);
+        let transfer = TransferLeaderRequest::<Types>::new(leader, 4, Some(at(9)));
+        assert_bytes(&transfer, &[2, 1, 1, 1, 4, 1, 2, 9]);
+        let snapshot = SnapshotMeta {
+            last_log_id: Some(at(9)),
+            last_membership: StoredMembership::new(
+                Some(at(8)),
+                Membership::new_with_defaults(vec![[4].into()], []),
+            ),
+        };
+        assert_bytes(&snapshot, &[1, 2, 9, 1, 2, 8, 1, 1, 4, 1, 4, 0]);
     }
 
     #[test]

@@ -528,6 +528,7 @@ impl Liar {
             term: self.end(heard.append.0.0),
             epoch: *self.rng.pick(&[0, 1, u64::MAX]).unwrap(),
             raft_id: 0,
+            ..Default::default()
         }
     }
 }

@@ -22,9 +22,7 @@ use cairn_proto::v1;
 use cairn_storage::DISK_FULL;
 use openraft::EntryPayload;
 use openraft::async_runtime::watch::WatchReceiver as _;
-use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, TransferLeaderRequest, VoteRequest,
-};
+use openraft::raft::{AppendEntriesRequest, TransferLeaderRequest, VoteRequest};
 use prost::Message as _;
 use serde::Serialize;
 
@@ -37,7 +35,7 @@ use crate::peers::message_checks::configuration::{VoterHistory, has_plausible_no
 use crate::peers::message_checks::{Sent, check_sender, clocks};
 use crate::peers::request_kind::RequestKind;
 use crate::raft::handle::read_state;
-use crate::types::{LogId, Membership, Types, VoteMessage, to_bytes};
+use crate::types::{AppendAnswer, LogId, Membership, Types, Vote, VoteMessage, to_bytes};
 
 /// The most membership changes in one answer. Each has at most 15 kB, and an answer on this lane
 /// may have 256 KiB. A member that needs more asks again.
@@ -151,7 +149,7 @@ async fn append(shared: &Shared, from: u64, body: &Bytes) -> Result<Bytes, Strin
     request.entries.clear();
     request.leader_commit = None;
     let probed = shared.follower.append(request).await;
-    if matches!(probed, Ok(AppendEntriesResponse::Conflict)) {
+    if matches!(probed, Ok(AppendAnswer::Conflict)) {
         return answer(probed);
     }
     shared.cosigner.request_epochs_from(from);
@@ -240,7 +238,8 @@ async fn vote(
     let term = request.vote.leader_id.term;
     let is_transfer = request.is_transfer && shared.transfer.is_successor(from, term);
     let mut request = VoteRequest::new(request.vote, request.last_log_id);
-    request.leadership_transfer = is_transfer;
+    request.leadership_transfer_from =
+        is_transfer.then(|| Vote::new_committed(term - 1, shared.me));
     let transferred_term = shared.transferred_term.load(Ordering::Relaxed);
     if !is_transfer
         && let Some(refusal) = lost_leader::refusal(&shared.raft, transferred_term).await
@@ -332,6 +331,7 @@ async fn rollback_check(shared: &Shared, from: u64) -> Result<Bytes, String> {
         term: term.map_err(|error| error.to_string())?,
         epoch,
         raft_id: from,
+        ..Default::default()
     };
     Ok(answer.encode_to_vec().into())
 }

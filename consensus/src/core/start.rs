@@ -24,9 +24,9 @@ use crate::apply::applier::{self, Applier};
 use crate::apply::installer::Installer;
 use crate::cosign::{Cosigner, gossip, stored_epochs};
 use crate::leadership::leadership_transfer::LeadershipTransfer;
+use crate::leadership::lost_leader;
 use crate::leadership::relay::Relay;
 use crate::leadership::step_down::LeaderMonitor;
-use crate::leadership::{heartbeat, lost_leader};
 use crate::ledger_state::LedgerState;
 use crate::network::MAX_FRAME_BYTES;
 use crate::ordering::recent_reads::RecentReads;
@@ -83,7 +83,7 @@ pub(super) async fn start(config: CoreConfig, mode: StartMode) -> Result<Shared,
     let mut tasks = vec![tokio::spawn(follow_leader)];
     tasks.extend(spawn_raft_watchers(&shared, publisher));
     tasks.extend(spawn_monitors(&config, &shared, &leadership, durable));
-    tasks.extend(spawn_write_path(&config, &shared, &leadership));
+    tasks.extend(spawn_write_path(&shared, &leadership));
     tasks.extend(spawn_maintenance(&config, &shared));
     tasks.extend(spawn_membership(&shared));
     tasks.push(spawn_rollback_check(&shared));
@@ -201,7 +201,14 @@ async fn start_raft(
     log.end_leadership_of(me).await?;
     let (hashes, sync_times, durable) = (log.hashes(), log.sync_times(), log.durable());
     let (applier, stopped) = (ledger.applier.clone(), StopSignal::default());
-    let machine = StateMachine::new(applier, log.durable(), installer, stopped.clone(), io)?;
+    let machine = StateMachine::new(
+        applier,
+        log.clone(),
+        log.durable(),
+        installer,
+        stopped.clone(),
+        io,
+    )?;
     let checks = MessageChecks::new(me, config.chain.clone(), ledger.clock.clone());
     let notices = CommitNotices::default();
     let guard = ErasureGuard {
@@ -211,13 +218,14 @@ async fn start_raft(
         clock: ledger.clock.clone(),
         started: Instant::now(),
     };
-    let networks = RaftNetworks::new(
-        checks.clone(),
-        config.network.clone(),
-        Arc::new(guard),
-        notices.clone(),
+    let networks = RaftNetworks {
+        checks: checks.clone(),
+        network: config.network.clone(),
+        guard: Arc::new(guard),
+        notices: notices.clone(),
+        heartbeat_deadline: config.timing.heartbeat_deadline(),
         io,
-    );
+    };
     let seed = config
         .seed
         .unwrap_or_else(|| RandomState::new().hash_one(me));
@@ -397,18 +405,11 @@ fn spawn_monitors(
     ]
 }
 
-/// Sends heartbeats and makes proposals while this node leads, and resubmits pending entries to each
-/// new leader.
+/// Makes proposals while this node leads, and resubmits pending entries to each new leader.
 fn spawn_write_path(
-    config: &CoreConfig,
     shared: &Shared,
     leadership: &watch::Receiver<Leadership>,
-) -> [JoinHandle<()>; 3] {
-    let heartbeat = heartbeat::run(
-        shared.raft.clone(),
-        config.timing.heartbeat,
-        leadership.clone(),
-    );
+) -> [JoinHandle<()>; 2] {
     let limits = shared.chain.limits();
     let sequencer = Sequencer {
         chain: shared.chain.clone(),
@@ -424,7 +425,6 @@ fn spawn_write_path(
         max_bytes: limits.max_block_bytes as usize,
     };
     [
-        tokio::spawn(heartbeat),
         tokio::spawn(sequencer.run(leadership.clone())),
         tokio::spawn(shared.submitter.clone().follow_leader()),
     ]
@@ -523,7 +523,7 @@ fn check_member(
 }
 
 /// Checks that the log has every entry after the state, or after the snapshot that Raft will restore
-/// it from. openraft would start without them, and panic at the next commit.
+/// it from. openraft checks this too, but its error gives the operator no advice.
 fn check_state_reaches_log(ledger: &LedgerParts) -> Result<(), StartError> {
     let snapshot = ledger.snapshots.newest();
     let restored = snapshot.and_then(|snapshot| snapshot.meta.last_log_id);

@@ -49,7 +49,11 @@ impl Observer {
             notice: Some(notice.clone()),
         });
         let members = members.collect();
-        let bytes = v1::Observed { members }.encode_to_vec();
+        let bytes = v1::Observed {
+            members,
+            certificate: None,
+        }
+        .encode_to_vec();
         log.put_meta(Slot::Observed, &bytes, Durability::Buffered)
     }
 

@@ -128,16 +128,15 @@ pub(crate) const NOBODY: u64 = 0;
 /// Raft records this vote like any other. The node still follows a leader of the term.
 pub(crate) async fn vote_for_nobody(raft: &RaftHandle, term: u64) -> bool {
     loop {
-        match read_state(raft, |state| state.vote_ref().leader_id.term).await {
-            Ok(own) if own >= term => return true,
-            Ok(_) => {}
+        let own = match read_state(raft, |state| *state.vote_ref()).await {
+            Ok(own) if own.leader_id.term >= term => return true,
+            Ok(own) => own,
             Err(_) => return false,
-        }
-        // With the highest log id and the flag for a leadership transfer, Raft always accepts this
-        // request.
+        };
+        // With the highest log id, and as a transfer from the present leader, Raft accepts this request.
         let log_id = LogId::new(CommittedLeaderIdOf::<Types>::new(u64::MAX), u64::MAX);
         let mut request = VoteRequest::new(Vote::new(term, NOBODY), Some(log_id));
-        request.leadership_transfer = true;
+        request.leadership_transfer_from = Some(own);
         if raft.vote(request).await.is_err() {
             return false;
         }

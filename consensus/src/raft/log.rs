@@ -12,24 +12,30 @@ use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
+use cairn_ledger::apply::Place;
 use cairn_storage::seal::Unsealed;
 use cairn_storage::{Durability, LogError, LogStore, Slot};
 use futures::Stream;
 use openraft::storage::{IOFlushed, RaftLogReader, RaftLogStorage};
-use openraft::{LogState, OptionalSend};
+use openraft::{EntryPayload, LogState, OptionalSend};
 use tokio::sync::watch;
 
 use crate::locked;
 use crate::raft::entry_cache::EntryCache;
 use crate::raft::log_hashes::LogHashes;
 use crate::threads::Io;
-use crate::types::{Entry, LogId, MAX_APPEND_BYTES, Types, Vote, from_bytes, to_bytes, to_record};
+use crate::types::{
+    Entry, LogId, MAX_APPEND_BYTES, Types, Vote, from_bytes, log_id, place_of, to_bytes, to_record,
+};
 
 /// The most callbacks that wait for the sync thread. openraft has far fewer at a time.
 const MAX_WAITING_SYNCS: usize = 8192;
 
 /// The bytes of the newest entries that stay in memory: as many full blocks as may be in flight.
 const ENTRY_CACHE_BYTES: usize = 12 << 20;
+
+/// No real entry has this term (`peers::message_checks`).
+const PLACEHOLDER_TERM: u64 = u64::MAX;
 
 type Callback = Box<dyn Fn(Duration) + Send + Sync>;
 
@@ -187,6 +193,17 @@ impl RaftLog {
         self.durable.subscribe()
     }
 
+    /// The entry that a placeholder stands for. Any other entry is returned as it is.
+    pub(crate) fn load(&self, entry: Entry) -> io::Result<Entry> {
+        let Place { term, index } = place_of(&entry.log_id);
+        if term != PLACEHOLDER_TERM {
+            return Ok(entry);
+        }
+        let missing =
+            || io::Error::other(format!("the Raft log lacks the committed entry {index}"));
+        self.entries(index..=index, 0)?.pop().ok_or_else(missing)
+    }
+
     fn entries(&self, range: impl RangeBounds<u64>, budget: usize) -> io::Result<Vec<Entry>> {
         let (start, end) = ends(&range);
         if start >= end {
@@ -252,15 +269,11 @@ impl RaftLogReader<Types> for RaftLog {
     }
 
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<Entry>> {
-        let mut entries = self.entries(start..end, MAX_APPEND_BYTES)?;
-        // After a member has claimed to have lost its log, a stream that Raft has given up may
-        // still ask for purged entries. Raft would send later ones in their place.
-        if (entries.first()).is_some_and(|first| first.log_id.index != start) {
-            entries.clear();
-        }
-        Ok(entries)
+        self.entries(start..end, MAX_APPEND_BYTES)
     }
 
+    /// openraft collects this whole stream before it applies anything, which on a node that catches
+    /// up may be the whole log. So it gets placeholders, and apply calls [`RaftLog::load`].
     async fn entries_stream<RB>(
         &mut self,
         range: RB,
@@ -269,57 +282,20 @@ impl RaftLogReader<Types> for RaftLog {
         RB: RangeBounds<u64> + Clone + Debug + OptionalSend,
     {
         let (start, end) = ends(&range);
-        BatchReader {
-            log: self.clone(),
-            next: start,
-            end,
-            batch: Vec::new().into_iter(),
-        }
-        .stream()
+        futures::stream::iter((start..end).map(|index| {
+            Ok(Entry {
+                log_id: log_id(Place {
+                    term: PLACEHOLDER_TERM,
+                    index,
+                }),
+                payload: EntryPayload::Blank,
+            })
+        }))
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
         let bytes = self.store.get_meta(Slot::Vote).map_err(io::Error::other)?;
         bytes.map(|bytes| from_bytes(&bytes)).transpose()
-    }
-}
-
-/// Reads entries for apply, limited in bytes per read.
-struct BatchReader {
-    log: RaftLog,
-    next: u64,
-    end: u64,
-    batch: std::vec::IntoIter<Entry>,
-}
-
-impl BatchReader {
-    fn stream(self) -> impl Stream<Item = io::Result<Entry>> + Send {
-        let items = futures::stream::unfold(Some(self), |reader| async move {
-            let mut reader = reader?;
-            match reader.entry() {
-                Ok(None) => None,
-                Ok(Some(entry)) => Some((Ok(entry), Some(reader))),
-                Err(error) => Some((Err(error), None)),
-            }
-        });
-        Box::pin(items)
-    }
-
-    fn entry(&mut self) -> io::Result<Option<Entry>> {
-        if let Some(entry) = self.batch.next() {
-            return Ok(Some(entry));
-        }
-        if self.next >= self.end {
-            return Ok(None);
-        }
-        let read = self.log.entries(self.next..self.end, MAX_APPEND_BYTES)?;
-        match read.last() {
-            // No entry was read: the rest of the range is not stored yet.
-            None => self.next = self.end,
-            Some(last) => self.next = last.log_id.index + 1,
-        }
-        self.batch = read.into_iter();
-        Ok(self.batch.next())
     }
 }
 

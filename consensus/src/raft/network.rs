@@ -4,7 +4,6 @@
 //! deadline for progress. Heartbeats, votes, pre-votes and leadership transfers use the control
 //! lane, where appends cannot delay them. Snapshots have their own lane (`snapshot_transfer`).
 
-use std::collections::VecDeque;
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::Arc;
@@ -20,8 +19,7 @@ use openraft::errors::{
 };
 use openraft::network::RPCOption;
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult, VoteRequest,
-    VoteResponse,
+    AppendEntriesRequest, AppendError, AppendResult, SnapshotResponse, VoteRequest, VoteResponse,
 };
 use openraft::raft::{TransferLeaderRequest, TransferLeaderResponse};
 use openraft::{EmptyNode, OptionalSend, RPCTypes, RaftNetworkFactory, RaftNetworkV2};
@@ -36,7 +34,7 @@ use crate::raft::erasure_guard::ErasureGuard;
 use crate::raft::snapshot_transfer::send;
 use crate::snapshot::SnapshotData;
 use crate::threads::Io;
-use crate::types::{Entry, LogId, Types, Vote, VoteMessage, to_bytes};
+use crate::types::{AppendAnswer, Types, Vote, VoteMessage, to_bytes};
 
 /// The most appends to one peer that wait for their answers: enough to use a link fully during a
 /// disk sync, and few enough to need little memory for a peer that falls behind.
@@ -47,32 +45,16 @@ pub const PROGRESS_DEADLINE: Duration = Duration::from_secs(5);
 
 /// Creates a client for each peer.
 pub struct RaftNetworks {
-    checks: MessageChecks,
-    network: Arc<dyn Network>,
-    guard: Arc<ErasureGuard>,
-    notices: CommitNotices,
-    io: Io,
+    pub(crate) checks: MessageChecks,
+    pub(crate) network: Arc<dyn Network>,
+    pub(crate) guard: Arc<ErasureGuard>,
+    pub(crate) notices: CommitNotices,
+    pub(crate) heartbeat_deadline: Duration,
+    pub(crate) io: Io,
 }
 
 impl RaftNetworks {
-    /// Creates the clients of the node that `checks` belongs to.
-    pub(crate) fn new(
-        checks: MessageChecks,
-        network: Arc<dyn Network>,
-        guard: Arc<ErasureGuard>,
-        notices: CommitNotices,
-        io: Io,
-    ) -> Self {
-        Self {
-            checks,
-            network,
-            guard,
-            notices,
-            io,
-        }
-    }
-
-    fn peer(&self, target: u64, appends: Lane) -> Peer {
+    fn peer(&self, target: u64, appends: Lane, deadline: Duration) -> Peer {
         Peer {
             checks: self.checks.clone(),
             target,
@@ -81,6 +63,7 @@ impl RaftNetworks {
             notices: self.notices.clone(),
             io: self.io,
             appends,
+            deadline,
         }
     }
 }
@@ -89,11 +72,11 @@ impl RaftNetworkFactory<Types> for RaftNetworks {
     type Network = Peer;
 
     async fn new_client(&mut self, target: u64, _node: &EmptyNode) -> Peer {
-        self.peer(target, Lane::Append)
+        self.peer(target, Lane::Append, PROGRESS_DEADLINE)
     }
 
     async fn new_heartbeat_client(&mut self, target: u64, _node: &EmptyNode) -> Peer {
-        self.peer(target, Lane::Control)
+        self.peer(target, Lane::Control, self.heartbeat_deadline)
     }
 }
 
@@ -109,10 +92,13 @@ pub struct Peer {
     /// The lane for appends. One stream must use one lane, because requests on different lanes may
     /// arrive in another order.
     appends: Lane,
+    /// The deadline of an append, from its sending. Answers come in order, so that of the oldest
+    /// request is that of the stream.
+    deadline: Duration,
 }
 
 type Failure = RPCError<Types>;
-type Answer = Result<AppendEntriesResponse<Types>, Failure>;
+type Answer = Result<AppendResult<Types>, Failure>;
 
 impl Peer {
     async fn call<Q: Claim + Serialize, A: Claim + DeserializeOwned>(
@@ -151,23 +137,28 @@ impl Peer {
     fn append(
         &self,
         request: AppendEntriesRequest<Types>,
-        deadline: Duration,
     ) -> impl Future<Output = Answer> + Send + use<> {
         let peer = self.clone();
         async move {
             let is_connected = peer.network.connected(peer.target);
             peer.guard.check_entries(&request.entries, is_connected)?;
             let (lane, kind) = (peer.appends, RequestKind::Append);
-            let call = peer.call(lane, kind, RPCTypes::AppendEntries, &request, deadline);
-            // Raft would panic at these answers, which no honest member gives.
-            let why = match call.await? {
-                AppendEntriesResponse::PartialSuccess(_) => {
-                    "unexpected partial success of an append"
+            let call = peer.call(lane, kind, RPCTypes::AppendEntries, &request, peer.deadline);
+            let why = match (call.await?, request.prev_log_id) {
+                (AppendAnswer::Success, before) => {
+                    let last = request.entries.last().map(|entry| entry.log_id);
+                    return Ok(Ok(last.or(before)));
                 }
-                AppendEntriesResponse::Conflict if request.prev_log_id.is_none() => {
+                (AppendAnswer::HigherVote(vote), _) => {
+                    return Ok(Err(AppendError::HigherVote(vote)));
+                }
+                (AppendAnswer::Conflict, Some(log_id)) => {
+                    return Ok(Err(AppendError::Conflict { log_id, hint: None }));
+                }
+                (AppendAnswer::Conflict, None) => {
                     "a log conflict was reported before the first entry"
                 }
-                answer => return Ok(answer),
+                (AppendAnswer::PartialSuccess(_), _) => "unexpected partial success of an append",
             };
             let rejected = peer.checks.reject(peer.target, why.to_owned());
             Err(Unreachable::from_string(rejected).into())
@@ -181,16 +172,16 @@ impl RaftNetworkV2<Types> for Peer {
     async fn append_entries(
         &mut self,
         request: AppendEntriesRequest<Types>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> Answer {
-        self.append(request, option.hard_ttl()).await
+        self.append(request).await
     }
 
     fn stream_append<'s, S>(
         &'s mut self,
         input: S,
         _option: RPCOption,
-    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<StreamAppendResult<Types>, Failure>>, Failure>>
+    ) -> BoxFuture<'s, Result<BoxStream<'s, Answer>, Failure>>
     where
         S: Stream<Item = AppendEntriesRequest<Types>> + OptionalSend + Unpin + 'static,
     {
@@ -200,11 +191,11 @@ impl RaftNetworkV2<Types> for Peer {
             peer: self,
             input: Some(input),
             waiting: FuturesOrdered::new(),
-            ranges: VecDeque::new(),
         };
         let answers = futures::stream::unfold(Some(pipeline), |pipeline| async move {
             let mut pipeline = pipeline?;
-            let (answer, more) = pipeline.next().await?;
+            let answer = pipeline.next().await?;
+            let more = matches!(answer, Ok(Ok(_)));
             Some((answer, more.then_some(pipeline)))
         });
         let answers: BoxStream<'s, _> = Box::pin(answers);
@@ -273,21 +264,17 @@ impl RaftNetworkV2<Types> for Peer {
     }
 }
 
-/// The log ids around one append: that of the entry before it, and that of its last entry.
-type Range = (Option<LogId>, Option<LogId>);
-
 /// The requests in flight to one peer, with their answers in the same order.
 struct Pipeline<'s, S> {
     peer: &'s Peer,
     /// `None` after its end.
     input: Option<S>,
     waiting: FuturesOrdered<Pin<Box<dyn Future<Output = Answer> + Send>>>,
-    ranges: VecDeque<Range>,
 }
 
 impl<S: Stream<Item = AppendEntriesRequest<Types>> + Unpin> Pipeline<'_, S> {
-    /// The next answer, and whether more may follow. `None` when everything is sent and answered.
-    async fn next(&mut self) -> Option<(Result<StreamAppendResult<Types>, Failure>, bool)> {
+    /// The next answer. `None` when everything is sent and answered.
+    async fn next(&mut self) -> Option<Answer> {
         loop {
             let room = self.waiting.len() < MAX_APPENDS_IN_FLIGHT;
             let request = match &mut self.input {
@@ -298,42 +285,16 @@ impl<S: Stream<Item = AppendEntriesRequest<Types>> + Unpin> Pipeline<'_, S> {
                         let answer = self.waiting.next();
                         match futures::future::select(input.next(), answer).await {
                             Either::Left((request, _)) => request,
-                            Either::Right((answer, _)) => return self.answered(answer?),
+                            Either::Right((answer, _)) => return answer,
                         }
                     }
                 }
-                _ => {
-                    let answer = self.waiting.next().await?;
-                    return self.answered(answer);
-                }
+                _ => return self.waiting.next().await,
             };
             match request {
-                Some(request) => self.send(request),
+                Some(request) => self.waiting.push_back(Box::pin(self.peer.append(request))),
                 None => self.input = None,
             }
         }
-    }
-
-    fn send(&mut self, request: AppendEntriesRequest<Types>) {
-        let last = request.entries.last().map(|entry: &Entry| entry.log_id);
-        let last = last.or(request.prev_log_id);
-        self.ranges.push_back((request.prev_log_id, last));
-        // The deadline runs from sending. Answers come in order, so the deadline of the oldest
-        // request is that of the stream.
-        let call = self.peer.append(request, PROGRESS_DEADLINE);
-        self.waiting.push_back(Box::pin(call));
-    }
-
-    fn answered(
-        &mut self,
-        answer: Answer,
-    ) -> Option<(Result<StreamAppendResult<Types>, Failure>, bool)> {
-        let (prev, last) = self.ranges.pop_front()?;
-        let answer = match answer {
-            Ok(answer) => answer,
-            Err(error) => return Some((Err(error), false)),
-        };
-        let complete = matches!(answer, AppendEntriesResponse::Success);
-        Some((Ok(answer.into_stream_result(prev, last)), complete))
     }
 }

@@ -22,7 +22,7 @@ use tokio::sync::{mpsc, oneshot, watch};
 use crate::apply::applier::{Applier, ReadEntry};
 use crate::apply::installer::Installer;
 use crate::cosign::CosignError;
-use crate::raft::log::Durable;
+use crate::raft::log::{Durable, RaftLog};
 use crate::snapshot::{RaftSnapshot, SnapshotData, Snapshots};
 use crate::stop::{StopCause, StopSignal};
 use crate::threads::{Io, run_blocking};
@@ -53,6 +53,7 @@ pub struct StateMachine {
     applier: Arc<Applier>,
     /// The thread that reads and verifies entries. `None` in the simulator.
     thread: Option<mpsc::Sender<Job<Entry>>>,
+    log: RaftLog,
     durable: watch::Receiver<Durable>,
     installer: Arc<Installer>,
     stopped: StopSignal,
@@ -64,6 +65,7 @@ impl StateMachine {
     /// threads end when it is dropped.
     pub(crate) fn new(
         applier: Arc<Applier>,
+        log: RaftLog,
         durable: watch::Receiver<Durable>,
         installer: Arc<Installer>,
         stopped: StopSignal,
@@ -76,6 +78,7 @@ impl StateMachine {
         Ok(Self {
             applier,
             thread,
+            log,
             durable,
             installer,
             stopped,
@@ -92,6 +95,7 @@ impl StateMachine {
             return Ok(None);
         };
         let (entry, responder) = first?;
+        let entry = self.log.load(entry)?;
         let mut bytes = bytes_of(&entry);
         let (mut batch, mut responders) = (vec![entry], vec![responder]);
         while batch.len() < MAX_BATCH
@@ -99,6 +103,7 @@ impl StateMachine {
             && let Some(Some(next)) = entries.next().now_or_never()
         {
             let (entry, responder) = next?;
+            let entry = self.log.load(entry)?;
             bytes += bytes_of(&entry);
             batch.push(entry);
             responders.push(responder);

@@ -1,7 +1,8 @@
 //! Runs openraft's test suite on the log and the state machine, on both kinds of disks.
 //!
 //! Tests that make snapshots of states without checkpoints are left out (`snapshot_meta*` and
-//! `transfer_snapshot`), because a snapshot here belongs to a certified block (see `snapshot`).
+//! `transfer_snapshot`), because a snapshot here belongs to a certified block (see `snapshot`). So is
+//! `entries_stream`, which returns placeholders here.
 
 use std::future::Future;
 use std::io;
@@ -84,15 +85,17 @@ fn build(
     };
     // The suite applies entries that it never appended.
     let (_, durable) = watch::channel(Durable::ALL);
+    let log = RaftLog::new(log_store, io).unwrap();
     let machine = StateMachine::new(
         applier,
+        log.clone(),
         durable,
         Arc::new(installer),
         StopSignal::default(),
         io,
     )
     .unwrap();
-    Ok((RaftLog::new(log_store, io).unwrap(), machine))
+    Ok((log, machine))
 }
 
 impl StoreBuilder<Types, RaftLog, StateMachine, Folder> for OnSimDisk {
@@ -161,7 +164,7 @@ where
         get_initial_state_last_log_gt_sm
         get_initial_state_inverted_log_order get_initial_state_conflict_at_same_index
 
-        save_vote get_log_entries limited_get_log_entries leader_bounded_stream entries_stream
+        save_vote get_log_entries limited_get_log_entries leader_bounded_stream
         try_get_log_entry log_reader_reads_new_entries initial_logs get_log_state get_log_id
         last_id_in_log last_applied_state
         purge_logs_upto_0 purge_logs_upto_5 purge_logs_upto_20
@@ -185,13 +188,17 @@ fn openrafts_suite_passes_on_rocksdb() {
 }
 
 #[tokio::test]
-async fn no_later_entries_are_sent_in_place_of_purged_ones() {
+async fn entries_that_wait_for_apply_are_read_only_when_it_is_their_turn() {
+    use futures::TryStreamExt as _;
+
     let test = async |mut log: RaftLog, _| {
         Tests::<OnSimDisk>::feed_10_logs_vote_self(&mut log).await?;
-        let fifth = log.try_get_log_entries(5..=5).await?.remove(0);
-        log.purge(fifth.log_id).await?;
-        assert_eq!(log.limited_get_log_entries(3, 9).await?.len(), 0);
-        assert_eq!(log.limited_get_log_entries(6, 9).await?.len(), 3);
+        let stored = log.try_get_log_entries(3..9).await?;
+        let waiting: Vec<_> = log.entries_stream(3..9).await.try_collect().await?;
+        log.purge(stored[0].log_id).await?;
+        let mut loaded = waiting.into_iter().map(|entry| log.load(entry));
+        assert!(loaded.next().unwrap().is_err(), "it was not in memory");
+        assert_eq!(loaded.collect::<io::Result<Vec<_>>>()?, stored[1..]);
         Ok(())
     };
     assert_eq!(Runtime::scope(1, one(&OnSimDisk, test)).await, None);

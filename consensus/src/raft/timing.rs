@@ -12,7 +12,7 @@ use crate::cosign::STALE_AFTER;
 /// Timeouts and intervals of a node. All members should have the same.
 #[derive(Debug, Clone)]
 pub struct Timing {
-    /// The interval of a leader's heartbeats (`leadership::heartbeat`).
+    /// The interval of a leader's heartbeats.
     pub heartbeat: Duration,
     /// The shortest and the longest election timeout.
     ///
@@ -51,8 +51,8 @@ impl Timing {
     }
 
     /// The deadline for the answer to a heartbeat. It is longer than the longest round trip, and
-    /// shorter than an election timeout, as openraft requires.
-    fn heartbeat_deadline(&self) -> Duration {
+    /// shorter than an election timeout, because the next heartbeat waits for it.
+    pub(crate) fn heartbeat_deadline(&self) -> Duration {
         self.election.0 * 9 / 10
     }
 
@@ -62,9 +62,7 @@ impl Timing {
         let millis = |duration: Duration| u64::try_from(duration.as_millis()).unwrap_or(u64::MAX);
         Config {
             cluster_name: name.to_owned(),
-            // openraft uses this also as the deadline for answers. Heartbeats are sent more often
-            // (`leadership::heartbeat`).
-            heartbeat_interval: millis(self.heartbeat_deadline()),
+            heartbeat_interval: millis(self.heartbeat),
             heartbeat_min_interval: None,
             election_timeout_min: millis(self.election.0),
             election_timeout_max: millis(self.election.1),
@@ -91,7 +89,7 @@ impl Timing {
             api_channel_size: Some(4096),
             notification_channel_size: Some(4096),
             state_machine_channel_size: Some(256),
-            backoff: "50ms 100ms ...1s".to_owned(),
+            backoff: Some("50ms 100ms ...1s".to_owned()),
             ..Config::default()
         }
         .validate()

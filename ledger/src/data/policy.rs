@@ -98,7 +98,7 @@ pub fn check(members: &v1::MemberSet) -> Result<(), PolicyError> {
     if policy.detect_only {
         return Ok(());
     }
-    match unsafe_pair(members) {
+    match unsafe_pair(members, None) {
         None => Ok(()),
         Some((institution, first, second)) => Err(PolicyError::Unsafe {
             institution: institution.to_owned(),
@@ -107,6 +107,13 @@ pub fn check(members: &v1::MemberSet) -> Result<(), PolicyError> {
             safe_threshold: default_threshold(all.len()),
         }),
     }
+}
+
+/// Whether any two quorums share two institutions besides that of the member `raft_id`. Then no
+/// conflicting headers are certified if that member forgets what it signed, and another institution lies.
+pub fn is_safe_without(members: &v1::MemberSet, raft_id: u64) -> bool {
+    let member = members.members.iter().find(|m| m.raft_id == raft_id);
+    unsafe_pair(members, member.map(|member| member.institution.as_str())).is_none()
 }
 
 /// A field with an invalid value.
@@ -213,18 +220,19 @@ pub(crate) fn check_fields(set: &v1::MemberSet) -> Result<(), InvalidField> {
 
 type Pair<'a> = (&'a str, Vec<&'a v1::Member>, Vec<&'a v1::Member>);
 
-/// Finds an institution and two quorums that overlap only inside of it.
+/// Finds an institution and two quorums that overlap only inside of it and of the `ignored` one.
 ///
 /// One pair per institution is enough. All members of the institution are in both sets, since more
 /// signers never harm. The others are distributed alternately, which makes both sets as large as
 /// possible. A role with two other members gets into both sets; roles with only one are distributed
 /// first, and evenly.
-fn unsafe_pair(members: &v1::MemberSet) -> Option<Pair<'_>> {
+fn unsafe_pair<'a>(members: &'a v1::MemberSet, ignored: Option<&str>) -> Option<Pair<'a>> {
     let all = &members.members;
     let institutions: BTreeSet<&str> = all.iter().map(|m| m.institution.as_str()).collect();
     institutions.into_iter().find_map(|institution| {
-        let (inside, mut others): (Vec<_>, Vec<_>) =
-            all.iter().partition(|m| m.institution == institution);
+        let (inside, mut others): (Vec<_>, Vec<_>) = all
+            .iter()
+            .partition(|m| m.institution == institution || Some(&m.institution[..]) == ignored);
         let count =
             |members: &[&v1::Member], role| members.iter().filter(|m| m.role == role).count();
         let remaining = others.clone();
@@ -334,7 +342,7 @@ mod tests {
 
     /// Whether two quorums overlap only inside one institution. Tries every first set, and for each
     /// institution the largest second one.
-    fn any_unsafe_pair(members: &v1::MemberSet) -> bool {
+    fn any_unsafe_pair(members: &v1::MemberSet, ignored: &str) -> bool {
         let all = &members.members;
         (0u32..1 << all.len()).any(|bits| {
             let chosen = |wanted: &dyn Fn(bool, &v1::Member) -> bool| {
@@ -344,7 +352,9 @@ mod tests {
             };
             satisfies(members, &chosen(&|first, _| first))
                 && all.iter().any(|shared| {
-                    let second = chosen(&|first, m| !first || m.institution == shared.institution);
+                    let second = chosen(&|first, m| {
+                        !first || m.institution == shared.institution || m.institution == ignored
+                    });
                     satisfies(members, &second)
                 })
         })
@@ -362,14 +372,34 @@ mod tests {
                 .map(|(name, role)| (NAMES[name], Role::try_from(role).unwrap()))
                 .collect();
             let set = set(&members, threshold, min_roles);
-            let found = unsafe_pair(&set);
-            prop_assert_eq!(found.is_some(), any_unsafe_pair(&set));
+            let found = unsafe_pair(&set, None);
+            prop_assert_eq!(found.is_some(), any_unsafe_pair(&set, ""));
+            prop_assert_eq!(is_safe_without(&set, 1), !any_unsafe_pair(&set, members[0].0));
             if let Some((institution, first, second)) = found {
                 prop_assert!(satisfies(&set, &first) && satisfies(&set, &second));
                 let shared = first.iter().filter(|m| second.contains(m));
                 prop_assert!(shared.clone().all(|m| m.institution == institution));
             }
         }
+    }
+
+    #[test]
+    fn a_member_may_forget_under_three_of_three_but_not_as_the_lone_notary_of_four() {
+        for (members, threshold, safe) in [
+            (1, 1, false),
+            (2, 2, false),
+            (3, 2, false),
+            (3, 3, true),
+            (4, 3, false),
+            (5, 4, true),
+        ] {
+            let mut set = of(members, threshold);
+            set.policy.as_mut().unwrap().min_roles = 1;
+            assert_eq!(is_safe_without(&set, 1), safe, "{threshold} of {members}");
+        }
+        let departments = ["b", "c", "d"].map(|name| (name, Role::Government));
+        let four = set(&[&[("a", Role::Notary)], &departments[..]].concat(), 3, 2);
+        assert!(!is_safe_without(&four, 1));
     }
 
     #[test]

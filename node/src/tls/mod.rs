@@ -75,6 +75,7 @@ impl TlsFiles {
 }
 
 fn provider() -> CryptoProvider {
+    #[allow(deprecated, reason = "see docs/decisions.md, TLS uses ring")]
     ring::default_provider()
 }
 

@@ -2080,6 +2080,34 @@ pub struct GetNodeStatusResponse {
     /// The new nodes of that change. They receive all restricted bodies.
     #[prost(message, repeated, tag = "42")]
     pub prepared_nodes: ::prost::alloc::vec::Vec<PreparedNode>,
+    /// Who can cosign, by the quorum policy. Absent: unknown, because the node has just started or is no member.
+    #[prost(message, optional, tag = "43")]
+    pub cosigners: ::core::option::Option<Cosigners>,
+    /// What the node waits for while it recovers from a lost disk, in words. Empty: it is not recovering.
+    #[prost(string, tag = "44")]
+    pub recovery: ::prost::alloc::string::String,
+    /// The members that its rollback check still waits for.
+    #[prost(uint64, repeated, tag = "45")]
+    pub unanswered: ::prost::alloc::vec::Vec<u64>,
+    /// Whether Resume would let the node take part now.
+    #[prost(bool, tag = "46")]
+    pub can_resume: bool,
+}
+/// The members that can cosign, and what a certificate needs.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Cosigners {
+    /// Number of members that answer and take part, this one included.
+    #[prost(uint32, tag = "1")]
+    pub answering: u32,
+    /// The policy's threshold.
+    #[prost(uint32, tag = "2")]
+    pub needed: u32,
+    /// Number of different roles among those that answer.
+    #[prost(uint32, tag = "3")]
+    pub answering_roles: u32,
+    /// The policy's min_roles.
+    #[prost(uint32, tag = "4")]
+    pub needed_roles: u32,
 }
 /// A new node of a prepared change, as this node sees it.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2128,6 +2156,16 @@ pub struct TransferLeadershipResponse {
     /// Its name.
     #[prost(string, tag = "2")]
     pub institution: ::prost::alloc::string::String,
+}
+/// The request of Resume.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ResumeRequest {}
+/// The answer of Resume.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ResumeResponse {
+    /// The members that the node keeps asking. Empty: its rollback check has passed without the statement.
+    #[prost(uint64, repeated, tag = "1")]
+    pub unanswered: ::prost::alloc::vec::Vec<u64>,
 }
 /// The request of Compact.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3260,6 +3298,311 @@ pub mod maintenance_service_server {
 }
 /// Generated client implementations.
 #[cfg(feature = "grpc")]
+pub mod recovery_service_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Statements of a member's operator that the node cannot check.
+    #[derive(Debug, Clone)]
+    pub struct RecoveryServiceClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl RecoveryServiceClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> RecoveryServiceClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> RecoveryServiceClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            RecoveryServiceClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// States that the node's data were not restored from a copy, so that it takes part although only a majority of the
+        /// members has answered its rollback check. It holds until the node stops, and needs a policy with detect_only. It
+        /// fails with NOT_RESUMED.
+        pub async fn resume(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ResumeRequest>,
+        ) -> std::result::Result<tonic::Response<super::ResumeResponse>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/cairn.v1.RecoveryService/Resume",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("cairn.v1.RecoveryService", "Resume"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+#[cfg(feature = "grpc")]
+pub mod recovery_service_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with RecoveryServiceServer.
+    #[async_trait]
+    pub trait RecoveryService: std::marker::Send + std::marker::Sync + 'static {
+        /// States that the node's data were not restored from a copy, so that it takes part although only a majority of the
+        /// members has answered its rollback check. It holds until the node stops, and needs a policy with detect_only. It
+        /// fails with NOT_RESUMED.
+        async fn resume(
+            &self,
+            request: tonic::Request<super::ResumeRequest>,
+        ) -> std::result::Result<tonic::Response<super::ResumeResponse>, tonic::Status>;
+    }
+    /// Statements of a member's operator that the node cannot check.
+    #[derive(Debug)]
+    pub struct RecoveryServiceServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> RecoveryServiceServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for RecoveryServiceServer<T>
+    where
+        T: RecoveryService,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/cairn.v1.RecoveryService/Resume" => {
+                    #[allow(non_camel_case_types)]
+                    struct ResumeSvc<T: RecoveryService>(pub Arc<T>);
+                    impl<
+                        T: RecoveryService,
+                    > tonic::server::UnaryService<super::ResumeRequest>
+                    for ResumeSvc<T> {
+                        type Response = super::ResumeResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ResumeRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecoveryService>::resume(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ResumeSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for RecoveryServiceServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "cairn.v1.RecoveryService";
+    impl<T> tonic::server::NamedService for RecoveryServiceServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated client implementations.
+#[cfg(feature = "grpc")]
 pub mod replica_admin_service_client {
     #![allow(
         unused_variables,
@@ -4004,6 +4347,32 @@ pub struct RollbackCheckResponse {
     /// The number under which the answering node knows the sender's network key. 0: an older version, which does not say.
     #[prost(uint64, tag = "4")]
     pub raft_id: u64,
+    /// Whether the answering node is recovering from a lost disk, and so has forgotten what it had seen.
+    #[prost(bool, tag = "5")]
+    pub recovering: bool,
+    /// How far the answering node is. Absent: it does not take part yet, it still has voters that are no members, or
+    /// it has an older version.
+    #[prost(message, optional, tag = "6")]
+    pub progress: ::core::option::Option<MemberProgress>,
+    /// Like cosigned, but as of the start of the answering node.
+    #[prost(message, optional, tag = "7")]
+    pub cosigned_at_start: ::core::option::Option<CosignatureNotice>,
+}
+/// What a node that lost its disk has to reach, according to one other member.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MemberProgress {
+    /// The term of the last entry in that member's Raft log.
+    #[prost(uint64, tag = "1")]
+    pub log_term: u64,
+    /// The index of that entry.
+    #[prost(uint64, tag = "2")]
+    pub log_index: u64,
+    /// The height in its sign guard.
+    #[prost(uint64, tag = "3")]
+    pub signed_height: u64,
+    /// 32 bytes: the header's hash in its sign guard. Empty: it has signed nothing.
+    #[prost(bytes = "bytes", tag = "4")]
+    pub signed_hash: ::prost::bytes::Bytes,
 }
 /// The highest header that each member cosigned, as a node stores it next to its Raft log.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -4011,6 +4380,9 @@ pub struct Observed {
     /// Ascending by raft_id.
     #[prost(message, repeated, tag = "1")]
     pub members: ::prost::alloc::vec::Vec<WitnessedMember>,
+    /// The newest certificate, with renewed cosignatures. The state keeps only the first ones.
+    #[prost(message, optional, tag = "2")]
+    pub certificate: ::core::option::Option<Checkpoint>,
 }
 /// The highest header that one member cosigned.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -690,10 +690,21 @@ pub(crate) static ROLLBACK_CHECK_RESPONSE: Schema = Schema { name: "RollbackChec
     Field { tag: 2, name: "term", doc: doc!("The highest Raft term that the answering node knows."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 3, name: "epoch", doc: doc!("The newest epoch that the answering node knows."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
     Field { tag: 4, name: "raft_id", doc: doc!("The number under which the answering node knows the sender's network key. 0: an older version, which does not say."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 5, name: "recovering", doc: doc!("Whether the answering node is recovering from a lost disk, and so has forgotten what it had seen."), label: NO_LABEL, kind: Kind::Bool, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 6, name: "progress", doc: doc!("How far the answering node is. Absent: it does not take part yet, it still has voters that are no members, or it has an older version."), label: NO_LABEL, kind: Kind::Message(&MEMBER_PROGRESS), repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 7, name: "cosigned_at_start", doc: doc!("Like cosigned, but as of the start of the answering node."), label: NO_LABEL, kind: Kind::Message(&COSIGNATURE_NOTICE), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::RollbackCheckResponse { fn schema() -> &'static Schema { &ROLLBACK_CHECK_RESPONSE } }
+pub(crate) static MEMBER_PROGRESS: Schema = Schema { name: "MemberProgress", doc: doc!("What a node that lost its disk has to reach, according to one other member."), label: NO_LABEL, fields: &[
+    Field { tag: 1, name: "log_term", doc: doc!("The term of the last entry in that member's Raft log."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "log_index", doc: doc!("The index of that entry."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 3, name: "signed_height", doc: doc!("The height in its sign guard."), label: NO_LABEL, kind: Kind::Uint64, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+    Field { tag: 4, name: "signed_hash", doc: doc!("32 bytes: the header's hash in its sign guard. Empty: it has signed nothing."), label: NO_LABEL, kind: Kind::Bytes, repeated: false, ascending: false, since: 1, choice: false, holds: None },
+] };
+impl Described for crate::v1::MemberProgress { fn schema() -> &'static Schema { &MEMBER_PROGRESS } }
 pub(crate) static OBSERVED: Schema = Schema { name: "Observed", doc: doc!("The highest header that each member cosigned, as a node stores it next to its Raft log."), label: NO_LABEL, fields: &[
     Field { tag: 1, name: "members", doc: doc!("Ascending by raft_id."), label: NO_LABEL, kind: Kind::Message(&WITNESSED_MEMBER), repeated: true, ascending: true, since: 1, choice: false, holds: None },
+    Field { tag: 2, name: "certificate", doc: doc!("The newest certificate, with renewed cosignatures. The state keeps only the first ones."), label: NO_LABEL, kind: Kind::Message(&CHECKPOINT), repeated: false, ascending: false, since: 1, choice: false, holds: None },
 ] };
 impl Described for crate::v1::Observed { fn schema() -> &'static Schema { &OBSERVED } }
 pub(crate) static WITNESSED_MEMBER: Schema = Schema { name: "WitnessedMember", doc: doc!("The highest header that one member cosigned."), label: NO_LABEL, fields: &[

@@ -6,7 +6,7 @@
 
 use argon2::{Algorithm, Argon2, Params, Version};
 use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
-use chacha20poly1305::{ChaCha20Poly1305, Key, Nonce};
+use chacha20poly1305::{ChaCha20Poly1305, Nonce};
 use zeroize::Zeroizing;
 
 use super::{Purpose, Secret};
@@ -115,7 +115,7 @@ fn cipher(passphrase: &str, salt: &[u8]) -> Option<ChaCha20Poly1305> {
     let argon2 = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
     let made = argon2.hash_password_into(passphrase.as_bytes(), salt, &mut key[..]);
     made.ok()?;
-    Some(ChaCha20Poly1305::new(Key::from_slice(&key[..])))
+    ChaCha20Poly1305::new_from_slice(&key[..]).ok()
 }
 
 #[cfg(test)]

@@ -18,8 +18,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use cairn_ledger::chain::Chain;
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, TransferLeaderRequest, TransferLeaderResponse,
-    VoteResponse,
+    AppendEntriesRequest, TransferLeaderRequest, TransferLeaderResponse, VoteResponse,
 };
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -30,7 +29,7 @@ pub(crate) use self::clocks::FastClockLeaders;
 use self::term_rate_limit::TermRateLimit;
 use crate::network::Clock;
 use crate::peers::log_throttle::{LogThrottle, ProblemKind};
-use crate::types::{LogId, Types, Vote, VoteMessage, from_shared};
+use crate::types::{AppendAnswer, LogId, Types, Vote, VoteMessage, from_shared};
 
 /// How far a number may have grown, by the age of the ledger. This does not depend on the node's
 /// own term: otherwise a member that was away for long would reject all others.
@@ -325,10 +324,10 @@ impl<R: Claim> Claim for Sent<R> {
     }
 }
 
-impl Claim for AppendEntriesResponse<Types> {
+impl Claim for AppendAnswer {
     fn vote(&self) -> Option<&Vote> {
         match self {
-            AppendEntriesResponse::HigherVote(vote) => Some(vote),
+            AppendAnswer::HigherVote(vote) => Some(vote),
             _ => None,
         }
     }

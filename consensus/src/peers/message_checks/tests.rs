@@ -124,7 +124,7 @@ fn no_message_of_raft_speaks_in_a_term_that_no_ledger_of_this_age_has_reached() 
     in_a_term(|term| VoteMessage::from(VoteRequest::new(Vote::new(term, 2), None)));
     in_a_term(|term| VoteResponse::<Types>::new(Vote::new(term, 2), None, false));
     in_a_term(|term| append(term, None, Vec::new(), None));
-    in_a_term(|term| AppendEntriesResponse::<Types>::HigherVote(Vote::new(term, 2)));
+    in_a_term(|term| AppendAnswer::HigherVote(Vote::new(term, 2)));
     in_a_term(|term| TransferLeaderRequest::<Types>::new(Vote::new_committed(term, 2), 1, None));
     in_a_term(|term| offer(Some(log_id(term, 1)), None));
     in_a_term(|term| offer(None, Some(log_id(term, 1))));
@@ -149,9 +149,9 @@ fn no_message_of_raft_names_a_place_that_no_log_of_this_age_has_reached() {
 #[test]
 fn nobody_tells_a_node_that_it_was_elected() {
     let higher = |term, node| {
-        let answer = AppendEntriesResponse::<Types>::HigherVote(Vote::new_committed(term, node));
+        let answer = AppendAnswer::HigherVote(Vote::new_committed(term, node));
         let answer = to_bytes(&answer).unwrap();
-        let read = checks(DAY_MS).answer::<AppendEntriesResponse<Types>>(2, Some(7), &answer);
+        let read = checks(DAY_MS).answer::<AppendAnswer>(2, Some(7), &answer);
         read.is_ok()
     };
     assert!(higher(9, 3) && higher(7, 1));

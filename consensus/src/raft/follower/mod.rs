@@ -16,7 +16,7 @@
 use futures::FutureExt as _;
 use futures::future::{BoxFuture, ready};
 use openraft::LogIdOptionExt as _;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse};
+use openraft::raft::AppendEntriesRequest;
 use openraft::storage::RaftStateMachine;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::coop::unconstrained;
@@ -24,7 +24,7 @@ use tokio::task::coop::unconstrained;
 use crate::peers::message_checks::MessageChecks;
 use crate::raft::handle::{RaftState, read_state};
 use crate::snapshot::{RaftSnapshot, SnapshotData};
-use crate::types::{LogId, Types, Vote};
+use crate::types::{AppendAnswer, LogId, Types, Vote};
 
 /// The most requests in the queue; further ones wait in order. The lanes of all members together
 /// have fewer in flight.
@@ -34,7 +34,7 @@ const ENDED: &str = "Raft has stopped";
 const REPLACED: &str = "another member is now the leader";
 
 type Append = AppendEntriesRequest<Types>;
-type Answer = Result<AppendEntriesResponse<Types>, String>;
+type Answer = Result<AppendAnswer, String>;
 /// The answer to an append that is in Raft's queue.
 type Queued = BoxFuture<'static, Answer>;
 
@@ -116,7 +116,7 @@ impl<S: RaftStateMachine<Types, SnapshotData = SnapshotData>> Task<S> {
             (verdict, request) = compared.await.map_err(|error| error.to_string())?;
             match verdict.map_err(|why| self.checks.reject(vote.leader_id.voted_for, why))? {
                 Verdict::Outdated(own) => {
-                    return Ok(ready(Ok(AppendEntriesResponse::HigherVote(own))).boxed());
+                    return Ok(ready(Ok(AppendAnswer::HigherVote(own))).boxed());
                 }
                 // Until this node follows it, it may lead itself, and change its own log.
                 Verdict::NewLeader => _ = self.enqueue(probe(vote, None)).await?,
@@ -135,7 +135,9 @@ impl<S: RaftStateMachine<Types, SnapshotData = SnapshotData>> Task<S> {
         let raft = self.raft.clone();
         let answer = async move {
             let answer = raft.append_entries(request).await;
-            answer.map_err(|error| error.to_string())
+            answer
+                .map(AppendAnswer::from)
+                .map_err(|error| error.to_string())
         };
         let mut answer = unconstrained(answer).boxed();
         match (&mut answer).now_or_never() {
@@ -161,9 +163,9 @@ impl<S: RaftStateMachine<Types, SnapshotData = SnapshotData>> Task<S> {
         let mut commit = probe(vote, Some(last));
         commit.leader_commit = Some(last);
         match self.append(commit).await?.await? {
-            AppendEntriesResponse::Conflict => {}
-            AppendEntriesResponse::HigherVote(_) => return Err(REPLACED.to_owned()),
-            AppendEntriesResponse::Success | AppendEntriesResponse::PartialSuccess(_) => {
+            AppendAnswer::Conflict => {}
+            AppendAnswer::HigherVote(_) => return Err(REPLACED.to_owned()),
+            AppendAnswer::Success | AppendAnswer::PartialSuccess(_) => {
                 return Ok(());
             }
         }

@@ -92,7 +92,7 @@ impl RaftNetworkV2<Types> for NoNetwork {
         &mut self,
         _: Append,
         _: RPCOption,
-    ) -> Result<AppendEntriesResponse<Types>, RPCError<Types>> {
+    ) -> Result<openraft::raft::AppendResult<Types>, RPCError<Types>> {
         unreachable!()
     }
 

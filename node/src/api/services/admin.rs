@@ -133,6 +133,7 @@ impl AdminService for AdminApi {
             listed_raft_id: listed_raft_id.unwrap_or(0),
             prepared: status.prepared.is_some(),
             prepared_nodes: status.prepared.unwrap_or_default(),
+            ..Default::default()
         };
         let (config, reported) = (self.config.clone(), answer.clone());
         // This reads files, so it runs on a blocking thread. That fails only during shutdown.
