@@ -1,8 +1,9 @@
 //! Changes of members, also while nodes are down, and what the nodes that leave say.
 
-use std::fs;
+use std::{fs, thread};
 
 use super::site::{Site, until};
+use crate::printed;
 
 const LAST_SIGNS: &str = "entry sign change.draft --key 3/office.key --yes --submit";
 
@@ -117,5 +118,28 @@ fn a_node_learns_that_it_was_removed_while_it_was_stopped_or_that_its_keys_were_
     until("200 OK", || site.readiness(5));
     until("this node has joined", || site.log(5));
     site.kill(3);
+    site.record();
+}
+
+#[test]
+fn of_simultaneous_activations_one_succeeds_and_the_others_are_told_so() {
+    let mut site = Site::with_members(4);
+    // Three members suffice afterwards, too, so a slow node does not make the leader refuse.
+    fs::write(site.path("next.toml"), "[policy]\nmin_roles = 1").unwrap();
+    site.propose("--plan next.toml --prepare");
+    site.ok(LAST_SIGNS);
+    let activate = |n: usize| {
+        let output = site.cairn(&format!("member activate --key {n}/office.key"));
+        format!("{}: {}", output.status, printed(&output))
+    };
+    let told = thread::scope(|scope| {
+        let offices = [1, 2, 3, 4].map(|n| scope.spawn(move || activate(n)));
+        offices.map(|office| office.join().unwrap())
+    });
+    let count = |words| told.iter().filter(|text| text.contains(words)).count();
+    assert_eq!(count("exit status: 0"), 1, "{told:#?}");
+    // An office that starts after the certificate finds nothing to activate.
+    let late = count("somebody else has activated") + count("no change of members is prepared");
+    assert_eq!(late, 3, "{told:#?}");
     site.record();
 }

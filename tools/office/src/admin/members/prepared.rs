@@ -3,13 +3,18 @@
 
 use cairn_client::failure::Failure;
 use cairn_client::session::Session;
+use cairn_client::submit::reject_reason;
 use cairn_client::{clock, drafts};
 use cairn_ledger::entry::Signer;
 use cairn_ledger::{canonical, kinds, members};
-use cairn_proto::v1::{self, EntryKind};
+use cairn_proto::v1::{self, EntryKind, RejectReason};
 
 use super::{differences, in_force, old_keys};
 use crate::text::language::Both;
+use crate::wait;
+
+const STALE: RejectReason = RejectReason::MembershipStaleEpoch;
+const NOT_PREPARED: RejectReason = RejectReason::MembershipNotPrepared;
 
 /// A prepared change that was made or withdrawn.
 #[derive(Debug, Clone)]
@@ -73,14 +78,88 @@ async fn end(
         _ => Vec::new(),
     };
     let visibility = kinds::default_visibility(kind);
-    let entry = drafts::compose(session, kind, visibility, body(Some(next)), office)?;
+    let entry = drafts::compose(session, kind, visibility, body(Some(next.clone())), office)?;
     clock::check(session, drafts::envelope(&entry)?.not_after_ms).await?;
-    // An entry that the rules would reject is not worth a place in a block.
-    session.check(&entry).await?;
-    let status = session.submit(&entry, v1::WaitFor::Certified).await?;
+    let submitted = async {
+        // An entry that the rules would reject is not worth a place in a block.
+        session.check(&entry).await?;
+        session.submit(&entry, v1::WaitFor::Certified).await
+    };
+    let status = match submitted.await {
+        Ok(status) => status,
+        Err(failure) => return Err(explain(session, &members, &next, failure).await),
+    };
     Ok(Ended {
         status,
         changes,
         old_keys,
     })
+}
+
+/// Replaces a refusal by what became of the change to `next`, if another entry ended it first.
+async fn explain(
+    session: &Session,
+    before: &v1::MemberSet,
+    next: &v1::MemberSet,
+    failure: Failure,
+) -> Failure {
+    let is_overtaken = match failure.kind() {
+        // One signature is too few only for a change that is no longer prepared.
+        Failure::QuorumNotMet(_) => {
+            failure.cause_key() == reject_reason(RejectReason::ApprovalMissing)
+        }
+        Failure::Refused { reason, .. } => [STALE, NOT_PREPARED]
+            .map(reject_reason)
+            .contains(&reason.as_str()),
+        // Without a refusal, this office's own entry may have ended it.
+        _ => return failure,
+    };
+    let read = || ended_by_other(session, before, next);
+    if !is_overtaken {
+        return read().await.ok().flatten().unwrap_or(failure);
+    }
+    // Nodes refuse as soon as the other entry is recorded, which is before they can prove it.
+    let proven = wait::certified(session, "the other entry", read).await;
+    proven.unwrap_or_else(|failure| match failure.kind() {
+        Failure::InvalidProof(_) | Failure::Fork(_) => failure,
+        _ => refusal(NOT_PREPARED, "the node says that the change is no longer prepared, but no certificate shows yet whether it was activated, withdrawn or replaced"),
+    })
+}
+
+/// How the change to `next` has ended, by the certified state. None if it is still prepared.
+async fn ended_by_other(
+    session: &Session,
+    before: &v1::MemberSet,
+    next: &v1::MemberSet,
+) -> Result<Option<Failure>, Failure> {
+    // In this order, an activation between the two reads cannot look like a withdrawal.
+    let prepared = current(session, before).await?;
+    let epoch = next.epoch.to_be_bytes();
+    let made: Option<v1::MemberSet> = session.map_message(members::NAMESPACE, &epoch).await?;
+    let (reason, what) = match (made, prepared) {
+        (Some(made), _) if made == *next => (
+            STALE,
+            "somebody else has activated the prepared change, and it is certified",
+        ),
+        (Some(_), _) => (
+            NOT_PREPARED,
+            "another change of members came first, and ended the prepared one",
+        ),
+        (None, Some(prepared)) if prepared == *next => return Ok(None),
+        (None, Some(_)) => (
+            NOT_PREPARED,
+            "another preparation has replaced the prepared change",
+        ),
+        (None, None) => (
+            NOT_PREPARED,
+            "somebody else has withdrawn the prepared change",
+        ),
+    };
+    Ok(Some(refusal(reason, what)))
+}
+
+fn refusal(reason: RejectReason, what: &str) -> Failure {
+    let reason = reject_reason(reason).to_owned();
+    let message = format!("{what} ({reason}); see: cairn member show");
+    Failure::Refused { reason, message }
 }
