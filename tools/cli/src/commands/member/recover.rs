@@ -6,7 +6,8 @@
 
 use std::path::PathBuf;
 
-use cairn_ledger::canonical;
+use cairn_ledger::{canonical, policy};
+use cairn_office::members;
 use cairn_office::members::recovery::{self, Recovery};
 use cairn_proto::v1;
 use clap::Args;
@@ -19,6 +20,8 @@ use crate::output::{self, count};
 
 /// The example in `cairn member recover --help`.
 pub const EXAMPLE: &str = "\
+If one member has lost only its disk and still has its node's keys, try cairn-node recover first.
+
 Example. Each institution makes new network and cosigning keys and a card (cairn key card --help). One of them runs:
   cairn member recover --node one.example:7401,two.example:7401 --card notary.card --card city.card \\
     --card institute.card --key notary-office.key --out restart.draft --genesis genesis.bin
@@ -55,6 +58,14 @@ pub async fn recover(global: &Global, recover: Recover) -> Result<(), Failure> {
         output::note(
             "this ledger can still certify: replace members with cairn member propose, and use a \
              restart only if that is no longer possible",
+        );
+    }
+    let before = members::in_force(&restart.session).await?;
+    let can_return = |member: &v1::Member| policy::is_safe_without(&before, member.raft_id);
+    if before.members.iter().any(can_return) {
+        output::note(
+            "if one member has lost only its disk and still has its node's keys, try cairn-node \
+             recover first: it needs no restart",
         );
     }
     for member in restart
