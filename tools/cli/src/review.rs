@@ -26,6 +26,24 @@ impl OldKeys {
     }
 }
 
+/// Whose loss stops the ledger, as it is printed.
+#[derive(Debug, Serialize)]
+pub struct Losses {
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    losses: Vec<String>,
+}
+
+impl Losses {
+    pub fn of(notes: Vec<Both>) -> Losses {
+        let losses = notes.into_iter().map(|note| note.en).collect();
+        Losses { losses }
+    }
+
+    pub fn line(&self) -> Option<(String, String)> {
+        (!self.losses.is_empty()).then(|| line("if a member is lost", self.losses.join("\n")))
+    }
+}
+
 /// A review, as it is printed.
 #[derive(Debug, Clone, Serialize)]
 pub struct ReviewView {

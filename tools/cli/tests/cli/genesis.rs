@@ -5,7 +5,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::command::{cairn, fails, json, plan, stderr_of};
+use crate::command::{cairn, fails, json, plan, stderr_of, stdout_of};
 
 /// Creates a genesis from a plan.
 fn genesis(folder: &Path, plan: &str, name: &str) -> assert_cmd::assert::Assert {
@@ -83,6 +83,13 @@ fn institutions_hand_each_other_cards_and_type_no_hex() {
     args.extend(["--out", &out]);
     let brief = json(&args);
     let shown = json(&["genesis", "show", &out]);
+    assert_eq!(shown["losses"], brief["losses"]);
+    for command in ["show", "check"] {
+        let printed = stdout_of(&cairn(&["genesis", command, &out]).assert().success());
+        for words in ["institute is final", "another member", "detect_only"] {
+            assert!(printed.contains(words), "{printed}");
+        }
+    }
     assert_eq!(shown["spoken"], brief["spoken"]);
     assert_eq!(shown["spoken"].as_str().unwrap().len(), 6 * 5 + 5);
     for (number, role) in ["notary", "government", "institute"].iter().enumerate() {

@@ -24,6 +24,7 @@ mod idempotence;
 mod inbox;
 mod keys;
 mod lotteries;
+mod members;
 mod monitor;
 mod office;
 mod online;

@@ -13,6 +13,7 @@ use cairn_client::{clock, drafts, form};
 use cairn_ledger::kinds::{self, Kind};
 use cairn_office::entries::{self, Approvals};
 use cairn_office::key_file;
+use cairn_office::members::losses;
 use cairn_proto::v1;
 use clap::Args;
 use serde::Serialize;
@@ -23,7 +24,7 @@ use crate::drafts::{Approve, Proposal};
 use crate::exit::Failure;
 use crate::global::{Format, Global, pinned_chain_id};
 use crate::output::{self, line, timestamp};
-use crate::review::{OldKeys, ReviewView};
+use crate::review::{Losses, OldKeys, ReviewView};
 
 /// `cairn entry new`
 #[derive(Debug, Args)]
@@ -107,6 +108,8 @@ struct DraftView {
     review: Option<ReviewView>,
     #[serde(flatten)]
     old_keys: OldKeys,
+    #[serde(flatten)]
+    losses: Losses,
     /// Whether this command has made the draft.
     #[serde(skip)]
     is_new: bool,
@@ -172,6 +175,7 @@ impl DraftView {
             awaits: None,
             review: context.review.clone(),
             old_keys: context.old_keys.clone(),
+            losses: Losses::of(losses::of_draft(entry)),
             is_new: false,
         })
     }
@@ -203,6 +207,7 @@ impl DraftView {
         // Last, next to the question whether to sign.
         lines.extend(self.review.iter().flat_map(ReviewView::table));
         lines.extend(self.old_keys.table());
+        lines.extend(self.losses.line());
         lines.extend(
             self.awaits
                 .as_ref()

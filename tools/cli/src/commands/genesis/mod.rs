@@ -11,12 +11,14 @@ use cairn_client::session;
 use cairn_ledger::chain::Chain;
 use cairn_office::beacon::Beacon;
 use cairn_office::genesis::{self, Sources};
+use cairn_office::members::losses;
 use clap::Subcommand;
 use serde::Serialize;
 
 use crate::exit::Failure;
 use crate::global::{Global, pinned_chain_id};
 use crate::output::{self, line};
+use crate::review::Losses;
 use show::{GenesisView, Policy};
 
 /// The examples in `cairn genesis new --help`.
@@ -141,6 +143,8 @@ struct Summary {
     file: String,
     members: usize,
     policy: Policy,
+    #[serde(flatten)]
+    losses: Losses,
     /// Beacons whose rounds somebody knows in advance.
     private_beacons: Vec<Beacon>,
     /// What a ledger without granters cannot do, and how to name them.
@@ -180,6 +184,7 @@ impl Summary {
             file: file.display().to_string(),
             members: chain.members.members.len(),
             policy: Policy::of(chain),
+            losses: Losses::of(losses::of(&chain.members)),
             private_beacons: private.map(|beacon| Beacon::of(beacon, 0)).collect(),
             warning: without_granters(chain),
         }
@@ -192,11 +197,7 @@ impl Summary {
             line("file", &self.file),
             line("certified by", self.policy.label(self.members)),
         ];
-        if self.policy.threshold as usize == self.members {
-            let advice = "nothing is certified until the institutions have signed a restart; it is \
-                          better to add a fourth member while all are running";
-            lines.push(line("if a member is lost", advice));
-        }
+        lines.extend(self.losses.line());
         let private = self.private_beacons.iter();
         lines.extend(private.map(|beacon| line("lotteries may use", beacon.whose())));
         lines.extend(self.warning.iter().map(|warning| line("warning", warning)));

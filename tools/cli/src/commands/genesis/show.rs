@@ -5,12 +5,14 @@ use cairn_client::text::many;
 use cairn_ledger::chain::Chain;
 use cairn_office::beacon::Beacon;
 use cairn_office::genesis::Limits;
+use cairn_office::members::losses;
 use cairn_proto::v1;
 use serde::Serialize;
 
 use crate::certificate::{node_label, role_label};
 use crate::commands::status_label::label;
 use crate::output::{count, line, spoken, timestamp};
+use crate::review::Losses;
 
 /// A genesis, as it is printed.
 #[derive(Debug, Serialize)]
@@ -22,6 +24,8 @@ pub struct GenesisView {
     created_at: String,
     rules_version: u32,
     policy: Policy,
+    #[serde(flatten)]
+    losses: Losses,
     members: Vec<Member>,
     limits: Limits,
     authors: Vec<Author>,
@@ -71,7 +75,7 @@ struct MandatePolicy {
 
 #[derive(Debug, Serialize)]
 pub(super) struct Policy {
-    pub(super) threshold: u32,
+    threshold: u32,
     min_roles: u32,
     detect_only: bool,
 }
@@ -107,6 +111,7 @@ impl GenesisView {
             created_at: timestamp(genesis.created_at_ms),
             rules_version: genesis.rules_version,
             policy: Policy::of(chain),
+            losses: Losses::of(losses::of(&chain.members)),
             members: chain.members.members.iter().map(member).collect(),
             limits: Limits::of(chain.limits()),
             authors: genesis.authors.iter().map(author).collect(),
@@ -126,6 +131,7 @@ impl GenesisView {
             line("rules", self.rules_version),
             line("certified by", self.policy.label(self.members.len())),
         ];
+        lines.extend(self.losses.line());
         let member = |m: &Member| {
             let name = format!("{} ({}), node {}", m.institution, m.role, m.raft_id);
             format!("{name}\n{}", node_label(&m.peer_id, &m.address))

@@ -9,7 +9,7 @@ use cairn_client::submit::entry_id;
 use cairn_client::text::many;
 use cairn_office::language::Both;
 use cairn_office::members::prepared::Ended;
-use cairn_office::members::{self, old_keys, review};
+use cairn_office::members::{self, losses, old_keys, review};
 use cairn_proto::v1;
 use serde::Serialize;
 
@@ -17,7 +17,7 @@ use crate::certificate::{node_label, role_label};
 use crate::exit::Failure;
 use crate::global::Global;
 use crate::output::{self, count, ledger_time, line};
-use crate::review::{OldKeys, ReviewView};
+use crate::review::{Losses, OldKeys, ReviewView};
 
 /// A membership change, as it is printed.
 #[derive(Debug, Serialize)]
@@ -27,6 +27,8 @@ struct ChangeView {
     review: ReviewView,
     #[serde(flatten)]
     old_keys: OldKeys,
+    #[serde(flatten)]
+    losses: Losses,
     next: MembersView,
 }
 
@@ -39,12 +41,14 @@ pub(super) async fn print_change(
     let view = ChangeView {
         entry_id: entry_id(entry).to_string(),
         next: MembersView::of(&members::proposed(entry, in_force)?),
+        losses: Losses::of(losses::of_draft(entry)),
         review: ReviewView::of(&review::review(session, entry).await?),
         old_keys: OldKeys::of(old_keys::of_draft(session, entry).await?),
     };
     output::print(global, &view, |view| {
         let mut lines = view.review.table();
         lines.extend(view.old_keys.table());
+        lines.extend(view.losses.line());
         lines.extend(view.next.table());
         lines.push(line("entry", &view.entry_id));
         lines
@@ -93,6 +97,8 @@ pub(super) fn print_members(
                     .to_owned(),
             );
             lines.push(line("prepared", changes.join("\n")));
+            let losses = Losses::of(losses::of(next)).line();
+            lines.extend(losses.map(|(name, text)| (format!("then, {name}"), text)));
         }
         lines
     });
@@ -141,6 +147,8 @@ struct RestartView {
     /// Number of certified blocks of this node that the restart would drop.
     left_behind: u64,
     signed_by: usize,
+    #[serde(flatten)]
+    losses: Losses,
     next: MembersView,
 }
 
@@ -158,9 +166,10 @@ pub(super) async fn print_restart(
         base_time: ledger_time(restart.base_timestamp_ms),
         left_behind: newest.header().height.saturating_sub(restart.base_height),
         signed_by: entry.signatures.len(),
+        losses: Losses::of(losses::of_draft(entry)),
         next: MembersView::of(&next),
     };
-    let threshold = in_force.policy.unwrap_or_default().threshold;
+    let policy = in_force.policy.unwrap_or_default();
     output::print(global, &view, |view| {
         let (height, time) = (count(view.base_height), &view.base_time);
         let mut lines = vec![line("goes on behind", format!("block {height}, of {time}"))];
@@ -176,11 +185,13 @@ pub(super) async fn print_restart(
         lines.push(line(
             "signed",
             format!(
-                "by {} of {}",
+                "by {} of {}, which need {} among them",
                 view.signed_by,
-                many(threshold.into(), "office")
+                many(policy.threshold.into(), "office"),
+                many(policy.min_roles.into(), "role")
             ),
         ));
+        lines.extend(view.losses.line());
         lines.extend(view.next.table());
         lines.push(line("entry", &view.entry_id));
         lines

@@ -87,6 +87,7 @@ fn signatures_and_a_refusal_come_back_and_the_last_click_records() {
     assert_eq!(facts(&first.desk.get(&page), "delivery"), ["sent"]);
     Office::of(&live, ORGANISER, &[]).sees("/", "No drafts and no tasks");
 
+    assert!(text(&second.open("/")).contains("Institution 4 is final"));
     second.sees(&second.click("/", "sign"), "Waits for");
     for office in [&third, &fourth] {
         assert!(office.offers("/", "sign"));

@@ -11,6 +11,7 @@ use cairn_ledger::lottery::rows::number_of;
 use cairn_ledger::lottery::schedule::Wait;
 use cairn_office::lottery::state::{Proven, winners};
 use cairn_office::lottery::{list, open, told, void};
+use cairn_office::members::losses;
 use cairn_proto::v1::{self, ChoiceResult, EntryKind};
 use maud::{Markup, html};
 
@@ -20,7 +21,7 @@ use crate::exchange::{self, OpenDraft};
 use crate::pages::content::about::{self, sentence};
 use crate::store::draft_store;
 use crate::ui::messages::Messages;
-use crate::ui::widgets::{self, notice, untrusted_str, warning};
+use crate::ui::widgets::{self, notice, untrusted, untrusted_str, warning};
 
 /// People at several desks need at least this long to click.
 const SHORT_PERIOD_MS: u64 = 60_000;
@@ -51,7 +52,12 @@ pub async fn of(
         kind @ EntryKind::LotteryVoid => {
             known_result(msg, session, &drafts::body_of(entry, kind)?).await
         }
-        _ => Ok(html! {}),
+        _ => {
+            let notes = losses::of_draft(entry);
+            let list =
+                html! { ul { @for note in &notes { li { (untrusted(note.told(msg.0))) } } } };
+            Ok(html! { @if !notes.is_empty() { (notice("care", &list)) } })
+        }
     }
 }
 

@@ -7,9 +7,12 @@
 //! - `proposal`: the entry for such a change.
 //! - `review`: what a draft changes, and whether the ledger would go on; `old_keys`: what the keys that it
 //!   drops can still do.
+//! - `losses`: whose loss stops a ledger.
 //! - `prepared`: makes or withdraws a prepared change.
 //! - `recovery`: restarts; `status`: who takes part.
 
+#[doc(hidden)]
+pub mod losses;
 #[doc(hidden)]
 pub mod old_keys;
 mod plan;
